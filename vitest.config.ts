@@ -30,7 +30,7 @@ const slowUnit = [
   'kube/saved-input',
   'run/load/pod-load',
   'run/patch/known-bad',
-  'run/stored/read-history',
+  'stored/read-history',
   'scripts/handover',
 ].map((name) => `test/unit/${name}.test.ts`);
 const unit = {
@@ -51,7 +51,7 @@ const unit = {
 const smoke = [
   'test/contract/embedded.test.ts',
   'test/integration/{pod,redis}/*.test.ts',
-  'test/integration/{default-run,cluster-tls,known-bad-smoke}.test.ts',
+  'test/integration/{default-run,topologies/cluster-tls,faults/known-bad-smoke}.test.ts',
 ];
 const onEmbedded = {
   expect,

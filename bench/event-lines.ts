@@ -11,8 +11,8 @@ import { availableParallelism, cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LineEvent } from '../src/model/application/event-lines/protocol.ts';
 import { eventLinesFile, type LineRecord } from '../src/model/application/event-lines/records.ts';
-import { digestEvidence } from '../src/run/evidence/evidence-files.ts';
-import { readStoredReport } from '../src/run/evidence/stored-reports.ts';
+import { digestEvidence } from '../src/stored/evidence-files.ts';
+import { readStoredReport } from '../src/stored/stored-reports.ts';
 import { type Checked, measureCheck } from './check.ts';
 import { writeScaledReport } from './scaled-report.ts';
 

@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { repositoryFiles } from '../src/cli/init/repository-files.ts';
-import { findCandidates } from '../src/cli/init/search/candidates.ts';
+import { repositoryFiles } from '../src/init/repository-files.ts';
+import { findCandidates } from '../src/init/search/candidates.ts';
 
 const redis = readFileSync(join(import.meta.dirname, '../manifests/standalone.yaml'), 'utf8');
 

@@ -1,6 +1,6 @@
 import { evaluate } from '../src/checker/evaluate.ts';
-import { readStoredReport } from '../src/run/evidence/stored-reports.ts';
-import { readEvidence } from '../src/run/stored/stored-evidence.ts';
+import { readEvidence } from '../src/stored/stored-evidence.ts';
+import { readStoredReport } from '../src/stored/stored-reports.ts';
 
 /** What one process needed to judge one stored report; times are of its CPU, ms. */
 export interface Measured {

@@ -12,8 +12,8 @@ import { gzipSync } from 'node:zlib';
 import type { EventBody, RunEvent } from '../src/model/event.ts';
 import type { Operation } from '../src/model/operation.ts';
 import { chunksOf } from '../src/platform/files.ts';
-import { digestEvidence } from '../src/run/evidence/evidence-files.ts';
-import { readStoredReport } from '../src/run/evidence/stored-reports.ts';
+import { digestEvidence } from '../src/stored/evidence-files.ts';
+import { readStoredReport } from '../src/stored/stored-reports.ts';
 import { scriptRun } from '../test/unit/checker/script.ts';
 import { idOf, loadKeys, times } from '../test/unit/checker/script-plan.ts';
 

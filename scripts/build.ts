@@ -110,7 +110,7 @@ export async function buildEntries(outDir: string): Promise<void> {
   });
   // Apart, so that a worker thread does not load all of index.cjs.
   await bundle({
-    entryPoints: ['src/run/stored/thread-main.ts'],
+    entryPoints: ['src/stored/thread-main.ts'],
     outfile: join(outDir, 'thread.cjs'),
     target: 'node22.19',
   });

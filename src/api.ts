@@ -9,16 +9,16 @@ import { ChaosError, InfrastructureError, InterruptedError, UsageError } from '.
 import type { FaultName } from './model/fault.ts';
 import { isMap } from './model/json-value.ts';
 import type { ProviderName, TopologyName } from './model/plan.ts';
-import { printable } from './model/printable.ts';
 import type { Report } from './model/report.ts';
-import { didYouMean } from './model/suggestion.ts';
+import { printable } from './model/text/printable.ts';
+import { didYouMean } from './model/text/suggestion.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from './plan/plan-source.ts';
 
 export type { LintFinding, Severity } from './lint/result.ts';
 export type { Position } from './model/errors.ts';
-export type { CheckId } from './model/finding.ts';
-export type { Verdict } from './model/verdict.ts';
-export type { Warning } from './model/warning.ts';
+export type { CheckId } from './model/verdict/finding.ts';
+export type { Verdict } from './model/verdict/verdict.ts';
+export type { Warning } from './model/verdict/warning.ts';
 export type { FaultName, LintResult, Report };
 export { ChaosError, InfrastructureError, InterruptedError, UsageError };
 
@@ -83,7 +83,7 @@ export async function run(options: RunOptions = {}): Promise<Report> {
     const { launch, newRunId } = await import('./run/launch.ts');
     const { lintSettings } = await import('./lint/reported.ts');
     const { stateDir } = await import('./platform/state-dir.ts');
-    const { planFrom } = await import('./run/setup/plan-from.ts');
+    const { planFrom } = await import('./source/plan-from.ts');
     const plan = await planFrom(setup.plan ?? null, flagsOf(setup), 'auto', signal);
     const { report, failure } = await launch(plan, {
       runId: newRunId(),

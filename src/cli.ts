@@ -3,8 +3,8 @@
 import { parseArguments } from './cli/arguments.ts';
 import { errorJson } from './cli/error-json.ts';
 import { describeError, InterruptedError, UsageError } from './model/errors.ts';
-import { printable, printableJson } from './model/printable.ts';
-import { exitCodes } from './model/verdict.ts';
+import { printable, printableJson } from './model/text/printable.ts';
+import { exitCodes } from './model/verdict/verdict.ts';
 import { exitProcess, flushOutput } from './platform/exit.ts';
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
 import { agentArgument } from './provider/embedded/agent-command.ts';
@@ -27,7 +27,7 @@ async function main(argv: readonly string[]): Promise<number> {
       return 0;
     }
     case 'run': {
-      const { planFrom } = await import('./run/setup/plan-from.ts');
+      const { planFrom } = await import('./source/plan-from.ts');
       const { runCommand } = await import('./cli/run-command.ts');
       const plan = await planFrom(invocation.planPath, invocation.flags, 'auto', abort.signal);
       return runCommand(plan, invocation, abort.signal);
@@ -37,7 +37,7 @@ async function main(argv: readonly string[]): Promise<number> {
       return lintCommand(invocation, abort.signal);
     }
     case 'suite': {
-      const { planFrom } = await import('./run/setup/plan-from.ts');
+      const { planFrom } = await import('./source/plan-from.ts');
       const { suiteCommand } = await import('./cli/suite-command.ts');
       const plan = await planFrom(invocation.planPath, invocation.flags, 'auto', abort.signal);
       return suiteCommand(plan, invocation, abort.signal);
@@ -47,9 +47,10 @@ async function main(argv: readonly string[]): Promise<number> {
       return planCommand(invocation, abort.signal);
     }
     case 'init': {
-      const { init } = await import('./cli/init/init.ts');
-      const { initText } = await import('./cli/init/init-text.ts');
-      const result = await init('.', invocation, abort.signal);
+      const { init } = await import('./init/init.ts');
+      const { initText } = await import('./init/init-text.ts');
+      const { checkPlan } = await import('./run/check-plan.ts');
+      const result = await init('.', { ...invocation, checkPlan }, abort.signal);
       process.stdout.write(invocation.json ? printableJson(result) : printable(initText(result)));
       return 0;
     }

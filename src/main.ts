@@ -2,7 +2,7 @@
 
 import { mainStep } from './action/main-step.ts';
 import { describeError, InterruptedError } from './model/errors.ts';
-import { printable } from './model/printable.ts';
+import { printable } from './model/text/printable.ts';
 import { exitProcess } from './platform/exit.ts';
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
 

@@ -1,6 +1,6 @@
 import { startGenerator } from './generator/generator.ts';
 import { describeError, UsageError } from './model/errors.ts';
-import { exitCodes } from './model/verdict.ts';
+import { exitCodes } from './model/verdict/verdict.ts';
 import { exitProcess } from './platform/exit.ts';
 import { sweepKeys } from './pod/data/key-sweep.ts';
 import { startExporter } from './pod/exporter.ts';

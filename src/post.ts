@@ -2,7 +2,7 @@
 
 import { postStep } from './action/post-step.ts';
 import { describeError, InterruptedError } from './model/errors.ts';
-import { printable } from './model/printable.ts';
+import { printable } from './model/text/printable.ts';
 import { exitProcess } from './platform/exit.ts';
 
 /** The last steps of a cancelled job get 5 minutes. Each undo has its own, shorter deadline. */

@@ -47,7 +47,7 @@ jobs:
       - name: The tests, as root for the namespaces of the embedded provider
         run: >-
           sudo env "PATH=$PATH" ${{ matrix.command }}
-          --no-skip --may-skip test/integration/valkey.test.ts
+          --no-skip --may-skip test/integration/topologies/valkey.test.ts
   test-kind:
     strategy:
       fail-fast: false

@@ -1,4 +1,4 @@
-import { type CheckId, checkIds, checkTraits } from '../../src/model/checks.ts';
+import { type CheckId, checkIds, checkTraits } from '../../src/model/verdict/checks.ts';
 import { topologyOf } from '../../src/topology/catalogue.ts';
 import { table } from './table.ts';
 

@@ -43,7 +43,7 @@ export function lintEntries(): string {
   return `${entries.join('')}\n`;
 }
 
-/** The heading is the bare id, because reports link to it (src/model/manual-link.ts). */
+/** The heading is the bare id, because reports link to it (src/model/text/manual-link.ts). */
 function entry(id: string, meaning: string, facts: Readonly<Record<string, string>>): string {
   const items = Object.entries(facts).map(([label, text]) => `- **${label}:** ${text}.\n`);
   return `\n### ${id}\n\n${prose(meaning)}.\n\n${items.join('')}`;

@@ -1,4 +1,4 @@
-import { markdownTable } from '../../src/report/tables.ts';
+import { markdownTable } from '../../src/report/tables/tables.ts';
 
 /** A Markdown table; the cells are Markdown already. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {

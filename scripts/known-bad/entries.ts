@@ -1,5 +1,5 @@
 import type { RecoveryMode } from '../../src/model/fault.ts';
-import type { CheckId } from '../../src/model/finding.ts';
+import type { CheckId } from '../../src/model/verdict/finding.ts';
 import type { BaseName } from './bases.ts';
 import * as auth from './cluster-auth-edits.ts';
 import * as cluster from './cluster-edits.ts';

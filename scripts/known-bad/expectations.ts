@@ -1,5 +1,5 @@
-import type { CheckId } from '../../src/model/finding.ts';
 import type { Report } from '../../src/model/report.ts';
+import type { CheckId } from '../../src/model/verdict/finding.ts';
 import { type ControlName, controls, type Entry, entries } from './entries.ts';
 
 export function failedChecks(report: Report | null): readonly CheckId[] {

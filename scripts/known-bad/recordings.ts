@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { judgeStored } from '../../src/cli/check-command.ts';
 import type { Report } from '../../src/model/report.ts';
-import { digestEvidence } from '../../src/run/evidence/evidence-files.ts';
+import { digestEvidence } from '../../src/stored/evidence-files.ts';
 import type { ControlName } from './entries.ts';
 
 type Files = Readonly<Record<string, string>>;

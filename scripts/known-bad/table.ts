@@ -1,4 +1,4 @@
-import { markdownTable } from '../../src/report/tables.ts';
+import { markdownTable } from '../../src/report/tables/tables.ts';
 import { failedChecks } from './expectations.ts';
 import type { Row } from './run.ts';
 

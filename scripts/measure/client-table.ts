@@ -1,6 +1,6 @@
 import type { Report } from '../../src/model/report.ts';
-import { faultCell } from '../../src/report/client-table.ts';
 import { escapedCell } from '../../src/report/markdown.ts';
+import { faultCell } from '../../src/report/tables/client-table.ts';
 import { table } from '../docs/table.ts';
 
 const begin = '<!-- measured:clients -->';

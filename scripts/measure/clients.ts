@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { judgeStored } from '../../src/cli/check-command.ts';
 import { describeError, UsageError } from '../../src/model/errors.ts';
-import { exitCodes } from '../../src/model/verdict.ts';
+import { exitCodes } from '../../src/model/verdict/verdict.ts';
 import { measuredClients, withMeasuredClients } from './client-table.ts';
 
 const root = join(import.meta.dirname, '../..');

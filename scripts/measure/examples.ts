@@ -12,7 +12,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { judgeStored } from '../../src/cli/check-command.ts';
 import { describeError, UsageError } from '../../src/model/errors.ts';
-import { exitCodes } from '../../src/model/verdict.ts';
+import { exitCodes } from '../../src/model/verdict/verdict.ts';
 import { measuredExamples, withMeasuredExamples } from './example-table.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -1,15 +1,15 @@
 import { isAbsolute, relative } from 'node:path';
 import { isFile } from '../kube/place.ts';
 import type { Position, UsageError } from '../model/errors.ts';
-import type { Finding } from '../model/finding.ts';
-import type { Fix } from '../model/fix.ts';
 import type { Report } from '../model/report.ts';
-import type { Warning } from '../model/warning.ts';
-import { diagnosticLines } from '../report/diagnostics-text.ts';
-import { fixLines } from '../report/fix-text.ts';
-import { lossOfPass } from '../report/losses.ts';
-import { writesLost } from '../report/rpo-answer.ts';
-import { adjustmentLines } from '../report/warning-text.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import type { Fix } from '../model/verdict/fix.ts';
+import type { Warning } from '../model/verdict/warning.ts';
+import { lossOfPass } from '../report/answers/losses.ts';
+import { writesLost } from '../report/answers/rpo-answer.ts';
+import { diagnosticLines } from '../report/text/diagnostics-text.ts';
+import { fixLines } from '../report/text/fix-text.ts';
+import { adjustmentLines } from '../report/text/warning-text.ts';
 import type { PlaceOf } from './manifest-place.ts';
 import { logAnnotation } from './step-log.ts';
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import * as core from '@actions/core';
 import { comparisonMarkdown } from '../report/compare/comparison-text.ts';
 import { usualThresholdPercent } from '../report/compare/previous-run.ts';
-import { compareFolders } from '../run/evidence/compare-folders.ts';
+import { compareFolders } from '../stored/compare-folders.ts';
 import { addToSummary } from './summary.ts';
 
 /**

@@ -2,7 +2,7 @@ import * as core from '@actions/core';
 import { UsageError } from '../model/errors.ts';
 import { parseSelection, type SuiteSelection } from '../model/suite.ts';
 import { type Part, parsePart } from '../model/suite-part.ts';
-import { type FailOn, parseFailOn } from '../model/warning.ts';
+import { type FailOn, parseFailOn } from '../model/verdict/warning.ts';
 import { parseBoolean } from '../plan/boolean.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
 import { appliesToSuite } from '../plan/suite-fields.ts';

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import * as core from '@actions/core';
 import { describeError, UsageError } from '../model/errors.ts';
-import { escapeControls } from '../model/printable.ts';
+import { escapeControls } from '../model/text/printable.ts';
 import { isInterrupted } from '../run/run.ts';
-import { planFrom } from '../run/setup/plan-from.ts';
+import { planFrom } from '../source/plan-from.ts';
 import { annotateUsageError } from './annotations.ts';
 import { changeStep } from './change/change-step.ts';
 import { defaultProvider } from './input-table.ts';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { positionOf } from '../kube/manifest-source.ts';
-import { loadManifests } from '../kube/manifests.ts';
 import type { Position } from '../model/errors.ts';
-import type { Finding } from '../model/finding.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import { loadManifests } from '../source/render/manifests.ts';
 
 /** Where a finding belongs in the user's manifests; null when that is not known. */
 export type PlaceOf = (finding: Finding) => Position | null;

@@ -2,9 +2,9 @@ import * as core from '@actions/core';
 import type { FaultRecord } from '../model/fault.ts';
 import { silentFromMs } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
+import { lostTally } from '../report/answers/tally.ts';
 import { timedFaults } from '../report/attempts.ts';
 import { lostWrites } from '../report/compare/figures.ts';
-import { lostTally } from '../report/tally.ts';
 
 /** Every output with its description, in the order of action.yml. */
 export const actionOutputs = {

@@ -1,5 +1,5 @@
 import * as core from '@actions/core';
-import { printable } from '../model/printable.ts';
+import { printable } from '../model/text/printable.ts';
 import { systemClock } from '../platform/clock.ts';
 import { type PollResult, waitFor } from '../platform/wait.ts';
 import type { Undo } from '../provider/provider.ts';

@@ -3,7 +3,7 @@ import * as core from '@actions/core';
 import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
-import type { Verdict } from '../model/verdict.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { summaryText } from '../report/summary-text.ts';

@@ -1,6 +1,6 @@
 import * as core from '@actions/core';
 import type { Plan } from '../model/plan.ts';
-import type { Verdict } from '../model/verdict.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
 
 /**
  * What `post` must know of `main`. It gets there even if `main` is killed, because the runner reads

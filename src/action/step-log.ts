@@ -1,6 +1,6 @@
 import * as core from '@actions/core';
 import { progressTime } from '../model/duration.ts';
-import { printable } from '../model/printable.ts';
+import { printable } from '../model/text/printable.ts';
 import type { Progress } from '../run/watch/progress.ts';
 
 /** Waits are long and logs are read afterwards, so the present status is logged only this often. */

@@ -1,11 +1,11 @@
 import { join, resolve } from 'node:path';
 import * as core from '@actions/core';
-import { exitCodeFor } from '../model/verdict.ts';
+import { exitCodeFor } from '../model/verdict/verdict.ts';
 import { usualThresholdPercent } from '../report/compare/previous-run.ts';
 import { usualNightGapMs } from '../report/trend/series.ts';
 import { trendText } from '../report/trend/trend-table.ts';
 import { headline, latestText } from '../report/trend/trend-words.ts';
-import { trendOfFolders, writeTrend } from '../run/evidence/trend-folders.ts';
+import { trendOfFolders, writeTrend } from '../stored/trend-folders.ts';
 import type { ActionInputs } from './inputs.ts';
 import { setOutputs } from './outputs.ts';
 import { logAnnotation, logText } from './step-log.ts';

@@ -1,5 +1,5 @@
-import type { Finding } from '../model/finding.ts';
-import type { Verdict } from '../model/verdict.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
 
 /**
  * Combines findings into one verdict: fail > inconclusive > pass. A failure that the plan's claims

@@ -1,5 +1,5 @@
-import { checkTraits } from '../model/checks.ts';
-import type { Finding } from '../model/finding.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import type { Finding } from '../model/verdict/finding.ts';
 import type { IndexedFault } from './run-index.ts';
 import type { Recovery } from './structure/convergence.ts';
 

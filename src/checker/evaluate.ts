@@ -2,7 +2,6 @@ import type { EventLines } from '../model/application/event-lines/event-lines.ts
 import type { WorkloadResult } from '../model/application/workload.ts';
 import type { FaultRecord } from '../model/fault.ts';
 import { areTogether, type FaultPlan, firstAttemptOf } from '../model/fault-step.ts';
-import { checkIds, type Finding } from '../model/finding.ts';
 import type {
   ClientResult,
   FailoverStatistics,
@@ -11,9 +10,9 @@ import type {
   StopModeComparison,
 } from '../model/report.ts';
 import type { EventLineResults } from '../model/schema/event-line-results.ts';
-import type { CheckVerdict, Verdict } from '../model/verdict.ts';
-import type { Warning } from '../model/warning.ts';
-import { diagnosisFor } from './applications/diagnosis.ts';
+import { checkIds, type Finding } from '../model/verdict/finding.ts';
+import type { CheckVerdict, Verdict } from '../model/verdict/verdict.ts';
+import type { Warning } from '../model/verdict/warning.ts';
 import { judgeLines } from './applications/event-lines/judge-lines.ts';
 import { finalStates, judgeApplications } from './applications/judge-applications.ts';
 import { type ProbeResult, probeResults } from './applications/probes/probe-results.ts';
@@ -25,6 +24,7 @@ import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
 import { withCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
+import { diagnosisFor } from './causes/service/diagnosis.ts';
 import { judgeClient } from './clients/judge-client.ts';
 import { compose } from './compose.ts';
 import { withAllowedLoss } from './data/allowed-loss.ts';
@@ -38,6 +38,7 @@ import { withGeneratorTotals } from './generators.ts';
 import { loadWithoutFault } from './guards/load.ts';
 import { withHeadline } from './headline.ts';
 import { indexEvidence } from './index-evidence.ts';
+import type { Analysis } from './load-analysis.ts';
 import { phaseUs } from './phases.ts';
 import { embeddedGaps } from './profile/embedded-gaps.ts';
 import { type Projection, project } from './profile/projection.ts';
@@ -59,7 +60,6 @@ import { decide } from './verdict/steps.ts';
 import { withSettingWarnings } from './warnings/settings.ts';
 import { warningsOf } from './warnings/warnings.ts';
 import { workloadOf } from './workloads/catalogue.ts';
-import type { Analysis } from './workloads/workload.ts';
 
 /** Everything that a report says about a run, computed from its evidence alone. */
 export interface Evaluation {

@@ -1,7 +1,7 @@
 /** Everything that may set a bad result aside, with the reasons that it clears and its bound. */
 import type { FaultClass } from '../model/fault.ts';
-import type { Doubt, Finding } from '../model/finding.ts';
-import { includesSubject, type Subject } from '../model/subject.ts';
+import type { Doubt, Finding } from '../model/verdict/finding.ts';
+import { includesSubject, type Subject } from '../model/verdict/subject.ts';
 
 /** Why a result is not a pass. */
 export type Reason =

@@ -1,7 +1,7 @@
 import { traitsOf } from '../fault/catalogue.ts';
-import { checkTraits } from '../model/checks.ts';
 import type { FaultClass, FaultName } from '../model/fault.ts';
-import type { CheckId, Finding } from '../model/finding.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import type { CheckId, Finding } from '../model/verdict/finding.ts';
 import { clears, reasonOf } from './excuses.ts';
 
 /** Whether a check is asked for after this fault. */

@@ -1,8 +1,8 @@
-import { checkTraits } from '../model/checks.ts';
 import { areTogether, faultId, firstAttemptOf, stepOfFault, stepsOf } from '../model/fault-step.ts';
-import type { CheckId, Finding } from '../model/finding.ts';
 import type { Plan } from '../model/plan.ts';
-import type { CheckVerdict } from '../model/verdict.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import type { CheckId, Finding } from '../model/verdict/finding.ts';
+import type { CheckVerdict } from '../model/verdict/verdict.ts';
 
 /** A failure that the plan expects. */
 interface Wanted {

@@ -1,6 +1,6 @@
-import { checkTraits } from '../model/checks.ts';
-import type { Finding } from '../model/finding.ts';
-import type { Symptom } from '../model/symptom.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import type { Symptom } from '../model/verdict/symptom.ts';
 import { livePods } from '../topology/state.ts';
 import { causes } from './causes/catalogue.ts';
 import { diagnose } from './diagnostics/diagnose.ts';

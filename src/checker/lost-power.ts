@@ -1,6 +1,6 @@
 import { traitsOf } from '../fault/catalogue.ts';
-import { domainOf } from '../model/placement.ts';
-import type { PodState } from '../model/pod.ts';
+import { domainOf } from '../model/kube/placement.ts';
+import type { PodState } from '../model/kube/pod.ts';
 import type { IndexedFault } from './run-index.ts';
 
 /** Whether the fault powered off the pod's node. Its targets are only the data servers there. */

@@ -1,5 +1,5 @@
-import { checkTraits } from '../model/checks.ts';
-import type { Finding } from '../model/finding.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import type { Finding } from '../model/verdict/finding.ts';
 import type { FaultAccount } from './availability/fault-account.ts';
 import { isClaimed } from './expectations.ts';
 import type { IndexedFault, RunIndex } from './run-index.ts';

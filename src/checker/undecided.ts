@@ -2,7 +2,7 @@ import { traitsOf } from '../fault/catalogue.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { FaultTarget } from '../model/fault.ts';
 import { firstAttemptOf, numberOf } from '../model/fault-step.ts';
-import type { CheckId } from '../model/finding.ts';
+import type { CheckId } from '../model/verdict/finding.ts';
 import { hostStalls, stalledUs } from '../rules/host-stall.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import { finalStates, judgeApplications } from './applications/judge-applications.ts';

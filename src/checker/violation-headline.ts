@@ -1,5 +1,5 @@
-import { quantity } from '../model/quantity.ts';
-import type { NodeName, Violation } from '../model/violation.ts';
+import { quantity } from '../model/text/quantity.ts';
+import type { NodeName, Violation } from '../model/verdict/violation.ts';
 
 /** Whether the pod had this address, `HOST:PORT`, right before the fault. */
 export type WasAddressOf = (pod: string | null, address: string) => boolean;

@@ -1,10 +1,10 @@
 import { parseDurationMs } from '../model/duration.ts';
 import { UsageError } from '../model/errors.ts';
 import type { TopologyName } from '../model/plan.ts';
-import { didYouMean } from '../model/suggestion.ts';
 import { parseSelection, type SuiteSelection } from '../model/suite.ts';
 import { type Part, parsePart } from '../model/suite-part.ts';
-import { type FailOn, parseFailOn } from '../model/warning.ts';
+import { didYouMean } from '../model/text/suggestion.ts';
+import { type FailOn, parseFailOn } from '../model/verdict/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
 import {
   type CommandName,

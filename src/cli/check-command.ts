@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { printableJson } from '../model/printable.ts';
 import type { Report } from '../model/report.ts';
-import { exitCodeFor } from '../model/verdict.ts';
-import type { FailOn } from '../model/warning.ts';
+import { printableJson } from '../model/text/printable.ts';
+import { exitCodeFor } from '../model/verdict/verdict.ts';
+import type { FailOn } from '../model/verdict/warning.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
 import { reportFiles } from '../report/summary-text.ts';
-import { readStoredReport } from '../run/evidence/stored-reports.ts';
-import { judgeAgain } from '../run/stored/judge-stored.ts';
-import { isSuiteFolder, judgeSuiteAgain } from '../run/stored/judge-suite.ts';
+import { judgeAgain } from '../stored/judge-stored.ts';
+import { isSuiteFolder, judgeSuiteAgain } from '../stored/judge-suite.ts';
+import { readStoredReport } from '../stored/stored-reports.ts';
 import { printSuite, printSummary } from './print-summary.ts';
 
 /**

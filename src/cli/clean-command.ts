@@ -1,5 +1,5 @@
-import { printable, printableJson } from '../model/printable.ts';
-import { exitCodes } from '../model/verdict.ts';
+import { printable, printableJson } from '../model/text/printable.ts';
+import { exitCodes } from '../model/verdict/verdict.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { claimForCleaning, findJournals, journalDir } from '../run/undo/journal.ts';
 import { undoJournal } from '../run/undo/undo-journal.ts';

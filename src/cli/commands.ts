@@ -1,6 +1,6 @@
 import { topologyNames } from '../model/plan.ts';
 import { batteryIds } from '../model/suite.ts';
-import { failOnLevels, lintFailOnLevels } from '../model/warning.ts';
+import { failOnLevels, lintFailOnLevels } from '../model/verdict/warning.ts';
 import { planField, planFieldIds } from '../plan/fields.ts';
 import type { PlanFieldId } from '../plan/plan-values.ts';
 import { sourceFieldIds } from '../plan/source-fields.ts';

@@ -1,5 +1,5 @@
-import { printable, printableJson } from '../model/printable.ts';
-import { exitCodes, type Verdict } from '../model/verdict.ts';
+import { printable, printableJson } from '../model/text/printable.ts';
+import { exitCodes, type Verdict } from '../model/verdict/verdict.ts';
 import { worst } from '../report/compare/compare.ts';
 import {
   comparisonMarkdown,
@@ -8,8 +8,8 @@ import {
   sideBySideText,
 } from '../report/compare/comparison-text.ts';
 import { escapedCell } from '../report/markdown.ts';
-import { type Compared, compareSetups, type Folders } from '../run/evidence/compare-folders.ts';
-import { compareSuites, involvesSuite } from '../run/evidence/compare-suites.ts';
+import { type Compared, compareSetups, type Folders } from '../stored/compare-folders.ts';
+import { compareSuites, involvesSuite } from '../stored/compare-suites.ts';
 
 interface Invocation extends Folders {
   readonly markdown: boolean;

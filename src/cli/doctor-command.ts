@@ -1,4 +1,4 @@
-import { exitCodes } from '../model/verdict.ts';
+import { exitCodes } from '../model/verdict/verdict.ts';
 import { runProcess } from '../platform/process.ts';
 import { findProgram } from '../provider/embedded/agent/image/tools.ts';
 import { probeEmbedded } from '../provider/embedded/probe.ts';

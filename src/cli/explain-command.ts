@@ -3,10 +3,10 @@ import { type Advice, variants } from '../checker/fixes/advice.ts';
 import { warningCatalogue } from '../checker/warnings/catalogue.ts';
 import { lintRules } from '../lint/catalogue.ts';
 import { severityText } from '../lint/severity.ts';
-import { checkIds, checkTraits } from '../model/checks.ts';
 import { UsageError } from '../model/errors.ts';
-import { closestName } from '../model/suggestion.ts';
-import { fixLines } from '../report/fix-text.ts';
+import { closestName } from '../model/text/suggestion.ts';
+import { checkIds, checkTraits } from '../model/verdict/checks.ts';
+import { fixLines } from '../report/text/fix-text.ts';
 
 interface Topic {
   readonly id: string;

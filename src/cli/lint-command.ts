@@ -2,9 +2,9 @@ import { failsOn } from '../lint/gate.ts';
 import { lint } from '../lint/lint.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { lintText, totalLines } from '../lint/text.ts';
-import { printable, printableJson } from '../model/printable.ts';
-import { exitCodes } from '../model/verdict.ts';
-import type { FailOn } from '../model/warning.ts';
+import { printable, printableJson } from '../model/text/printable.ts';
+import { exitCodes } from '../model/verdict/verdict.ts';
+import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 
 interface LintInvocation {

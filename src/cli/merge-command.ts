@@ -1,19 +1,19 @@
 import { describeError, WriteError } from '../model/errors.ts';
-import { printable, printableJson } from '../model/printable.ts';
 import type { Report } from '../model/report.ts';
-import { exitCodeFor, exitCodes } from '../model/verdict.ts';
-import type { FailOn } from '../model/warning.ts';
-import { verdictText } from '../report/losses.ts';
+import { printable, printableJson } from '../model/text/printable.ts';
+import { exitCodeFor, exitCodes } from '../model/verdict/verdict.ts';
+import type { FailOn } from '../model/verdict/warning.ts';
+import { verdictText } from '../report/answers/losses.ts';
 import { type MergedReport, mergeReports } from '../report/merge/merge.ts';
 import { mergeParts, type PartResult } from '../report/merge/merge-parts.ts';
 import { lossOfPasses } from '../report/merge/merged-answers.ts';
 import { countsText, mergedMarkdown } from '../report/merge/merged-markdown.ts';
 import { mergedPage } from '../report/merge/merged-page.ts';
-import { failoverLines } from '../report/statistics-lines.ts';
-import { warningLines } from '../report/warning-text.ts';
-import { partsBelow, writeMergedSuite } from '../run/evidence/part-folders.ts';
-import { openReportFolder } from '../run/evidence/report-folder.ts';
-import { refuseInputs, reportsBelow } from '../run/evidence/stored-reports.ts';
+import { failoverLines } from '../report/text/statistics-lines.ts';
+import { warningLines } from '../report/text/warning-text.ts';
+import { partsBelow, writeMergedSuite } from '../stored/part-folders.ts';
+import { openReportFolder } from '../stored/report-folder.ts';
+import { refuseInputs, reportsBelow } from '../stored/stored-reports.ts';
 import { paint } from './colour.ts';
 import { printSuite } from './print-summary.ts';
 

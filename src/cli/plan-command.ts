@@ -1,20 +1,20 @@
 import { upgradeWarnings } from '../lint/next-release.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
-import { printable, printableJson } from '../model/printable.ts';
+import { printable, printableJson } from '../model/text/printable.ts';
 import { formatPlan } from '../plan/format.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
+import { hideChartSecrets } from '../redact/chart-secrets.ts';
+import { withSafeProbeNames } from '../redact/probe-secrets.ts';
 import { hiddenValuesComment } from '../report/replay.ts';
-import { withSafeProbeNames } from '../run/applications/probes/hide-secrets.ts';
 import { checkPlan } from '../run/check-plan.ts';
-import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
 import { hidingSecretsOf } from '../run/evidence/records.ts';
 import { expectedServerLines } from '../run/find/found-text.ts';
 import { livePlan } from '../run/find/live-plan.ts';
-import { releaseRemarks } from '../run/setup/chart/render-plan-chart.ts';
-import { planFrom } from '../run/setup/plan-from.ts';
-import { selectionRemarks } from '../run/setup/select/plan-selection.ts';
-import type { PreparedStep } from '../run/setup/steps/prepare-steps.ts';
+import { releaseRemarks } from '../source/helm/render-plan-chart.ts';
+import { planFrom } from '../source/plan-from.ts';
+import type { PreparedStep } from '../source/prepare-steps.ts';
+import { selectionRemarks } from '../source/select/plan-selection.ts';
 
 export interface PlanInvocation {
   readonly planPath: string | null;

@@ -1,5 +1,5 @@
-import { printable } from '../model/printable.ts';
 import type { SuiteReport } from '../model/suite.ts';
+import { printable } from '../model/text/printable.ts';
 import { suiteLines } from '../report/suite/suite-table.ts';
 import { summaryLines } from '../report/summary-text.ts';
 import { paint } from './colour.ts';

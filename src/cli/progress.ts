@@ -1,5 +1,5 @@
 import { formatMs, progressTime } from '../model/duration.ts';
-import { printable } from '../model/printable.ts';
+import { printable } from '../model/text/printable.ts';
 import type { Awaited, Progress } from '../run/watch/progress.ts';
 import { paint } from './colour.ts';
 

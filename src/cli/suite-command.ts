@@ -1,9 +1,9 @@
 import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
-import { printableJson } from '../model/printable.ts';
 import type { SuiteSelection } from '../model/suite.ts';
 import type { Part } from '../model/suite-part.ts';
-import { exitCodeFor, exitCodes } from '../model/verdict.ts';
+import { printableJson } from '../model/text/printable.ts';
+import { exitCodeFor, exitCodes } from '../model/verdict/verdict.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { newRunId } from '../run/launch.ts';

@@ -1,9 +1,9 @@
-import { printable, printableJson } from '../model/printable.ts';
-import { exitCodeFor } from '../model/verdict.ts';
-import type { FailOn } from '../model/warning.ts';
+import { printable, printableJson } from '../model/text/printable.ts';
+import { exitCodeFor } from '../model/verdict/verdict.ts';
+import type { FailOn } from '../model/verdict/warning.ts';
 import type { TrendOptions } from '../report/trend/trend.ts';
 import { trendMarkdown, trendText } from '../report/trend/trend-table.ts';
-import { trendOfFolders, writeTrend } from '../run/evidence/trend-folders.ts';
+import { trendOfFolders, writeTrend } from '../stored/trend-folders.ts';
 
 export interface TrendInvocation extends TrendOptions {
   readonly reportDirs: readonly string[];

@@ -1,9 +1,9 @@
 import type { Resize } from '../model/event/fault.ts';
 import type { FaultClass, FaultName, FaultTarget, HoldMode } from '../model/fault.ts';
-import type { CheckId } from '../model/finding.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Aims, Draw, TargetSpec } from '../model/target.ts';
+import type { CheckId } from '../model/verdict/finding.ts';
 import type { Random } from '../platform/random.ts';
 import type { DisturbanceProof, PodRef } from '../provider/disturbance.ts';
 import type { Capability, Provider } from '../provider/provider.ts';

@@ -1,5 +1,5 @@
 import type { FaultTarget } from '../model/fault.ts';
-import { quantity } from '../model/quantity.ts';
+import { quantity } from '../model/text/quantity.ts';
 import { podUidOf, type WorldState } from '../topology/state.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { FaultTraits } from './fault.ts';

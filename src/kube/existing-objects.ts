@@ -1,4 +1,4 @@
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 
 /** The kinds that show what runs in a namespace. */
 export const existingKinds: readonly string[] = [

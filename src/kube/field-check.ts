@@ -1,6 +1,6 @@
 import { describeValue, isMap, type JsonMap } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
-import { didYouMean } from '../model/suggestion.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { didYouMean } from '../model/text/suggestion.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import { type ApiField, apiType, apiValues } from './api-schema.ts';
 import { objectError } from './manifest-source.ts';

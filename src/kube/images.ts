@@ -1,6 +1,6 @@
 import { UsageError } from '../model/errors.ts';
 import { asList, asMap, isMap, valueAt } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import { type ImageName, isProgramPath, parseImageName } from './image-name.ts';
 import { withSourceOf } from './manifest-source.ts';
 import { podTemplatePath, withImages } from './pod-template.ts';

@@ -1,6 +1,6 @@
 import { UsageError } from '../model/errors.ts';
 import { asList, asMap, changeAt, isMap, type JsonMap } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import {
   chartOriginOf,
   formatPosition,

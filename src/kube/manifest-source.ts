@@ -1,6 +1,6 @@
 import { type Position, UsageError } from '../model/errors.ts';
-import type { Place } from '../model/fix.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { Place } from '../model/verdict/fix.ts';
 import type { YamlDocument, YamlPath } from '../model/yaml/document.ts';
 
 interface Source {

@@ -7,7 +7,7 @@ import {
   isMap,
   type JsonMap,
 } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import { parseYaml, type YamlDocument, type YamlPath } from '../model/yaml/document.ts';
 import {
   formatPosition,

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
-import type { Place } from '../model/fix.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { Place } from '../model/verdict/fix.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import { type ChartOrigin, chartOriginOf, objectName, positionOf } from './manifest-source.ts';
 

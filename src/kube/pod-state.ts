@@ -1,6 +1,6 @@
 import { asList, asMap, asText, isMap, type JsonMap } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
-import type { ContainerState, PodState } from '../model/pod.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { ContainerState, PodState } from '../model/kube/pod.ts';
 
 const phases: readonly PodState['phase'][] = [
   'Pending',

@@ -1,5 +1,5 @@
 import { asList, asMap, changeAt, isMap, type JsonMap, valueAt } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 
 /** Where each kind has its pod template (metadata and spec); `[]` for a Pod itself. */
 const templatePaths: readonly (readonly string[])[] = [

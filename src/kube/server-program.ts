@@ -1,5 +1,5 @@
 import { asList, asMap, changeAt } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import { parseImageName } from './image-name.ts';
 import { withSourceOf } from './manifest-source.ts';
 import { podTemplatePath } from './pod-template.ts';

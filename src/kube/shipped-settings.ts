@@ -1,6 +1,6 @@
 import { InfrastructureError, UsageError } from '../model/errors.ts';
 import { asMap, changeAt } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import { withSourceOf } from './manifest-source.ts';
 
 /** The line with the timeout in redis.conf or sentinel.conf. */

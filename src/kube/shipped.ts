@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { SetupPlan, TopologyName } from '../model/plan.ts';
 import { issueServingCertificate } from '../platform/certificates.ts';
 import { parseManifests } from './manifest-text.ts';

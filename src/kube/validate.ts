@@ -1,5 +1,5 @@
 import { isMap } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import { apiType, properApiVersion, typeOfKind } from './api-schema.ts';
 import { checkFields } from './field-check.ts';
 import { objectError } from './manifest-source.ts';

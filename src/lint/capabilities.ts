@@ -1,9 +1,9 @@
-import { rendersCharts } from '../kube/render/kustomize-tree.ts';
 import { hasChart, type Plan } from '../model/plan.ts';
 import { providerTraits } from '../model/provider-traits.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
-import { chartCapabilities } from '../run/setup/chart-capabilities.ts';
-import type { Where } from '../run/setup/source.ts';
+import { rendersCharts } from '../source/render/kustomize-tree.ts';
+import type { Where } from '../source/source.ts';
+import { chartCapabilities } from '../source/target/chart-capabilities.ts';
 
 /**
  * What a run on this provider would tell its charts about Kubernetes. Lint asks no cluster, so the

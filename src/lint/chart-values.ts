@@ -1,12 +1,12 @@
-import { valueThatSets } from '../kube/helm/value-match.ts';
-import { provenValue } from '../kube/helm/value-probe.ts';
 import { chartOriginOf, objectName } from '../kube/manifest-source.ts';
 import { placeInChart } from '../kube/place.ts';
-import type { Origin } from '../kube/server/pod.ts';
 import { UsageError } from '../model/errors.ts';
-import type { Place } from '../model/fix.ts';
 import { canonicalJson } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { Place } from '../model/verdict/fix.ts';
+import { valueThatSets } from '../source/helm/value-match.ts';
+import { provenValue } from '../source/helm/value-probe.ts';
+import type { Origin } from '../source/server/pod.ts';
 import { type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
 

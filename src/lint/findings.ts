@@ -1,11 +1,11 @@
 import { objectError } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
-import type { Origin } from '../kube/server/pod.ts';
-import type { Place } from '../model/fix.ts';
-import type { KubeObject } from '../model/kube-object.ts';
-import { didYouMean } from '../model/suggestion.ts';
-import { declaredServer } from '../run/find/declared-servers.ts';
-import { serverWorkloads } from '../run/setup/servers/workloads.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { didYouMean } from '../model/text/suggestion.ts';
+import type { Place } from '../model/verdict/fix.ts';
+import { declaredServer } from '../source/parts/declared-servers.ts';
+import { serverWorkloads } from '../source/parts/workloads.ts';
+import type { Origin } from '../source/server/pod.ts';
 import { lintRules } from './catalogue.ts';
 import { fixWriter } from './own-fix.ts';
 import type { LintFinding, LintResult } from './result.ts';

@@ -1,4 +1,4 @@
-import type { FailOn } from '../model/warning.ts';
+import type { FailOn } from '../model/verdict/warning.ts';
 import type { LintResult } from './result.ts';
 
 /** Whether the findings fail the command. With `failure`, the default, none does. */

@@ -1,28 +1,28 @@
 import { basename, dirname, join } from 'node:path';
-import { releaseHint } from '../kube/gitops/as-manifests.ts';
 import { positionOf } from '../kube/manifest-source.ts';
 import { isFile } from '../kube/place.ts';
-import { kustomizationNames } from '../kube/render/kustomize-words.ts';
+import { UsageError } from '../model/errors.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { isShipped, type Plan } from '../model/plan.ts';
+import { emptySource, type PlanSource } from '../plan/plan-source.ts';
+import { sourceFieldIds } from '../plan/source-fields.ts';
+import { hideChartSecrets } from '../redact/chart-secrets.ts';
+import { redactor } from '../redact/redact.ts';
+import { secretsOf } from '../redact/secrets.ts';
+import { releaseHint } from '../source/gitops/as-manifests.ts';
+import { releaseRemarks } from '../source/helm/render-plan-chart.ts';
+import { requireConfigMaps } from '../source/login/secret-references.ts';
+import { serverWorkloads } from '../source/parts/workloads.ts';
+import { planFrom, readPlan } from '../source/plan-from.ts';
+import { prepareSteps } from '../source/prepare-steps.ts';
+import { kustomizationNames } from '../source/render/kustomize-words.ts';
+import { selectionRemarks } from '../source/select/plan-selection.ts';
 import {
   refuseUnsupported,
   unsupportedRemarks,
   unsupportedServers,
-} from '../kube/server/unsupported.ts';
-import { UsageError } from '../model/errors.ts';
-import type { KubeObject } from '../model/kube-object.ts';
-import { isShipped, type Plan } from '../model/plan.ts';
-import { emptySource, type PlanSource } from '../plan/plan-source.ts';
-import { sourceFieldIds } from '../plan/source-fields.ts';
-import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
-import { redactor } from '../run/evidence/redact.ts';
-import { secretsOf } from '../run/evidence/secrets.ts';
-import { releaseRemarks } from '../run/setup/chart/render-plan-chart.ts';
-import { requireConfigMaps } from '../run/setup/login/secret-references.ts';
-import { planFrom, readPlan } from '../run/setup/plan-from.ts';
-import { selectionRemarks } from '../run/setup/select/plan-selection.ts';
-import { serverWorkloads } from '../run/setup/servers/workloads.ts';
-import { objectsOf, type Source } from '../run/setup/source.ts';
-import { prepareSteps } from '../run/setup/steps/prepare-steps.ts';
+} from '../source/server/unsupported.ts';
+import { objectsOf, type Source } from '../source/source.ts';
 import { capabilitiesFor } from './capabilities.ts';
 import { lintWithChartValues } from './chart-values.ts';
 import { confirmCommand, type LintInput } from './confirm-command.ts';

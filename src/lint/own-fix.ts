@@ -1,7 +1,7 @@
 import { tailored } from '../checker/fixes/tailor.ts';
-import type { Fix } from '../model/fix.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
-import { serverFacts } from '../run/setup/server-facts.ts';
+import type { Fix } from '../model/verdict/fix.ts';
+import { serverFacts } from '../source/server-facts.ts';
 import { type LintRule, type Problem, wordsOf } from './rule.ts';
 import type { Subject } from './subject.ts';
 

@@ -1,12 +1,12 @@
 /** The rules about settings, applied to what the running servers report. */
 import { placeOf } from '../kube/place.ts';
-import type { Setting } from '../kube/server/settings.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import {
   isSettingRule,
   type ReportedSettings,
   type SettingFinding,
 } from '../model/setting-rules.ts';
+import type { Setting } from '../source/server/settings.ts';
 import { lintRules } from './catalogue.ts';
 import { ignoreAnnotation } from './findings.ts';
 import { fixWriter } from './own-fix.ts';

@@ -1,4 +1,4 @@
-import type { Fix, Place } from '../model/fix.ts';
+import type { Fix, Place } from '../model/verdict/fix.ts';
 
 /** `error`: the set-up cannot start, or fails a default run. */
 export type Severity = 'error' | 'warning';

@@ -1,6 +1,6 @@
-import type { Origin } from '../kube/server/pod.ts';
-import type { Server } from '../kube/server/server.ts';
-import type { Fix, Snippet } from '../model/fix.ts';
+import type { Fix, Snippet } from '../model/verdict/fix.ts';
+import type { Origin } from '../source/server/pod.ts';
+import type { Server } from '../source/server/server.ts';
 import type { Severity } from './result.ts';
 import type { ConditionalSeverity } from './severity.ts';
 import type { Subject } from './subject.ts';

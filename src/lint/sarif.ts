@@ -2,10 +2,10 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describeError, UsageError } from '../model/errors.ts';
-import type { Place } from '../model/fix.ts';
-import { manualLink } from '../model/manual-link.ts';
+import { manualLink } from '../model/text/manual-link.ts';
+import type { Place } from '../model/verdict/fix.ts';
 import { toolVersion } from '../platform/tool-version.ts';
-import { fixLines } from '../report/fix-text.ts';
+import { fixLines } from '../report/text/fix-text.ts';
 import { lintRules } from './catalogue.ts';
 import type { LintResult } from './result.ts';
 

@@ -1,4 +1,4 @@
-import { computed } from '../kube/server/shell.ts';
+import { computed } from '../source/server/shell.ts';
 
 const command = /^(?:\/((?:[^/\\]|\\.)*)\/\s*)?s([^\w\s\\])(.*)$/;
 const classes: Readonly<Record<string, string>> = {

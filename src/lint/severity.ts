@@ -1,13 +1,13 @@
 /** The severities that depend on the set-up. Where the manifests do not decide, it is a warning. */
-import { crlfFiles } from '../kube/crlf-scripts.ts';
+import { crlfFiles } from '../source/render/crlf-scripts.ts';
 import {
   ephemeralFolder,
   rulesThatWrite,
   unexpandedDirectives,
   unnamedPods,
-} from '../kube/server/mistakes.ts';
-import { settingValue } from '../kube/server/server.ts';
-import { traceHandler } from '../kube/server/trace.ts';
+} from '../source/server/mistakes.ts';
+import { settingValue } from '../source/server/server.ts';
+import { traceHandler } from '../source/server/trace.ts';
 import type { Severity } from './result.ts';
 import { isReplicated, type Subject } from './subject.ts';
 

@@ -1,7 +1,7 @@
-import { namespacesIn, type Server, serversOf, settingValue } from '../kube/server/server.ts';
 import { asMap } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
-import { hasLabels, serviceLabels } from '../model/label-selector.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { hasLabels, serviceLabels } from '../model/kube/label-selector.ts';
+import { namespacesIn, type Server, serversOf, settingValue } from '../source/server/server.ts';
 
 /** A server with its relations to the other objects, which rules look up in constant time. */
 export interface Subject extends Server {

@@ -1,5 +1,5 @@
-import { fixLines, placeText } from '../report/fix-text.ts';
-import { plural } from '../report/plural.ts';
+import { fixLines, placeText } from '../report/text/fix-text.ts';
+import { plural } from '../report/text/plural.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
 /** What follows a finding's message: its fix, and how to confirm it. */

@@ -1,4 +1,4 @@
-import type { Fix } from './fix.ts';
+import type { Fix } from './verdict/fix.ts';
 
 /** The lint rules that a run also applies to the settings that its servers report. */
 export const settingRuleIds = [

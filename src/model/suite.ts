@@ -1,9 +1,9 @@
 import { parseDurationMs } from './duration.ts';
 import { UsageError } from './errors.ts';
 import type { FaultName, HoldMode } from './fault.ts';
-import { didYouMean } from './suggestion.ts';
-import type { Verdict } from './verdict.ts';
-import type { Warning } from './warning.ts';
+import { didYouMean } from './text/suggestion.ts';
+import type { Verdict } from './verdict/verdict.ts';
+import type { Warning } from './verdict/warning.ts';
 
 /** One row of the suite. */
 export interface BatteryEntry {

@@ -1,7 +1,7 @@
 import { unknownOptionText } from '../model/client/catalogue.ts';
 import { clientNames } from '../model/client/library.ts';
 import { type ClientPlan, clientText } from '../model/plan.ts';
-import { didYouMean } from '../model/suggestion.ts';
+import { didYouMean } from '../model/text/suggestion.ts';
 import type { Origins } from './consistency.ts';
 import { itemError } from './plan-source.ts';
 import type { PlanValues } from './plan-values.ts';

@@ -1,6 +1,6 @@
 import { UsageError } from '../model/errors.ts';
 import { isMap } from '../model/json-value.ts';
-import { closestName } from '../model/suggestion.ts';
+import { closestName } from '../model/text/suggestion.ts';
 import { parseYaml, type YamlDocument } from '../model/yaml/document.ts';
 import { apiVersion, planField, planFieldIds } from './fields.ts';
 import { type Origin, type PlanSource, valueError } from './plan-source.ts';

@@ -1,4 +1,4 @@
-import { maxZones } from '../model/placement.ts';
+import { maxZones } from '../model/kube/placement.ts';
 import { exposables, providerNames } from '../model/plan.ts';
 import { choice, duration, integer, listOf, text } from './codec/codec.ts';
 import { annotations, sourceRange } from './codec/services.ts';

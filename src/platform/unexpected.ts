@@ -1,5 +1,5 @@
 import { describeError, InfrastructureError } from '../model/errors.ts';
-import { printable } from '../model/printable.ts';
+import { printable } from '../model/text/printable.ts';
 import { exitProcess } from './exit.ts';
 
 /** All deadlines for healing are shorter, so after this it will not happen any more. */

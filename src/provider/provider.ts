@@ -1,5 +1,5 @@
-import type { KubeObject } from '../model/kube-object.ts';
-import type { LogReader } from '../model/log-read.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { LogReader } from '../model/kube/log-read.ts';
 import type { ProviderName } from '../model/plan.ts';
 import type { ProviderTraits } from '../model/provider-traits.ts';
 import type { ProcessResult } from '../platform/process.ts';

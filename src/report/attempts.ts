@@ -1,6 +1,6 @@
 import type { FaultRecord } from '../model/fault.ts';
-import type { Finding } from '../model/finding.ts';
 import type { Report } from '../model/report.ts';
+import type { Finding } from '../model/verdict/finding.ts';
 
 export const attemptsTitle = 'Repeated faults';
 

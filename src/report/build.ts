@@ -1,9 +1,9 @@
 import type { Evaluation } from '../checker/evaluate.ts';
 import { ofKind } from '../checker/run-index.ts';
 import type { RunEvent } from '../model/event.ts';
-import { checkIds } from '../model/finding.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Environment, PhaseTime, Report, TimeShares } from '../model/report.ts';
+import { checkIds } from '../model/verdict/finding.ts';
 
 /** What a report is made of. */
 interface ReportInput {

@@ -1,7 +1,7 @@
 import { unknownCause } from '../checker/causes/catalogue.ts';
 import { reasonsOf } from '../checker/compose.ts';
-import type { Finding } from '../model/finding.ts';
 import type { Report } from '../model/report.ts';
+import type { Finding } from '../model/verdict/finding.ts';
 
 /** One cause with all the checks that failed because of it. */
 interface Cause {

@@ -1,7 +1,7 @@
-import { checkTraits } from '../model/checks.ts';
-import type { CheckId } from '../model/finding.ts';
 import type { Report } from '../model/report.ts';
-import { duplicateTally, lostTally } from './tally.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import type { CheckId } from '../model/verdict/finding.ts';
+import { duplicateTally, lostTally } from './answers/tally.ts';
 
 /** What the passed checks of an inconclusive run prove all the same; null when nothing. */
 export function decidedText(report: Report): string | null {

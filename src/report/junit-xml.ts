@@ -1,7 +1,7 @@
-import type { Finding } from '../model/finding.ts';
 import { type Report, standInCaveat } from '../model/report.ts';
-import { diagnosticLines } from './diagnostics-text.ts';
-import { injectedFaults } from './fault-text.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import { diagnosticLines } from './text/diagnostics-text.ts';
+import { injectedFaults } from './text/fault-text.ts';
 
 /**
  * junit.xml: one test suite for the run and one for each fault, with a test case for each check. A

@@ -1,4 +1,4 @@
-import { escapeControls } from '../model/printable.ts';
+import { escapeControls } from '../model/text/printable.ts';
 
 /** GitHub accepts 1 MiB for a job summary. */
 const maxBytes = 900_000;

@@ -1,7 +1,7 @@
 import type { FaultRecord } from '../model/fault.ts';
 import { silentFromMs } from '../model/fault.ts';
-import { modeName } from './fault-text.ts';
 import type { RateSlices } from './rate-slices.ts';
+import { modeName } from './text/fault-text.ts';
 
 /**
  * One fault as a Gantt chart that GitHub draws in a job summary; '' when the fault was not

@@ -1,5 +1,5 @@
-import { hasRedactionMark } from '../model/hidden-values.ts';
 import type { Plan } from '../model/plan.ts';
+import { hasRedactionMark } from '../model/text/hidden-values.ts';
 
 /** How to run the plan of a report again. */
 export interface Replay {

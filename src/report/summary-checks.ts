@@ -1,9 +1,9 @@
-import type { Finding } from '../model/finding.ts';
+import type { Finding } from '../model/verdict/finding.ts';
 import { escapedCell as cell, folded } from './markdown.ts';
-import { plural } from './plural.ts';
-import { markdownTable } from './tables.ts';
+import { markdownTable } from './tables/tables.ts';
+import { plural } from './text/plural.ts';
+import { adjustmentLines } from './text/warning-text.ts';
 import { markedVerdict } from './verdict-marks.ts';
-import { adjustmentLines } from './warning-text.ts';
 
 /** Lines of evidence of one check. */
 const maxLines = 40;

@@ -1,4 +1,4 @@
-import type { Verdict } from '../model/verdict.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
 
 /** The symbol of each verdict in Markdown. */
 export const verdictMarks: Readonly<Record<Verdict, string>> = {

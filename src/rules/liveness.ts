@@ -1,5 +1,5 @@
 import { asList, asMap, asText, type JsonMap } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 
 /** A liveness probe that has not yet given a result for the current state. */
 export interface PendingProbe {

@@ -2,8 +2,8 @@
 import type { RefusedStartEvent } from '../model/event/lifecycle.ts';
 import type { RunEvent } from '../model/event.ts';
 import { asList, asMap, type JsonMap } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube-object.ts';
-import { isOperatorOwned, type PodState } from '../model/pod.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { isOperatorOwned, type PodState } from '../model/kube/pod.ts';
 import { unresolvedDirectives, withoutColours, withoutPrefix } from './log-lines.ts';
 
 /** Why one instance of a container refused to start. */

@@ -1,5 +1,5 @@
 import type { AllowanceEvent } from '../model/event/kube.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 
 /** How long healthy pods may take to be ready according to their manifests, ms. */
 export type StartAllowance = Omit<AllowanceEvent, 'kind'>;

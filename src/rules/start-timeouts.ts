@@ -1,5 +1,5 @@
+import type { ContainerState } from '../model/kube/pod.ts';
 import type { ProviderName } from '../model/plan.ts';
-import type { ContainerState } from '../model/pod.ts';
 import { providerTraits } from '../model/provider-traits.ts';
 
 /** The kubelet retries after 10 s (images) or a second (objects), so an error must outlast that. */

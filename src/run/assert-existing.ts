@@ -1,6 +1,7 @@
 import { DeadlineError } from '../model/errors.ts';
 import type { NodeView } from '../model/view.ts';
 import { assertOnlyWindowMs, steadyMs } from '../rules/observation-windows.ts';
+import { missingPods } from '../source/parts/wanted-pods.ts';
 import { livePods } from '../topology/state.ts';
 import {
   type ObservedContext,
@@ -8,7 +9,7 @@ import {
   SetupBroken,
   type TopologyContext,
 } from './context.ts';
-import { probeUnauthenticated } from './fault/auth-probe.ts';
+import { probeUnauthenticated } from './fault/recovery/auth-probe.ts';
 import { probeOtherPorts, refuseProxies } from './find/ask-servers.ts';
 import { refuseCrowdedPods } from './find/crowded-pods.ts';
 import { discoveredServersText } from './find/found-text.ts';
@@ -16,7 +17,6 @@ import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
 import { phase } from './phase.ts';
 import { measureRates } from './profile/measure-rates.ts';
 import { recordProfiles } from './profile/record-profiles.ts';
-import { missingPods } from './setup/servers/wanted-pods.ts';
 import type { Watching } from './setup/start/deploy.ts';
 import { detectTopology } from './setup/start/detect-topology.ts';
 import { recordPlacement } from './setup/start/placement.ts';

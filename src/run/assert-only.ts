@@ -1,7 +1,7 @@
 import type { Expectation } from '../topology/topology.ts';
 import type { TopologyContext } from './context.ts';
-import { timingOf } from './fault/fault-timing.ts';
 import { awaitHealthy, awaitSteadyPods } from './setup/start/settle.ts';
+import { timingOf } from './watch/fault-timing.ts';
 
 /**
  * Observes for as long as the structural checks need and changes nothing: no key is written and no

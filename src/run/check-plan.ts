@@ -1,15 +1,15 @@
-import { crlfWarnings } from '../kube/crlf-scripts.ts';
-import { unsupportedRemarks } from '../kube/server/unsupported.ts';
 import type { Plan } from '../model/plan.ts';
-import { checkOneSetup } from './find/declared-setups.ts';
-import { requireReferences } from './setup/login/secret-references.ts';
-import { whereOf } from './setup/open-provider.ts';
+import { requireReferences } from '../source/login/secret-references.ts';
+import { checkOneSetup } from '../source/parts/declared-setups.ts';
+import { serversIn } from '../source/parts/redis-service.ts';
+import { type PreparedStep, prepareSteps } from '../source/prepare-steps.ts';
+import { crlfWarnings } from '../source/render/crlf-scripts.ts';
+import { checkScheduling } from '../source/scheduling/unschedulable.ts';
+import { unsupportedRemarks } from '../source/server/unsupported.ts';
+import type { Setup } from '../source/setup.ts';
+import { withStepStandIns } from '../source/stand-ins/steps.ts';
+import { whereOf } from '../source/target/where.ts';
 import { prepareSetup } from './setup/prepare.ts';
-import { checkScheduling } from './setup/scheduling/unschedulable.ts';
-import { serversIn } from './setup/servers/redis-service.ts';
-import type { Setup } from './setup/setup.ts';
-import { withStepStandIns } from './setup/stand-ins/steps.ts';
-import { type PreparedStep, prepareSteps } from './setup/steps/prepare-steps.ts';
 
 export interface CheckedPlan {
   readonly setup: Setup;

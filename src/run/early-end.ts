@@ -1,8 +1,8 @@
 import { describeError } from '../model/errors.ts';
-import type { Violation } from '../model/violation.ts';
+import type { Violation } from '../model/verdict/violation.ts';
+import { missingSecretError } from '../source/login/secret-references.ts';
 import { NoCounterFound } from '../workload/driver.ts';
 import { InsufficientLoad, type RunContext, SetupBroken } from './context.ts';
-import { missingSecretError } from './setup/login/secret-references.ts';
 import { WorkloadBroken, withBlockingWorkload } from './setup/start/other-workloads.ts';
 import { withScriptCause } from './setup/start/script-cause.ts';
 import { withOperatorLog } from './setup/steps/operator-logs.ts';

@@ -3,12 +3,14 @@ import type { Plan } from '../model/plan.ts';
 import { allowingHelmfile } from '../model/release-file.ts';
 import { systemClock } from '../platform/clock.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
-import { refuseUnsupportedFault } from './fault/fault-needs.ts';
+import type { Where } from '../source/source.ts';
+import { chooseProvider } from '../source/target/choose-provider.ts';
+import { whereOf } from '../source/target/where.ts';
 import { type RunPatched, requireVerifiable } from './patch/verify.ts';
 import { runPlan } from './run.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
-import { chooseProvider, openProvider, whereOf } from './setup/open-provider.ts';
-import type { Where } from './setup/source.ts';
+import { refuseUnsupportedFault } from './setup/fault-needs.ts';
+import { openProvider } from './setup/open-provider.ts';
 import { journalDir } from './undo/journal.ts';
 import type { Progress } from './watch/progress.ts';
 

@@ -3,10 +3,10 @@ import type { Report } from '../model/report.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider, ProviderOptions } from '../provider/provider.ts';
 import type { Comparison } from '../report/compare/compare.ts';
+import type { Where } from '../source/source.ts';
+import type { ImageChange } from '../source/upgrade/image-changes.ts';
 import type { RunPatched } from './patch/verify.ts';
 import type { LintSettings } from './profile/lint-settings.ts';
-import type { Where } from './setup/source.ts';
-import type { ImageChange } from './setup/upgrade/image-changes.ts';
 import type { Progress } from './watch/progress.ts';
 
 export interface RunOptions {

@@ -1,12 +1,12 @@
 import { InterruptedError } from '../model/errors.ts';
-import { withSafeProbeNames } from './applications/probes/hide-secrets.ts';
+import { withSafeProbeNames } from '../redact/probe-secrets.ts';
+import { releaseRemarks } from '../source/helm/render-plan-chart.ts';
+import { selectionRemarks } from '../source/select/plan-selection.ts';
+import { checkReportFolder } from '../stored/report-folder.ts';
 import { checkStart } from './check-plan.ts';
 import { hidingSecretsOf, openRecords } from './evidence/records.ts';
-import { checkReportFolder } from './evidence/report-folder.ts';
 import { recordSettingFindings } from './profile/lint-settings.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
-import { releaseRemarks } from './setup/chart/render-plan-chart.ts';
-import { selectionRemarks } from './setup/select/plan-selection.ts';
 import { prepareRun } from './stages/1-prepare.ts';
 import { executeRun } from './stages/2-execute.ts';
 import { judgeRun } from './stages/3-judge.ts';

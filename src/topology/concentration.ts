@@ -1,6 +1,6 @@
-import { domainOf, type FailureDomain, failureDomains } from '../model/placement.ts';
-import type { PodState } from '../model/pod.ts';
-import { quantity } from '../model/quantity.ts';
+import { domainOf, type FailureDomain, failureDomains } from '../model/kube/placement.ts';
+import type { PodState } from '../model/kube/pod.ts';
+import { quantity } from '../model/text/quantity.ts';
 import { livePods, podUidOf, type WorldState } from './state.ts';
 import type { Expectation } from './topology.ts';
 

@@ -1,6 +1,6 @@
-import type { PodState } from '../model/pod.ts';
+import type { PodState } from '../model/kube/pod.ts';
+import type { PresenceViolation } from '../model/verdict/violation.ts';
 import type { NodeView } from '../model/view.ts';
-import type { PresenceViolation } from '../model/violation.ts';
 import type { CheckViolation } from './state.ts';
 import type { Expectation } from './topology.ts';
 

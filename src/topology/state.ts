@@ -1,11 +1,11 @@
 import type { PodEvent } from '../model/event/kube.ts';
 import type { AnnouncedEvent, ProbeEvent } from '../model/event/servers.ts';
 import type { RunEvent } from '../model/event.ts';
-import type { CheckId } from '../model/finding.ts';
-import type { Placement } from '../model/placement.ts';
-import type { PodState } from '../model/pod.ts';
+import type { Placement } from '../model/kube/placement.ts';
+import type { PodState } from '../model/kube/pod.ts';
+import type { CheckId } from '../model/verdict/finding.ts';
+import type { Violation } from '../model/verdict/violation.ts';
 import type { NodeView } from '../model/view.ts';
-import type { Violation } from '../model/violation.ts';
 
 /**
  * The state of all pods and servers at one instant, computed from the events alone. The run and the

@@ -1,5 +1,5 @@
 import type { FaultTarget } from '../model/fault.ts';
-import { type PodState, workloadOf } from '../model/pod.ts';
+import { type PodState, workloadOf } from '../model/kube/pod.ts';
 import { livePods, type WorldState } from './state.ts';
 import type { Topology } from './topology.ts';
 

@@ -1,12 +1,12 @@
 import type { SnapshotEvent } from '../model/event/fault.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { FaultTarget, Prediction } from '../model/fault.ts';
-import type { CheckId, Finding } from '../model/finding.ts';
+import type { PodState } from '../model/kube/pod.ts';
 import type { TopologyName } from '../model/plan.ts';
-import type { PodState } from '../model/pod.ts';
+import type { CheckId, Finding } from '../model/verdict/finding.ts';
+import type { Violation } from '../model/verdict/violation.ts';
+import type { Risk } from '../model/verdict/warning.ts';
 import type { NodeView } from '../model/view.ts';
-import type { Violation } from '../model/violation.ts';
-import type { Risk } from '../model/warning.ts';
 import type { CheckViolation, WorldState } from './state.ts';
 
 /** Servers that hold the same data; one of them, the master, takes the writes. */

@@ -1,6 +1,6 @@
 import type { AppEvent } from '../model/event/counter.ts';
 import type { EventBody, RunEvent } from '../model/event.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Operation } from '../model/operation.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Clock } from '../platform/clock.ts';

@@ -1,5 +1,5 @@
 import { UsageError } from '../model/errors.ts';
-import type { KubeObject } from '../model/kube-object.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 
 export interface ServicePort {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import type { Disturbance, Disturbed } from '../../src/provider/disturbance.ts';
 import { barePod, containerOf, statusOf, type Workbench } from './workbench.ts';
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { InfrastructureError } from '../../src/model/errors.ts';
-import type { LogPosition } from '../../src/model/log-read.ts';
+import type { LogPosition } from '../../src/model/kube/log-read.ts';
 import { barePod, containerOf, idle, shell, type Workbench } from './workbench.ts';
 
 /** exec and logs: what goes in, what comes out, how it ends. */

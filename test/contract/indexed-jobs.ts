@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asList, asMap } from '../../src/model/json-value.ts';
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import { isReady, statusOf, type Workbench } from './workbench.ts';
 
 const indexKey = 'batch.kubernetes.io/job-completion-index';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import type { Workbench } from './workbench.ts';
 
 /** Where a pod finds its token, its namespace and the API's certificate authority. */

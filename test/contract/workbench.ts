@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { availableParallelism } from 'node:os';
 import { onTestFinished } from 'vitest';
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import { waitFor } from '../../src/platform/wait.ts';
 import type { Provider } from '../../src/provider/provider.ts';
 

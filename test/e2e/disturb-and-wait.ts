@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import type { Disturbance } from '../../src/provider/disturbance.ts';
 import type { ContainerRuntime } from '../../src/provider/kind/container-runtime.ts';
 import { createNodeDisturbances } from '../../src/provider/kind/node-disturbance.ts';

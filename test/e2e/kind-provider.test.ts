@@ -12,7 +12,7 @@ import { KubeApiError } from '../../src/kube/client/errors.ts';
 import { findResource, resourcePath } from '../../src/kube/client/resource.ts';
 import { runLabel } from '../../src/kube/labels.ts';
 import { DeadlineError, InfrastructureError, UsageError } from '../../src/model/errors.ts';
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import { waitFor } from '../../src/platform/wait.ts';
 import { undoKindCluster } from '../../src/provider/kind/cluster.ts';
 import type { openKind } from '../../src/provider/kind/kind.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import { waitFor } from '../../src/platform/wait.ts';
 import type { Provider } from '../../src/provider/provider.ts';
 

@@ -7,12 +7,12 @@ import { applyObjects } from '../../src/kube/client/apply.ts';
 import { connectKube } from '../../src/kube/client/connection.ts';
 import { listObjects } from '../../src/kube/client/read.ts';
 import { removableKinds } from '../../src/kube/client/resource.ts';
-import { loadManifests } from '../../src/kube/manifests.ts';
 import { shippedTextWithApp } from '../../src/kube/shipped.ts';
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import { waitFor } from '../../src/platform/wait.ts';
 import { undoKindCluster } from '../../src/provider/kind/cluster.ts';
 import { ensureNamespace } from '../../src/provider/kubeconfig/namespace.ts';
+import { loadManifests } from '../../src/source/render/manifests.ts';
 import { clusterManifest } from '../support/broken-cluster.ts';
 import { runForVerdict } from '../support/machine/run-for-verdict.ts';
 import {

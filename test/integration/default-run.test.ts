@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkIds } from '../../src/model/finding.ts';
+import { checkIds } from '../../src/model/verdict/finding.ts';
 import { formatPlan } from '../../src/plan/format.ts';
 import { runForVerdict, worstLagMs } from '../support/machine/run-for-verdict.ts';
 import {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { parseManifests } from '../../src/kube/manifest-text.ts';
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import { parseYaml } from '../../src/model/yaml/document.ts';
 
 /** One object that an API server takes or refuses: a base of test/fixtures/objects with a change. */

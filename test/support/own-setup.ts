@@ -1,6 +1,6 @@
 /** A set-up that shares no name with the examples of our snippets. */
 import { parseManifests } from '../../src/kube/manifest-text.ts';
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import { manifestsOf } from './paste.ts';
 
 /** A command with a file, the image's entry point with flags only, or a mounted script. */

@@ -1,10 +1,10 @@
 /** Pastes a snippet into manifests as a user would: by what its comments say, and nothing else. */
 import { parse, stringify } from 'yaml';
 import { parseManifests } from '../../src/kube/manifest-text.ts';
-import { serversOf } from '../../src/kube/server/server.ts';
-import type { Snippet } from '../../src/model/fix.ts';
 import { fieldAt } from '../../src/model/json-value.ts';
-import type { KubeObject } from '../../src/model/kube-object.ts';
+import type { KubeObject } from '../../src/model/kube/kube-object.ts';
+import type { Snippet } from '../../src/model/verdict/fix.ts';
+import { serversOf } from '../../src/source/server/server.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: manifests are edited at any depth
 type Tree = Record<string, any>;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { faultNames } from '../../src/model/fault.ts';
 
 /**
- * Goal: imports only point down the list of layers of CONTRIBUTING.md, the pure folders reach no
+ * Goal: imports only point down the list of layers of docs/design, the pure folders reach no
  * side effect, and @actions/* and @kubernetes/client-node each have one importer.
  * Method: read every import of src/ as text.
  */
@@ -14,8 +14,10 @@ const root = join(import.meta.dirname, '..', '..', 'src');
 const layers: readonly (readonly string[])[] = [
   ['.'],
   ['action', 'cli'],
-  ['lint'],
-  ['run'],
+  ['run', 'init', 'lint'],
+  ['stored'],
+  ['redact'],
+  ['source'],
   ['generator'],
   ['fault', 'workload'],
   ['topology/cluster', 'topology/replication', 'topology'],
@@ -107,6 +109,80 @@ test('imports only point down the layers', () => {
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
 });
 
+/** Highest first. The files directly in `run/` and `checker/` join these folders, or are shared by them. */
+const subfolders: Readonly<Record<string, readonly string[]>> = {
+  run: [
+    'stages',
+    'suite',
+    'patch',
+    'clients',
+    'consumers',
+    'fault',
+    'load',
+    'data',
+    'evidence',
+    'applications',
+    'profile',
+    'setup',
+    'find',
+    'undo',
+    'watch',
+    'client-package',
+  ],
+  checker: [
+    'causes',
+    'warnings',
+    'fixes',
+    'applications',
+    'clients',
+    'verdict',
+    'workloads',
+    'counter',
+    'data',
+    'availability',
+    'structure',
+    'guards',
+    'diagnostics',
+    'profile',
+  ],
+};
+/** The imports that still point up. Remove entries from this list, and add none. */
+const upward = [
+  'run/evidence/around-fault.ts > fault',
+  'run/evidence/audit.ts > fault',
+  'run/evidence/exporters.ts > fault',
+  'run/find/ask-servers.ts > setup',
+  'run/find/live-plan.ts > fault',
+  'run/find/multiple-setups.ts > setup',
+  'run/load/load.ts > fault',
+  'run/profile/lint-settings.ts > evidence',
+  'run/setup/start/deploy.ts > load',
+  'run/watch/unpullable-images.ts > setup',
+  'checker/applications/connections/rows.ts > warnings',
+  'checker/availability/outage/surviving-gaps.ts > data',
+  'checker/data/one-owner.ts > workloads',
+  'checker/diagnostics/server-log.ts > fixes',
+  'checker/guards/failing-baseline.ts > availability',
+  'checker/guards/load.ts > availability',
+  'checker/guards/load.ts > structure',
+  'checker/guards/require-coverage.ts > structure',
+  'checker/guards/shortfall.ts > structure',
+  'checker/structure/plain-clients.ts > data',
+];
+
+test('inside run/ and checker/, imports point down their subfolders', () => {
+  const placeOf = (file: string) => {
+    const [top = '', folder = '', below] = file.split('/');
+    return { top, folder, rank: below && subfolders[top]?.indexOf(folder) };
+  };
+  expect(sources().filter((file) => placeOf(file).rank === -1)).toEqual([]);
+  const wrong = own.flatMap(({ from, to }) => {
+    const [a, b] = [placeOf(from), placeOf(to)];
+    return a.top === b.top && Number(a.rank) > Number(b.rank) ? `${from} > ${b.folder}` : [];
+  });
+  expect([...new Set(wrong)].sort()).toEqual(upward.toSorted());
+});
+
 test('what is true of one topology only stays in its folder: the catalogue and the former know them', () => {
   const wrong = own.filter(({ from, to }) => {
     const folder = dirname(to);
@@ -135,13 +211,13 @@ test('availability and structure import nothing about counters', () => {
   const wrong = own.filter(
     ({ from, to }) =>
       /^checker\/(availability|structure)\//.test(from) &&
-      /^checker\/(counter\/|workloads\/(?!workload\.ts$))/.test(to),
+      /^checker\/(counter\/|workloads\/)/.test(to),
   );
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
 });
 
 const readsMaxmemory =
-  /(directive-snippets|server\/facts|keyspace|capacity|read-profile|replica-differences|data-loss)\.ts$/;
+  /(directive-snippets|server\/facts|keyspace|capacity|read-memory|read-profile|replica-differences|data-loss)\.ts$/;
 
 test('fault-specific logic stays in the fault’s file: no other layer tests its name', () => {
   const wrong = sources()
@@ -162,6 +238,8 @@ test('fault-specific logic stays in the fault’s file: no other layer tests its
           .filter((name) => !(name === 'upgrade' && /^(kube\/helm|run\/setup\/chart)\//.test(file)))
           // an HTTP request has an event upgrade
           .filter((name) => !(name === 'upgrade' && file === 'pod/prober.ts'))
+          // a stall of the host is a doubt and an excuse
+          .filter((name) => !(name === 'stall' && file.startsWith('checker/')))
           // ip-route has a route type blackhole
           .filter((name) => !(name === 'blackhole' && file.endsWith('/sandbox.ts')))
           .filter((name) => new RegExp(`['"]${name}['"]`).test(text))
@@ -224,12 +302,12 @@ test('no code parses a message: causes match on symptoms', () => {
     .filter((file) => file.startsWith('checker/'))
     .filter((file) => literal.test(readFileSync(join(root, file), 'utf8')));
   expect(readers.sort()).toEqual([
-    'checker/causes/addresses.ts',
     'checker/causes/context.ts',
-    'checker/causes/server-log.ts',
+    'checker/causes/topology/addresses.ts',
     'checker/clients/client-symptoms.ts',
     'checker/data/one-owner.ts',
     'checker/data/stalled-read.ts',
+    'checker/diagnostics/server-log.ts',
     'checker/structure/start-symptoms.ts',
   ]);
 });

@@ -3,7 +3,7 @@ import type { Plan } from '../../model/plan.ts';
 import { allowingHelmfile } from '../../model/release-file.ts';
 import type { Report } from '../../model/report.ts';
 import { escapedCell } from '../../report/markdown.ts';
-import { hasUpgrade } from '../../run/setup/upgrade/prepare-upgrade.ts';
+import { hasUpgrade } from '../../source/upgrade/upgraded-plan.ts';
 import type { ActionInputs } from '../inputs.ts';
 import { lintStep } from '../lint-step.ts';
 import { setOutputs } from '../outputs.ts';

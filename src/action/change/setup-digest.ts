@@ -1,20 +1,20 @@
 import { createHash } from 'node:crypto';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { releasesIn } from '../../kube/gitops/find-releases.ts';
-import { Repository } from '../../kube/gitops/repository.ts';
 import { assignmentPattern } from '../../kube/helm/chart-values.ts';
 import { privateFolder } from '../../kube/helm/helm-program.ts';
-import type { Release } from '../../kube/render/chart.ts';
+import type { Release } from '../../kube/helm/release.ts';
 import type { Plan, SetupStep } from '../../model/plan.ts';
 import { isShipped } from '../../model/plan.ts';
 import { allowingHelmfile, isReleaseFile } from '../../model/release-file.ts';
 import { sourceFieldIds } from '../../plan/source-fields.ts';
 import { pathKind } from '../../platform/files.ts';
 import { runOrThrow } from '../../platform/process.ts';
-import { planFrom } from '../../run/setup/plan-from.ts';
-import { isWorkload } from '../../run/setup/select/source-index.ts';
-import { objectsOf, type Where } from '../../run/setup/source.ts';
+import { releasesIn } from '../../source/gitops/find-releases.ts';
+import { Repository } from '../../source/gitops/repository.ts';
+import { planFrom } from '../../source/plan-from.ts';
+import { isWorkload } from '../../source/select/source-index.ts';
+import { objectsOf, type Where } from '../../source/source.ts';
 
 export interface DigestContext {
   readonly where: Where;

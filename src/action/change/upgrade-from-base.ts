@@ -2,7 +2,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { withoutReplaced } from '../../kube/helm/chart-values.ts';
-import { releaseName } from '../../kube/render/chart.ts';
 import { UsageError } from '../../model/errors.ts';
 import { upgradeFault } from '../../model/fault.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
@@ -13,7 +12,8 @@ import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
 import { appliesToSuite } from '../../plan/suite-fields.ts';
 import { pathKind } from '../../platform/files.ts';
 import { checkPlan } from '../../run/check-plan.ts';
-import { planFrom } from '../../run/setup/plan-from.ts';
+import { planFrom } from '../../source/plan-from.ts';
+import { releaseName } from '../../source/render/chart.ts';
 import { defaultProvider } from '../input-table.ts';
 import { filesSet } from './setup-digest.ts';
 

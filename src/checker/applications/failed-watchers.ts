@@ -1,6 +1,6 @@
 import type { WatcherName } from '../../model/application/watcher.ts';
-import { checkTraits } from '../../model/checks.ts';
-import type { CheckId, Finding } from '../../model/finding.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
+import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import { type EventOf, ofKind, type RunIndex } from '../run-index.ts';
 
 /** The checks that depend on each watcher; the first applies whenever any of them does. */

@@ -1,6 +1,6 @@
 import type { EventLines } from '../../model/application/event-lines/event-lines.ts';
-import type { Finding } from '../../model/finding.ts';
-import type { FinalState } from '../../model/subject.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { FinalState } from '../../model/verdict/subject.ts';
 import { finalConsumerStates } from '../availability/app-consumers.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { finalPageStates } from '../availability/outage/final-page.ts';

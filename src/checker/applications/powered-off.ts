@@ -4,7 +4,7 @@
  */
 import type { ProbeTarget } from '../../model/application/probes/probe.ts';
 import { workloadNameOf } from '../../model/application/workload.ts';
-import type { PodState } from '../../model/pod.ts';
+import type { PodState } from '../../model/kube/pod.ts';
 import { connectedWorkloads } from '../../rules/workloads/connected.ts';
 import { lostPower } from '../lost-power.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';

@@ -1,7 +1,7 @@
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { ConsumerSample } from '../../model/event/consumers.ts';
-import type { Finding } from '../../model/finding.ts';
-import type { FinalState, Subject } from '../../model/subject.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { FinalState, Subject } from '../../model/verdict/subject.ts';
 import {
   type Consumer,
   channelOf,

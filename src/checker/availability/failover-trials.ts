@@ -1,11 +1,11 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 import { areTogether } from '../../model/fault-step.ts';
-import type { Finding } from '../../model/finding.ts';
 import type { FailoverTrials } from '../../model/report.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import type { OpIndex } from '../history.ts';
+import type { WorkloadResult } from '../load-analysis.ts';
 import { faultOfOperation, type IndexedFault, type RunIndex } from '../run-index.ts';
-import type { WorkloadResult } from '../workloads/workload.ts';
 import { longestGaps, outageSpan } from './outage/longest-gaps.ts';
 import { stageSamples } from './stages.ts';
 

@@ -2,11 +2,10 @@ import { promotionAfter, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
-import type { Doubt, Finding } from '../../model/finding.ts';
+import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { NodeView } from '../../model/view.ts';
 import { selfInflictedTilts } from '../../rules/host-stall.ts';
 import { successorOf } from '../../topology/successor.ts';
-import { isFailoverImpossible } from '../causes/votes.ts';
 import { shortened } from '../evidence.ts';
 import { doubtOfMissing } from '../guards/doubt.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
@@ -15,6 +14,7 @@ import { failedElections } from './elections.ts';
 import { restartedAtUs } from './restarted.ts';
 import { isHandedOver, isHandoverOf, isMissed, type Moments } from './timeline.ts';
 import { unheardSurvivors } from './unheard-survivors.ts';
+import { isFailoverImpossible } from './votes.ts';
 
 /**
  * The prediction for a fault, computed from the node timeout if the fault recorded none. Null when

@@ -3,9 +3,9 @@ import { masteredShard } from '../../model/fault.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { successorOf } from '../../topology/successor.ts';
 import type { Shard } from '../../topology/topology.ts';
+import type { DataEffects } from '../load-analysis.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Recovery } from '../structure/convergence.ts';
-import type { DataEffects } from '../workloads/workload.ts';
 import type { Moments } from './timeline.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
-import type { Finding } from '../../model/finding.ts';
-import type { HostDependency } from '../../model/host-dependency.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { HostDependency } from '../../model/verdict/host-dependency.ts';
 import { hostCausedTilts } from '../../rules/host-stall.ts';
-import { isFailoverImpossible } from '../causes/votes.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Moments } from './timeline.ts';
+import { isFailoverImpossible } from './votes.ts';
 
 /**
  * A Sentinel promotes no replica whose link had been down for more than ten node timeouts when it

@@ -1,4 +1,4 @@
-import type { PodState } from '../../model/pod.ts';
+import type { PodState } from '../../model/kube/pod.ts';
 import { livePods } from '../../topology/state.ts';
 import { spanAt } from '../guards/coverage.ts';
 import { type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';

@@ -1,27 +1,27 @@
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { fixOf } from '../fixes/fix.ts';
-import { addressCauses } from './addresses.ts';
 import { type Cause, symptomsOfKind } from './cause.ts';
-import { consumerCauses } from './consumers.ts';
 import type { CauseContext } from './context.ts';
-import { dataLossCauses } from './data-loss.ts';
-import { duplicateCauses } from './duplicates.ts';
-import { eventLineCauses } from './event-lines.ts';
-import { formingCauses } from './forming.ts';
-import { membershipCauses } from './membership.ts';
-import { orderedStartCauses } from './ordered-start.ts';
-import { outageCauses } from './outage.ts';
-import { placementCauses } from './placement.ts';
-import { probeCauses } from './probes.ts';
-import { promotionCauses } from './promotion.ts';
-import { replicationCauses } from './replication.ts';
-import { scaleInCauses } from './scale-in.ts';
-import { securityAndMetricsCauses } from './security-and-metrics.ts';
-import { sentinelCauses } from './sentinels.ts';
-import { startCauses } from './start.ts';
-import { upgradeCauses } from './upgrade.ts';
-import { workloadCauses } from './workloads.ts';
-import { writeLossCauses } from './write-loss.ts';
+import { dataLossCauses } from './data/data-loss.ts';
+import { duplicateCauses } from './data/duplicates.ts';
+import { writeLossCauses } from './data/write-loss.ts';
+import { formingCauses } from './lifecycle/forming.ts';
+import { orderedStartCauses } from './lifecycle/ordered-start.ts';
+import { scaleInCauses } from './lifecycle/scale-in.ts';
+import { startCauses } from './lifecycle/start.ts';
+import { upgradeCauses } from './lifecycle/upgrade.ts';
+import { consumerCauses } from './service/consumers.ts';
+import { eventLineCauses } from './service/event-lines.ts';
+import { outageCauses } from './service/outage.ts';
+import { probeCauses } from './service/probes.ts';
+import { workloadCauses } from './service/workloads.ts';
+import { addressCauses } from './topology/addresses.ts';
+import { membershipCauses } from './topology/membership.ts';
+import { placementCauses } from './topology/placement.ts';
+import { promotionCauses } from './topology/promotion.ts';
+import { replicationCauses } from './topology/replication.ts';
+import { securityAndMetricsCauses } from './topology/security-and-metrics.ts';
+import { sentinelCauses } from './topology/sentinels.ts';
 
 /** The first match wins, so a root cause comes before its consequences. */
 const entries = [

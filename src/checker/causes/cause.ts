@@ -1,5 +1,5 @@
-import type { CheckId } from '../../model/finding.ts';
-import type { Symptom } from '../../model/symptom.ts';
+import type { CheckId } from '../../model/verdict/finding.ts';
+import type { Symptom } from '../../model/verdict/symptom.ts';
 import type { Advice } from '../fixes/advice.ts';
 import type { CauseContext } from './context.ts';
 

@@ -1,12 +1,21 @@
-import type { CountedError, Diagnosis } from '../../model/diagnosis.ts';
 import type { Span } from '../../model/duration.ts';
 import type { BlockingWorkload } from '../../model/event/lifecycle.ts';
 import { masteredShards } from '../../model/fault.ts';
-import type { Finding } from '../../model/finding.ts';
-import type { Violation } from '../../model/violation.ts';
+import type { CountedError, Diagnosis } from '../../model/verdict/diagnosis.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Violation } from '../../model/verdict/violation.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import { type StandStill, standStillOf } from '../applications/connections/stand-still.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
+import {
+  type AppDisruption,
+  appDisruption,
+  hasOverlapped,
+  type KilledAfterGrace,
+  type KilledWhileLoading,
+  killedAfterGrace,
+  killedWhileLoading,
+} from '../availability/terminations.ts';
 import { hasTakenOver, isHandedOver } from '../availability/timeline.ts';
 import { diagnose } from '../diagnostics/diagnose.ts';
 import { type FixContext, fixContext } from '../fixes/fix.ts';
@@ -19,17 +28,8 @@ import {
   type RunIndex,
   worldAt,
 } from '../run-index.ts';
-import { failuresAfterRecovery, frequentErrors } from './frequent-errors.ts';
-import { type Persistence, persistenceOf, restartedFromDisk } from './persistence.ts';
-import {
-  type AppDisruption,
-  appDisruption,
-  hasOverlapped,
-  type KilledAfterGrace,
-  type KilledWhileLoading,
-  killedAfterGrace,
-  killedWhileLoading,
-} from './terminations.ts';
+import { type Persistence, persistenceOf, restartedFromDisk } from './data/persistence.ts';
+import { failuresAfterRecovery, frequentErrors } from './service/frequent-errors.ts';
 
 /** The evidence that tells causes apart, besides the symptoms of the finding itself. */
 export interface CauseContext extends FixContext {

@@ -1,6 +1,6 @@
 import { formatMs, type Span } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
 import type { ClientFaultResult } from '../../model/report.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { stalledUs } from '../../rules/host-stall.ts';
 import { firstFrom } from '../ascending.ts';
 import { type FaultAccount, faultOutage } from '../availability/fault-account.ts';
@@ -9,10 +9,10 @@ import { type Gap, longestGaps } from '../availability/outage/longest-gaps.ts';
 import { openGaps } from '../availability/outage/open-end.ts';
 import { victimKeys } from '../availability/outage/victim-downtime.ts';
 import { unloadedKeys } from '../generators.ts';
+import { weighed } from '../guards/evidence-steps.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import { concurrentFaults, during, isOwnApp, ofKind, type RunIndex } from '../run-index.ts';
-import { weighed } from '../verdict/evidence-steps.ts';
 
 type Figures = Pick<
   ClientFaultResult,

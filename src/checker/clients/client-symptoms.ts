@@ -8,11 +8,11 @@ import {
 import { optionCode } from '../../model/client/option-code.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { ClientLibraryEvent } from '../../model/event/client.ts';
-import type { Finding } from '../../model/finding.ts';
 import { canonicalJson } from '../../model/json-value.ts';
 import { isTimeout, notHeard, notSent } from '../../model/operation.ts';
-import { escapeControls } from '../../model/printable.ts';
 import type { ClientResult, ClientSymptom } from '../../model/report.ts';
+import { escapeControls } from '../../model/text/printable.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { firstFrom } from '../ascending.ts';
 import { victimKeys } from '../availability/outage/victim-downtime.ts';
 import type { History, OpIndex } from '../history.ts';

@@ -1,17 +1,18 @@
 import { clientLabel } from '../../model/client/label.ts';
 import { formatMs } from '../../model/duration.ts';
 import { acknowledgesAs } from '../../model/fault.ts';
-import type { Finding } from '../../model/finding.ts';
 import { notHeard } from '../../model/operation.ts';
 import type { ClientFaultResult, ClientResult } from '../../model/report.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
-import type { CheckVerdict } from '../../model/verdict.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { CheckVerdict } from '../../model/verdict/verdict.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { accountsOf } from '../counter/accounting.ts';
 import { allowsAnyLoss } from '../data/allowed-loss.ts';
 import { acknowledgedBy, type LossWindow } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { withClaims } from '../expectations.ts';
+import { weighed } from '../guards/evidence-steps.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import { type OpIndex, outcomeCodes } from '../history.ts';
 import { responsibleFault } from '../responsible-fault.ts';
@@ -23,7 +24,6 @@ import {
   type RunIndex,
 } from '../run-index.ts';
 import { withDoubts } from '../verdict/doubts.ts';
-import { weighed } from '../verdict/evidence-steps.ts';
 import { withRepeats } from '../verdict/repeats.ts';
 import { workloadOf } from '../workloads/catalogue.ts';
 import { indexClient } from './client-index.ts';

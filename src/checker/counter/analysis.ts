@@ -1,12 +1,12 @@
-import type { CheckId, Finding } from '../../model/finding.ts';
 import type { OperationTotals } from '../../model/report.ts';
+import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import { firstFrom } from '../ascending.ts';
 import { latenciesOf } from '../availability/latencies.ts';
 import { longestOutageMs } from '../availability/outage/longest-gaps.ts';
 import { cacheOf } from '../data/evictions.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
+import type { Analysis, DataEffects, WorkloadResult } from '../load-analysis.ts';
 import { faultOfOperation, type IndexedFault, type RunIndex } from '../run-index.ts';
-import type { Analysis, DataEffects, WorkloadResult } from '../workloads/workload.ts';
 import { accountsOf, type KeyAccount } from './accounting.ts';
 import { type Losses, lossesOf } from './losses.ts';
 import { faultsCausingRollback } from './rollback-faults.ts';

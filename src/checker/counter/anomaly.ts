@@ -1,5 +1,5 @@
-import type { Contradiction, Finding } from '../../model/finding.ts';
-import type { CounterSymptom, Symptom } from '../../model/symptom.ts';
+import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
+import type { CounterSymptom, Symptom } from '../../model/verdict/symptom.ts';
 import { shortened } from '../evidence.ts';
 import type { RunIndex } from '../run-index.ts';
 import { mostSevere } from '../structure/storage.ts';

@@ -1,5 +1,5 @@
-import type { Contradiction, Finding } from '../../model/finding.ts';
-import { allOf, isOrAre, quantity, wasOrWere } from '../../model/quantity.ts';
+import { allOf, isOrAre, quantity, wasOrWere } from '../../model/text/quantity.ts';
+import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
 import { acknowledgedBy } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { spansWithin } from '../guards/coverage.ts';

@@ -1,5 +1,5 @@
-import type { Contradiction, Finding } from '../../model/finding.ts';
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
 import { shortened } from '../evidence.ts';
 import { impossibleTimes } from '../guards/whole-history.ts';
 import type { RunIndex } from '../run-index.ts';

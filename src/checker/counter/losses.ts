@@ -1,4 +1,4 @@
-import { quantity, wasOrWere } from '../../model/quantity.ts';
+import { quantity, wasOrWere } from '../../model/text/quantity.ts';
 import { allowedByPlan, allowsAnyLoss } from '../data/allowed-loss.ts';
 import {
   acknowledgedBy,

@@ -1,5 +1,5 @@
-import type { Finding } from '../../model/finding.ts';
-import { quantity, wasOrWere } from '../../model/quantity.ts';
+import { quantity, wasOrWere } from '../../model/text/quantity.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { allowedByPlan, allowsAnyLoss, howToAllow } from '../data/allowed-loss.ts';
 import { cacheOf } from '../data/evictions.ts';
 import { shortened } from '../evidence.ts';

@@ -1,4 +1,4 @@
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 export const ledgerUnread = (key: string) => `the ledger of ${key} could not be read completely`;

@@ -1,6 +1,6 @@
-import type { Finding } from '../../model/finding.ts';
-import { isOrAre, quantity } from '../../model/quantity.ts';
-import type { Symptom } from '../../model/symptom.ts';
+import { isOrAre, quantity } from '../../model/text/quantity.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Symptom } from '../../model/verdict/symptom.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { mostSevere, storageOf } from '../structure/storage.ts';

@@ -1,9 +1,9 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { DataVerifiedEvent } from '../../model/event/data.ts';
 import { masteredShards } from '../../model/fault.ts';
-import type { Finding } from '../../model/finding.ts';
-import { quantity } from '../../model/quantity.ts';
 import { formatBytes } from '../../model/size.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { mostSevere, storageOf } from '../structure/storage.ts';

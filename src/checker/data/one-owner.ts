@@ -1,6 +1,6 @@
-import type { Finding } from '../../model/finding.ts';
-import { quantity } from '../../model/quantity.ts';
-import type { Symptom } from '../../model/symptom.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Symptom } from '../../model/verdict/symptom.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { mostSevere } from '../structure/storage.ts';

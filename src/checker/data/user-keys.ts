@@ -1,7 +1,7 @@
 import type { KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
-import type { Finding } from '../../model/finding.ts';
-import { quantity, wasOrWere } from '../../model/quantity.ts';
-import type { Symptom } from '../../model/symptom.ts';
+import { quantity, wasOrWere } from '../../model/text/quantity.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Symptom } from '../../model/verdict/symptom.ts';
 import { shortened } from '../evidence.ts';
 import { isClaimed } from '../expectations.ts';
 import type { RunIndex } from '../run-index.ts';

@@ -1,4 +1,4 @@
-import { checkTraits } from '../../model/checks.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
 import type {
   BlockedStart,
   ContainerExit,
@@ -6,8 +6,8 @@ import type {
   Diagnosis,
   FailedSync,
   ForeignAddress,
-} from '../../model/diagnosis.ts';
-import type { Diagnostic, Finding } from '../../model/finding.ts';
+} from '../../model/verdict/diagnosis.ts';
+import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
 import { gistOf, withoutPrefix } from '../../rules/log-lines.ts';
 import { isName } from '../../topology/host.ts';
 

@@ -1,5 +1,5 @@
-import type { Diagnosis } from '../../model/diagnosis.ts';
 import type { RunEvent } from '../../model/event.ts';
+import type { Diagnosis } from '../../model/verdict/diagnosis.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { during, type IndexedFault, type RunIndex, worldAt } from '../run-index.ts';
 import { blockedStarts, containerExits } from './pods.ts';

@@ -1,12 +1,12 @@
+import type { Span } from '../../model/duration.ts';
+import type { RunEvent } from '../../model/event.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import {
   type CountedError,
   type FailedSync,
   type ForeignAddress,
   isRefusal,
-} from '../../model/diagnosis.ts';
-import type { Span } from '../../model/duration.ts';
-import type { RunEvent } from '../../model/event.ts';
-import { quantity } from '../../model/quantity.ts';
+} from '../../model/verdict/diagnosis.ts';
 import type { NodeView } from '../../model/view.ts';
 import { isOfReplica } from '../../rules/log-lines.ts';
 import { isName } from '../../topology/host.ts';

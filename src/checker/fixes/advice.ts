@@ -1,5 +1,5 @@
 import type { Anchor } from '../../model/event/places.ts';
-import type { Snippet } from '../../model/fix.ts';
+import type { Snippet } from '../../model/verdict/fix.ts';
 
 /** The kinds of set-up that may need advice of their own, with their titles. */
 export const variants = {

@@ -1,5 +1,5 @@
 /** Snippets that set directives, in the place where this server gets them from. */
-import { redisConf, type Snippet, sentinelConf } from '../../model/fix.ts';
+
 import {
   configBytes,
   fittingTimeoutMs,
@@ -9,6 +9,7 @@ import {
   type ServerFacts,
   secretSettings,
 } from '../../model/server-facts.ts';
+import { redisConf, type Snippet, sentinelConf } from '../../model/verdict/fix.ts';
 import {
   asFlags,
   beforeStart,

@@ -1,7 +1,7 @@
 import type { AnchoredPlace, PlacesEvent } from '../../model/event/places.ts';
-import type { Fix, Place } from '../../model/fix.ts';
-import { workloadOf } from '../../model/pod.ts';
+import { workloadOf } from '../../model/kube/pod.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
+import type { Fix, Place } from '../../model/verdict/fix.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { podUidOf } from '../../topology/state.ts';
 import { supportingWorkloads } from '../applications/connections/reconnections.ts';

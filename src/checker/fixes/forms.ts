@@ -1,6 +1,7 @@
 /** The forms that a snippet takes in a given set-up. Its first line says where it goes. */
-import { type Snippet, shell, yaml } from '../../model/fix.ts';
+
 import type { ServerFacts } from '../../model/server-facts.ts';
+import { type Snippet, shell, yaml } from '../../model/verdict/fix.ts';
 
 /** The set-up that a snippet is written for. */
 export interface OwnSetup {

@@ -1,6 +1,7 @@
 /** Snippets for the pod around a server: its volumes, probes, resources and placement. */
-import { redisConf, yaml } from '../../model/fix.ts';
+
 import type { ServerFacts } from '../../model/server-facts.ts';
+import { redisConf, yaml } from '../../model/verdict/fix.ts';
 import { directives, limitPerMaxmemory } from './directive-snippets.ts';
 import {
   addToExisting,

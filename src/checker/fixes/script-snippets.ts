@@ -1,6 +1,7 @@
 /** Snippets for a server's start script. A container without one gets a shell around its command. */
-import { shell } from '../../model/fix.ts';
+
 import type { ServerFacts } from '../../model/server-facts.ts';
+import { shell } from '../../model/verdict/fix.ts';
 import { announcePodIp, ownValue } from './directive-snippets.ts';
 import {
   aroundStart,

@@ -1,5 +1,5 @@
 /** Advice that entries in several files share. */
-import { redisConf } from '../../model/fix.ts';
+import { redisConf } from '../../model/verdict/fix.ts';
 import {
   type Advice,
   atSentinelSetting,

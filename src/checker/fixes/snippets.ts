@@ -2,7 +2,7 @@
  * The snippets that several fixes and lint rules share. A plain one is written with the names of the
  * example set-up, which tailor.ts replaces; a template writes itself.
  */
-import { type Snippet, shell } from '../../model/fix.ts';
+import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { inContainer, inSpecOf } from './forms.ts';
 
 // biome-ignore lint/performance/noBarrelFile: a fix names its snippet without knowing its form

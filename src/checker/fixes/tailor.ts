@@ -1,6 +1,7 @@
 /** Writes a fix for the user's own set-up. Lint and the checker both do it here. */
-import { type Fix, type Snippet, yaml } from '../../model/fix.ts';
+
 import type { ServerFacts } from '../../model/server-facts.ts';
+import { type Fix, type Snippet, yaml } from '../../model/verdict/fix.ts';
 import type { Advice } from './advice.ts';
 import { aboveOwn, directiveName, directives } from './directive-snippets.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Span } from '../../model/duration.ts';
-import type { Doubt } from '../../model/finding.ts';
+import type { Doubt } from '../../model/verdict/finding.ts';
 import { merged } from '../../rules/host-stall.ts';
 import type { RunIndex } from '../run-index.ts';
 import { spansWithin } from './coverage.ts';

@@ -1,5 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
-import type { Doubt } from '../../model/finding.ts';
+import type { Doubt } from '../../model/verdict/finding.ts';
 import {
   failures,
   isFailure,

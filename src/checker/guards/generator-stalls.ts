@@ -1,8 +1,8 @@
 import { formatMs, type Span } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { merged, stalledUs } from '../../rules/host-stall.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
-import { weighed } from '../verdict/evidence-steps.ts';
+import { weighed } from './evidence-steps.ts';
 
 /**
  * Runs a check that rests on the load. Its failure lacks evidence if it would not stand had the host

@@ -1,6 +1,6 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /** How long a held pod must have no successor after its deletion, ms. */

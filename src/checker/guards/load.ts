@@ -1,7 +1,7 @@
 import { formatMs, momentText } from '../../model/duration.ts';
-import type { Doubt, Finding } from '../../model/finding.ts';
 import type { Plan } from '../../model/plan.ts';
-import { quantity, wasOrWere } from '../../model/quantity.ts';
+import { quantity, wasOrWere } from '../../model/text/quantity.ts';
+import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import { firstFrom } from '../ascending.ts';
 import { type LoadCounts, loadCounts } from '../availability/load-counts.ts';
 import { failures, refusalIn, requestsIn } from '../availability/outage/failed-requests.ts';

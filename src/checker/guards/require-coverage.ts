@@ -1,8 +1,8 @@
 import { traitsOf } from '../../fault/catalogue.ts';
-import { checkTraits, type Observation } from '../../model/checks.ts';
 import { momentText } from '../../model/duration.ts';
 import { changesReplicaCount } from '../../model/event/fault.ts';
-import type { Finding } from '../../model/finding.ts';
+import { checkTraits, type Observation } from '../../model/verdict/checks.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { unloadedKeys } from '../generators.ts';

@@ -3,7 +3,7 @@ import { concurrentFaults, isOwnApp, type RunIndex, worldAt } from '../run-index
 import { convergenceFindings, recoveryOf, stabilityWindowMs } from '../structure/convergence.ts';
 import { objectionToStart } from '../structure/formed.ts';
 import { connectionShortfall } from '../structure/plain-clients.ts';
-import { weighed } from '../verdict/evidence-steps.ts';
+import { weighed } from './evidence-steps.ts';
 import { loadNeeds } from './load.ts';
 import { unpolledBefore } from './unpolled.ts';
 

@@ -1,5 +1,5 @@
 import { momentText } from '../../model/duration.ts';
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import { firstFrom } from '../ascending.ts';
 import { clockSlackUs, isUnreported } from '../generators.ts';
 import type { History } from '../history.ts';

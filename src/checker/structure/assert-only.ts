@@ -1,5 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { assertOnlyWindowMs } from '../../rules/observation-windows.ts';
 import { shortened } from '../evidence.ts';
 import { phaseUs } from '../phases.ts';

@@ -1,6 +1,6 @@
-import type { Finding } from '../../model/finding.ts';
 import { isShipped } from '../../model/plan.ts';
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import {
   livePods,
   liveServerPods,

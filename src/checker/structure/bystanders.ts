@@ -1,8 +1,8 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
-import type { PodState } from '../../model/pod.ts';
-import type { Risk } from '../../model/warning.ts';
+import type { PodState } from '../../model/kube/pod.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Risk } from '../../model/verdict/warning.ts';
 import { livePods, liveServerPods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';

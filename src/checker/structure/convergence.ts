@@ -1,5 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { recoveredWithinMs } from '../../rules/green-within.ts';
 import { shortenedToMs } from '../../rules/handover.ts';
 import { deadlineAfterStallsUs } from '../../rules/host-stall.ts';

@@ -1,6 +1,6 @@
-import type { CheckId, Finding } from '../../model/finding.ts';
-import type { Symptom } from '../../model/symptom.ts';
-import type { Risk } from '../../model/warning.ts';
+import type { CheckId, Finding } from '../../model/verdict/finding.ts';
+import type { Symptom } from '../../model/verdict/symptom.ts';
+import type { Risk } from '../../model/verdict/warning.ts';
 import { shortened } from '../evidence.ts';
 
 /** What the results at one address add to a check. */

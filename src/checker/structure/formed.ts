@@ -1,10 +1,10 @@
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
-import type { HostDependency } from '../../model/host-dependency.ts';
+import type { PodState } from '../../model/kube/pod.ts';
 import { isShipped } from '../../model/plan.ts';
-import type { PodState } from '../../model/pod.ts';
-import { quantity } from '../../model/quantity.ts';
-import type { Symptom } from '../../model/symptom.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { HostDependency } from '../../model/verdict/host-dependency.ts';
+import type { Symptom } from '../../model/verdict/symptom.ts';
 import { steadyMs } from '../../rules/observation-windows.ts';
 import { readySinceUs } from '../../rules/ready-since.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';

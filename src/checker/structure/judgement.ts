@@ -1,4 +1,4 @@
-import type { CheckId, Finding } from '../../model/finding.ts';
+import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import type { CheckViolation } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import { type StallEvidence, stallText } from '../guards/host-stalls.ts';

@@ -1,4 +1,4 @@
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { livePods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { isClaimed } from '../expectations.ts';

@@ -1,6 +1,6 @@
 import { formatMs, momentText } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
-import { quantity, wasOrWere } from '../../model/quantity.ts';
+import { quantity, wasOrWere } from '../../model/text/quantity.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { fencedAfterMs } from '../data/fence.ts';
 import { stalledDuring, stalledMs } from '../guards/host-stalls.ts';
 import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';

@@ -1,5 +1,5 @@
-import type { ContainerState, PodState } from '../../model/pod.ts';
-import { quantity } from '../../model/quantity.ts';
+import type { ContainerState, PodState } from '../../model/kube/pod.ts';
+import { quantity } from '../../model/text/quantity.ts';
 
 /** Two restarts are a crash loop; a single crash at the start is not. */
 const loopRestarts = 2;

@@ -1,5 +1,5 @@
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
-import type { CheckId } from '../../model/finding.ts';
+import type { CheckId } from '../../model/verdict/finding.ts';
 import type { CheckViolation } from '../../topology/state.ts';
 import { type StallEvidence, stalledMs } from '../guards/host-stalls.ts';
 import { inconclusive, type Judgement } from './judgement.ts';

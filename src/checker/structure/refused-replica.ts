@@ -1,5 +1,5 @@
 import type { WorldState } from '../../topology/state.ts';
-import { isLoginRefusal } from '../causes/server-log.ts';
+import { isLoginRefusal } from '../diagnostics/server-log.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { formatMs, momentText } from '../../model/duration.ts';
-import type { CheckId } from '../../model/finding.ts';
+import type { CheckId } from '../../model/verdict/finding.ts';
 import { stalledDuring, stalledMs } from '../guards/host-stalls.ts';
 import {
   type Deadlines,

@@ -1,5 +1,5 @@
 import type { Span } from '../../model/duration.ts';
-import { type PodState, restartedContainer } from '../../model/pod.ts';
+import { type PodState, restartedContainer } from '../../model/kube/pod.ts';
 import { type EventOf, ofKind, type RunIndex } from '../run-index.ts';
 import { wasStopped } from './pod-trouble.ts';
 

@@ -1,5 +1,5 @@
-import type { Symptom } from '../../model/symptom.ts';
-import type { Violation } from '../../model/violation.ts';
+import type { Symptom } from '../../model/verdict/symptom.ts';
+import type { Violation } from '../../model/verdict/violation.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { crashed, crashText } from './pod-trouble.ts';

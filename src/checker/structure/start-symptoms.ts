@@ -1,5 +1,5 @@
-import type { ContainerState } from '../../model/pod.ts';
-import type { StartSymptom, Symptom } from '../../model/symptom.ts';
+import type { ContainerState } from '../../model/kube/pod.ts';
+import type { StartSymptom, Symptom } from '../../model/verdict/symptom.ts';
 
 type Crash = Extract<StartSymptom, { kind: 'crash-loop' }>['how'];
 

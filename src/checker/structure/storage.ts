@@ -1,5 +1,5 @@
 import type { FaultTarget } from '../../model/fault.ts';
-import type { Contradiction, Finding } from '../../model/finding.ts';
+import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
 import { wideningUs } from '../generators.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';

@@ -1,5 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
-import type { CheckId } from '../../model/finding.ts';
+import type { CheckId } from '../../model/verdict/finding.ts';
 import type { CheckViolation } from '../../topology/state.ts';
 import { noCoverage } from '../guards/coverage.ts';
 import { stalledDuring, stalledMs } from '../guards/host-stalls.ts';

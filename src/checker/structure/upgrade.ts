@@ -1,5 +1,5 @@
 import type { ServiceEvent, UpgradeEvent, WorkloadRolloutEvent } from '../../model/event/fault.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { crashText, onlyStopped } from './pod-trouble.ts';

@@ -1,5 +1,5 @@
 import { momentText, type Span } from '../../model/duration.ts';
-import type { CheckId } from '../../model/finding.ts';
+import type { CheckId } from '../../model/verdict/finding.ts';
 import type { NodeView } from '../../model/view.ts';
 import { advance, type CheckViolation, livePods, type WorldState } from '../../topology/state.ts';
 import type { Expectation } from '../../topology/topology.ts';

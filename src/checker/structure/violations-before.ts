@@ -1,4 +1,4 @@
-import type { Violation } from '../../model/violation.ts';
+import type { Violation } from '../../model/verdict/violation.ts';
 import {
   type CheckViolation,
   isOfServers,

@@ -1,5 +1,5 @@
-import { checkTraits } from '../../model/checks.ts';
-import type { CheckId, Doubt, Finding } from '../../model/finding.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
+import type { CheckId, Doubt, Finding } from '../../model/verdict/finding.ts';
 import { doubtOfMissing } from '../guards/doubt.ts';
 import type { RunIndex } from '../run-index.ts';
 

@@ -1,12 +1,12 @@
 /** What worked before the first fault must be shown to work after the last one. */
-import { checkTraits } from '../../model/checks.ts';
-import type { CheckId, Finding } from '../../model/finding.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
+import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import {
   type FinalState,
   includesSubject,
   type Subject,
   subjectText,
-} from '../../model/subject.ts';
+} from '../../model/verdict/subject.ts';
 import type { IndexedFault } from '../run-index.ts';
 
 /** The check that answers for each kind of subject. */

@@ -1,4 +1,4 @@
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 export function leftOutText(done: number, planned: number): string {

@@ -1,8 +1,8 @@
 import { traitsOf } from '../../fault/catalogue.ts';
-import { checkTraits } from '../../model/checks.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { firstAttemptOf } from '../../model/fault-step.ts';
-import type { CheckId, Finding } from '../../model/finding.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
+import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { clears, mayClear, reasonOf } from '../excuses.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';

@@ -1,5 +1,5 @@
-import type { Finding } from '../../model/finding.ts';
-import type { Verdict } from '../../model/verdict.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
 import { wantedFaults } from '../../topology/plain-delete.ts';
 import { compose, reasonsOf } from '../compose.ts';
 import { wantsFailure } from '../expected-failure.ts';

@@ -3,16 +3,16 @@ import {
   type Finding,
   type VerdictStepId,
   verdictStepIds,
-} from '../../model/finding.ts';
-import type { FinalState } from '../../model/subject.ts';
+} from '../../model/verdict/finding.ts';
+import type { FinalState } from '../../model/verdict/subject.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { withEarlierDamage } from '../earlier-damage.ts';
 import { isByDesign, withClaims, withoutIdleExcuses } from '../expectations.ts';
 import { withExpectedFailure } from '../expected-failure.ts';
+import { withHostStall, withMissingEvidence } from '../guards/evidence-steps.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import type { RunIndex } from '../run-index.ts';
 import { withDoubts } from './doubts.ts';
-import { withHostStall, withMissingEvidence } from './evidence-steps.ts';
 import { finalFindings, hasEnded } from './final-proof.ts';
 import { withRepeats } from './repeats.ts';
 

@@ -1,5 +1,5 @@
-import { shell } from '../../model/fix.ts';
-import type { Risk } from '../../model/warning.ts';
+import { shell } from '../../model/verdict/fix.ts';
+import type { Risk } from '../../model/verdict/warning.ts';
 import { missingConnections } from '../applications/connections/rows.ts';
 import { evictionBeforeFault } from '../data/data-set.ts';
 import { inConfig, inWorkload } from '../fixes/advice.ts';

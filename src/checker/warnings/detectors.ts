@@ -1,7 +1,7 @@
 import { masteredShard } from '../../model/fault.ts';
-import type { CheckId, Finding } from '../../model/finding.ts';
+import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import { losesDataOnRestart } from '../../topology/plain-delete.ts';
-import { appDisruption } from '../causes/terminations.ts';
+import { appDisruption } from '../availability/terminations.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 
 /**

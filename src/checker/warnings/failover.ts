@@ -1,6 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
 import { masteredShard } from '../../model/fault.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { promotionOf } from '../availability/timeline.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { during, ofKind, type RunIndex, worldAt } from '../run-index.ts';

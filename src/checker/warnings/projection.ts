@@ -1,4 +1,4 @@
-import { redisConf } from '../../model/fix.ts';
+import { redisConf } from '../../model/verdict/fix.ts';
 import { atSetting, inConfig, inWorkload } from '../fixes/advice.ts';
 import { patientProbes, raiseMaxmemory, raiseMemoryLimit } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';

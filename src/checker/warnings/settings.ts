@@ -1,6 +1,6 @@
-import type { Finding } from '../../model/finding.ts';
 import { type SettingRuleId, settingRuleIds } from '../../model/setting-rules.ts';
-import type { Warning } from '../../model/warning.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Warning } from '../../model/verdict/warning.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 

@@ -1,4 +1,4 @@
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import type { Advice } from '../fixes/advice.ts';
 import type { RunIndex } from '../run-index.ts';
 

@@ -1,5 +1,5 @@
-import type { Finding } from '../../model/finding.ts';
-import type { Warning } from '../../model/warning.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Warning } from '../../model/verdict/warning.ts';
 import { shortened } from '../evidence.ts';
 import { fixContext, fixOf } from '../fixes/fix.ts';
 import type { RunIndex } from '../run-index.ts';

@@ -1,12 +1,12 @@
 import type { Plan } from '../../model/plan.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
+import type { Workload } from '../load-analysis.ts';
 import { isOwnApp, ofKind, type RunIndex } from '../run-index.ts';
 import { httpCounter, ignoringLedger } from './http-counter/workload.ts';
 import { ledgerDoubt } from './ledger-counter/followed.ts';
 import { ledgerCounter } from './ledger-counter/workload.ts';
 import { pubsubOver } from './pubsub/workload.ts';
 import { bullmq, queue } from './queue/workload.ts';
-import type { Workload } from './workload.ts';
 
 /** The workload that drives an app. Whether a user's app keeps a ledger shows only in the evidence. */
 export function workloadFor(

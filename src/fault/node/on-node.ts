@@ -1,6 +1,6 @@
 import { InfrastructureError, UnfitTargetError } from '../../model/errors.ts';
 import { type FaultName, type FaultTarget, masteredShard } from '../../model/fault.ts';
-import { domainOf, type FailureDomain } from '../../model/placement.ts';
+import { domainOf, type FailureDomain } from '../../model/kube/placement.ts';
 import type { Choice } from '../fault.ts';
 import { allTargets, masterTargets, replicasOf } from '../targets.ts';
 

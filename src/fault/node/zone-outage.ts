@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import { zoneLabel } from '../../model/placement.ts';
+import { zoneLabel } from '../../model/kube/placement.ts';
 import type { Fault } from '../fault.ts';
 import { aimedMaster } from '../targets.ts';
 import { nodeStop, powerOff } from './node-stop.ts';

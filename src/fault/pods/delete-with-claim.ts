@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Fault } from '../fault.ts';
 import { aimedMaster } from '../targets.ts';
 import { deleteNeeds, deletePods } from './delete-pods.ts';

@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { waitFor } from '../../platform/wait.ts';
 import { inNamespace } from '../../provider/in-namespace.ts';

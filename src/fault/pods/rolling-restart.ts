@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Fault } from '../fault.ts';
 import { everyServer } from '../targets.ts';
 

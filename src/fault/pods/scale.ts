@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { DisturbanceProof } from '../../provider/disturbance.ts';
 import type { Provider } from '../../provider/provider.ts';
 import type { Fault } from '../fault.ts';

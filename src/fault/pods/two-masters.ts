@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import type { Fault } from '../fault.ts';
 import { aimedMaster, masterTargets } from '../targets.ts';
 import { deleteNeeds, deletePods } from './delete-pods.ts';

@@ -1,5 +1,5 @@
 import { ChaosError, InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { withoutRepeatedVariables } from '../repeated-variables.ts';
 import type { KubeConnection } from './connection.ts';
 import { isNotFound, lacksAccount, objectRefusal } from './errors.ts';

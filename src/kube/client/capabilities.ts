@@ -1,4 +1,3 @@
-import type { Capabilities } from '../render/chart.ts';
 import type { KubeConnection } from './connection.ts';
 
 interface GroupList {
@@ -32,4 +31,13 @@ export async function readCapabilities(
   );
   signal.throwIfAborted();
   return { kubeVersion: gitVersion ?? null, apiVersions: [...new Set(apis.flat())] };
+}
+
+/** What a chart sees as `.Capabilities`. Without it, helm assumes the version it was built with. */
+export interface Capabilities {
+  readonly kubeVersion: string | null;
+  /** Why the version is not known. */
+  readonly unknown?: string;
+  /** APIs besides helm's built-in list: `GROUP/VERSION` or `GROUP/VERSION/KIND`. */
+  readonly apiVersions?: readonly string[];
 }

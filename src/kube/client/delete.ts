@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { systemClock } from '../../platform/clock.ts';
 import type { KubeConnection } from './connection.ts';
 import { isConflict, isGone, isNotFound } from './errors.ts';

@@ -1,5 +1,5 @@
 import { InfrastructureError, type UsageError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { objectError } from '../manifest-source.ts';
 import { fieldPath } from './field-path.ts';
 

@@ -5,7 +5,7 @@ import {
   type LogReadOptions,
   logBeginning,
   splitLog,
-} from '../../model/log-read.ts';
+} from '../../model/kube/log-read.ts';
 
 /** Gets a log with the kubelet's timestamps, from a whole second on; `''` when there is none. */
 export type FetchLog = (how: {

@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import type { LogRead, LogReadOptions } from '../../model/log-read.ts';
+import type { LogRead, LogReadOptions } from '../../model/kube/log-read.ts';
 import { systemClock } from '../../platform/clock.ts';
 import type { KubeConnection } from './connection.ts';
 import { KubeApiError } from './errors.ts';

@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { KubeConnection } from './connection.ts';
 import { isGone } from './errors.ts';
 import { knownResources, type Resource, resourcePath } from './resource.ts';

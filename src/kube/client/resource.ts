@@ -1,5 +1,5 @@
 import { UsageError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { KubeConnection } from './connection.ts';
 import { isNotFound } from './errors.ts';
 

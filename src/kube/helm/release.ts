@@ -1,12 +1,13 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import type { KubeTarget } from '../client/connection.ts';
 import { runLabel } from '../labels.ts';
-import { type Release, runOnChart } from '../render/chart.ts';
 import { withoutRepeatedVariables } from '../repeated-variables.ts';
+import { chartPath, type FetchedChart } from './chart-source.ts';
+import { type ChartValues, valueArguments } from './chart-values.ts';
 import { type Helm, type HelmResult, privateFolder, runHelm } from './helm-program.ts';
 
 /** Helm, bound to one namespace of one cluster. */
@@ -110,4 +111,38 @@ export async function runRelease(
     ...(command === 'upgrade' && !helm.version.startsWith('3.') ? ['--force-conflicts'] : []),
   ];
   return (await runHelm(helm, args, releaseTimeoutMs, JSON.stringify({ objects: texts }))).error;
+}
+
+/** A chart with all that is needed to render it again. */
+export interface Release {
+  readonly name: string;
+  /** The chart as the user named it. */
+  readonly given: string;
+  readonly chart: FetchedChart;
+  readonly values: ChartValues;
+  /** The passwords among the values. */
+  readonly passwords: readonly string[];
+  /** The namespace that a GitOps release declares, if it was rendered for that one. */
+  readonly namespace?: string;
+  /** How a GitOps release was read, and what of it is not applied; one line each. */
+  readonly remarks?: readonly string[];
+  /** Only when a part of its objects is used: the flags that tell Helm about the cluster. */
+  readonly partial?: { readonly flags: readonly string[] };
+}
+
+/** Runs `helm COMMAND RELEASE CHART` with the values. Its message has no password of theirs. */
+export async function runOnChart(
+  helm: Helm,
+  command: string,
+  { name, chart, values, passwords }: Release,
+  flags: readonly string[],
+): Promise<HelmResult> {
+  await using folder = await privateFolder();
+  const { stdout, error } = await runHelm(helm, [
+    ...[command, name, await chartPath(chart, folder.path), ...flags],
+    ...(await valueArguments(values, folder.path)),
+  ]);
+  const longestFirst = passwords.toSorted((a, b) => b.length - a.length);
+  const hide = (text: string, password: string) => text.replaceAll(password, '******');
+  return { stdout, error: error && longestFirst.reduce(hide, error) };
 }

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { describeError, UsageError } from '../../model/errors.ts';
 import { asList, asMap, describeValue, isMap, type JsonMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { didYouMean } from '../../model/suggestion.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { didYouMean } from '../../model/text/suggestion.ts';
 import { parseYaml, type YamlDocument, type YamlPath } from '../../model/yaml/document.ts';
 import { formatPath } from '../field-check.ts';
 import { rememberSource } from '../manifest-source.ts';

@@ -1,4 +1,4 @@
-import { closestName } from '../../model/suggestion.ts';
+import { closestName } from '../../model/text/suggestion.ts';
 
 /** The kinds that can be applied in the built-in API versions that manifests commonly use. */
 const kindsByVersion: ReadonlyMap<string, readonly string[]> = new Map(

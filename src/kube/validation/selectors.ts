@@ -1,5 +1,5 @@
 import { asList, asMap } from '../../model/json-value.ts';
-import { didYouMean } from '../../model/suggestion.ts';
+import { didYouMean } from '../../model/text/suggestion.ts';
 import { checkLabels } from './metadata.ts';
 import { labelValue, qualifiedName } from './names.ts';
 import {

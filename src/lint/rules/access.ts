@@ -1,17 +1,17 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
+import { asList, asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { redisConf, sentinelConf, yaml } from '../../model/verdict/fix.ts';
+import { isMasterServiceName } from '../../rules/master-service.ts';
 import {
   getsNoPassword,
   lacksMasterauth,
   rulesThatWrite,
   unnamedPods,
-} from '../../kube/server/mistakes.ts';
-import { type Server, settingValue } from '../../kube/server/server.ts';
-import { plainWord } from '../../kube/server/start-facts.ts';
-import { redisConf, sentinelConf, yaml } from '../../model/fix.ts';
-import { asList, asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { isMasterServiceName } from '../../rules/master-service.ts';
-import { exporterOf } from '../../run/setup/server-facts.ts';
+} from '../../source/server/mistakes.ts';
+import { type Server, settingValue } from '../../source/server/server.ts';
+import { plainWord } from '../../source/server/start-facts.ts';
+import { exporterOf } from '../../source/server-facts.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenNoReplicaIsNamed } from '../severity.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';

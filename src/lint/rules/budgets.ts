@@ -1,10 +1,10 @@
 /** Disruption budgets that each look careful, and still let every copy of some keys be evicted. */
 import { stringify } from 'yaml';
 import { podTemplatePath } from '../../kube/pod-template.ts';
-import { type Snippet, yaml } from '../../model/fix.ts';
 import { asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { matchesSelector } from '../../model/label-selector.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { matchesSelector } from '../../model/kube/label-selector.ts';
+import { type Snippet, yaml } from '../../model/verdict/fix.ts';
 import { type LintRule, wordsOf } from '../rule.ts';
 import { isReplicated, type Namespace, type Subject } from '../subject.ts';
 

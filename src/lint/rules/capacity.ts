@@ -1,9 +1,9 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
-import { maxmemoryBytes, memoryLimitBytes } from '../../kube/server/facts.ts';
-import { below } from '../../kube/server/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
-import { largestShareOfEmptyMib } from '../../run/data/capacity.ts';
+import { largestShareOfEmptyMib } from '../../rules/capacity.ts';
+import { maxmemoryBytes, memoryLimitBytes } from '../../source/server/facts.ts';
+import { below } from '../../source/server/pod.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
 import { persists } from './storage.ts';

@@ -2,12 +2,12 @@
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { inContainer, inNamedContainer, inSpecOf } from '../../checker/fixes/forms.ts';
-import { ephemeralFolder } from '../../kube/server/mistakes.ts';
-import { below, type Container, mountAt } from '../../kube/server/pod.ts';
-import { type Server, settingValue } from '../../kube/server/server.ts';
-import type { Snippet } from '../../model/fix.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Snippet } from '../../model/verdict/fix.ts';
+import { ephemeralFolder } from '../../source/server/mistakes.ts';
+import { below, type Container, mountAt } from '../../source/server/pod.ts';
+import { type Server, settingValue } from '../../source/server/server.ts';
 import type { LintRule } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, type Namespace, type Subject } from '../subject.ts';

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import * as snippets from '../../checker/fixes/snippets.ts';
+import { redisConf, shell } from '../../model/verdict/fix.ts';
 import {
   announcesNoIp,
   ephemeralNodesConf,
@@ -7,12 +8,11 @@ import {
   nodesConfOf,
   requiresFullCoverage,
   soleSedRewrite,
-} from '../../kube/server/mistakes.ts';
-import { below, isPersistent, mountAt } from '../../kube/server/pod.ts';
-import { settingValue } from '../../kube/server/server.ts';
-import { podAddress } from '../../kube/server/shell.ts';
-import { plainWord } from '../../kube/server/start-facts.ts';
-import { redisConf, shell } from '../../model/fix.ts';
+} from '../../source/server/mistakes.ts';
+import { below, isPersistent, mountAt } from '../../source/server/pod.ts';
+import { settingValue } from '../../source/server/server.ts';
+import { podAddress } from '../../source/server/shell.ts';
+import { plainWord } from '../../source/server/start-facts.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { sedEdit } from '../sed.ts';
 import { hasSeveralPods, type Subject } from '../subject.ts';

@@ -1,9 +1,9 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
-import { persistentFolder } from '../../kube/server/mistakes.ts';
-import { below } from '../../kube/server/pod.ts';
-import { type Server, settingValue } from '../../kube/server/server.ts';
-import { type Step, traceHandler } from '../../kube/server/trace.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
+import { persistentFolder } from '../../source/server/mistakes.ts';
+import { below } from '../../source/server/pod.ts';
+import { type Server, settingValue } from '../../source/server/server.ts';
+import { type Step, traceHandler } from '../../source/server/trace.ts';
 import type { LintRule } from '../rule.ts';
 import { whenPauseIsLong } from '../severity.ts';
 import { hasSeveralPods, isOnlyReplica, isReplicated } from '../subject.ts';

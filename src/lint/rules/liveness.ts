@@ -1,9 +1,9 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
-import { below } from '../../kube/server/pod.ts';
-import { settingValue } from '../../kube/server/server.ts';
-import { type Step, traceHandler } from '../../kube/server/trace.ts';
-import { hasRelease } from '../../kube/server/version.ts';
 import { asMap } from '../../model/json-value.ts';
+import { below } from '../../source/server/pod.ts';
+import { settingValue } from '../../source/server/server.ts';
+import { type Step, traceHandler } from '../../source/server/trace.ts';
+import { hasRelease } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 import { isReplicated, type Subject } from '../subject.ts';
 import { dataFlag } from './capacity.ts';

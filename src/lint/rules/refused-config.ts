@@ -1,10 +1,10 @@
 /** Configurations at which a server exits. Redis 6.2, 7.0 and 8.8 and Valkey 9.1 were asked. */
 import { isIP } from 'node:net';
-import { meantDirective } from '../../kube/server/directive-names.ts';
-import { type Server, settingValue } from '../../kube/server/server.ts';
-import type { Directive } from '../../kube/server/settings.ts';
-import { hasRelease } from '../../kube/server/version.ts';
-import { redisConf, type Snippet, sentinelConf } from '../../model/fix.ts';
+import { redisConf, type Snippet, sentinelConf } from '../../model/verdict/fix.ts';
+import { meantDirective } from '../../source/server/directive-names.ts';
+import { type Server, settingValue } from '../../source/server/server.ts';
+import type { Directive } from '../../source/server/settings.ts';
+import { hasRelease } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 
 /** Whether the server gets a directive as we read it: no program rewrites the text on its way. */

@@ -1,7 +1,7 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
-import { lacksWriteFence, needsEverySentinel } from '../../kube/server/mistakes.ts';
-import { isPersistent } from '../../kube/server/pod.ts';
 import { majorityOf, writeFenceCost } from '../../model/server-facts.ts';
+import { lacksWriteFence, needsEverySentinel } from '../../source/server/mistakes.ts';
+import { isPersistent } from '../../source/server/pod.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
 

@@ -1,16 +1,16 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
-import { crlfFiles } from '../../kube/crlf-scripts.ts';
+import { fieldAt } from '../../model/json-value.ts';
+import { redisConf, type Snippet, shell, yaml } from '../../model/verdict/fix.ts';
+import { crlfFiles } from '../../source/render/crlf-scripts.ts';
 import {
   misspeltDirectives,
   unexecutableScripts,
   unexpandedDirectives,
   withExecuteBits,
-} from '../../kube/server/mistakes.ts';
-import type { MountedFile } from '../../kube/server/pod.ts';
-import { settingValue } from '../../kube/server/server.ts';
-import { plainWord } from '../../kube/server/start-facts.ts';
-import { redisConf, type Snippet, shell, yaml } from '../../model/fix.ts';
-import { fieldAt } from '../../model/json-value.ts';
+} from '../../source/server/mistakes.ts';
+import type { MountedFile } from '../../source/server/pod.ts';
+import { settingValue } from '../../source/server/server.ts';
+import { plainWord } from '../../source/server/start-facts.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { whenScriptStartsContainer, whenValueIsUnusable } from '../severity.ts';
 

@@ -1,9 +1,9 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
-import { ephemeralFolder, persistentFolder } from '../../kube/server/mistakes.ts';
-import { below, mountAt } from '../../kube/server/pod.ts';
-import { dataFolderOf, type Server, settingValue } from '../../kube/server/server.ts';
-import { redisConf } from '../../model/fix.ts';
 import { asMap } from '../../model/json-value.ts';
+import { redisConf } from '../../model/verdict/fix.ts';
+import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
+import { below, mountAt } from '../../source/server/pod.ts';
+import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica } from '../subject.ts';

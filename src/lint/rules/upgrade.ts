@@ -1,13 +1,13 @@
 /** Rules that compare a server with itself in the release before. They are silent without one. */
 import { cliFor, inNamedContainer, loginNote, quoted } from '../../checker/fixes/forms.ts';
-import { persistentFolder } from '../../kube/server/mistakes.ts';
-import { below } from '../../kube/server/pod.ts';
-import { dataFolderOf, settingValue } from '../../kube/server/server.ts';
-import { imageVersionOf, refusesDataOf } from '../../kube/server/version.ts';
-import { type Snippet, shell } from '../../model/fix.ts';
 import { valueAt } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
-import { serverFacts } from '../../run/setup/server-facts.ts';
+import { type Snippet, shell } from '../../model/verdict/fix.ts';
+import { persistentFolder } from '../../source/server/mistakes.ts';
+import { below } from '../../source/server/pod.ts';
+import { dataFolderOf, settingValue } from '../../source/server/server.ts';
+import { imageVersionOf, refusesDataOf } from '../../source/server/version.ts';
+import { serverFacts } from '../../source/server-facts.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, isReplicated, type Subject } from '../subject.ts';

@@ -1,5 +1,5 @@
 import type { ClientName } from '../client/library.ts';
-import type { PodState } from '../pod.ts';
+import type { PodState } from '../kube/pod.ts';
 
 /** The connections from one of the user's workloads to one server. */
 export interface WorkloadConnections {

@@ -1,7 +1,7 @@
-import type { Place } from '../fix.ts';
-import { type PodState, workloadOf } from '../pod.ts';
+import { type PodState, workloadOf } from '../kube/pod.ts';
 import type { TypeOf } from '../schema/nodes.ts';
 import type { workloadResult } from '../schema/workload-results.ts';
+import type { Place } from '../verdict/fix.ts';
 
 /** One row of the table "Your workloads". */
 export type WorkloadResult = TypeOf<typeof workloadResult>;

@@ -1,5 +1,5 @@
-import type { Snippet } from '../fix.ts';
 import { isMap } from '../json-value.ts';
+import type { Snippet } from '../verdict/fix.ts';
 import { jedisCode, lettuceCode } from './java-code.ts';
 import type { ClientMode, ClientName, ClientOptions } from './library.ts';
 

@@ -1,6 +1,6 @@
 import type { FaultName, FaultTarget, HoldMode, Prediction } from '../fault.ts';
 import { faultId, numberOf } from '../fault-step.ts';
-import type { PodState } from '../pod.ts';
+import type { PodState } from '../kube/pod.ts';
 import type { Draw } from '../target.ts';
 import type { ConsumersEvent } from './consumers.ts';
 

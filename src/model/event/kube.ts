@@ -1,5 +1,5 @@
-import type { Placement } from '../placement.ts';
-import type { PodState } from '../pod.ts';
+import type { Placement } from '../kube/placement.ts';
+import type { PodState } from '../kube/pod.ts';
 
 /** What Kubernetes said about pods and Services, and what their manifests ask for. */
 export type KubeEvent =

@@ -1,6 +1,6 @@
-import type { Place } from '../fix.ts';
 import type { TopologyName } from '../plan.ts';
-import type { Violation } from '../violation.ts';
+import type { Place } from '../verdict/fix.ts';
+import type { Violation } from '../verdict/violation.ts';
 
 /** How the run itself went, and what ended it. */
 export type LifecycleEvent =

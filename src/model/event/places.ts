@@ -1,5 +1,5 @@
-import type { Place } from '../fix.ts';
 import type { ServerFacts } from '../server-facts.ts';
+import type { Place } from '../verdict/fix.ts';
 
 /** A part of a set-up that a fix can be about. */
 export type Anchor =

@@ -1,4 +1,4 @@
-import { checkIds } from '../checks.ts';
+import { checkIds } from '../verdict/checks.ts';
 import { fix } from './fix.ts';
 import { verdictStepIds } from './names.ts';
 import { closedSet, flag, list, object, oneOf, optional, text } from './nodes.ts';

@@ -1,5 +1,5 @@
-import { checkIds } from '../checks.ts';
 import type { TargetSpec } from '../target.ts';
+import { checkIds } from '../verdict/checks.ts';
 import { exposables, faultClasses, faultNames, providerNames, topologyNames } from './names.ts';
 import {
   count,

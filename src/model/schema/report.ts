@@ -1,4 +1,4 @@
-import { checkIds } from '../checks.ts';
+import { checkIds } from '../verdict/checks.ts';
 import { client } from './clients.ts';
 import { eventLineResults } from './event-line-results.ts';
 import { statistics, stopModeComparison, trials } from './failovers.ts';

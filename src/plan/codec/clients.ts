@@ -1,6 +1,6 @@
 import { isMap } from '../../model/json-value.ts';
 import { type ClientPlan, clientText } from '../../model/plan.ts';
-import { didYouMean } from '../../model/suggestion.ts';
+import { didYouMean } from '../../model/text/suggestion.ts';
 import { type Codec, listOf } from './codec.ts';
 
 /** A version goes into paths and to package managers, so it is an exact one and nothing else. */

@@ -1,6 +1,6 @@
 import { durationPattern, parseDurationMs } from '../../model/duration.ts';
 import { parseSizeBytes, sizeArgument, sizePattern } from '../../model/size.ts';
-import { didYouMean } from '../../model/suggestion.ts';
+import { didYouMean } from '../../model/text/suggestion.ts';
 import { parseBoolean } from '../boolean.ts';
 
 export type JsonSchema = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 import { isMap } from '../../model/json-value.ts';
-import { closestName } from '../../model/suggestion.ts';
+import { closestName } from '../../model/text/suggestion.ts';
 import type { Codec, JsonSchema } from './codec.ts';
 
 /** One key of a map in a list. */

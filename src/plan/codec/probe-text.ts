@@ -1,5 +1,5 @@
 import type { ExecTarget, UrlTarget } from '../../model/application/probes/probe.ts';
-import { didYouMean } from '../../model/suggestion.ts';
+import { didYouMean } from '../../model/text/suggestion.ts';
 
 /** A value, or what is wrong with the text. The reason never repeats a URL, which may hold a password. */
 export type Parsed<T> = T | { readonly wrong: string };

@@ -5,7 +5,7 @@ import {
   probeUrl,
 } from '../../model/application/probes/probe.ts';
 import { isMap, type JsonMap } from '../../model/json-value.ts';
-import { didYouMean } from '../../model/suggestion.ts';
+import { didYouMean } from '../../model/text/suggestion.ts';
 import { type Codec, choice, duration, integer, text } from './codec.ts';
 import { type Parsed, parseProbeText, parseUrl, parseWorkload } from './probe-text.ts';
 import { dnsLabel } from './setup.ts';

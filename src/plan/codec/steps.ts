@@ -1,8 +1,8 @@
-import { checkIds, checkTraits } from '../../model/checks.ts';
 import type { FaultName, HoldMode } from '../../model/fault.ts';
 import { faultNames } from '../../model/fault.ts';
-import type { CheckId } from '../../model/finding.ts';
 import type { TargetSpec } from '../../model/target.ts';
+import { checkIds, checkTraits } from '../../model/verdict/checks.ts';
+import type { CheckId } from '../../model/verdict/finding.ts';
 import { type Codec, choice, duration, flag, integer, listOf } from './codec.ts';
 import { stepList } from './maps.ts';
 import { target } from './target.ts';

@@ -1,4 +1,3 @@
-import { didYouMean } from '../../model/suggestion.ts';
 import {
   lastSlot,
   parseTarget,
@@ -6,6 +5,7 @@ import {
   targetForms,
   targetText,
 } from '../../model/target.ts';
+import { didYouMean } from '../../model/text/suggestion.ts';
 import type { Codec } from './codec.ts';
 
 /** `master-of:hits`, `pod:redis-0`, `random`; in a plan file as on the command line. */

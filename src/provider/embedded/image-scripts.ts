@@ -2,7 +2,7 @@ import type { ImagePair } from '../../kube/images.ts';
 import { imagesOf, podTemplatePath } from '../../kube/pod-template.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchImage } from './agent/image/image-match.ts';
 
 /** A script where images keep their own: under /opt or /usr/local, or in the root folder. */

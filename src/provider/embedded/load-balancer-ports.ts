@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
 import type { Provider } from '../provider.ts';
 import type { NodeProcess } from './node-process.ts';

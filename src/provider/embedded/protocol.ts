@@ -1,5 +1,5 @@
-import type { KubeObject } from '../../model/kube-object.ts';
-import type { LogPosition, LogRead } from '../../model/log-read.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { LogPosition, LogRead } from '../../model/kube/log-read.ts';
 import type { Disturbance, DisturbanceProof, PodRef } from '../disturbance.ts';
 import type { EvictionAnswer, HoldRef } from '../provider.ts';
 import type { NodeLossTimings } from './agent/machines.ts';

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
-import { zoneLabels } from '../../model/placement.ts';
+import { zoneLabels } from '../../model/kube/placement.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { runProcess } from '../../platform/process.ts';
 import { waitFor } from '../../platform/wait.ts';

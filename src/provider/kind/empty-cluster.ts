@@ -8,7 +8,7 @@ import { type Resource, resourcePath } from '../../kube/client/resource.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
 
 interface Found {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { connectKube, type KubeConnection } from '../../kube/client/connection.ts';
 import { listObjects, serverVersion } from '../../kube/client/read.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import { waitFor } from '../../platform/wait.ts';
 import { type ApiProvider, createApiProvider } from '../kubeconfig/api-provider.ts';
 import { awaitEndpoint } from '../kubeconfig/load-balancer.ts';

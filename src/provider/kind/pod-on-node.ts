@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 
 /**
  * A pod with what identifies its processes on the node: cgroups contain its uid and each

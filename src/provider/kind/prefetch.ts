@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { parseImageName } from '../../kube/image-name.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 
 const controlPlaneTaint = 'node-role.kubernetes.io/control-plane';
 

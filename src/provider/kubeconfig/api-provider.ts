@@ -9,7 +9,7 @@ import { podLogs, readPodLog } from '../../kube/client/logs.ts';
 import { applyNodeLabels } from '../../kube/client/node-labels.ts';
 import { knownResource, listObjects } from '../../kube/client/read.ts';
 import { UsageError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { providerTraits } from '../../model/provider-traits.ts';
 import { capabilitiesOf } from '../capabilities.ts';
 import type { PodRef } from '../disturbance.ts';

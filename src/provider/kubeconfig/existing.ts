@@ -3,7 +3,7 @@ import { connectKube, type KubeConnection } from '../../kube/client/connection.t
 import { getObject, knownResource, listObjects } from '../../kube/client/read.ts';
 import { asGiven, existingKinds } from '../../kube/existing-objects.ts';
 import { UsageError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { allowedContext } from './kubeconfig.ts';
 import { generatorRights, optionalRights } from './run-rights.ts';
 

@@ -2,9 +2,9 @@ import type { KubeConnection, KubeTarget } from '../../kube/client/connection.ts
 import { setPodFinalizer } from '../../kube/client/delete.ts';
 import { getObject, knownResource } from '../../kube/client/read.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isOperatorOwned } from '../../model/kube/pod.ts';
 import type { ProviderName } from '../../model/plan.ts';
-import { isOperatorOwned } from '../../model/pod.ts';
 import type { HoldRef, Undo, UndoLog } from '../provider.ts';
 import { type ClusterUndo, onItsCluster } from './cluster-undo.ts';
 

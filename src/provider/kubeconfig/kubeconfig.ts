@@ -10,7 +10,7 @@ import {
   InfrastructureError,
   UsageError,
 } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { ReaperCutOffError } from '../../model/reaper.ts';
 import { waitFor } from '../../platform/wait.ts';
 import type { ProviderOptions, Undo } from '../provider.ts';

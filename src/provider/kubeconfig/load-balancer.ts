@@ -1,8 +1,8 @@
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { getObject, knownResource, listObjects } from '../../kube/client/read.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { quantity } from '../../model/quantity.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import { probeTcp } from '../../platform/tcp-probe.ts';
 import { type PollResult, waitFor } from '../../platform/wait.ts';
 

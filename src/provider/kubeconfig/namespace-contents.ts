@@ -8,8 +8,8 @@ import { runLabel } from '../../kube/labels.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { hasLabels } from '../../model/label-selector.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { hasLabels } from '../../model/kube/label-selector.ts';
 import { claimTemplateOf } from './takeover.ts';
 
 export interface NamespaceContents {

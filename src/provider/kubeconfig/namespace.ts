@@ -4,7 +4,7 @@ import { KubeApiError } from '../../kube/client/errors.ts';
 import { getObject, knownResource } from '../../kube/client/read.ts';
 import { resourcePath } from '../../kube/client/resource.ts';
 import { runLabel } from '../../kube/labels.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
 import { foreignObjects, isInEachNamespace, listContents } from './namespace-contents.ts';
 import { getAfterRemoval } from './removal.ts';

@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type Disturbance, type Disturbed, disturbanceName } from '../disturbance.ts';
 import type { Provider } from '../provider.ts';
 import type { OwnPods } from './own-pods.ts';

@@ -4,7 +4,7 @@ import { getObject } from '../../kube/client/read.ts';
 import { findResource } from '../../kube/client/resource.ts';
 import { runLabel } from '../../kube/labels.ts';
 import { UsageError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 
 /**
  * The longest chain of owners: a pod, its ReplicaSet, its Deployment, an operator's object, and one

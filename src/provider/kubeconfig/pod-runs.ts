@@ -2,7 +2,7 @@ import type { KubeConnection } from '../../kube/client/connection.ts';
 import { getObject, knownResource } from '../../kube/client/read.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import type { PodState } from '../../model/pod.ts';
+import type { PodState } from '../../model/kube/pod.ts';
 import { providerTraits } from '../../model/provider-traits.ts';
 import { type Clock, systemClock } from '../../platform/clock.ts';
 import { waitFor } from '../../platform/wait.ts';

@@ -7,7 +7,7 @@ import { runLabel } from '../../kube/labels.ts';
 import { withoutSidecars } from '../../kube/no-sidecars.ts';
 import { readPodBundle } from '../../kube/shipped-files.ts';
 import { DeadlineError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import {
   ReaperCutOffError,
   reaperLabels,

@@ -4,7 +4,7 @@ import { listObjects } from '../../kube/client/read.ts';
 import { runHelm } from '../../kube/helm/helm-program.ts';
 import { helmFor } from '../../kube/helm/release.ts';
 import { runLabel } from '../../kube/labels.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Releases, Undo, UndoLog } from '../provider.ts';
 import { type ClusterUndo, onItsCluster } from './cluster-undo.ts';
 import { helmRights } from './run-rights.ts';

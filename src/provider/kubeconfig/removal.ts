@@ -6,7 +6,7 @@ import { findResource, type Resource, removableKinds } from '../../kube/client/r
 import { runLabel } from '../../kube/labels.ts';
 import { UsageError } from '../../model/errors.ts';
 import { valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { waitFor } from '../../platform/wait.ts';
 

@@ -1,10 +1,10 @@
 import { type Right, rights } from '../../kube/client/access.ts';
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { findResource } from '../../kube/client/resource.ts';
-import { hookEvents } from '../../kube/render/chart-hooks.ts';
+import { hookEvents } from '../../kube/helm/chart-hooks.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { needsClaimList } from './takeover.ts';
 
 const own = ['get', 'list', 'create', 'patch', 'delete'] as const;

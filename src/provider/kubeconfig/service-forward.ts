@@ -3,7 +3,7 @@ import { type Forward, forwardPort } from '../../kube/client/forward.ts';
 import { getObject, knownResource, listObjects } from '../../kube/client/read.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 
 /** Port-forwards to Services that have no address outside the cluster. */
 export interface ServiceForwards extends AsyncDisposable {

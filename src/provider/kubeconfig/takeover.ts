@@ -9,8 +9,8 @@ import { runLabel } from '../../kube/labels.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { ForeignObjectError } from '../../model/errors.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { serviceLabels, serviceSelects } from '../../model/label-selector.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { serviceLabels, serviceSelects } from '../../model/kube/label-selector.ts';
 import { waitFor } from '../../platform/wait.ts';
 import type { Ownership } from './ownership.ts';
 

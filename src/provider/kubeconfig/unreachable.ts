@@ -2,7 +2,7 @@ import type { KubeConnection } from '../../kube/client/connection.ts';
 import { getObject, knownResource, listObjects } from '../../kube/client/read.ts';
 import { formatMs } from '../../model/duration.ts';
 import { asList, asMap, asText } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { probeTcp } from '../../platform/tcp-probe.ts';
 import { addressOf, type LoadBalancer, readyNodes } from './load-balancer.ts';

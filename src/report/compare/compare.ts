@@ -1,11 +1,11 @@
 import { probeTargetText } from '../../model/application/probes/probe.ts';
 import { formatMs } from '../../model/duration.ts';
 import { faultsText, stepsOf } from '../../model/fault-step.ts';
-import { checkIds, type Finding } from '../../model/finding.ts';
-import { hideSecretsOfUrls } from '../../model/hidden-values.ts';
 import type { Report } from '../../model/report.ts';
 import { formatBytes } from '../../model/size.ts';
-import type { CheckVerdict, Verdict } from '../../model/verdict.ts';
+import { hideSecretsOfUrls } from '../../model/text/hidden-values.ts';
+import { checkIds, type Finding } from '../../model/verdict/finding.ts';
+import type { CheckVerdict, Verdict } from '../../model/verdict/verdict.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { type Figure, type FigureId, figuresOf } from './figures.ts';
 

@@ -1,7 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
+import { tallyText } from '../answers/tally.ts';
 import { escapedCell } from '../markdown.ts';
-import { markdownTable, terminalTable } from '../tables.ts';
-import { tallyText } from '../tally.ts';
+import { markdownTable, terminalTable } from '../tables/tables.ts';
 import { verdictMarks } from '../verdict-marks.ts';
 import type { CheckChange, Comparison, FigureChange } from './compare.ts';
 import { figureNames } from './figures.ts';

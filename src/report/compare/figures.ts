@@ -1,9 +1,9 @@
 import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
+import { rtoOf } from '../answers/rto.ts';
+import { lostTally } from '../answers/tally.ts';
 import { timedFaults } from '../attempts.ts';
-import { rtoOf } from '../rto.ts';
-import { lostTally } from '../tally.ts';
 
 export type FigureId = 'outage' | 'promotion' | 'redundancy' | 'latency' | 'lost';
 

@@ -2,12 +2,12 @@ import { clientLabel } from '../../model/client/label.ts';
 import { formatMs } from '../../model/duration.ts';
 import { type FaultRecord, silentFromMs } from '../../model/fault.ts';
 import { faultsText, stepsOf } from '../../model/fault-step.ts';
-import { checkIds } from '../../model/finding.ts';
 import { type ClientResult, type Report, standInsOf } from '../../model/report.ts';
-import type { Verdict } from '../../model/verdict.ts';
-import { faultCell } from '../client-table.ts';
-import { probeOutageText } from '../probe-table.ts';
-import { tallyText } from '../tally.ts';
+import { checkIds } from '../../model/verdict/finding.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
+import { tallyText } from '../answers/tally.ts';
+import { faultCell } from '../tables/client-table.ts';
+import { probeOutageText } from '../tables/probe-table.ts';
 import {
   conditionDifferences,
   type Difference,

@@ -1,7 +1,7 @@
 import type { KeyAccount } from '../../checker/counter/accounting.ts';
 import { type History, type OpIndex, outcomeCodes } from '../../checker/history.ts';
 import type { RunEvent } from '../../model/event.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { counterexamples, drawCounterexamples } from './counterexample.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { table } from './table.ts';

@@ -1,4 +1,4 @@
-import type { Answer } from '../answers.ts';
+import type { Answer } from '../answers/answers.ts';
 import { html, type Markup } from './markup.ts';
 
 /** The answers of a first screen, each with its colour where it is good, bad or inconclusive. */

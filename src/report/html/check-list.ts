@@ -1,6 +1,6 @@
-import type { Finding } from '../../model/finding.ts';
-import { diagnosticLines } from '../diagnostics-text.ts';
-import { adjustmentLines } from '../warning-text.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import { diagnosticLines } from '../text/diagnostics-text.ts';
+import { adjustmentLines } from '../text/warning-text.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
 const marks = { pass: 'ok', fail: 'FAIL', inconclusive: 'inconclusive' } as const;

@@ -1,5 +1,5 @@
 import type { Report } from '../../model/report.ts';
-import { appliedLateNote, clientsTitle, clientTable } from '../client-table.ts';
+import { appliedLateNote, clientsTitle, clientTable } from '../tables/client-table.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { table } from './table.ts';
 

@@ -1,5 +1,5 @@
 import type { Report } from '../../model/report.ts';
-import { eventLineHeads, eventLinesTitle, eventLineTable } from '../event-line-table.ts';
+import { eventLineHeads, eventLinesTitle, eventLineTable } from '../tables/event-line-table.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { table } from './table.ts';
 

@@ -1,5 +1,5 @@
-import type { Fix, PatchReport } from '../../model/fix.ts';
-import { diffLines, noSnippet, patchOutlook, patchTitle, placeText } from '../fix-text.ts';
+import type { Fix, PatchReport } from '../../model/verdict/fix.ts';
+import { diffLines, noSnippet, patchOutlook, patchTitle, placeText } from '../text/fix-text.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
 /** A fix below its cause or warning. A folded snippet leaves room on the first screen. */

@@ -3,7 +3,7 @@ import { latenciesOf } from '../../checker/availability/latencies.ts';
 import { type History, isAcknowledged } from '../../checker/history.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
-import { requestCounts } from '../tally.ts';
+import { requestCounts } from '../answers/tally.ts';
 import { html, type Markup } from './markup.ts';
 import { table } from './table.ts';
 

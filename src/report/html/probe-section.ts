@@ -1,5 +1,11 @@
 import type { Report } from '../../model/report.ts';
-import { excusedText, probeCells, probeHeads, probesNote, probesTitle } from '../probe-table.ts';
+import {
+  excusedText,
+  probeCells,
+  probeHeads,
+  probesNote,
+  probesTitle,
+} from '../tables/probe-table.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { table } from './table.ts';
 

@@ -1,5 +1,5 @@
-import { manualLink } from '../../model/manual-link.ts';
-import type { Warning } from '../../model/warning.ts';
+import { manualLink } from '../../model/text/manual-link.ts';
+import type { Warning } from '../../model/verdict/warning.ts';
 import { fixBox } from './fix-box.ts';
 import { html, type Markup, nothing } from './markup.ts';
 

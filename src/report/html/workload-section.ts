@@ -1,5 +1,5 @@
 import type { Report } from '../../model/report.ts';
-import { notJudged, workloadsTitle, workloadTable } from '../workload-table.ts';
+import { notJudged, workloadsTitle, workloadTable } from '../tables/workload-table.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { table } from './table.ts';
 

@@ -2,14 +2,14 @@ import { failoverStatistics } from '../../checker/availability/failover-statisti
 import { shortened } from '../../checker/evidence.ts';
 import { faultsText } from '../../model/fault-step.ts';
 import type { FailoverStatistics, OperationTotals, Report } from '../../model/report.ts';
-import type { Verdict } from '../../model/verdict.ts';
-import type { Warning } from '../../model/warning.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
+import type { Warning } from '../../model/verdict/warning.ts';
+import { findingOfLoss } from '../answers/losses.ts';
+import { type Rto, rtoOf } from '../answers/rto.ts';
+import { duplicateTally, lostTally } from '../answers/tally.ts';
 import { causesOf } from '../causes.ts';
 import { worst } from '../compare/compare.ts';
 import { lostWrites, outageDecided } from '../compare/figures.ts';
-import { findingOfLoss } from '../losses.ts';
-import { type Rto, rtoOf } from '../rto.ts';
-import { duplicateTally, lostTally } from '../tally.ts';
 
 /** The merged reports of a matrix; the content of merged.json. */
 export interface MergedReport {

@@ -1,8 +1,8 @@
 import { formatMs } from '../../model/duration.ts';
 import { formatBytes } from '../../model/size.ts';
-import { type Answer, answerLabels } from '../answers.ts';
-import { lostWritesText } from '../losses.ts';
-import { plural } from '../plural.ts';
+import { type Answer, answerLabels } from '../answers/answers.ts';
+import { lostWritesText } from '../answers/losses.ts';
+import { plural } from '../text/plural.ts';
 import type { MergedReport } from './merge.ts';
 
 /** What a reader of many runs asks first. */

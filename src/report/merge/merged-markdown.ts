@@ -1,12 +1,12 @@
-import { answersMarkdown } from '../answers.ts';
-import { verdictText } from '../losses.ts';
+import { answersMarkdown } from '../answers/answers.ts';
+import { verdictText } from '../answers/losses.ts';
+import { rtoText } from '../answers/rto.ts';
+import { tallyText } from '../answers/tally.ts';
 import { escapedCell, folded, withinLimit } from '../markdown.ts';
-import { rtoText } from '../rto.ts';
-import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
-import { markdownTable } from '../tables.ts';
-import { tallyText } from '../tally.ts';
+import { markdownTable } from '../tables/tables.ts';
+import { detailLines, detailsTitle, failoverLines } from '../text/statistics-lines.ts';
+import { warningsMarkdown } from '../text/warning-text.ts';
 import { lossMark, markedVerdict, verdictMarks } from '../verdict-marks.ts';
-import { warningsMarkdown } from '../warning-text.ts';
 import type { MergedReport } from './merge.ts';
 import { lossOfPasses, mergedAnswers } from './merged-answers.ts';
 

@@ -1,11 +1,11 @@
+import { verdictText } from '../answers/losses.ts';
+import { rtoText } from '../answers/rto.ts';
 import { answerCards } from '../html/answer-cards.ts';
 import { documentOf } from '../html/document.ts';
 import { html, nothing } from '../html/markup.ts';
 import { table } from '../html/table.ts';
 import { warningList } from '../html/warning-list.ts';
-import { verdictText } from '../losses.ts';
-import { rtoText } from '../rto.ts';
-import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
+import { detailLines, detailsTitle, failoverLines } from '../text/statistics-lines.ts';
 import type { MergedReport } from './merge.ts';
 import { lossOfPasses, mergedAnswers } from './merged-answers.ts';
 import { countsText, lostText, shownReasons } from './merged-markdown.ts';

@@ -1,19 +1,19 @@
 import { formatMs } from '../../model/duration.ts';
 import type { RowFigures, RowOutcome, SuiteReport, SuiteRow } from '../../model/suite.ts';
 import { partText, type SuiteHead } from '../../model/suite-part.ts';
-import { answerLabels } from '../answers.ts';
+import { answerLabels } from '../answers/answers.ts';
+import { lostWritesText, verdictText } from '../answers/losses.ts';
+import { rtoText } from '../answers/rto.ts';
+import { tallyText } from '../answers/tally.ts';
 import { documentOf } from '../html/document.ts';
 import { html, nothing } from '../html/markup.ts';
 import { table } from '../html/table.ts';
 import { warningList } from '../html/warning-list.ts';
-import { lostWritesText, verdictText } from '../losses.ts';
 import { escapedCell, withinLimit } from '../markdown.ts';
-import { rtoText } from '../rto.ts';
 import type { MarkedLine } from '../summary-text.ts';
-import { markdownTable, terminalTable } from '../tables.ts';
-import { tallyText } from '../tally.ts';
+import { markdownTable, terminalTable } from '../tables/tables.ts';
+import { warningLines, warningsMarkdown } from '../text/warning-text.ts';
 import { lossMark, verdictMarks } from '../verdict-marks.ts';
-import { warningLines, warningsMarkdown } from '../warning-text.ts';
 import { isDeciding } from './suite.ts';
 
 const heads = ['Fault', 'Outcome', answerLabels.outage, answerLabels.losses, 'Time degraded'];

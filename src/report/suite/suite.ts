@@ -2,14 +2,14 @@ import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
 import { missingParts, partText, type SuiteHead } from '../../model/suite-part.ts';
-import type { Verdict } from '../../model/verdict.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
+import { findingOfLoss } from '../answers/losses.ts';
+import { rtoOf } from '../answers/rto.ts';
+import { lostTally } from '../answers/tally.ts';
 import { timedFaults } from '../attempts.ts';
 import { lostWrites, outageDecided } from '../compare/figures.ts';
-import { environmentText } from '../environment-text.ts';
-import { countedText, outcomeName } from '../fault-text.ts';
-import { findingOfLoss } from '../losses.ts';
-import { rtoOf } from '../rto.ts';
-import { lostTally } from '../tally.ts';
+import { environmentText } from '../text/environment-text.ts';
+import { countedText, outcomeName } from '../text/fault-text.ts';
 
 export type RowHead = Pick<SuiteRow, 'id' | 'fault' | 'hold' | 'claimed'>;
 

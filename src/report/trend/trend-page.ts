@@ -2,7 +2,7 @@ import { documentOf } from '../html/document.ts';
 import { html, type Markup, nothing } from '../html/markup.ts';
 import { table } from '../html/table.ts';
 import { warningList } from '../html/warning-list.ts';
-import { plural } from '../plural.ts';
+import { plural } from '../text/plural.ts';
 import type { Night, Series, SeriesFigure, Trend } from './trend.ts';
 import { shownNights } from './trend-table.ts';
 import {

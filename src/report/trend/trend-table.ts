@@ -1,8 +1,8 @@
 import { escapedCell, withinLimit } from '../markdown.ts';
-import { plural } from '../plural.ts';
-import { markdownTable, terminalTable } from '../tables.ts';
+import { markdownTable, terminalTable } from '../tables/tables.ts';
+import { plural } from '../text/plural.ts';
+import { warningLines, warningsMarkdown } from '../text/warning-text.ts';
 import { verdictMarks } from '../verdict-marks.ts';
-import { warningLines, warningsMarkdown } from '../warning-text.ts';
 import type { Night, Series, Trend } from './trend.ts';
 import {
   columns,

@@ -1,6 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
-import { plural } from '../plural.ts';
-import { tallyText } from '../tally.ts';
+import { tallyText } from '../answers/tally.ts';
+import { plural } from '../text/plural.ts';
 import { confirmingNights, intermittent, maxBaselineNights, minBaselineNights } from './moves.ts';
 import type { Change, Move, Night, Series, Trend } from './trend.ts';
 import type { TrendFigureId } from './trend-run.ts';

@@ -1,7 +1,7 @@
-import type { Verdict } from '../../model/verdict.ts';
-import type { Warning } from '../../model/warning.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
+import type { Warning } from '../../model/verdict/warning.ts';
+import type { Tally } from '../answers/tally.ts';
 import { worst } from '../compare/compare.ts';
-import type { Tally } from '../tally.ts';
 import { type Band, findSteps, median, type Step } from './moves.ts';
 import { type PlacedRun, placeInNights, splitIntoSeries } from './series.ts';
 import type { Facts, Sample, TrendFigureId, TrendRun } from './trend-run.ts';

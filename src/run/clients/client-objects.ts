@@ -4,18 +4,18 @@ import { withoutSidecars } from '../../kube/no-sidecars.ts';
 import { ownPod } from '../../kube/own-pods/own-pod.ts';
 import { clientLibraries } from '../../model/client/catalogue.ts';
 import type { ClientName } from '../../model/client/library.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { ClientPlan, Plan, ProviderName } from '../../model/plan.ts';
 import { providerTraits } from '../../model/provider-traits.ts';
+import { withPassword } from '../../source/login/password.ts';
+import { withTls } from '../../source/login/tls-files.ts';
+import { clientLabel, marked } from '../../source/parts/part.ts';
+import type { Setup } from '../../source/setup.ts';
 import { type ClientPackage, clientFolder } from '../client-package/client-package.ts';
 import { withAccess } from '../setup/harness/access.ts';
 import { awayFromLostNodes } from '../setup/harness/control-plane.ts';
 import { renamedForExisting } from '../setup/harness/existing-names.ts';
-import { withPassword } from '../setup/harness/password.ts';
 import { memoryLimitsMib } from '../setup/harness/pod-memory.ts';
-import { withTls } from '../setup/harness/tls-files.ts';
-import { clientLabel, marked } from '../setup/servers/part.ts';
-import type { Setup } from '../setup/setup.ts';
 
 /** A client of the plan with its app. */
 export interface PackedClient extends ClientPlan {

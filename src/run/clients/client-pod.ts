@@ -1,10 +1,10 @@
 import { podState } from '../../kube/pod-state.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
+import { clientLabel } from '../../source/parts/part.ts';
 import type { RunContext } from '../context.ts';
-import { clientLabel } from '../setup/servers/part.ts';
 import { startFailureOf } from '../setup/start/start-failure.ts';
 
 /** The one pod of a client. */

@@ -14,7 +14,7 @@ import type { HttpProtocol } from '../../workload/http-target.ts';
 import { openHttpTarget } from '../../workload/undici-target.ts';
 import type { TopologyContext } from '../context.ts';
 import { readServices } from '../evidence/audit.ts';
-import { armKeyCleanup, type RunKeys } from '../load/keys.ts';
+import { armKeyCleanup, type RunKeys } from '../keys.ts';
 import { type Load, startRecordedLoad } from '../load/recorded-load.ts';
 import { openRecorder, type Recorder } from '../watch/recorder.ts';
 import { clientObjects, type PackedClient } from './client-objects.ts';

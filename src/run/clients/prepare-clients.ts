@@ -3,9 +3,9 @@ import { clientLibraries, unknownOptionText } from '../../model/client/catalogue
 import { type ClientName, clientModes, clientNames } from '../../model/client/library.ts';
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { ClientPlan, Plan } from '../../model/plan.ts';
+import type { Setup } from '../../source/setup.ts';
 import type { ClientPackage, PackageContext } from '../client-package/client-package.ts';
 import { packageClient } from '../client-package/package-client.ts';
-import type { Setup } from '../setup/setup.ts';
 import { clientWorkload, type PackedClient } from './client-objects.ts';
 
 /** The clients that take part in a run. */

@@ -4,17 +4,17 @@ import type { DataReply, DataRequest } from '../../pod/data/data-protocol.ts';
 import { type Block, bytesPerBlock, keysPerBlock } from '../../pod/data/data-set.ts';
 import { keyOfCounter } from '../../redis/counter.ts';
 import { keySlot } from '../../redis/slot.ts';
-import type { TopologyContext } from '../context.ts';
-import type { RunKeys } from '../load/keys.ts';
 import {
   defaultRoom,
   doesNotFit,
   largestShareMib,
   limitsOf,
   type ShardMemory,
-  shardMemoryOf,
-} from './capacity.ts';
+} from '../../rules/capacity.ts';
+import type { TopologyContext } from '../context.ts';
+import type { RunKeys } from '../keys.ts';
 import { reasonToStop } from './memory-watch.ts';
+import { shardMemoryOf } from './read-memory.ts';
 import { catchesUp, positionOf, serversOf } from './servers.ts';
 
 /** One shard's part of the data set. */

@@ -1,5 +1,6 @@
+import { intoReserve, type Memory, type ShardMemory } from '../../rules/capacity.ts';
 import type { TopologyContext } from '../context.ts';
-import { intoReserve, type Memory, memoryOf, type ShardMemory } from './capacity.ts';
+import { memoryOf } from './read-memory.ts';
 
 /**
  * Why the fill of a shard must stop now; null when it may go on. The size was admitted by an

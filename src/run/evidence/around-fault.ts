@@ -1,8 +1,8 @@
 import type { TopologyContext } from '../context.ts';
-import { probeUnauthenticated } from '../fault/auth-probe.ts';
-import { probeNewPasswords } from '../fault/upgrade.ts';
-import { dialServicesAfter, dialServicesBefore } from '../fault/upgrade-services.ts';
-import { awaitOtherWorkloads, recordOtherWorkloads } from '../fault/upgrade-workloads.ts';
+import { probeUnauthenticated } from '../fault/recovery/auth-probe.ts';
+import { probeNewPasswords } from '../fault/rollout/upgrade.ts';
+import { dialServicesAfter, dialServicesBefore } from '../fault/rollout/upgrade-services.ts';
+import { awaitOtherWorkloads, recordOtherWorkloads } from '../fault/rollout/upgrade-workloads.ts';
 import { awaitFreshPolls } from '../watch/fresh-polls.ts';
 import { askExporters } from './exporters.ts';
 import { takeSnapshots } from './snapshot.ts';

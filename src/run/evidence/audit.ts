@@ -5,8 +5,8 @@ import { liveServerPods } from '../../topology/state.ts';
 import type { Owner } from '../../topology/topology.ts';
 import type { OwnerReply, RunServices, Session } from '../../workload/driver.ts';
 import type { TopologyContext } from '../context.ts';
-import { extendWindow } from '../fault/extend-observation.ts';
-import type { RunKeys } from '../load/keys.ts';
+import { extendWindow } from '../fault/recovery/extend-observation.ts';
+import type { RunKeys } from '../keys.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { readUntilDecided } from './read-again.ts';
 

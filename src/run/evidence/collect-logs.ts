@@ -1,5 +1,5 @@
 import { describeError } from '../../model/errors.ts';
-import { type PodState, restartedContainer } from '../../model/pod.ts';
+import { type PodState, restartedContainer } from '../../model/kube/pod.ts';
 import type { PlacedPod, RunContext } from '../context.ts';
 import {
   type ContainerLog,

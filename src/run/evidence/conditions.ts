@@ -4,12 +4,12 @@ import { ofKind } from '../../checker/run-index.ts';
 import { parseImageName } from '../../kube/image-name.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { FaultRecord } from '../../model/fault.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { workloadOf } from '../../model/pod.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { workloadOf } from '../../model/kube/pod.ts';
 import type { Environment } from '../../model/report.ts';
+import type { Redact } from '../../redact/redact.ts';
 import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
-import type { Setup } from '../setup/setup.ts';
-import type { Redact } from './redact.ts';
+import type { Setup } from '../../source/setup.ts';
 
 /** What report.json says about a run's conditions, so that a trend can tell what changed. */
 

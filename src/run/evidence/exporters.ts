@@ -1,16 +1,11 @@
-import { podTemplatePath } from '../../kube/pod-template.ts';
 import type { MetricsEvent } from '../../model/event/fault.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { workloadOf } from '../../model/pod.ts';
+import { workloadOf } from '../../model/kube/pod.ts';
+import { exporterPorts } from '../../source/parts/exporters.ts';
 import { livePods } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
-import { currentObjects } from '../fault/upgrade.ts';
+import { currentObjects } from '../fault/rollout/upgrade.ts';
 import { type RedisServer, serverOf } from '../watch/world.ts';
 
-/** The default port of redis_exporter (Prometheus, "Default port allocations"). */
-const exporterPort = 9121;
-const exporterImage = /(^|\/)(redis|valkey)[-_]exporter(:|@|$)/;
 /** How long an exporter is retried, because it may still report the previous server. */
 const timeoutUs = 10_000_000;
 const retryMs = 500;
@@ -65,21 +60,4 @@ function exportersOf(
     const found = port === undefined ? null : serverOf(pod, new Map([[name, port]]));
     return found === null ? [] : [found];
   });
-}
-
-/** The ports of Redis exporters, recognised by image or port; keyed by `WORKLOAD/CONTAINER`. */
-export function exporterPorts(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
-  const found = new Map<string, number>();
-  for (const object of objects) {
-    const path = podTemplatePath(object);
-    if (path === null) continue;
-    for (const container of asList(valueAt(object, [...path, 'spec', 'containers'])).map(asMap)) {
-      const ports = asList(container.ports).map((port) => Number(asMap(port).containerPort));
-      const byImage = exporterImage.test(String(container.image));
-      if (!byImage && !ports.includes(exporterPort)) continue;
-      const port = ports.includes(exporterPort) ? exporterPort : (ports[0] ?? exporterPort);
-      found.set(`${object.metadata.name}/${String(container.name)}`, port);
-    }
-  }
-  return found;
 }

@@ -1,10 +1,10 @@
 import type { DiagnosticEvent } from '../../model/event/diagnostics.ts';
 import { asMap } from '../../model/json-value.ts';
-import { type ContainerState, type PodState, workloadOf } from '../../model/pod.ts';
+import { type ContainerState, type PodState, workloadOf } from '../../model/kube/pod.ts';
 import { exitLines, syncLines, withoutColours } from '../../rules/log-lines.ts';
+import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
-import { workloadsOf } from '../setup/servers/wanted-pods.ts';
 import { type KubeEvent, listEvents } from '../setup/start/kube-events.ts';
 import { serverOf } from '../watch/world.ts';
 

@@ -2,7 +2,7 @@ import { isPassingRefusal, stalledBeforeRead } from '../../checker/data/stalled-
 import { hostStalls } from '../../rules/host-stall.ts';
 import { maxExtensionMs } from '../../rules/observation-windows.ts';
 import type { TopologyContext } from '../context.ts';
-import { timingOf } from '../fault/fault-timing.ts';
+import { timingOf } from '../watch/fault-timing.ts';
 import { type Answered, isAnswered, untilAnswered } from '../watch/until-answered.ts';
 
 const readAgainAfterMs = 1000;

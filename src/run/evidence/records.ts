@@ -5,15 +5,16 @@ import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { emptyNdjson, type NdjsonWriter, openNdjson } from '../../platform/ndjson/writer.ts';
-import { probeSecrets, redactProbeQueries } from '../applications/probes/hide-secrets.ts';
-import { releasesOf, type Setup } from '../setup/setup.ts';
+import { probeSecrets, redactProbeQueries } from '../../redact/probe-secrets.ts';
+import { type Redact, redactor } from '../../redact/redact.ts';
+import { secretsOf } from '../../redact/secrets.ts';
+import { releasesOf, type Setup } from '../../source/setup.ts';
+import { openReportFolder, type ReportFolder } from '../../stored/report-folder.ts';
+import { earlierReports } from '../../stored/stored-reports.ts';
 import { startHostSampling } from '../watch/host-sampling.ts';
 import type { Progress } from '../watch/progress.ts';
+import { redactProgress } from '../watch/progress.ts';
 import { openRecorder, type Recorder } from '../watch/recorder.ts';
-import { type Redact, redactor, redactProgress } from './redact.ts';
-import { openReportFolder, type ReportFolder } from './report-folder.ts';
-import { secretsOf } from './secrets.ts';
-import { earlierReports } from './stored-reports.ts';
 
 /** Roughly how long the load of a run with one fault lasts, s. The history grows when it lasts longer. */
 const expectedSeconds = 60;

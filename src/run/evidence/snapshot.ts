@@ -1,16 +1,16 @@
 import { dirname } from 'node:path';
 import { describeError, WriteError } from '../../model/errors.ts';
 import type { SnapshotEvent } from '../../model/event/fault.ts';
-import { workloadOf } from '../../model/pod.ts';
+import { workloadOf } from '../../model/kube/pod.ts';
+import { redactByPattern } from '../../model/text/secret-patterns.ts';
+import { nodeTimeoutElsewhere } from '../../source/parts/node-timeout.ts';
+import { mayLoseDataOnRestart } from '../../source/parts/restart-data-loss.ts';
+import { workloadsOf } from '../../source/parts/wanted-pods.ts';
+import { diskFacts, nothingOnDisk } from '../../stored/disk-facts.ts';
 import type { TopologyContext } from '../context.ts';
 import { recordProfiles } from '../profile/record-profiles.ts';
-import { nodeTimeoutElsewhere } from '../setup/servers/node-timeout.ts';
-import { workloadsOf } from '../setup/servers/wanted-pods.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
-import { diskFacts, nothingOnDisk } from './disk-facts.ts';
 import { recordKeyspaces } from './keyspace.ts';
-import { mayLoseDataOnRestart } from './restart-data-loss.ts';
-import { redactByPattern } from './secret-patterns.ts';
 
 /** Saves every pod's nodes.conf, INFO and settings as files, and as events for the checker. */
 export async function takeSnapshots(

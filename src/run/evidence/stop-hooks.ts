@@ -1,5 +1,5 @@
+import { preStopHooks } from '../../source/parts/pre-stop-hooks.ts';
 import type { TopologyContext } from '../context.ts';
-import { preStopHooks } from '../setup/servers/pre-stop-hooks.ts';
 import { type KubeEvent, listEvents } from '../setup/start/kube-events.ts';
 
 type HookContext = Pick<TopologyContext, 'provider' | 'recorder' | 'signal' | 'redact'>;

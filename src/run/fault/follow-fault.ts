@@ -4,18 +4,18 @@ import { overlapping } from '../../model/fault-step.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import type { Applications } from '../applications/side-by-side.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
-import type { RunKeys } from '../load/keys.ts';
+import type { InjectedFault } from '../injected-fault.ts';
+import type { RunKeys } from '../keys.ts';
 import type { Load } from '../load/recorded-load.ts';
 import { phase } from '../phase.ts';
 import { awaitFreshPolls } from '../watch/fresh-polls.ts';
-import { stalledAtServer } from './await-rollout.ts';
 import { pause } from './campaign.ts';
-import { awaitBaseline } from './extend-observation.ts';
-import { awaitLandingAndPromotion } from './hold-down.ts';
-import { injectFault } from './inject.ts';
-import type { InjectedFault } from './injected.ts';
-import { releaseHolds } from './release.ts';
-import { awaitUpgradeEnd } from './upgrade.ts';
+import { awaitLandingAndPromotion } from './inject/hold-down.ts';
+import { injectFault } from './inject/inject.ts';
+import { releaseHolds } from './inject/release.ts';
+import { awaitBaseline } from './recovery/extend-observation.ts';
+import { stalledAtServer } from './rollout/await-rollout.ts';
+import { awaitUpgradeEnd } from './rollout/upgrade.ts';
 
 /** The state of the load when a fault is injected. */
 interface UnderLoad {

@@ -1,9 +1,9 @@
 import { withClaims } from '../../checker/expectations.ts';
 import { wantsFailure } from '../../checker/expected-failure.ts';
+import { weighed } from '../../checker/guards/evidence-steps.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
 import type { RunIndex } from '../../checker/run-index.ts';
 import { convergenceFindings, recoveryOf } from '../../checker/structure/convergence.ts';
-import { weighed } from '../../checker/verdict/evidence-steps.ts';
 import { leftOutText } from '../../checker/verdict/left-out.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { WorldState } from '../../topology/state.ts';

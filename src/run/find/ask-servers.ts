@@ -1,5 +1,5 @@
 import { describeError, UsageError } from '../../model/errors.ts';
-import { type PodState, workloadOf } from '../../model/pod.ts';
+import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { authorityOf } from '../../redis/address.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';

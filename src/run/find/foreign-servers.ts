@@ -2,10 +2,10 @@ import { findFault } from '../../fault/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { SentinelMaster } from '../../model/view.ts';
+import { proxyOf } from '../../source/parts/proxy.ts';
+import type { ServicePort } from '../../source/parts/redis-service.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
-import { proxyOf } from '../setup/servers/proxy.ts';
-import type { ServicePort } from '../setup/servers/redis-service.ts';
 
 /**
  * The proxy in front of the servers; null when there is none. Manifests do not always show its

@@ -1,5 +1,5 @@
+import type { Setup } from '../../source/setup.ts';
 import type { Topology } from '../../topology/topology.ts';
-import type { Setup } from '../setup/setup.ts';
 import { redisServers, type ServerSource, sentinelServers } from '../watch/world.ts';
 
 /** What the run looks for, from the manifests alone: one line for each workload and server. */

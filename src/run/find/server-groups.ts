@@ -1,10 +1,10 @@
-import type { KubeObject } from '../../model/kube-object.ts';
-import { serviceSelects } from '../../model/label-selector.ts';
-import { type PodState, workloadOf } from '../../model/pod.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { serviceSelects } from '../../model/kube/label-selector.ts';
+import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import type { NodeView } from '../../model/view.ts';
+import { mentions, textOf } from '../../source/parts/mentions.ts';
+import { owningResource } from '../../source/parts/operators.ts';
 import { liveServerPods, podUidOf, type WorldState } from '../../topology/state.ts';
-import { mentions, textOf } from './mentions.ts';
-import { owningResource } from './operators.ts';
 
 /** The pods of Redis servers that belong together, sorted by name. */
 export type ServerGroup = readonly PodState[];

@@ -1,4 +1,4 @@
-import type { PodState } from '../../model/pod.ts';
+import type { PodState } from '../../model/kube/pod.ts';
 import { noticeMs } from '../../workload/driver.ts';
 import type { RunContext } from '../context.ts';
 import { awaitOtherPods } from '../setup/start/ready.ts';

@@ -1,6 +1,6 @@
 import { countedRefusals, countedText } from '../../checker/diagnostics/servers.ts';
-import type { CountedError } from '../../model/diagnosis.ts';
 import { UsageError } from '../../model/errors.ts';
+import type { CountedError } from '../../model/verdict/diagnosis.ts';
 import { parseInfo, serverInfo } from '../../redis/info.ts';
 import { NoCounterFound } from '../../workload/driver.ts';
 import { SetupBroken, type TopologyContext } from '../context.ts';

@@ -1,7 +1,7 @@
 import { KubeApiError } from '../../kube/client/errors.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Provider, WithoutLoadBalancer } from '../../provider/provider.ts';
 import { authorityOf } from '../../redis/address.ts';
 import type { RunContext } from '../context.ts';

@@ -1,7 +1,7 @@
 import type { ClientRequest } from '../../pod/observer/observer-protocol.ts';
+import { dataPort, type ServicePort, serversIn } from '../../source/parts/redis-service.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import type { TopologyContext } from '../context.ts';
-import { dataPort, type ServicePort, serversIn } from '../setup/servers/redis-service.ts';
 
 /**
  * Clients that know only one address: a Service that leads to the master, or a proxy. Each address

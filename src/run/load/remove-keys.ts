@@ -1,10 +1,10 @@
 import { describeError, UsageError } from '../../model/errors.ts';
-import { quantity, wasOrWere } from '../../model/quantity.ts';
+import { quantity, wasOrWere } from '../../model/text/quantity.ts';
 import { deleteCommands, isUnavailable, keyPrefixOf } from '../../redis/run-keys.ts';
 import type { TopologyContext } from '../context.ts';
 import { removeDataSet, type ShardData } from '../data/fill.ts';
+import { keysOfRun, type RunKeys } from '../keys.ts';
 import { keysUndoOf } from '../undo/redis-keys.ts';
-import { keysOfRun, type RunKeys } from './keys.ts';
 
 /** How a deletion went. */
 interface Deletion {

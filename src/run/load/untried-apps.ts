@@ -1,8 +1,8 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import type { ProbePlan } from '../../model/application/probes/probe.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { markedPart, selects } from '../setup/servers/redis-service.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { markedPart, selects } from '../../source/parts/redis-service.ts';
 
 /** What is reached on these ports is no page but a server, or a proxy in front of one. */
 const serverPorts = [6379, 26_379];

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { rewriteCommand } from '../../checker/fixes/script-snippets.ts';
+import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import {
   announcesNoIp,
   ephemeralNodesConf,
@@ -9,11 +10,10 @@ import {
   requiresFullCoverage,
   soleSedRewrite,
   unexpandedDirectives,
-} from '../../kube/server/mistakes.ts';
-import { below, mountAt } from '../../kube/server/pod.ts';
-import { dataFolderOf, type Server } from '../../kube/server/server.ts';
-import type { Step } from '../../kube/server/trace.ts';
-import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+} from '../../source/server/mistakes.ts';
+import { below, mountAt } from '../../source/server/pod.ts';
+import { dataFolderOf, type Server } from '../../source/server/server.ts';
+import type { Step } from '../../source/server/trace.ts';
 import {
   addArguments,
   change,

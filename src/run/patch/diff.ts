@@ -1,5 +1,5 @@
 import { isMap, isPair, isScalar, isSeq, type Node, visit } from 'yaml';
-import type { Redact } from '../evidence/redact.ts';
+import type { Redact } from '../../redact/redact.ts';
 import { changedRange, rangeOf, rootsOf } from './yaml-edit.ts';
 
 /** A line of a unified diff, with its line break. */

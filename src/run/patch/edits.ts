@@ -1,12 +1,13 @@
 /** The edits that the rules are made of. Each is null where the manifests leave a doubt. */
-import { podIpVariableOf } from '../../kube/server/facts.ts';
-import { below, type Container, type Origin } from '../../kube/server/pod.ts';
-import type { Server } from '../../kube/server/server.ts';
-import { takesArguments } from '../../kube/server/start-facts.ts';
-import { environmentOf, fileAt } from '../../kube/server/trace.ts';
+
 import { asList, fieldAt } from '../../model/json-value.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { Setup } from '../setup/setup.ts';
+import { podIpVariableOf } from '../../source/server/facts.ts';
+import { below, type Container, type Origin } from '../../source/server/pod.ts';
+import type { Server } from '../../source/server/server.ts';
+import { takesArguments } from '../../source/server/start-facts.ts';
+import { environmentOf, fileAt } from '../../source/server/trace.ts';
+import type { Setup } from '../../source/setup.ts';
 
 export type Edit =
   | { readonly kind: 'set'; readonly origin: Origin; readonly value: unknown }

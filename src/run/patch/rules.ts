@@ -1,4 +1,13 @@
 import type { CauseId } from '../../checker/causes/catalogue.ts';
+import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+import {
+  fittingTimeoutMs,
+  hasSpareReplica,
+  majorityOf,
+  writeFenceCost,
+} from '../../model/server-facts.ts';
+import { exporterPorts } from '../../source/parts/exporters.ts';
+import { settingOrigins } from '../../source/places.ts';
 import {
   getsNoPassword,
   lacksMasterauth,
@@ -10,18 +19,9 @@ import {
   unexecutableScripts,
   unnamedPods,
   withExecuteBits,
-} from '../../kube/server/mistakes.ts';
-import { below } from '../../kube/server/pod.ts';
-import { settingValue } from '../../kube/server/server.ts';
-import { asList, asMap, fieldAt } from '../../model/json-value.ts';
-import {
-  fittingTimeoutMs,
-  hasSpareReplica,
-  majorityOf,
-  writeFenceCost,
-} from '../../model/server-facts.ts';
-import { exporterPorts } from '../evidence/exporters.ts';
-import { settingOrigins } from '../setup/places.ts';
+} from '../../source/server/mistakes.ts';
+import { below } from '../../source/server/pod.ts';
+import { settingValue } from '../../source/server/server.ts';
 import * as cluster from './cluster-rules.ts';
 import {
   addArguments,

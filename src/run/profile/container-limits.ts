@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import type { ContainerLimits, ProbeLimit } from '../../model/event/profile.ts';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 
 /** A file that a ConfigMap or Secret gives the pod. */
 interface Script {

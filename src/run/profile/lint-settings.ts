@@ -1,12 +1,12 @@
 import { describeError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import { type PodState, workloadOf } from '../../model/pod.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import type { ReportedSettings, SettingFinding } from '../../model/setting-rules.ts';
 import type { NodeView } from '../../model/view.ts';
+import type { Redact } from '../../redact/redact.ts';
+import type { Setup } from '../../source/setup.ts';
 import type { Records } from '../evidence/records.ts';
-import type { Redact } from '../evidence/redact.ts';
-import type { Setup } from '../setup/setup.ts';
 import { serverOf } from '../watch/world.ts';
 
 /** Applies lint's rules. Lint is a layer above the run, so the run's caller supplies this. */

@@ -1,8 +1,8 @@
 import { ofKind } from '../../checker/run-index.ts';
-import { mountedFiles } from '../../kube/server/texts.ts';
 import { describeError } from '../../model/errors.ts';
 import type { ContainerLimits, ServerProfileEvent } from '../../model/event/profile.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { mountedFiles } from '../../source/server/texts.ts';
 import type { TopologyContext } from '../context.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
 import { containerLimits } from './container-limits.ts';

@@ -1,27 +1,39 @@
-import { releaseHint } from '../../kube/gitops/as-manifests.ts';
 import { mapImages } from '../../kube/images.ts';
 import { addRunLabels, namespaceOf } from '../../kube/labels.ts';
 import { ownPod, shippedPod } from '../../kube/own-pods/own-pod.ts';
 import { readPodPatch } from '../../kube/own-pods/read-pod-patch.ts';
-import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
-import { refuseUnsupported, unsupportedRemarks } from '../../kube/server/unsupported.ts';
 import { withServerProgram } from '../../kube/server-program.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import { asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
-import { refuseHiddenValues } from '../applications/probes/hide-secrets.ts';
-import { probeObjects } from '../applications/probes/probe-objects.ts';
-import { checkProbes } from '../applications/probes/targets.ts';
-import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../fault/fault-needs.ts';
-import { operatorsIn } from '../find/operators.ts';
+import { releaseHint } from '../../source/gitops/as-manifests.ts';
+import {
+  type Credentials,
+  credentialsOf,
+  type OpenQuestions,
+} from '../../source/login/credentials.ts';
+import { requireReferences } from '../../source/login/secret-references.ts';
+import { withMountedCa } from '../../source/parts/mounted-tls.ts';
+import { operatorsIn } from '../../source/parts/operators.ts';
+import { marked } from '../../source/parts/part.ts';
+import { requireAccess } from '../../source/parts/server-access.ts';
+import { serverWorkloads } from '../../source/parts/workloads.ts';
+import { checkProbes, refuseHiddenValues } from '../../source/probe-targets.ts';
+import type { ProgramSearch } from '../../source/render/kustomize-program.ts';
+import { refuseUnsupported, unsupportedRemarks } from '../../source/server/unsupported.ts';
+import type { Setup } from '../../source/setup.ts';
+import { objectsOf, type Source, type Where } from '../../source/source.ts';
+import { type Completed, standInFields, withStandIns } from '../../source/stand-ins/stand-ins.ts';
+import { changesByToImages, serverImages } from '../../source/upgrade/image-changes.ts';
+import { hasUpgrade, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
+import { refuseUnsuitableFault, withoutUnsupportedHolds } from './fault-needs.ts';
 import { newAccess } from './harness/access.ts';
 import { appUnderLoad, defaultAppService } from './harness/app-under-load.ts';
 import { withBullmq } from './harness/bullmq-app.ts';
 import { awayFromLostNodes } from './harness/control-plane.ts';
-import { type Credentials, credentialsOf, type OpenQuestions } from './harness/credentials.ts';
 import { renamedForExisting } from './harness/existing-names.ts';
 import {
   loadStaysInside,
@@ -39,23 +51,10 @@ import {
 import { harnessObjects } from './harness/objects.ts';
 import { connectionSettings, ownAppObjects } from './harness/own-app.ts';
 import { memoryLimitsMib } from './harness/pod-memory.ts';
+import { probeObjects } from './harness/probe-objects.ts';
 import { bothOpenings, openingsOf } from './harness/used-ports.ts';
 import { openQuestions, upgradedCredentials } from './login/pending-login.ts';
-import { requireReferences } from './login/secret-references.ts';
-import { withMountedCa } from './servers/mounted-tls.ts';
-import { marked } from './servers/part.ts';
-import { requireAccess } from './servers/server-access.ts';
-import { serverWorkloads } from './servers/workloads.ts';
-import type { Setup } from './setup.ts';
-import { objectsOf, type Source, type Where } from './source.ts';
-import { type Completed, standInFields, withStandIns } from './stand-ins/stand-ins.ts';
-import { changesByToImages, serverImages } from './upgrade/image-changes.ts';
-import {
-  hasUpgrade,
-  type PreparedSetup,
-  upgradedPlan,
-  withUpgrade,
-} from './upgrade/prepare-upgrade.ts';
+import { type PreparedSetup, withUpgrade } from './upgrade/prepare-upgrade.ts';
 
 const observerService = 'rkc-observer';
 

@@ -1,19 +1,19 @@
 import type { Plan } from '../../model/plan.ts';
+import { requireReferences } from '../../source/login/secret-references.ts';
+import { serversIn } from '../../source/parts/redis-service.ts';
+import { type PreparedStep, prepareSteps } from '../../source/prepare-steps.ts';
+import type { Setup } from '../../source/setup.ts';
+import { withStepStandIns } from '../../source/stand-ins/steps.ts';
+import { chooseProvider } from '../../source/target/choose-provider.ts';
 import {
   type PreparedClients,
   packingNeedsProvider,
   prepareClients,
 } from '../clients/prepare-clients.ts';
-import { withoutUnsupportedHolds } from '../fault/fault-needs.ts';
 import type { RunOptions } from '../run-options.ts';
-import { requireReferences } from '../setup/login/secret-references.ts';
+import { withoutUnsupportedHolds } from '../setup/fault-needs.ts';
 import { explainingFallback } from '../setup/no-provider.ts';
-import { chooseProvider } from '../setup/open-provider.ts';
 import { prepareSetup } from '../setup/prepare.ts';
-import { serversIn } from '../setup/servers/redis-service.ts';
-import type { Setup } from '../setup/setup.ts';
-import { withStepStandIns } from '../setup/stand-ins/steps.ts';
-import { type PreparedStep, prepareSteps } from '../setup/steps/prepare-steps.ts';
 
 /** What a run is about, read from its manifests; nothing has been touched yet. */
 export interface PreparedRun extends PreparedClients {

@@ -7,11 +7,11 @@ import {
 import type { History } from '../../checker/history.ts';
 import { describeError } from '../../model/errors.ts';
 import type { EventBody } from '../../model/event.ts';
-import { hideChartSecrets } from '../evidence/chart-secrets.ts';
+import { hideChartSecrets } from '../../redact/chart-secrets.ts';
+import { eventLinesIn } from '../../stored/read-event-lines.ts';
+import { readClients } from '../../stored/stored-evidence.ts';
 import type { Records } from '../evidence/records.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
-import { eventLinesIn } from '../stored/read-event-lines.ts';
-import { readClients } from '../stored/stored-evidence.ts';
 import type { Execution } from './2-execute.ts';
 
 /** The verdict on everything recorded so far. */

@@ -3,7 +3,7 @@ import { formatMs } from '../../model/duration.ts';
 import { UsageError } from '../../model/errors.ts';
 import { defaultFault } from '../../model/fault.ts';
 import { stepsOf } from '../../model/fault-step.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { type BatteryEntry, battery } from '../../model/suite.ts';
 import type { RowResult } from '../../report/suite/suite.ts';
@@ -11,7 +11,7 @@ import {
   refuseUnsuitableFault,
   refuseUnsupportedFault,
   withoutUnsupportedHolds,
-} from '../fault/fault-needs.ts';
+} from '../setup/fault-needs.ts';
 
 /** What is known of the set-up before anything runs. */
 export interface SetupFacts {

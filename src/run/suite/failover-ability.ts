@@ -1,8 +1,8 @@
-import { settingValue } from '../../kube/server/server.ts';
 import type { Plan } from '../../model/plan.ts';
-import { serversUnderTest } from '../setup/places.ts';
-import { wantedPods } from '../setup/servers/wanted-pods.ts';
-import type { Setup } from '../setup/setup.ts';
+import { wantedPods } from '../../source/parts/wanted-pods.ts';
+import { serversUnderTest } from '../../source/places.ts';
+import { settingValue } from '../../source/server/server.ts';
+import type { Setup } from '../../source/setup.ts';
 
 /** Three masters, with a replica each. */
 const minPodsWithReplicas = 6;

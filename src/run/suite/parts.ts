@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { UsageError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { hasChart, type Plan, type ProviderName } from '../../model/plan.ts';
 import type { AssignedRow, StoredPart } from '../../model/suite-part.ts';
-import { serversIn } from '../setup/servers/redis-service.ts';
+import { serversIn } from '../../source/parts/redis-service.ts';
 import type { PlannedRow } from './choice.ts';
 
 type CostedRow = Pick<PlannedRow, 'id' | 'fault' | 'hold' | 'claimed' | 'cost' | 'obstacle'>;

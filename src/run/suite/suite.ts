@@ -1,6 +1,6 @@
 import { describeError, InterruptedError, UsageError } from '../../model/errors.ts';
 import { defaultFault } from '../../model/fault.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { allowingHelmfile } from '../../model/release-file.ts';
 import type { SuiteReport, SuiteSelection } from '../../model/suite.ts';
@@ -8,14 +8,14 @@ import type { Part, StoredPart } from '../../model/suite-part.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import { buildSuite, emptyRow, type RowResult } from '../../report/suite/suite.ts';
+import { serversIn } from '../../source/parts/redis-service.ts';
+import { chooseProvider } from '../../source/target/choose-provider.ts';
+import { writeSuite } from '../../stored/part-folders.ts';
+import { checkReportFolder, openReportFolder } from '../../stored/report-folder.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { checkPlan } from '../check-plan.ts';
-import { writeSuite } from '../evidence/part-folders.ts';
-import { checkReportFolder, openReportFolder } from '../evidence/report-folder.ts';
 import { launch, newRunId } from '../launch.ts';
 import type { RunOptions } from '../run-options.ts';
-import { chooseProvider } from '../setup/open-provider.ts';
-import { serversIn } from '../setup/servers/redis-service.ts';
 import { journalDir, openJournal } from '../undo/journal.ts';
 import type { Progress } from '../watch/progress.ts';
 import {

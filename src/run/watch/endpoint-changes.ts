@@ -1,7 +1,7 @@
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { roleServices, servicesByRuntimeLabel } from '../../source/parts/role-services.ts';
 import { livePods } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
-import { roleServices, servicesByRuntimeLabel } from '../setup/servers/role-services.ts';
 
 /**
  * Returns a function that takes each list of EndpointSlices and records for which Services the

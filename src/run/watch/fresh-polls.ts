@@ -1,7 +1,7 @@
 import { DeadlineError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { TopologyContext } from '../context.ts';
-import type { InjectedFault } from '../fault/injected.ts';
+import type { InjectedFault } from '../injected-fault.ts';
 import { waitExcludingStalls } from './stall-aware-wait.ts';
 import { redisServers } from './world.ts';
 

@@ -1,14 +1,14 @@
 import { podState } from '../../kube/pod-state.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
-import type { RunContext } from '../context.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import {
   clientLabel,
   generatorPart,
   partLabel,
   partOfPod,
   probeLabel,
-} from '../setup/servers/part.ts';
+} from '../../source/parts/part.ts';
+import type { RunContext } from '../context.ts';
 
 /** Records what changed about the pods from one list to the next. */
 export interface PodChanges {

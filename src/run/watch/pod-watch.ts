@@ -1,5 +1,5 @@
 import { describeError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { RunContext } from '../context.ts';
 import { endpointChanges } from './endpoint-changes.ts';
 import { podChanges } from './pod-changes.ts';

@@ -1,3 +1,4 @@
+import type { Redact } from '../../redact/redact.ts';
 /** A wait with a deadline, as the user sees it. */
 export interface Awaited {
   /** Completes "waiting for". */
@@ -18,4 +19,16 @@ export interface Progress {
   /** The state of load and servers, once a second. */
   pulse?(text: string): void;
   end(): void;
+}
+
+/** For the terminal and the job's log. */
+export function redactProgress(progress: Progress, redact: Redact): Progress {
+  return {
+    phase: (name) => progress.phase(name),
+    say: (text, tone) => progress.say(redact(text), tone),
+    waiting: (awaited) => progress.waiting?.({ ...awaited, what: redact(awaited.what) }),
+    status: (text) => progress.status(redact(text)),
+    pulse: (text) => progress.pulse?.(redact(text)),
+    end: () => progress.end(),
+  };
 }

@@ -1,8 +1,8 @@
 import type { EventBody, RunEvent } from '../../model/event.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';
+import { type Redact, redactEvent } from '../../redact/redact.ts';
 import { advance, emptyWorld, type WorldState } from '../../topology/state.ts';
-import { type Redact, redactEvent } from '../evidence/redact.ts';
 
 /**
  * Keeps the evidence. Every event goes in one step to events.ndjson, to the checker's input and

@@ -1,4 +1,4 @@
-import type { ContainerState, PodState } from '../../model/pod.ts';
+import type { ContainerState, PodState } from '../../model/kube/pod.ts';
 import { type FatalRefusal, fatalRefusal, mayInputChange } from '../../rules/never-starts.ts';
 import type { RunContext } from '../context.ts';
 

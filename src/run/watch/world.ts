@@ -1,5 +1,5 @@
 import type { FaultTarget } from '../../model/fault.ts';
-import { type PodState, workloadOf } from '../../model/pod.ts';
+import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import { authorityOf } from '../../redis/address.ts';
 import { livePods, liveServerPods, type WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';

@@ -1,5 +1,5 @@
-import type { CheckId } from '../../model/finding.ts';
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import type { CheckId } from '../../model/verdict/finding.ts';
 import type { FaultObservation, StructuralCheck } from '../topology.ts';
 import { addressesText, nodeText } from '../violation-text/names.ts';
 import { wasReplaced } from './membership.ts';

@@ -1,7 +1,7 @@
 import type { SnapshotEvent } from '../../model/event/fault.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
+import type { Violation } from '../../model/verdict/violation.ts';
 import type { NodeView } from '../../model/view.ts';
-import type { Violation } from '../../model/violation.ts';
 import { keyOfCounter } from '../../redis/counter.ts';
 import { keyForRange, keySlot, slotCount } from '../../redis/slot.ts';
 import {

@@ -1,5 +1,5 @@
 import type { SnapshotEvent } from '../../model/event/fault.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { livePods } from '../state.ts';
 import { successorOf } from '../successor.ts';
 import type { FaultObservation } from '../topology.ts';

@@ -1,6 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError, UsageError } from '../../model/errors.ts';
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import type { ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { type Address, authorityOf } from '../../redis/address.ts';

@@ -1,5 +1,5 @@
+import type { ClusterViolation } from '../../model/verdict/violation.ts';
 import type { ServerView, SlotRange } from '../../model/view.ts';
-import type { ClusterViolation } from '../../model/violation.ts';
 import { presenceViolations } from '../presence.ts';
 import type { CheckViolation, WorldState } from '../state.ts';
 import type { Expectation } from '../topology.ts';

@@ -1,5 +1,5 @@
-import type { PodState } from '../../model/pod.ts';
-import type { ClusterViolation, ReportedRole } from '../../model/violation.ts';
+import type { PodState } from '../../model/kube/pod.ts';
+import type { ClusterViolation, ReportedRole } from '../../model/verdict/violation.ts';
 import type { CheckViolation } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { roleText } from '../violation-text/cluster.ts';

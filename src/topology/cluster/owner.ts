@@ -1,5 +1,5 @@
 import type { FaultTarget } from '../../model/fault.ts';
-import type { PodState } from '../../model/pod.ts';
+import type { PodState } from '../../model/kube/pod.ts';
 import type { ClusterNode, NodeView, ServerView } from '../../model/view.ts';
 import { livePods, type WorldState } from '../state.ts';
 import type { Owner } from '../topology.ts';

@@ -1,4 +1,4 @@
-import { failureDomains } from '../../model/placement.ts';
+import { failureDomains } from '../../model/kube/placement.ts';
 
 /** Where a server runs; left out or null when that is unknown. */
 export interface Located {

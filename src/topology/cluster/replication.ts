@@ -1,4 +1,4 @@
-import type { ClusterViolation, ReplicaViolation } from '../../model/violation.ts';
+import type { ClusterViolation, ReplicaViolation } from '../../model/verdict/violation.ts';
 import type { CheckViolation } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { contains, formatRanges, parseRanges, rangesOf } from './slot-ranges.ts';

@@ -1,6 +1,6 @@
-import type { PodState } from '../../model/pod.ts';
+import type { PodState } from '../../model/kube/pod.ts';
+import type { NodeName } from '../../model/verdict/violation.ts';
 import type { ClusterNode, NodeView, ServerView } from '../../model/view.ts';
-import type { NodeName } from '../../model/violation.ts';
 import { livePods, type WorldState } from '../state.ts';
 import { predecessors } from '../successor.ts';
 import type { Expectation } from '../topology.ts';

@@ -1,6 +1,6 @@
-import type { CheckId } from '../../model/finding.ts';
-import { quantity } from '../../model/quantity.ts';
-import type { Risk } from '../../model/warning.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import type { CheckId } from '../../model/verdict/finding.ts';
+import type { Risk } from '../../model/verdict/warning.ts';
 import type { Expectation, FaultObservation, StructuralCheck } from '../topology.ts';
 import { staleReplicas } from './sentinels.ts';
 import { masterGroups, reportedMasters } from './shards.ts';

@@ -1,4 +1,4 @@
-import type { ReplicationViolation, ReplicaViolation } from '../../model/violation.ts';
+import type { ReplicationViolation, ReplicaViolation } from '../../model/verdict/violation.ts';
 import { isName } from '../host.ts';
 import { presenceViolations, unseenViolation } from '../presence.ts';
 import type { CheckViolation, WorldState } from '../state.ts';

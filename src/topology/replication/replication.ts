@@ -1,6 +1,6 @@
 import type { SnapshotEvent } from '../../model/event/fault.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import type { NodeView } from '../../model/view.ts';
 import { keyOfMaster, masterNameOf } from '../../redis/master-name.ts';
 import { podUidOf, type WorldState } from '../state.ts';

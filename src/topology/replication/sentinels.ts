@@ -1,5 +1,5 @@
+import type { ReplicationViolation } from '../../model/verdict/violation.ts';
 import type { SentinelMaster } from '../../model/view.ts';
-import type { ReplicationViolation } from '../../model/violation.ts';
 import type { CheckViolation } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { type ReportedMaster, reportedMasters } from './shards.ts';

@@ -1,4 +1,4 @@
-import type { PodState } from '../../model/pod.ts';
+import type { PodState } from '../../model/kube/pod.ts';
 import type { NodeView, SentinelView, ServerView } from '../../model/view.ts';
 import { isName } from '../host.ts';
 import type { Presence } from '../presence.ts';

@@ -1,5 +1,5 @@
-import { quantity } from '../../model/quantity.ts';
-import type { ClusterViolation, ReportedRole } from '../../model/violation.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import type { ClusterViolation, ReportedRole } from '../../model/verdict/violation.ts';
 import { addressesText, nodeText, shortId } from './names.ts';
 
 export function clusterText(violation: ClusterViolation): string {

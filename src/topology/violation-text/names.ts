@@ -1,4 +1,4 @@
-import type { NodeName } from '../../model/violation.ts';
+import type { NodeName } from '../../model/verdict/violation.ts';
 
 /** The first characters of a node id, enough to tell nodes apart. */
 export function shortId(id: string): string {

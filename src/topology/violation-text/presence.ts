@@ -1,5 +1,5 @@
 import { momentText } from '../../model/duration.ts';
-import type { PresenceViolation } from '../../model/violation.ts';
+import type { PresenceViolation } from '../../model/verdict/violation.ts';
 
 export function presenceText(violation: PresenceViolation): string {
   switch (violation.kind) {

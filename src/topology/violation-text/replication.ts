@@ -1,5 +1,9 @@
-import { isOrAre, quantity } from '../../model/quantity.ts';
-import type { NodeName, ReplicationViolation, ReplicaViolation } from '../../model/violation.ts';
+import { isOrAre, quantity } from '../../model/text/quantity.ts';
+import type {
+  NodeName,
+  ReplicationViolation,
+  ReplicaViolation,
+} from '../../model/verdict/violation.ts';
 import { nodeText } from './names.ts';
 
 export function replicaText(violation: ReplicaViolation): string {

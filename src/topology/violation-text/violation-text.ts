@@ -1,4 +1,8 @@
-import type { ReplicationViolation, ReplicaViolation, Violation } from '../../model/violation.ts';
+import type {
+  ReplicationViolation,
+  ReplicaViolation,
+  Violation,
+} from '../../model/verdict/violation.ts';
 import { clusterText } from './cluster.ts';
 import { presenceText } from './presence.ts';
 import { replicaText, replicationText } from './replication.ts';

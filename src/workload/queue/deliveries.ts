@@ -1,7 +1,7 @@
 import { request } from 'undici';
 import { formatMs } from '../../model/duration.ts';
 import { describeError } from '../../model/errors.ts';
-import { quantity } from '../../model/quantity.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import type { DeliveryReport } from '../../pod/hit-counter/queue.ts';
 import { tokenHeader } from '../../pod/token.ts';
 import type { DriverContext } from '../driver.ts';

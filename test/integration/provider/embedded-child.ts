@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { openEmbedded } from '../../../src/provider/embedded/provider.ts';
 
 /**

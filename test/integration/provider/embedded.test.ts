@@ -14,7 +14,7 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { identify, isAlive } from '../../../src/platform/process-identity.ts';
 import { waitFor } from '../../../src/platform/wait.ts';
 import { findProgram } from '../../../src/provider/embedded/agent/image/tools.ts';

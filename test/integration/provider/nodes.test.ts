@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { openEmbedded } from '../../../src/provider/embedded/provider.ts';
 import {
   barePod,

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { Server } from '../../../src/kube/server/server.ts';
 import { asList, asMap } from '../../../src/model/json-value.ts';
+import type { Server } from '../../../src/source/server/server.ts';
 import { freePorts, redisProgram } from './redis-process.ts';
 
 export const localPassword = 'only for tests';

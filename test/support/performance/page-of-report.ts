@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { joinEvidence, judge } from '../../../src/checker/evaluate.ts';
 import { buildReport } from '../../../src/report/build.ts';
-import { reportPage } from '../../../src/run/evidence/html-page.ts';
-import { readStoredReport } from '../../../src/run/evidence/stored-reports.ts';
-import { readEvidence } from '../../../src/run/stored/stored-evidence.ts';
+import { reportPage } from '../../../src/stored/html-page.ts';
+import { readEvidence } from '../../../src/stored/stored-evidence.ts';
+import { readStoredReport } from '../../../src/stored/stored-reports.ts';
 
 /** What one process needed for the page of one stored report; times are of its CPU, ms. */
 export interface MeasuredPage {

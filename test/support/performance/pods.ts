@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { waitFor } from '../../../src/platform/wait.ts';
 import { probeEmbedded } from '../../../src/provider/embedded/probe.ts';
 import { openEmbedded } from '../../../src/provider/embedded/provider.ts';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { annotate, annotateUsageError, annotationsOf } from '../../../src/action/annotations.ts';
 import { UsageError } from '../../../src/model/errors.ts';
-import { checkIds } from '../../../src/model/finding.ts';
+import { checkIds } from '../../../src/model/verdict/finding.ts';
 import { findingOf } from './report.ts';
 import { openRunner } from './runner.ts';
 

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { mainStep } from '../../../src/action/main-step.ts';
-import type { Warning } from '../../../src/model/warning.ts';
+import type { Warning } from '../../../src/model/verdict/warning.ts';
 import * as launching from '../../../src/run/launch.ts';
 import { reportOf } from './report.ts';
 import { openRunner } from './runner.ts';

@@ -6,7 +6,7 @@ import { changeStep } from '../../../src/action/change/change-step.ts';
 import { readInputs } from '../../../src/action/inputs.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 import { reportOf } from './report.ts';
 import { openRunner } from './runner.ts';
 

@@ -1,6 +1,6 @@
 import type { FaultRecord } from '../../../src/model/fault.ts';
-import type { Finding } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/model/report.ts';
+import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
 

@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import { tiers } from '../../../scripts/test-tiers.ts';
 import { actionInputs } from '../../../src/action/input-table.ts';
 import { actionOutputs } from '../../../src/action/outputs.ts';
-import { requiredCheck, workflowText } from '../../../src/cli/init/workflow-file.ts';
+import { requiredCheck, workflowText } from '../../../src/init/workflow-file.ts';
 import { toolRepository } from '../../../src/model/repository.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../src/checker/evaluate.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
-import type { PodState } from '../../../src/model/pod.ts';
+import type { PodState } from '../../../src/model/kube/pod.ts';
 import { proven } from './proven.ts';
 import { podState, type ViewChange, viewEvent } from './script-cluster.ts';
 import { ipOf, plan } from './script-plan.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultStep } from '../../../src/model/fault-step.ts';
-import type { CheckId } from '../../../src/model/finding.ts';
 import type { Plan } from '../../../src/model/plan.ts';
+import type { CheckId } from '../../../src/model/verdict/finding.ts';
 import { after, check, isSelf, judge, nodes } from './judging.ts';
 import type { ScriptOptions } from './script.ts';
 

@@ -1,4 +1,4 @@
-import type { CheckId } from '../../../src/model/finding.ts';
+import type { CheckId } from '../../../src/model/verdict/finding.ts';
 
 /** What a report says of the scripted held master delete; node ids are shortened to `a*`. */
 type Told = readonly [id: CheckId, expected: string, observed: string, evidence: readonly string[]];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../src/checker/evaluate.ts';
-import type { CheckId } from '../../../src/model/finding.ts';
+import type { CheckId } from '../../../src/model/verdict/finding.ts';
 import { judge, withVerdict } from './judging.ts';
 import { proven } from './proven.ts';
 import { type ScriptOptions, scriptRun } from './script.ts';

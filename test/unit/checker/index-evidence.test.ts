@@ -5,7 +5,7 @@ import { indexEvidence } from '../../../src/checker/index-evidence.ts';
 import { worldAt } from '../../../src/checker/run-index.ts';
 import type { PhaseName } from '../../../src/model/event/lifecycle.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
-import type { PodState } from '../../../src/model/pod.ts';
+import type { PodState } from '../../../src/model/kube/pod.ts';
 import { podState, viewEvent } from './script-cluster.ts';
 import { ipOf, plan, victim } from './script-plan.ts';
 import { at, initial, request, runIndexOf } from './small-index.ts';

@@ -1,5 +1,5 @@
 import { type Evaluation, evaluate } from '../../../src/checker/evaluate.ts';
-import type { CheckId, Finding } from '../../../src/model/finding.ts';
+import type { CheckId, Finding } from '../../../src/model/verdict/finding.ts';
 import type { ClusterNode, ServerView } from '../../../src/model/view.ts';
 import { type ScriptOptions, scriptRun } from './script.ts';
 

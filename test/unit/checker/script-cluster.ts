@@ -1,5 +1,5 @@
 import type { EventBody } from '../../../src/model/event.ts';
-import type { PodState } from '../../../src/model/pod.ts';
+import type { PodState } from '../../../src/model/kube/pod.ts';
 import type { ClusterNode, ServerView } from '../../../src/model/view.ts';
 import { idOf, ipOf, ranges } from './script-plan.ts';
 

@@ -1,9 +1,9 @@
 import type { Evidence } from '../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import type { FaultName, HoldMode } from '../../../src/model/fault.ts';
+import type { PodState } from '../../../src/model/kube/pod.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import type { Plan } from '../../../src/model/plan.ts';
-import type { PodState } from '../../../src/model/pod.ts';
 import { proven } from './proven.ts';
 import { podState, type ViewChange, viewEvent } from './script-cluster.ts';
 import { type History, tellAudit, writeHistory } from './script-history.ts';

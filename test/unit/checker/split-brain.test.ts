@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../src/checker/evaluate.ts';
 import { type FaultClass, faultClasses } from '../../../src/model/fault.ts';
-import type { Finding } from '../../../src/model/finding.ts';
 import type { Plan } from '../../../src/model/plan.ts';
+import type { Finding } from '../../../src/model/verdict/finding.ts';
 import type { ServerView } from '../../../src/model/view.ts';
 import { after, isSelf, judge, nodes } from './judging.ts';
 import { ranges } from './script-plan.ts';

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { judgeStored } from '../../../src/cli/check-command.ts';
-import type { CheckId } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/model/report.ts';
+import type { CheckId } from '../../../src/model/verdict/finding.ts';
 
 /**
  * Goal: evidence of an older version is judged as that version judged it. Method: reports of runs by the

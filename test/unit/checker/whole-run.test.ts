@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../src/checker/evaluate.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
-import { checkIds } from '../../../src/model/finding.ts';
 import type { Plan } from '../../../src/model/plan.ts';
+import { checkIds } from '../../../src/model/verdict/finding.ts';
 import { check, judge } from './judging.ts';
 import { scriptRun } from './script.ts';
 import { ipOf, newIp } from './script-plan.ts';

@@ -5,7 +5,7 @@ import { applies, withClaims, withoutIdleExcuses } from '../../../src/checker/ex
 import { traitsOf } from '../../../src/fault/catalogue.ts';
 import { momentText } from '../../../src/model/duration.ts';
 import type { FaultName } from '../../../src/model/fault.ts';
-import type { CheckId, Finding } from '../../../src/model/finding.ts';
+import type { CheckId, Finding } from '../../../src/model/verdict/finding.ts';
 
 const finding = (verdict: Finding['verdict'], change: Partial<Finding> = {}): Finding => ({
   id: 'one-owner',

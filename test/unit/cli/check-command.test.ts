@@ -16,9 +16,9 @@ import { judgeStored } from '../../../src/cli/check-command.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { Report } from '../../../src/model/report.ts';
-import { diskFile } from '../../../src/run/evidence/disk-facts.ts';
-import { digestEvidence } from '../../../src/run/evidence/evidence-files.ts';
-import { readWholeReport } from '../../../src/run/evidence/stored-reports.ts';
+import { diskFile } from '../../../src/stored/disk-facts.ts';
+import { digestEvidence } from '../../../src/stored/evidence-files.ts';
+import { readWholeReport } from '../../../src/stored/stored-reports.ts';
 
 /** Goal: what `check` does with a stored report. Method: a scripted one on disk, then changed. */
 let dir: string;

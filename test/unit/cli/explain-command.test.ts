@@ -4,7 +4,7 @@ import { warningCatalogue } from '../../../src/checker/warnings/catalogue.ts';
 import { explainText } from '../../../src/cli/explain-command.ts';
 import { lintRules } from '../../../src/lint/catalogue.ts';
 import { UsageError } from '../../../src/model/errors.ts';
-import { checkIds } from '../../../src/model/finding.ts';
+import { checkIds } from '../../../src/model/verdict/finding.ts';
 
 test('every cause and warning is explained with its fix, and every check with its rule', () => {
   for (const id of [...causes.map(({ id }) => id), ...Object.keys(warningCatalogue)]) {

@@ -5,7 +5,7 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { mergeCommand } from '../../../src/cli/merge-command.ts';
 import type { RowOutcome, SuiteReport } from '../../../src/model/suite.ts';
 import type { AssignedRow, StoredPart } from '../../../src/model/suite-part.ts';
-import { exitCodeFor, exitCodes } from '../../../src/model/verdict.ts';
+import { exitCodeFor, exitCodes } from '../../../src/model/verdict/verdict.ts';
 import { buildSuite, emptyRow, type RowResult, rowOf } from '../../../src/report/suite/suite.ts';
 import { suiteText } from '../../../src/report/suite/suite-table.ts';
 import { rowsOfPart } from '../../../src/run/suite/parts.ts';

@@ -9,7 +9,7 @@ import { runLabel } from '../../../src/kube/labels.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { type KindClusterUndo, stateFileOf } from '../../../src/provider/kind/cluster.ts';
 import { type ClusterState, obstacleToReuse } from '../../../src/provider/kind/reuse.ts';
-import { answers } from '../../../src/report/answers.ts';
+import { answers } from '../../../src/report/answers/answers.ts';
 import { claimJournal, journalDir, readJournal } from '../../../src/run/undo/journal.ts';
 import { undoJournal } from '../../../src/run/undo/undo-journal.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';

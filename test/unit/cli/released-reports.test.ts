@@ -7,10 +7,10 @@ import { checkCommand, judgeStored } from '../../../src/cli/check-command.ts';
 import { compareCommand } from '../../../src/cli/compare-command.ts';
 import { mergeCommand } from '../../../src/cli/merge-command.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
-import { checkIds } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { reportJsonSchema } from '../../../src/model/schema/report.ts';
-import { compareFolders } from '../../../src/run/evidence/compare-folders.ts';
+import { checkIds } from '../../../src/model/verdict/finding.ts';
+import { compareFolders } from '../../../src/stored/compare-folders.ts';
 import { unpackReleased } from './released-fixture.ts';
 
 /**

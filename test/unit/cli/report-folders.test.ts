@@ -6,7 +6,7 @@ import { compareCommand } from '../../../src/cli/compare-command.ts';
 import { mergeCommand } from '../../../src/cli/merge-command.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { Report } from '../../../src/model/report.ts';
-import { reportsBelow } from '../../../src/run/evidence/stored-reports.ts';
+import { reportsBelow } from '../../../src/stored/stored-reports.ts';
 import { findingOf, reportOf } from '../action/report.ts';
 
 let dir: string;

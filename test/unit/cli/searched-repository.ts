@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { repositoryFiles } from '../../../src/cli/init/repository-files.ts';
-import { findCandidates } from '../../../src/cli/init/search/candidates.ts';
+import { repositoryFiles } from '../../../src/init/repository-files.ts';
+import { findCandidates } from '../../../src/init/search/candidates.ts';
 
 export type Files = Readonly<Record<string, string>>;
 

@@ -6,7 +6,7 @@ import { checkCommand } from '../../../src/cli/check-command.ts';
 import { compareCommand } from '../../../src/cli/compare-command.ts';
 import type { Report } from '../../../src/model/report.ts';
 import type { SuiteReport } from '../../../src/model/suite.ts';
-import { exitCodes } from '../../../src/model/verdict.ts';
+import { exitCodes } from '../../../src/model/verdict/verdict.ts';
 import { buildSuite, emptyRow, type RowResult, rowOf } from '../../../src/report/suite/suite.ts';
 import { type RunName, storedRun } from '../checker/stored/stored-run.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { findFault } from '../../../src/fault/catalogue.ts';
 import type { Injection } from '../../../src/fault/fault.ts';
 import type { FaultName, FaultTarget } from '../../../src/model/fault.ts';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import type { Disturbance } from '../../../src/provider/disturbance.ts';
 import type { EvictionAnswer } from '../../../src/provider/provider.ts';
 

@@ -7,8 +7,8 @@ import { logSymptoms } from '../../../src/checker/structure/start-symptoms.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { readShipped } from '../../../src/kube/shipped-files.ts';
 import { asMap } from '../../../src/model/json-value.ts';
-import { redactor } from '../../../src/run/evidence/redact.ts';
-import { secretsOf } from '../../../src/run/evidence/secrets.ts';
+import { redactor } from '../../../src/redact/redact.ts';
+import { secretsOf } from '../../../src/redact/secrets.ts';
 import { folderOf } from './manifest-files.ts';
 
 const option = '--cluster-bus-port-protected-mode';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { byHooks } from '../../../src/kube/render/chart-hooks.ts';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import { byHooks } from '../../../src/kube/helm/chart-hooks.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 
 /** Goal: a chart's objects are applied in the order of an installation, and what belongs to no installation is named. */
 const object = (name: string, hook?: string, weight?: string, kind = 'ConfigMap'): KubeObject => ({

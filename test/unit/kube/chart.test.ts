@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { renderChart } from '../../../src/kube/render/chart.ts';
 import { InfrastructureError, UsageError } from '../../../src/model/errors.ts';
+import { renderChart } from '../../../src/source/render/chart.ts';
 
 /**
  * Goal: what helm says is said, with the values file that it is about, and without helm there is a way on.

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readLogSince } from '../../../src/kube/client/log-since.ts';
-import type { LogPosition } from '../../../src/model/log-read.ts';
+import type { LogPosition } from '../../../src/model/kube/log-read.ts';
 import { kubeletLog } from './kubelet-log.ts';
 
 function reader() {

@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { valueThatSets } from '../../../src/kube/helm/value-match.ts';
 import { type ChartOrigin, chartOriginOf } from '../../../src/kube/manifest-source.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { placeInChart, placeOf } from '../../../src/kube/place.ts';
-import { renderChart } from '../../../src/kube/render/chart.ts';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
+import { valueThatSets } from '../../../src/source/helm/value-match.ts';
+import { renderChart } from '../../../src/source/render/chart.ts';
 
 const configMap = `apiVersion: v1
 kind: ConfigMap

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { podState } from '../../../src/kube/pod-state.ts';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 
 function pod(status: object, metadata: object = {}, spec: object = {}): KubeObject {
   return {

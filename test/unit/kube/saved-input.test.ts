@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { positionOf } from '../../../src/kube/manifest-source.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
-import { loadManifests } from '../../../src/kube/manifests.ts';
 import { UsageError } from '../../../src/model/errors.ts';
+import { loadManifests } from '../../../src/source/render/manifests.ts';
 import { configMap, folderOf } from './manifest-files.ts';
 
 /** Goal: manifests are read as people save them, or refused with the cause and its position. */

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 
 /** What differs from one server on a claim that reads /conf/redis.conf. */
 export interface Parts {

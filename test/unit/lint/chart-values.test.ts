@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { renderChart } from '../../../src/kube/render/chart.ts';
 import { lintWithChartValues } from '../../../src/lint/chart-values.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
-import { placesWithChartValues } from '../../../src/run/setup/chart/proven-values.ts';
+import { placesWithChartValues } from '../../../src/source/helm/proven-values.ts';
+import { renderChart } from '../../../src/source/render/chart.ts';
 
 /** Goal: lint and a run name a chart's value only where changing it changes what they found. */
 

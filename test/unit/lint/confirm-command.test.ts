@@ -7,7 +7,7 @@ import { parseArguments } from '../../../src/cli/arguments.ts';
 import { lintRules } from '../../../src/lint/catalogue.ts';
 import { confirmCommand } from '../../../src/lint/confirm-command.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 
 /** Goal: whatever the linted plan asks for, the command that confirms a finding is accepted. */
 

@@ -11,7 +11,7 @@ import {
   whenScriptStartsContainer,
 } from '../../../src/lint/severity.ts';
 import { subjectsOf } from '../../../src/lint/subject.ts';
-import { redactByPattern } from '../../../src/run/evidence/secret-patterns.ts';
+import { redactByPattern } from '../../../src/model/text/secret-patterns.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
 import { manifestText, objectsWith, type Parts, shell } from './build.ts';
 

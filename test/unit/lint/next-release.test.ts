@@ -6,7 +6,7 @@ import { planCommand } from '../../../src/cli/plan-command.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import { lint } from '../../../src/lint/lint.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
 import { manifestText, mounts, objectsWith, type Parts } from './build.ts';
 

@@ -7,12 +7,12 @@ import { lintRules } from '../../../src/lint/catalogue.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import { lintSettings } from '../../../src/lint/reported.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
-import { manualLink } from '../../../src/model/manual-link.ts';
 import {
   type ReportedSettings,
   type SettingRuleId,
   settingRuleIds,
 } from '../../../src/model/setting-rules.ts';
+import { manualLink } from '../../../src/model/text/manual-link.ts';
 import { reportedSettings } from '../../../src/run/profile/lint-settings.ts';
 import { profile } from '../checker/profile/build-profile.ts';
 import { evidenceOf, storedRun } from '../checker/stored/stored-run.ts';

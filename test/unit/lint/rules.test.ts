@@ -3,7 +3,7 @@ import { parseArguments } from '../../../src/cli/arguments.ts';
 import { lintRules } from '../../../src/lint/catalogue.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 import { mounts, objectsWith, type Parts, shell } from './build.ts';
 import { defectCases } from './defect-cases.ts';
 

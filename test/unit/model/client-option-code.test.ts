@@ -17,7 +17,7 @@ import { isMap } from '../../../src/model/json-value.ts';
 /**
  * Goal: the printed code hands the library the same arguments as the app in clients/ does.
  * Method: both run against a library that only records its arguments. Go and Java need their
- * compilers: see test/integration/client-option-code.test.ts.
+ * compilers: see test/integration/applications/client-option-code.test.ts.
  */
 const clients = join(import.meta.dirname, '..', '..', '..', 'clients');
 const read = (path: string) => readFileSync(join(clients, path), 'utf8');

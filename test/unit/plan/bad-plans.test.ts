@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { UsageError } from '../../../src/model/errors.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 
 const folder = join(import.meta.dirname, '../../fixtures/bad-plans');
 const names = readdirSync(folder)

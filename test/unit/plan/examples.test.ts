@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { formatPlan } from '../../../src/plan/format.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 
 const folder = join(import.meta.dirname, '../../../docs/plans');
 const none = { values: {}, origins: {} };

@@ -7,7 +7,7 @@ import { UsageError } from '../../../src/model/errors.ts';
 import { formatPlan } from '../../../src/plan/format.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
 import { emptySource, readPlanOptions } from '../../../src/plan/plan-source.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 import { configMap, folderOf } from '../kube/manifest-files.ts';
 
 /** Goal: plans are read as people save them, and no file silently means the default plan. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { CheckId, Finding } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/model/report.ts';
+import type { CheckId, Finding } from '../../../src/model/verdict/finding.ts';
+import { headline } from '../../../src/report/answers/headline.ts';
 import { decidedText } from '../../../src/report/decided.ts';
-import { headline } from '../../../src/report/headline.ts';
 import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { summaryText } from '../../../src/report/summary-text.ts';
 import { clientsRun } from '../checker/clients/script-client.ts';

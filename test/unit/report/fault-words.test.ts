@@ -3,8 +3,8 @@ import { redundant } from '../../../src/checker/availability/recovery-moments.ts
 import { stageSamples, stageStatistics } from '../../../src/checker/availability/stages.ts';
 import type { ViolationSpan } from '../../../src/checker/structure/violation-spans.ts';
 import type { FaultName } from '../../../src/model/fault.ts';
-import { modeName } from '../../../src/report/fault-text.ts';
-import { headline } from '../../../src/report/headline.ts';
+import { headline } from '../../../src/report/answers/headline.ts';
+import { modeName } from '../../../src/report/text/fault-text.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 
 test('each pod of a rollout is in sync at its own time', () => {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { runAnnotations } from '../../../src/action/annotations.ts';
-import type { Finding } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/model/report.ts';
+import type { Finding } from '../../../src/model/verdict/finding.ts';
+import { writesLost } from '../../../src/report/answers/rpo-answer.ts';
 import { firstScreen } from '../../../src/report/html/first-screen.ts';
 import { mergeReports } from '../../../src/report/merge/merge.ts';
 import { mergedMarkdown } from '../../../src/report/merge/merged-markdown.ts';
 import { mergedPage } from '../../../src/report/merge/merged-page.ts';
-import { writesLost } from '../../../src/report/rpo-answer.ts';
 import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { summaryLines, summaryText } from '../../../src/report/summary-text.ts';
 import { findingOf, reportOf } from '../action/report.ts';

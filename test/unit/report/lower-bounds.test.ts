@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { historyOf } from '../../../src/checker/history.ts';
 import type { OperationTotals, Report } from '../../../src/model/report.ts';
-import { answers } from '../../../src/report/answers.ts';
+import { answers } from '../../../src/report/answers/answers.ts';
 import { compareReports } from '../../../src/report/compare/compare.ts';
 import { comparisonText } from '../../../src/report/compare/comparison-text.ts';
 import { load } from '../../../src/report/html/load-section.ts';

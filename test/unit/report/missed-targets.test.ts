@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { answers } from '../../../src/report/answers.ts';
-import { doneText, modeName, victimsWere } from '../../../src/report/fault-text.ts';
+import { answers } from '../../../src/report/answers/answers.ts';
+import { doneText, modeName, victimsWere } from '../../../src/report/text/fault-text.ts';
 import { checked, storedRun } from '../checker/stored/stored-run.ts';
 
 /** The stored run of `two-masters`, in which the first fault also aims at a pod that it never hits. */

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { formatPlan } from '../../../src/plan/format.ts';
 import { replayOf } from '../../../src/report/replay.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 import { folderOf } from '../kube/manifest-files.ts';
 
 /** Goal: the printed command, read by a shell in the run's folder, asks for the same plan. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { annotationsOf } from '../../../src/action/annotations.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
-import { exitCodeFor } from '../../../src/model/verdict.ts';
+import { exitCodeFor } from '../../../src/model/verdict/verdict.ts';
 import { checkList } from '../../../src/report/html/check-list.ts';
 import { firstScreen } from '../../../src/report/html/first-screen.ts';
 import { mergeReports } from '../../../src/report/merge/merge.ts';

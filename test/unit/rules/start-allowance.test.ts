@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { loadAllowanceMs, startAllowance } from '../../../src/rules/start-allowance.ts';
 
 /** Goal: a deadline for a start follows from what the manifests allow. Method: made workloads. */

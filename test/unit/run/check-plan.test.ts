@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { checkPlan } from '../../../src/run/check-plan.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 import { folderOf } from '../kube/manifest-files.ts';
 
 const server = (name: string, container: string) => `

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { writeScaledReport } from '../../../bench/scaled-report.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 
 /**
  * Goal: no command of README and docs/ is one that does not work. Method: each is taken out of the text. A cheap
@@ -67,7 +67,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run bench:porcupine': ['test/integration/checker-scale.test.ts', 'bench/porcupine.ts'],
   'node bench/trend.ts': ['test/unit/report/trend/moves.test.ts', 'bench/trend-series.ts'],
   'npm run bench:lint': ['test/unit/lint/shipped.test.ts', 'bench/lint.ts'],
-  init: ['test/unit/cli/init.test.ts', "'init'"],
+  init: ['test/unit/init/init.test.ts', "'init'"],
   'lint --manifests k8s/': ['test/unit/lint/command.test.ts', "'--manifests'"],
   'lint --chart charts/redis --values prod.yaml --fail-on error --sarif lint.sarif': [
     'test/unit/lint/command.test.ts',
@@ -78,23 +78,26 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     "'--to-manifests'",
   ],
   'npm run bench:load': ['test/integration/workload/open-loop-rate.test.ts', 'bench/lateness.ts'],
-  'npm run test:known-bad -- --jobs 4': ['test/integration/known-bad.test.ts', 'testKnownBad'],
+  'npm run test:known-bad -- --jobs 4': [
+    'test/integration/faults/known-bad.test.ts',
+    'testKnownBad',
+  ],
   'npm run test:known-bad -- --provider kind --jobs 2 --one-cluster': [
-    'test/integration/known-bad.test.ts',
+    'test/integration/faults/known-bad.test.ts',
     'testKnownBad',
   ],
   'act push -P ubuntu-latest=-self-hosted': ['test/e2e/action-copy.ts', "'push'"],
   'act push -P ubuntu-latest=catthehacker/ubuntu:act-latest': ['test/e2e/action-copy.ts', "'push'"],
   run: ['test/integration/default-run.test.ts', "'run'"],
   'run --manifests manifests/known-bad/no-rewrite.yaml': [
-    'test/integration/known-bad.test.ts',
+    'test/integration/faults/known-bad.test.ts',
     'testKnownBad',
   ],
   'run --generators 4': ['test/integration/generators.test.ts', "'--generators'"],
   'run --provider kind': ['test/e2e/run-kind.test.ts', "'kind'"],
   'run --manifests k8s/': ['test/integration/start/never-formed.test.ts', "'--manifests'"],
   'run --provider kind --chart ./redis --values prod.yaml --set replicas=3': [
-    'test/integration/chart.test.ts',
+    'test/integration/sources/chart.test.ts',
     "'--chart'",
   ],
   // Public charts need their registries, so each form of address is tested against one on loopback.
@@ -114,7 +117,10 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
       ] as const,
     ]),
   ),
-  'run --image redis:8.0=valkey/valkey:8.1': ['test/integration/valkey.test.ts', "'--image'"],
+  'run --image redis:8.0=valkey/valkey:8.1': [
+    'test/integration/topologies/valkey.test.ts',
+    "'--image'",
+  ],
   'run --manifests redis.yaml --data 100Mi --project-to 20Gi': [
     'test/integration/projection.test.ts',
     "'--project-to'",
@@ -124,7 +130,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     "'--data-churn'",
   ],
   'run --fault upgrade --manifests base/deploy --to-manifests deploy': [
-    'test/integration/upgrade.test.ts',
+    'test/integration/sources/upgrade.test.ts',
     "'--to-manifests'",
   ],
   // Rendered and validated, but not rolled out.
@@ -143,7 +149,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run bench:kind': ['package.json', '"bench:kind"'],
   'npm run bench:clients': ['package.json', '"bench:clients"'],
   'run --client ioredis --client ioredis:tuned': [
-    'test/integration/clients.test.ts',
+    'test/integration/applications/clients.test.ts',
     "'ioredis:tuned'",
   ],
   // Needs Go and Java, so it is only planned and prepared.
@@ -151,44 +157,62 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/unit/run/clients/prepare-clients.test.ts',
     'all says which it left out',
   ],
-  'run --topology sentinel': ['test/integration/replication.test.ts', 'sentinel'],
+  'run --topology sentinel': ['test/integration/topologies/replication.test.ts', 'sentinel'],
   'run --topology sentinel-handover --fault rolling-restart --loss strict': [
-    'test/integration/replication.test.ts',
+    'test/integration/topologies/replication.test.ts',
     'sentinel-handover',
   ],
   'run --topology sentinel-claims --fault all-delete': [
-    'test/integration/replication.test.ts',
+    'test/integration/topologies/replication.test.ts',
     'sentinel-claims',
   ],
-  'run --manifests k8s/ --service web': ['test/integration/tutorials.test.ts', "'--service'"],
+  'run --manifests k8s/ --service web': [
+    'test/integration/sources/tutorials.test.ts',
+    "'--service'",
+  ],
   'run --fault process-kill --target replica-of:hits': [
-    'test/integration/faults.test.ts',
+    'test/integration/faults/faults.test.ts',
     "'process-kill', hold: 'none', target: 'replica-of:hits'",
   ],
-  'run --failovers 10': ['test/integration/campaign.test.ts', 'failovers: 10'],
-  'run --hold none --beside process-kill': ['test/integration/campaign.test.ts', "'--beside'"],
-  'run --must-fail topology-converged': ['test/integration/tutorials.test.ts', "'--must-fail'"],
+  'run --failovers 10': ['test/integration/faults/campaign.test.ts', 'failovers: 10'],
+  'run --hold none --beside process-kill': [
+    'test/integration/faults/campaign.test.ts',
+    "'--beside'",
+  ],
+  'run --must-fail topology-converged': [
+    'test/integration/sources/tutorials.test.ts',
+    "'--must-fail'",
+  ],
   'run --topology cluster-dns --fault all-delete': [
-    'test/integration/known-bad.test.ts',
+    'test/integration/faults/known-bad.test.ts',
     'all pods of cluster-dns are deleted',
   ],
   // For a single server it is only planned.
   'run --topology standalone --fault node-stop --nodes 2': [
-    'test/integration/faults.test.ts',
+    'test/integration/faults/faults.test.ts',
     "'node-stop'",
   ],
-  'run --workload queue': ['test/integration/cluster-tls.test.ts', "'--workload', 'queue'"],
-  'run --fault node-stop --nodes 7': ['test/integration/faults.test.ts', "'--nodes', '7'"],
+  'run --workload queue': [
+    'test/integration/topologies/cluster-tls.test.ts',
+    "'--workload', 'queue'",
+  ],
+  'run --fault node-stop --nodes 7': ['test/integration/faults/faults.test.ts', "'--nodes', '7'"],
   'run --provider kubeconfig --allow-context prod --namespace shop --assert-only': [
     'test/e2e/run-kind.test.ts',
     "'--assert-only'",
   ],
-  'suite --manifests k8s/ --nodes 7 --zones 3': ['test/integration/suite.test.ts', "'--manifests'"],
+  'suite --manifests k8s/ --nodes 7 --zones 3': [
+    'test/integration/faults/suite.test.ts',
+    "'--manifests'",
+  ],
   'suite --manifests k8s/ --budget 10m': ['test/unit/run/suite/suite.test.ts', "budget: '10m'"],
   'git init': ['test/support/tutorial.ts', "'git init'"],
   'plan .github/redis-chaos.yaml': ['test/unit/scripts/tutorial.test.ts', "outputOf('plan')"],
   'lint .github/redis-chaos.yaml': ['test/unit/scripts/tutorial.test.ts', "outputOf('lint')"],
-  'run .github/redis-chaos.yaml': ['test/integration/shop.test.ts', 'redis-k8s-chaos run'],
+  'run .github/redis-chaos.yaml': [
+    'test/integration/applications/shop.test.ts',
+    'redis-k8s-chaos run',
+  ],
   // Only its arguments are read.
   'suite .github/redis-chaos.yaml': ['test/unit/scripts/tutorial.test.ts', 'redis-k8s-chaos suite'],
   'run plan.yaml': ['test/integration/default-run.test.ts', 'plan.yaml'],

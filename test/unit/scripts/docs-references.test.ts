@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { causes } from '../../../src/checker/causes/catalogue.ts';
 import { warningCatalogue } from '../../../src/checker/warnings/catalogue.ts';
 import { lintRules } from '../../../src/lint/catalogue.ts';
-import { manualLink } from '../../../src/model/manual-link.ts';
+import { manualLink } from '../../../src/model/text/manual-link.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
 

@@ -5,8 +5,8 @@ import { actionInputs } from '../../../src/action/input-table.ts';
 import { helpText } from '../../../src/cli/help.ts';
 import { schemaText } from '../../../src/cli/schema-command.ts';
 import { builtFaults } from '../../../src/fault/catalogue.ts';
-import { checkIds } from '../../../src/model/finding.ts';
 import { topologyNames } from '../../../src/model/plan.ts';
+import { checkIds } from '../../../src/model/verdict/finding.ts';
 
 /** Goal: what exists in this version is explained, and what does not is not offered. */
 

@@ -5,7 +5,7 @@ import { bases } from '../../../scripts/known-bad/bases.ts';
 import { entries } from '../../../scripts/known-bad/entries.ts';
 import { knownBadFiles, knownBadFolder } from '../../../scripts/known-bad/manifests.ts';
 import { edited } from '../../../scripts/known-bad/text-edits.ts';
-import { loadManifests } from '../../../src/kube/manifests.ts';
+import { loadManifests } from '../../../src/source/render/manifests.ts';
 
 /**
  * Goal: manifests/known-bad is what `npm run known-bad` makes of today's shipped manifests, and every

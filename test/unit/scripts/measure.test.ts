@@ -5,7 +5,7 @@ import { clientRuns } from '../../../scripts/measure/clients.ts';
 import { measurements } from '../../../scripts/measure/measurements.ts';
 import { summarize, withRow } from '../../../scripts/measure/summary.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../../docs/measurements.md'), 'utf8');

@@ -2,8 +2,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { renameRepository } from '../../../scripts/rename-repository.ts';
-import { manualLink } from '../../../src/model/manual-link.ts';
 import { toolRepository } from '../../../src/model/repository.ts';
+import { manualLink } from '../../../src/model/text/manual-link.ts';
 import { folderOf } from '../kube/manifest-files.ts';
 
 const root = join(import.meta.dirname, '../../..');

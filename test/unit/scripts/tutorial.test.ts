@@ -7,7 +7,7 @@ import { runTool } from '../../support/run-tool.ts';
 import { root } from '../../support/tool-program.ts';
 import { openShop, runGit, tutorialArguments, tutorialText } from '../../support/tutorial.ts';
 
-/** The tutorial's failing run, and that it writes this patch, is in test/integration/shop.test.ts. */
+/** The tutorial's failing run, and that it writes this patch, is in test/integration/applications/shop.test.ts. */
 test("the tutorial's plan deploys only Redis, and its patch removes the mistake that lint finds", async () => {
   using shop = openShop();
   const outputOf = async (command: string) => {

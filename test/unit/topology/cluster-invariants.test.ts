@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { SnapshotEvent } from '../../../src/model/event/fault.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { FaultTarget } from '../../../src/model/fault.ts';
-import type { CheckId } from '../../../src/model/finding.ts';
+import type { CheckId } from '../../../src/model/verdict/finding.ts';
 import { clusterTopology as cluster } from '../../../src/topology/cluster/cluster.ts';
 import { formerOf } from '../../../src/topology/form.ts';
 import { sentinelTopology } from '../../../src/topology/replication/replication.ts';

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { worldAt } from '../../../src/checker/run-index.ts';
 import type { SnapshotEvent } from '../../../src/model/event/fault.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
-import type { Finding } from '../../../src/model/finding.ts';
-import type { PodState } from '../../../src/model/pod.ts';
+import type { PodState } from '../../../src/model/kube/pod.ts';
+import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { clusterTopology as cluster } from '../../../src/topology/cluster/cluster.ts';
 import {
   disksUnread,

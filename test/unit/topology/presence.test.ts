@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { PodState } from '../../../src/model/pod.ts';
+import type { PodState } from '../../../src/model/kube/pod.ts';
 import type { NodeView } from '../../../src/model/view.ts';
 import { presenceViolations, unseenViolation } from '../../../src/topology/presence.ts';
 import { podOf, serverView } from './replication-world.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CheckId } from '../../../src/model/finding.ts';
+import type { CheckId } from '../../../src/model/verdict/finding.ts';
 import type { NodeView } from '../../../src/model/view.ts';
 import { parseInfo, replicationInfo } from '../../../src/redis/info.ts';
 import {

@@ -1,4 +1,4 @@
-import type { PodState } from '../../../src/model/pod.ts';
+import type { PodState } from '../../../src/model/kube/pod.ts';
 import type { NodeView, SentinelMaster } from '../../../src/model/view.ts';
 import { emptyWorld, type WorldState } from '../../../src/topology/state.ts';
 

@@ -3,7 +3,7 @@ import { connectedPods, type ServerConnections } from '../../../model/applicatio
 import { workloadNameOf } from '../../../model/application/workload.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { masteredShard } from '../../../model/fault.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import { isLasting } from '../../../topology/state.ts';
 import {
   concurrentFaults,

@@ -1,6 +1,6 @@
 import { connectedPods } from '../../../model/application/connections.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { type IndexedFault, isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
 import { frontsOfProbe, workloadsBehind } from '../probes/fronts.ts';

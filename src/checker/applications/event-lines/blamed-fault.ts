@@ -1,5 +1,5 @@
 import type { FaultClass } from '../../../model/fault.ts';
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { isClaimed } from '../../expectations.ts';
 import type { IndexedFault } from '../../run-index.ts';
 

@@ -1,8 +1,8 @@
 import type { EventLines } from '../../../model/application/event-lines/event-lines.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
 import { momentText } from '../../../model/duration.ts';
-import type { PodState } from '../../../model/pod.ts';
-import type { FinalState } from '../../../model/subject.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
+import type { FinalState } from '../../../model/verdict/subject.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';

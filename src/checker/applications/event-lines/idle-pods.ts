@@ -1,6 +1,6 @@
 import { formatMs } from '../../../model/duration.ts';
-import { quantity } from '../../../model/quantity.ts';
-import type { Risk } from '../../../model/warning.ts';
+import { quantity } from '../../../model/text/quantity.ts';
+import type { Risk } from '../../../model/verdict/warning.ts';
 import { firstFrom } from '../../ascending.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { isFlawDuring } from './line-index.ts';

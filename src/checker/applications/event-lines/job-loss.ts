@@ -1,4 +1,4 @@
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import type { LossWindow } from '../../data/loss-window.ts';
 import { clears } from '../../excuses.ts';
 import { spanAround } from './jobs.ts';

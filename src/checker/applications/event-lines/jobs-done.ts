@@ -1,8 +1,8 @@
 import type { LineSymptom } from '../../../model/application/event-lines/symptoms.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
-import { allOf, quantity, wasOrWere } from '../../../model/quantity.ts';
 import type { JobCounts } from '../../../model/schema/event-line-results.ts';
+import { allOf, quantity, wasOrWere } from '../../../model/text/quantity.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { allowedByPlan } from '../../data/allowed-loss.ts';
 import { clockErrorUs } from '../../data/loss-window.ts';

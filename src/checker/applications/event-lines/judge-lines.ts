@@ -1,6 +1,6 @@
 import type { EventLines } from '../../../model/application/event-lines/event-lines.ts';
-import type { Finding } from '../../../model/finding.ts';
 import type { EventLineResults } from '../../../model/schema/event-line-results.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { jobsDone } from './jobs-done.ts';

@@ -1,8 +1,8 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
-import { quantity, wasOrWere } from '../../../model/quantity.ts';
 import type { LockCounts } from '../../../model/schema/event-line-results.ts';
+import { quantity, wasOrWere } from '../../../model/text/quantity.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { stallWindows } from '../../data/loss-window.ts';
 import { shortened } from '../../evidence.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';

@@ -1,5 +1,5 @@
 import type { LineEvent } from '../../../model/application/event-lines/protocol.ts';
-import type { Subject } from '../../../model/subject.ts';
+import type { Subject } from '../../../model/verdict/subject.ts';
 import type { LineIndex } from './line-index.ts';
 
 /** A workload that prints event lines is one subject, whatever its roles. */

@@ -1,7 +1,7 @@
 import { lineEvents } from '../../../model/application/event-lines/protocol.ts';
 import type { LineRole } from '../../../model/application/event-lines/symptoms.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { withClientStalls } from '../../availability/outage/client-stalls.ts';
 import { unknownTimeout } from '../../availability/promotion.ts';
 import type { RunIndex } from '../../run-index.ts';

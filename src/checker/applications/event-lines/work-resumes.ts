@@ -1,13 +1,13 @@
 import { findFault } from '../../../fault/catalogue.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
-import type { Finding } from '../../../model/finding.ts';
 import type { WorkResult } from '../../../model/schema/event-line-results.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import type { WorldState } from '../../../topology/state.ts';
 import { firstFrom } from '../../ascending.ts';
 import { responsiveSpans } from '../../clients/responsive.ts';
 import { shortened } from '../../evidence.ts';
+import { weighed } from '../../guards/evidence-steps.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
-import { weighed } from '../../verdict/evidence-steps.ts';
 import { allowanceOf } from '../probes/redis-outage.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { activitiesOf } from './stand-stills.ts';

@@ -2,11 +2,11 @@
 
 import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
 import type { Span } from '../../../model/duration.ts';
-import type { CheckId, Doubt } from '../../../model/finding.ts';
+import type { CheckId, Doubt } from '../../../model/verdict/finding.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
+import { weighed } from '../../guards/evidence-steps.ts';
 import { stalledDuring, unexplainedOutageMs } from '../../guards/host-stalls.ts';
 import type { RunIndex } from '../../run-index.ts';
-import { weighed } from '../../verdict/evidence-steps.ts';
 import { rescuedByRelease } from '../rescued.ts';
 import { type Outcome, wasRefused } from './failures.ts';
 import { counted, type Measured, type Unmeasured } from './measure.ts';

@@ -1,7 +1,7 @@
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
-import { quotesRefusal } from '../../../model/diagnosis.ts';
-import type { Finding } from '../../../model/finding.ts';
+import { quotesRefusal } from '../../../model/verdict/diagnosis.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { withClientStalls } from '../../availability/outage/client-stalls.ts';
 import { unknownTimeout } from '../../availability/promotion.ts';

@@ -1,5 +1,5 @@
 import { formatMs } from '../../../model/duration.ts';
-import type { FinalState } from '../../../model/subject.ts';
+import type { FinalState } from '../../../model/verdict/subject.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { concurrentFaults, type RunIndex } from '../../run-index.ts';
 import { probeLostPower } from '../powered-off.ts';

@@ -1,9 +1,9 @@
 import { maxProbedPods } from '../../../model/application/probes/probe.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { shortened } from '../../evidence.ts';
+import { weighed } from '../../guards/evidence-steps.ts';
 import type { RunIndex } from '../../run-index.ts';
-import { weighed } from '../../verdict/evidence-steps.ts';
 import { probeLostPower } from '../powered-off.ts';
 import { hasNoticed, rateLimited, redirected, unmeasured, unproven } from './doubts.ts';
 import { lastingFailures, type Outcome, overBudget } from './failures.ts';

@@ -1,7 +1,7 @@
 import { probeTargetText } from '../../../model/application/probes/probe.ts';
-import type { Finding } from '../../../model/finding.ts';
 import type { TypeOf } from '../../../model/schema/nodes.ts';
 import type { probeResult } from '../../../model/schema/probe-results.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { isMeasured, type Measured, measureProbe, type ProbeEvidence } from './measure.ts';
 import { lengthMs, longest } from './outages.ts';
 import { triesOf } from './tries.ts';

@@ -2,7 +2,7 @@
 import { type JobEvent, workloadNameOf } from '../../../model/application/workload.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { RunEvent } from '../../../model/event.ts';
-import type { ContainerState, PodState } from '../../../model/pod.ts';
+import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
 
 /** A container ended, and not because its work was done or its pod was deleted. */
 export interface Exit {

@@ -1,4 +1,4 @@
-import type { FinalState } from '../../../model/subject.ts';
+import type { FinalState } from '../../../model/verdict/subject.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { spanAt } from '../../guards/coverage.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';

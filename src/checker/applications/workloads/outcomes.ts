@@ -1,13 +1,13 @@
 import type { WorkloadSymptom } from '../../../model/application/workload.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
-import { quantity } from '../../../model/quantity.ts';
+import { quantity } from '../../../model/text/quantity.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { isErrorReply, isRedisError } from '../../../rules/workloads/redis-error.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { spanAt } from '../../guards/coverage.ts';
+import { weighed } from '../../guards/evidence-steps.ts';
 import { stalledDuring } from '../../guards/host-stalls.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
-import { weighed } from '../../verdict/evidence-steps.ts';
 import {
   type Course,
   coursesOf,

@@ -1,5 +1,5 @@
 import type { WorkloadResult } from '../../../model/application/workload.ts';
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { connectionOf } from '../connections/rows.ts';
 import type { ApplicationEvidence } from '../judge-applications.ts';
 import { isJob } from './course.ts';

@@ -2,8 +2,8 @@
 import { findFault } from '../../../fault/catalogue.ts';
 import type { DeclaredWorkload } from '../../../model/application/workload.ts';
 import type { RunEvent } from '../../../model/event.ts';
-import { domainOf } from '../../../model/placement.ts';
-import type { PodState } from '../../../model/pod.ts';
+import { domainOf } from '../../../model/kube/placement.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import { connectedWorkloads } from '../../../rules/workloads/connected.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import { type EventOf, ofKind } from '../../run-index.ts';

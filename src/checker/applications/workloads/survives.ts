@@ -1,8 +1,8 @@
 import type { WorkloadSymptom } from '../../../model/application/workload.ts';
-import type { Finding } from '../../../model/finding.ts';
-import type { Risk } from '../../../model/warning.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
+import type { Risk } from '../../../model/verdict/warning.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
-import { appDisruption } from '../../causes/terminations.ts';
+import { appDisruption } from '../../availability/terminations.ts';
 import { shortened } from '../../evidence.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { exitText } from './course.ts';

@@ -1,5 +1,4 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
-import { isRefusal } from '../../../model/diagnosis.ts';
 import type { Span } from '../../../model/duration.ts';
 import {
   isTimeout,
@@ -8,7 +7,8 @@ import {
   rateLimited,
   serviceUnavailable,
 } from '../../../model/operation.ts';
-import type { Symptom } from '../../../model/symptom.ts';
+import { isRefusal } from '../../../model/verdict/diagnosis.ts';
+import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { firstFrom } from '../../ascending.ts';
 import { countedRefusals, countedText } from '../../diagnostics/servers.ts';
 import { type History, isAcknowledged } from '../../history.ts';

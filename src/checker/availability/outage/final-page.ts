@@ -1,5 +1,5 @@
 import { isTimeout } from '../../../model/operation.ts';
-import type { FinalState } from '../../../model/subject.ts';
+import type { FinalState } from '../../../model/verdict/subject.ts';
 import { withGeneratorStalls } from '../../guards/generator-stalls.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import type { FaultAccount } from '../fault-account.ts';

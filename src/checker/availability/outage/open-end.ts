@@ -1,11 +1,11 @@
 import { formatMs } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
 import { notReported, notSent, rateLimited } from '../../../model/operation.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { firstFrom } from '../../ascending.ts';
 import { loadedUntilUs, unloadedKeys } from '../../generators.ts';
 import { doubtOfFailing } from '../../guards/doubt.ts';
+import { weighed } from '../../guards/evidence-steps.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
-import { weighed } from '../../verdict/evidence-steps.ts';
 import { type Refusal, refusalIn } from './failed-requests.ts';
 import { errorsInGap } from './gap-errors.ts';
 import { type Gap, refusedBy } from './longest-gaps.ts';

@@ -1,6 +1,6 @@
-import { isRefusal } from '../../../model/diagnosis.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
-import type { Doubt, Finding } from '../../../model/finding.ts';
+import { isRefusal } from '../../../model/verdict/diagnosis.ts';
+import type { Doubt, Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { shortened } from '../../evidence.ts';
 import { clockSlackUs, loadEntryText, lostGenerators } from '../../generators.ts';

@@ -1,12 +1,12 @@
 import { formatMs, type Span } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
-import type { HostDependency } from '../../../model/host-dependency.ts';
 import { isTimeout, rateLimited, serviceUnavailable } from '../../../model/operation.ts';
-import type { Symptom } from '../../../model/symptom.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
+import type { HostDependency } from '../../../model/verdict/host-dependency.ts';
+import type { Symptom } from '../../../model/verdict/symptom.ts';
+import { weighed } from '../../guards/evidence-steps.ts';
 import { isUnderCpuPressure, stalledMs } from '../../guards/host-stalls.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import type { Recovery } from '../../structure/convergence.ts';
-import { weighed } from '../../verdict/evidence-steps.ts';
 import { failures, type RequestCounts, refusalIn, requestsIn } from './failed-requests.ts';
 
 /** A smaller share of failures is only an occasional error. */
@@ -81,14 +81,12 @@ export function withPersistentErrors(
     'they were before the first fault too, as under a rate limit; run again with a lower --rate';
   const period = { fromUs: recoveredUs, toUs };
   const refusal = refusalIn(run, fault, period);
+  const isUnnamed = refusal !== null && !errors.includes(refusal.symptom.error);
   const isCertain = refusal !== null || (isPlain && isCalm(run, { fromUs: middleUs, toUs }));
   return {
     ...common,
     verdict: 'fail',
-    observed:
-      refusal && !errors.includes(refusal.symptom.error)
-        ? `${observed}; ${refusal.text}`
-        : observed,
+    observed: isUnnamed ? `${observed}; ${refusal.text}` : observed,
     headline: `Requests were still ${what} after Redis had recovered (${errors.join(', ')})`,
     symptoms: [symptomOf(errors), ...(refusal ? [refusal.symptom] : [])],
     dependsOnHost: isCertain ? [] : hostDependencies(period, isPlain),

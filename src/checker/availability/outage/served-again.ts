@@ -1,5 +1,5 @@
 import { formatMs, momentText } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { firstFrom } from '../../ascending.ts';
 import { clockSlackUs, loadedUntilUs } from '../../generators.ts';
 import { stalledDuring, stalledMs } from '../../guards/host-stalls.ts';

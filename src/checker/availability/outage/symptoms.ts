@@ -1,5 +1,5 @@
 import type { Span } from '../../../model/duration.ts';
-import type { Symptom } from '../../../model/symptom.ts';
+import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { stalledMs } from '../../guards/host-stalls.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';

@@ -1,5 +1,5 @@
-import { quantity } from '../../../model/quantity.ts';
-import type { CounterSymptom } from '../../../model/symptom.ts';
+import { quantity } from '../../../model/text/quantity.ts';
+import type { CounterSymptom } from '../../../model/verdict/symptom.ts';
 import { describe, type History, type OpIndex, outcomeCodes } from '../../history.ts';
 import type { CounterHistory, DeadBranch } from './counter-history.ts';
 import { illegal, type Legality, legal } from './legality.ts';

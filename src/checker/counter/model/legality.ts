@@ -1,4 +1,4 @@
-import type { CounterSymptom } from '../../../model/symptom.ts';
+import type { CounterSymptom } from '../../../model/verdict/symptom.ts';
 
 /** Legal, or the smallest contradiction that was found, in words. */
 export type Legality =

@@ -1,5 +1,5 @@
-import { quantity } from '../../../model/quantity.ts';
-import type { Symptom } from '../../../model/symptom.ts';
+import { quantity } from '../../../model/text/quantity.ts';
+import type { Symptom } from '../../../model/verdict/symptom.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import { isUnreported } from '../../generators.ts';
 import { isAcknowledged } from '../../history.ts';

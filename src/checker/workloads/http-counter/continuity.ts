@@ -1,5 +1,5 @@
-import type { Finding } from '../../../model/finding.ts';
-import { quantity } from '../../../model/quantity.ts';
+import { quantity } from '../../../model/text/quantity.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import type { Anomaly } from '../../counter/anomaly.ts';
 import { continuityResult, dropsOf, inconsistent } from '../../counter/continuity.ts';

@@ -1,4 +1,4 @@
-import type { Contradiction, Finding } from '../../../model/finding.ts';
+import type { Contradiction, Finding } from '../../../model/verdict/finding.ts';
 import { firstFrom } from '../../ascending.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import type { Anomaly } from '../../counter/anomaly.ts';

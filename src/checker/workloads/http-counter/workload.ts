@@ -1,13 +1,13 @@
-import type { Finding } from '../../../model/finding.ts';
-import { quantity } from '../../../model/quantity.ts';
+import { quantity } from '../../../model/text/quantity.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { accountsOf, type KeyAccount } from '../../counter/accounting.ts';
 import { analyseCounters, type CounterRules } from '../../counter/analysis.ts';
 import { duplicatesResult } from '../../counter/anomaly.ts';
 import { openLedgers } from '../../counter/ledgers.ts';
 import { allowsAnyLoss } from '../../data/allowed-loss.ts';
+import type { Workload } from '../../load-analysis.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { storageOf } from '../../structure/storage.ts';
-import type { Workload } from '../workload.ts';
 import { boundsProblems } from './bounds.ts';
 import { behindTotals, continuityFinding } from './continuity.ts';
 import { externalRequestBound } from './external-requests.ts';

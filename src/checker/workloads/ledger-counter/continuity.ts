@@ -1,4 +1,4 @@
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { aheadOfLedger, type KeyAccount } from '../../counter/accounting.ts';
 import type { Anomaly } from '../../counter/anomaly.ts';
 import { continuityResult, dropsOf, inconsistent } from '../../counter/continuity.ts';

@@ -1,4 +1,4 @@
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { aheadOfLedger, type KeyAccount } from '../../counter/accounting.ts';
 import { analyseCounters, type CounterRules } from '../../counter/analysis.ts';
 import { type Anomaly, duplicatesResult } from '../../counter/anomaly.ts';
@@ -10,9 +10,9 @@ import {
 import type { Losses } from '../../counter/losses.ts';
 import { checkCounter } from '../../counter/model/linearizable.ts';
 import { describe } from '../../history.ts';
+import type { Workload } from '../../load-analysis.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { mostSevere } from '../../structure/storage.ts';
-import type { Workload } from '../workload.ts';
 import { continuityFinding, ledgerGaps, lostSymptom, unreadLedgers } from './continuity.ts';
 
 export const ledgerRules: CounterRules = {

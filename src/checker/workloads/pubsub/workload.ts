@@ -1,6 +1,6 @@
 import { formatMs } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
 import { notHeard } from '../../../model/operation.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import { budgetOf } from '../../availability/outage/budget.ts';
@@ -10,8 +10,8 @@ import { applies } from '../../expectations.ts';
 import { clockSlackUs, isUnreported } from '../../generators.ts';
 import { withGeneratorStalls } from '../../guards/generator-stalls.ts';
 import { isAcknowledged } from '../../history.ts';
+import type { Workload } from '../../load-analysis.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../run-index.ts';
-import type { Workload } from '../workload.ts';
 
 /**
  * Pub/sub on top of a counter: the app publishes each operation's id with its increment, and

@@ -1,7 +1,7 @@
 import { formatMs } from '../../../model/duration.ts';
 import { acknowledgesAs, masteredShard } from '../../../model/fault.ts';
-import type { Finding } from '../../../model/finding.ts';
-import { allOf, isOrAre, quantity, wasOrWere } from '../../../model/quantity.ts';
+import { allOf, isOrAre, quantity, wasOrWere } from '../../../model/text/quantity.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import { type Losses, lossesOf, whyAllowed } from '../../counter/losses.ts';
 import { repeatedIds } from '../../counter/unread.ts';

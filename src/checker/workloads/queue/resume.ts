@@ -1,5 +1,5 @@
 import { formatMs, type Span } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import { budgetOf } from '../../availability/outage/budget.ts';

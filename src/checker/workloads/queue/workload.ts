@@ -1,12 +1,12 @@
-import type { Finding } from '../../../model/finding.ts';
 import type { OperationTotals } from '../../../model/report.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import { latenciesOf } from '../../availability/latencies.ts';
 import { longestOutageMs } from '../../availability/outage/longest-gaps.ts';
 import { accountsOf } from '../../counter/accounting.ts';
 import { effectsOf } from '../../counter/analysis.ts';
 import { withGeneratorStalls } from '../../guards/generator-stalls.ts';
+import type { Analysis, Workload } from '../../load-analysis.ts';
 import { faultOfOperation, type RunIndex } from '../../run-index.ts';
-import type { Analysis, Workload } from '../workload.ts';
 import { type Deliveries, deliveriesOf } from './deliveries.ts';
 import { jobLosses, processedFinding, type Queue, queueOf } from './processed.ts';
 import { decidingPause, lengthMs, pausesOf, resumeFinding } from './resume.ts';

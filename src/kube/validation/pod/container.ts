@@ -1,4 +1,4 @@
-import { didYouMean } from '../../../model/suggestion.ts';
+import { didYouMean } from '../../../model/text/suggestion.ts';
 import { formatPath } from '../../field-check.ts';
 import { dnsLabel, pathInside, portName } from '../names.ts';
 import {

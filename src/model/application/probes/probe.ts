@@ -1,6 +1,6 @@
-import { hideUrlSecrets } from '../../hidden-values.ts';
 import type { TypeOf } from '../../schema/nodes.ts';
 import type { ProbeCommand, ProbeTarget, probePlan, UrlTarget } from '../../schema/probe-plan.ts';
+import { hideUrlSecrets } from '../../text/hidden-values.ts';
 
 export type {
   ExecTarget,

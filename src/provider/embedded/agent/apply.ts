@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { admissionRefusal } from './kubelet/pod-admission.ts';
 import { freeClusterIp, refuseTakenIp } from './network/cluster-ip.ts';
 import { inertKinds } from './store/kind-fields.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { AgentCalls } from '../protocol.ts';
 import { deleteObject } from './controllers/deletion.ts';
 import type { AnyObject } from './store/objects.ts';

@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../../model/errors.ts';
-import { zoneLabels } from '../../../model/placement.ts';
+import { zoneLabels } from '../../../model/kube/placement.ts';
 import { nodeIp } from './network/addresses.ts';
 import type { KubeNode, Taint } from './store/objects.ts';
 import type { ObjectStore } from './store/store.ts';

@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../../model/errors.ts';
-import { isOperatorOwned } from '../../../model/pod.ts';
+import { isOperatorOwned } from '../../../model/kube/pod.ts';
 import type { HoldRef } from '../../provider.ts';
 import type { AgentCalls } from '../protocol.ts';
 import { deleteObject, removeFinalizer } from './controllers/deletion.ts';

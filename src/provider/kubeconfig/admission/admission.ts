@@ -5,7 +5,7 @@ import { ownPod, shippedPod } from '../../../kube/own-pods/own-pod.ts';
 import type { PodPatch } from '../../../kube/own-pods/pod-patch.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asList, asMap, asText, type JsonMap, valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Provider } from '../../provider.ts';
 import { dryRunPod } from './dry-run.ts';
 import { amendedPatch, fullQuotaError, refusalError } from './refusal.ts';

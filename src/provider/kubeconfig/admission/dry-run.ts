@@ -6,7 +6,7 @@ import { resourcePath } from '../../../kube/client/resource.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { withoutRepeatedVariables } from '../../../kube/repeated-variables.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { systemClock } from '../../../platform/clock.ts';
 
 /** What admission says of a pod. `unknown`: the request failed for another reason, such as rights. */

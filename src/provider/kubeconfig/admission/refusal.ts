@@ -4,7 +4,7 @@ import { KubeApiError } from '../../../kube/client/errors.ts';
 import { merged, type PodPatch } from '../../../kube/own-pods/pod-patch.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 
 /** The least with which our programs carry the default load. */
 const smallLimits = { cpu: '250m', memory: '256Mi' } as const;

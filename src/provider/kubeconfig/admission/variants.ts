@@ -3,7 +3,7 @@
 import { withContainers, withTemplate } from '../../../kube/own-pods/own-pod.ts';
 import { merged, withResources } from '../../../kube/own-pods/pod-patch.ts';
 import { asText, type JsonMap, valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 
 export interface Variant {
   /** How the pod differs, for the report; null when it does not. */

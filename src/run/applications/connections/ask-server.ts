@@ -1,6 +1,6 @@
 import type { ServerConnections } from '../../../model/application/connections.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import type { NodeView } from '../../../model/view.ts';
 import type { ConnectionsReply } from '../../../pod/observer/observer-protocol.ts';
 import type { WorldState } from '../../../topology/state.ts';

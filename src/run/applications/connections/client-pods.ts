@@ -2,7 +2,7 @@ import { runLabel } from '../../../kube/labels.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import type { ServerConnections } from '../../../model/application/connections.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import type { WorldState } from '../../../topology/state.ts';
 import type { RunContext } from '../../context.ts';
 

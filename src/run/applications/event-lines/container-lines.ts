@@ -2,9 +2,9 @@ import type { LineFlaw } from '../../../model/application/event-lines/event-line
 import { type EventLine, parseEventLine } from '../../../model/application/event-lines/protocol.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
 import type { Span } from '../../../model/duration.ts';
-import type { LogRead } from '../../../model/log-read.ts';
-import type { PodState } from '../../../model/pod.ts';
-import type { Redact } from '../../evidence/redact.ts';
+import type { LogRead } from '../../../model/kube/log-read.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
+import type { Redact } from '../../../redact/redact.ts';
 import type { LineStore } from './line-store.ts';
 import { Numbering } from './numbering.ts';
 import type { PodClocks } from './pod-clocks.ts';

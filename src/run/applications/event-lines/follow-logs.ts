@@ -1,6 +1,6 @@
 import { describeError } from '../../../model/errors.ts';
-import type { LogPosition, LogReader } from '../../../model/log-read.ts';
-import type { ContainerState, PodState } from '../../../model/pod.ts';
+import type { LogPosition, LogReader } from '../../../model/kube/log-read.ts';
+import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
 import type { RunContext } from '../../context.ts';
 import { ContainerLines, type LineSink } from './container-lines.ts';
 

@@ -1,5 +1,5 @@
 import type { ClockRecord } from '../../../model/application/event-lines/records.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import type { RunContext } from '../../context.ts';
 
 export interface ClockContext extends Pick<RunContext, 'clock' | 'signal'> {

@@ -1,7 +1,7 @@
 import type { LinesEnd } from '../../../model/application/event-lines/event-lines.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
 import { formatMs } from '../../../model/duration.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import type { RunContext } from '../../context.ts';
 import type { ApplicationWatcher, PendingFault } from '../watcher.ts';
 import { type FollowContext, LogFollower } from './follow-logs.ts';

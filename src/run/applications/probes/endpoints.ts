@@ -1,7 +1,7 @@
 import type { ProbePlan, UrlTarget } from '../../../model/application/probes/probe.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import { addressOf, type ProbedSetup } from './targets.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { addressOf, type ProbedSetup } from '../../../source/probe-targets.ts';
 
 /** Where each ready pod takes a URL's requests, by the pod's name. */
 export type Endpoints = ReadonlyMap<string, { readonly ip: string; readonly port: number }>;

@@ -1,8 +1,8 @@
 import { runLabel } from '../../../kube/labels.ts';
 import { podState } from '../../../kube/pod-state.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import type { Provider } from '../../../provider/provider.ts';
-import { probeLabel } from '../../setup/servers/part.ts';
+import { probeLabel } from '../../../source/parts/part.ts';
 import { startFailureOf } from '../../setup/start/start-failure.ts';
 import type { TryResult } from './try-loop.ts';
 

@@ -2,7 +2,7 @@ import { ExecDeadlineError } from '../../../kube/client/exec.ts';
 import type { ProbeCommand, ProbePlan } from '../../../model/application/probes/probe.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError, describeError } from '../../../model/errors.ts';
-import { type PodState, restartsOf, workloadOf } from '../../../model/pod.ts';
+import { type PodState, restartsOf, workloadOf } from '../../../model/kube/pod.ts';
 import type { Provider } from '../../../provider/provider.ts';
 import type { TryOnce, TryResult } from './try-loop.ts';
 

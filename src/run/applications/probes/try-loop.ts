@@ -5,8 +5,8 @@ import {
   podPeriodMs,
 } from '../../../model/application/probes/probe.ts';
 import { describeError } from '../../../model/errors.ts';
-import { hideSecretsOfUrls } from '../../../model/hidden-values.ts';
-import { printable } from '../../../model/printable.ts';
+import { hideSecretsOfUrls } from '../../../model/text/hidden-values.ts';
+import { printable } from '../../../model/text/printable.ts';
 import type { RunContext } from '../../context.ts';
 
 export interface TryResult extends Pick<ProbeTry, 'outcome' | 'status' | 'location'> {

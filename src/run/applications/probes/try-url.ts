@@ -7,9 +7,9 @@ import type { Provider } from '../../../provider/provider.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import type { RunContext } from '../../context.ts';
 import { observerTokenIn } from '../../setup/harness/access.ts';
+import { podIdOf, proberToken } from '../../setup/harness/probe-objects.ts';
 import { type Endpoints, endpointsOf } from './endpoints.ts';
 import { findOwnPod, type OwnPodContext } from './own-pod.ts';
-import { podIdOf, proberToken } from './probe-objects.ts';
 import type { Trier, TryOnce } from './try-loop.ts';
 
 export interface UrlContext extends OwnPodContext {

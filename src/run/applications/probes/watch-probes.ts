@@ -1,13 +1,13 @@
 import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import type { ProbePlan } from '../../../model/application/probes/probe.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
+import { containerOf } from '../../../source/probe-targets.ts';
 import type { RunContext, TopologyContext } from '../../context.ts';
+import { podIdOf, probeContainer } from '../../setup/harness/probe-objects.ts';
 import type { ApplicationWatcher } from '../watcher.ts';
 import { findOwnPod } from './own-pod.ts';
-import { podIdOf, probeContainer } from './probe-objects.ts';
 import { isUndecided, triesTakeUs, worksSince } from './recovery.ts';
-import { containerOf } from './targets.ts';
 import { commandTries, readyPodsOf, workloadPods } from './try-command.ts';
 import { type LoopContext, startTryLoop, type Trier, type TryLoop } from './try-loop.ts';
 import { urlTries } from './try-url.ts';

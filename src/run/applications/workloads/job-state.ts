@@ -1,6 +1,6 @@
 import type { JobEvent } from '../../../model/application/workload.ts';
 import { asList, asMap, asText } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 
 /** `FailureTarget` and `SuccessCriteriaMet` are final too, and come before the pods have stopped. */
 export function jobState({ metadata, status }: KubeObject): JobEvent {

@@ -1,8 +1,8 @@
+import { hookEvents, hooksFor } from '../../../kube/helm/chart-hooks.ts';
 import { podState } from '../../../kube/pod-state.ts';
-import { hookEvents, hooksFor } from '../../../kube/render/chart-hooks.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { throwIfStepBlocked, watchStuckPods } from '../steps/stuck-pods.ts';

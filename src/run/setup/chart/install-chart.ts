@@ -1,13 +1,13 @@
+import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
 import { mapImages } from '../../../kube/images.ts';
 import { addRunLabels } from '../../../kube/labels.ts';
-import type { RenderedChart } from '../../../kube/render/chart.ts';
-import { hookEvents } from '../../../kube/render/chart-hooks.ts';
 import { asMap, valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { RenderedChart } from '../../../source/render/chart.ts';
+import type { Where } from '../../../source/source.ts';
+import { nameOf } from '../../../source/upgrade/rollout.ts';
 import type { RunContext } from '../../context.ts';
 import { prepareSetup } from '../prepare.ts';
-import type { Where } from '../source.ts';
-import { nameOf } from '../upgrade/rollout.ts';
 import { type ChartContext, isAwaited, runPreInstallHooks } from './hooks.ts';
 import { renderedInstead } from './installer.ts';
 import {

@@ -1,24 +1,20 @@
-import { rememberChartOrigins } from '../../../kube/helm/chart-origin.ts';
+import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
 import { type HelmResult, networkTrouble } from '../../../kube/helm/helm-program.ts';
 import {
   type ClusterHelm,
   canInstall,
   helmFor,
+  type Release,
   renderOnCluster,
+  runOnChart,
   runRelease,
 } from '../../../kube/helm/release.ts';
-import {
-  chartError,
-  type Release,
-  type RenderedChart,
-  renderedChart,
-  runOnChart,
-} from '../../../kube/render/chart.ts';
-import { hookEvents } from '../../../kube/render/chart-hooks.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { waitFor } from '../../../platform/wait.ts';
+import { rememberChartOrigins } from '../../../source/helm/chart-origin.ts';
+import { chartError, type RenderedChart, renderedChart } from '../../../source/render/chart.ts';
 import { SetupBroken } from '../../context.ts';
 import { type ChartContext, hookFailure, watchBlockedPods } from './hooks.ts';
 

@@ -1,21 +1,12 @@
-import type { RenderedChart } from '../../../kube/render/chart.ts';
-import { hookEvents } from '../../../kube/render/chart-hooks.ts';
+import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import { nameOf } from '../upgrade/rollout.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { StepChart } from '../../../source/prepare-steps.ts';
+import type { RenderedChart } from '../../../source/render/chart.ts';
+import { nameOf } from '../../../source/upgrade/rollout.ts';
 import { type ChartContext, runPreInstallHooks } from './hooks.ts';
 import { awaitDefinitions, type Installer, openInstaller, renderedInstead } from './installer.ts';
-
-/** The chart of a step, or of the set-up. */
-export interface StepChart {
-  readonly rendered: RenderedChart;
-  readonly namespace: string;
-  /** Only with `--only-redis`: what is kept of the chart when Helm has rendered it again. */
-  readonly select?: (live: RenderedChart) => RenderedChart;
-  /** Gives objects the run's labels and images. */
-  readonly finish: (objects: readonly KubeObject[]) => readonly KubeObject[];
-}
 
 /**
  * Installs the chart of a step, with the manifests beside it, and waits for all its hooks.

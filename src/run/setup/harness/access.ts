@@ -1,27 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { ProviderPlan } from '../../../model/plan.ts';
-import { markedPart } from '../servers/redis-service.ts';
+import { secretEntries, withSecret } from '../../../source/login/secret.ts';
+import { markedPart } from '../../../source/parts/redis-service.ts';
+import type { Access } from '../../../source/setup.ts';
 import { mayExpose } from './exposure.ts';
-import { secretEntries, withSecret } from './secret.ts';
 
 const secretName = 'rkc-token';
 const observerKey = 'observer-token';
-
-/** Access control for the observer and the load apps. */
-export interface Access {
-  /** For the hit-counter, client apps, generators and the prober. It may cross a LoadBalancer. */
-  readonly token: string;
-  /** Whoever has it can send the servers' password anywhere, so only the observer's pod gets it. */
-  readonly observerToken: string;
-  readonly runId: string;
-  /** Who may request `GET /`. It is `none` where the key `hits` may be the user's. */
-  readonly page: 'public' | 'token' | 'none';
-  /** The names of the Services to which the observer may connect. */
-  readonly services: readonly string[];
-}
 
 export function newAccess(
   runId: string,

@@ -1,10 +1,10 @@
 import { readPodPatch } from '../../../kube/own-pods/read-pod-patch.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../../model/plan.ts';
 import type { AdmissionOptions } from '../../../provider/kubeconfig/admission/admission.ts';
-import { generatorPart, partLabel } from '../servers/part.ts';
+import { generatorPart, partLabel } from '../../../source/parts/part.ts';
 
 const ownParts: readonly unknown[] = ['app', 'observer', generatorPart];
 

@@ -1,6 +1,6 @@
 import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { hasClosedPage } from './access.ts';
 import { loadStaysInside, mayExpose, withoutLoadBalancers } from './exposure.ts';

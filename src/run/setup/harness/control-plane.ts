@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { stepsOf } from '../../../model/fault-step.ts';
 import { asMap, changeAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';

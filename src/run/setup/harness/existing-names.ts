@@ -1,6 +1,6 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asMap, valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 
 /**
  * Prepares our objects for the user's namespace. Names and labels get the run id, so that they

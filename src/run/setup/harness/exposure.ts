@@ -1,6 +1,6 @@
 import { withSourceOf } from '../../../kube/manifest-source.ts';
 import { asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Exposable, Plan, ProviderPlan } from '../../../model/plan.ts';
 import { isUsersCluster } from '../../../model/provider-traits.ts';
 

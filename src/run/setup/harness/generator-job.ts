@@ -3,10 +3,10 @@ import { ownPod } from '../../../kube/own-pods/own-pod.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { generatorPart, partLabel } from '../servers/part.ts';
-import type { Setup } from '../setup.ts';
+import { generatorPart, partLabel } from '../../../source/parts/part.ts';
+import type { Setup } from '../../../source/setup.ts';
 import { awayFromLostNodes } from './control-plane.ts';
 import { memoryLimitsMib } from './pod-memory.ts';
 

@@ -1,8 +1,8 @@
 import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { didYouMean } from '../../../model/suggestion.ts';
+import { didYouMean } from '../../../model/text/suggestion.ts';
 import { portsToTry } from '../../../workload/service-ports.ts';
 
 /**

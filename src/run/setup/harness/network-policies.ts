@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { withSourceOf } from '../../../kube/manifest-source.ts';
 import { asList, asMap, valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import { matchesSelector } from '../../../model/label-selector.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { matchesSelector } from '../../../model/kube/label-selector.ts';
 import { reaperLabels } from '../../../model/reaper.ts';
-import { generatorPart, partLabel, probeLabel } from '../servers/part.ts';
+import { generatorPart, partLabel, probeLabel } from '../../../source/parts/part.ts';
 
 /** What our NetworkPolicies open. All ports are TCP. */
 export interface Openings {

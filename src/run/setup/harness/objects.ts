@@ -1,13 +1,14 @@
 import { withoutSidecars } from '../../../kube/no-sidecars.ts';
 import { observerManifests } from '../../../kube/shipped.ts';
 import { asMap, changeAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import { marked } from '../servers/part.ts';
-import { type Access, withAccess } from './access.ts';
-import type { Credentials } from './credentials.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { Credentials } from '../../../source/login/credentials.ts';
+import { withPassword } from '../../../source/login/password.ts';
+import { withTls } from '../../../source/login/tls-files.ts';
+import { marked } from '../../../source/parts/part.ts';
+import type { Access } from '../../../source/setup.ts';
+import { withAccess } from './access.ts';
 import { standalonePod } from './existing-names.ts';
-import { withPassword } from './password.ts';
-import { withTls } from './tls-files.ts';
 
 /**
  * Everything that we add to the servers, with the credentials that it needs: the app or the way to

@@ -1,16 +1,16 @@
 import { hitCounterManifests } from '../../../kube/shipped.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { changeAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { LoadPlan, TopologyName } from '../../../model/plan.ts';
 import { hasJobs } from '../../../model/schema/workloads.ts';
-import { proxyService } from '../servers/proxy.ts';
+import { proxyService } from '../../../source/parts/proxy.ts';
 import {
   dataPort,
   redisService,
   type ServicePort,
   sentinelService,
-} from '../servers/redis-service.ts';
+} from '../../../source/parts/redis-service.ts';
 
 /** What our hit-counter should connect to, from the manifests. */
 interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods' | 'workload'> {

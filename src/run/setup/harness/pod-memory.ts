@@ -1,6 +1,6 @@
 import type { OwnContainer } from '../../../kube/own-pods/pod-patch.ts';
 import { asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 
 const stepMib = 64;

@@ -2,19 +2,19 @@
 
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isUsersCluster } from '../../../model/provider-traits.ts';
-import { podIdOf } from '../../applications/probes/probe-objects.ts';
-import { probedObjects } from '../../applications/probes/targets.ts';
-import { exporterPorts } from '../../evidence/exporters.ts';
-import { contentOf, hasWord } from '../select/pod-texts.ts';
-import { podSpecOf, textsIn } from '../select/source-index.ts';
-import { proxyService } from '../servers/proxy.ts';
-import { portsOf, selects } from '../servers/redis-service.ts';
-import type { ServerWorkloads } from '../servers/workloads.ts';
+import { exporterPorts } from '../../../source/parts/exporters.ts';
+import { proxyService } from '../../../source/parts/proxy.ts';
+import { portsOf, selects } from '../../../source/parts/redis-service.ts';
+import type { ServerWorkloads } from '../../../source/parts/workloads.ts';
+import { probedObjects } from '../../../source/probe-targets.ts';
+import { contentOf, hasWord } from '../../../source/select/pod-texts.ts';
+import { podSpecOf, textsIn } from '../../../source/select/source-index.ts';
 import { defaultAppService } from './app-under-load.ts';
 import type { Openings } from './network-policies.ts';
+import { podIdOf } from './probe-objects.ts';
 
 export function openingsOf(
   plan: Plan,

@@ -1,22 +1,26 @@
 import { DeadlineError } from '../../../model/errors.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { AskReply } from '../../../pod/observer/observer-protocol.ts';
 import { isServerWord } from '../../../redis/outcome.ts';
 import { tlsProblemOf } from '../../../redis/tls.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
+import { type Candidates, candidatesOf } from '../../../source/login/candidates.ts';
+import {
+  type Credentials,
+  credentialsOf,
+  type OpenQuestions,
+} from '../../../source/login/credentials.ts';
+import { secretReferences } from '../../../source/login/secret-references.ts';
+import { tlsFilesOf } from '../../../source/login/tls-files.ts';
+import { mountedCa, withMountedCa } from '../../../source/parts/mounted-tls.ts';
+import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
+import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
+import type { Setup } from '../../../source/setup.ts';
 import type { ObservedContext, RunContext } from '../../context.ts';
 import { probeOtherPorts } from '../../find/ask-servers.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
-import { type Credentials, credentialsOf, type OpenQuestions } from '../harness/credentials.ts';
-import { tlsFilesOf } from '../harness/tls-files.ts';
-import { mountedCa, withMountedCa } from '../servers/mounted-tls.ts';
-import { markedPart, serversIn } from '../servers/redis-service.ts';
-import { workloadsOf } from '../servers/wanted-pods.ts';
-import type { Setup } from '../setup.ts';
 import { watchStarts } from '../start/ready.ts';
-import { type Candidates, candidatesOf } from './candidates.ts';
-import { secretReferences } from './secret-references.ts';
 import { type Ask, acceptedLogin, chooseLogin, isDenied, neededCommands } from './try-logins.ts';
 
 /** How long a running server may take to listen. */

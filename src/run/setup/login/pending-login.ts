@@ -1,11 +1,11 @@
-import { type SpelledPassword, spelledPasswords } from '../../../kube/server/passwords.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { isShipped, type Plan, type SetupPlan } from '../../../model/plan.ts';
-import type { Credentials, OpenQuestions } from '../harness/credentials.ts';
-import { mountedCa } from '../servers/mounted-tls.ts';
-import { markedPart } from '../servers/redis-service.ts';
-import { aclUsers, candidatesOf, secretTexts } from './candidates.ts';
-import { secretReferences } from './secret-references.ts';
+import { aclUsers, candidatesOf, secretTexts } from '../../../source/login/candidates.ts';
+import type { Credentials, OpenQuestions } from '../../../source/login/credentials.ts';
+import { secretReferences } from '../../../source/login/secret-references.ts';
+import { mountedCa } from '../../../source/parts/mounted-tls.ts';
+import { markedPart } from '../../../source/parts/redis-service.ts';
+import { type SpelledPassword, spelledPasswords } from '../../../source/server/passwords.ts';
 
 /**
  * What to find out once the servers run; null when the credentials are final. Those of a chart

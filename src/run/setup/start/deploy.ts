@@ -2,6 +2,11 @@ import { stringify } from 'yaml';
 import type { Target } from '../../../pod/observer/observer-protocol.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
+import { placesWithChartValues } from '../../../source/helm/proven-values.ts';
+import { preStopHooks } from '../../../source/parts/pre-stop-hooks.ts';
+import { recoveringWorkloads, workloadsOf } from '../../../source/parts/wanted-pods.ts';
+import { factsOfServers } from '../../../source/server-facts.ts';
+import { nameOf } from '../../../source/upgrade/rollout.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import type { ObservedContext, RunContext } from '../../context.ts';
 import { applyWithFallback } from '../../load/load-route.ts';
@@ -9,13 +14,8 @@ import { type ObserverClient, openObserver } from '../../watch/observer-client.t
 import { type PodWatch, startPodWatch } from '../../watch/pod-watch.ts';
 import { watchRefusedStarts } from '../../watch/refused-starts.ts';
 import { type RedisServer, sentinelOf, serverOf } from '../../watch/world.ts';
-import { placesWithChartValues } from '../chart/proven-values.ts';
 import { observerTokenIn } from '../harness/access.ts';
 import { awaitsLogin, withLiveSecrets } from '../login/log-in.ts';
-import { factsOfServers } from '../server-facts.ts';
-import { preStopHooks } from '../servers/pre-stop-hooks.ts';
-import { recoveringWorkloads, workloadsOf } from '../servers/wanted-pods.ts';
-import { nameOf } from '../upgrade/rollout.ts';
 import { observerStarted } from './ready.ts';
 
 /** Applies all objects and saves them in the report, without the values of secrets. */

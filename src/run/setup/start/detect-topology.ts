@@ -1,7 +1,7 @@
 import { DeadlineError, UsageError } from '../../../model/errors.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import type { TopologyName } from '../../../model/plan.ts';
-import { quantity } from '../../../model/quantity.ts';
+import { quantity } from '../../../model/text/quantity.ts';
 import type { NodeView } from '../../../model/view.ts';
 import { recognise, topologyOf } from '../../../topology/catalogue.ts';
 import { livePods, type WorldState } from '../../../topology/state.ts';

@@ -1,12 +1,12 @@
 import { generatorPort } from '../../../generator/generator-protocol.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { describeError, InfrastructureError } from '../../../model/errors.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import { waitFor } from '../../../platform/wait.ts';
 import { authorityOf } from '../../../redis/address.ts';
+import { generatorPart, partLabel } from '../../../source/parts/part.ts';
 import type { RunContext } from '../../context.ts';
 import { generatorJob } from '../harness/generator-job.ts';
-import { generatorPart, partLabel } from '../servers/part.ts';
 import { isPullErrorStale } from './kube-events.ts';
 import { watchRefusedPods } from './refused-pods.ts';
 import { startFailureOf } from './start-failure.ts';

@@ -3,7 +3,7 @@ import type { RefusedStartEvent } from '../../../model/event/lifecycle.ts';
 import { neverStarts, neverStartsText } from '../../../rules/never-starts.ts';
 import { type CheckViolation, liveServerPods } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
-import { timingOf } from '../../fault/fault-timing.ts';
+import { timingOf } from '../../watch/fault-timing.ts';
 import { stallExtension, transferExtension } from '../../watch/stall-aware-wait.ts';
 
 /**

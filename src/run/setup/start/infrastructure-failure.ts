@@ -1,10 +1,10 @@
 import { formatMs } from '../../../model/duration.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
+import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
-import { workloadsOf } from '../servers/wanted-pods.ts';
 import { imageBeingPulled, type KubeEvent, listEvents } from './kube-events.ts';
 import { throwRefusedPods } from './refused-pods.ts';
 import { cannotPull } from './start-failure.ts';

@@ -1,6 +1,6 @@
 import { asMap, asText } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import type { RunContext } from '../../context.ts';
 
 /** A Kubernetes Event: what a pod's or workload's status does not show. */

@@ -3,10 +3,10 @@
 import { podState } from '../../../kube/pod-state.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
+import { partLabel } from '../../../source/parts/part.ts';
 import type { RunContext } from '../../context.ts';
-import { partLabel } from '../servers/part.ts';
 
 interface Mesh {
   readonly name: string;

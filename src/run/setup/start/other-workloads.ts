@@ -3,13 +3,13 @@ import { objectName } from '../../../kube/manifest-source.ts';
 import { placeOf } from '../../../kube/place.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { BlockingWorkload } from '../../../model/event/lifecycle.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { markedPart } from '../../../source/parts/redis-service.ts';
+import { wouldLeaveOut } from '../../../source/select/plan-selection.ts';
+import { isWorkload } from '../../../source/select/source-index.ts';
+import type { Setup } from '../../../source/setup.ts';
 import { SetupBroken } from '../../context.ts';
-import { wouldLeaveOut } from '../select/plan-selection.ts';
-import { isWorkload } from '../select/source-index.ts';
-import { markedPart } from '../servers/redis-service.ts';
-import type { Setup } from '../setup.ts';
 
 export class WorkloadBroken extends SetupBroken {
   readonly workload: BlockingWorkload;

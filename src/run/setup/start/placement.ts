@@ -1,6 +1,6 @@
 import { asList, asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import { type NodeLayout, type Placement, zoneLabel } from '../../../model/placement.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { type NodeLayout, type Placement, zoneLabel } from '../../../model/kube/placement.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import type { RunContext } from '../../context.ts';
 

@@ -1,6 +1,6 @@
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, asText } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { smallerLimits } from '../../../provider/kubeconfig/admission/refusal.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { isOwnPod } from '../harness/admission-options.ts';

@@ -1,6 +1,6 @@
-import { crlfScripts } from '../../../kube/crlf-scripts.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import { type PodState, workloadOf } from '../../../model/pod.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { type PodState, workloadOf } from '../../../model/kube/pod.ts';
+import { crlfScripts } from '../../../source/render/crlf-scripts.ts';
 import { SetupBroken } from '../../context.ts';
 
 /**

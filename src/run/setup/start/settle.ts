@@ -1,11 +1,12 @@
 import { coverageOf, spansWithin } from '../../../checker/guards/coverage.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
-import type { Violation } from '../../../model/violation.ts';
+import type { Violation } from '../../../model/verdict/violation.ts';
 import { formedWithinMs } from '../../../rules/green-within.ts';
 import { steadyMs } from '../../../rules/observation-windows.ts';
 import { readySinceUs } from '../../../rules/ready-since.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
+import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { type CheckViolation, isOfServers, livePods } from '../../../topology/state.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import { violationText } from '../../../topology/violation-text/violation-text.ts';
@@ -17,7 +18,6 @@ import {
   waitExcludingStalls,
 } from '../../watch/stall-aware-wait.ts';
 import { podsOf } from '../../watch/world.ts';
-import { workloadsOf } from '../servers/wanted-pods.ts';
 import { watchForGivingUp } from './give-up.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
 import { recordLogs, throwIfSentinelFailed, watchStarts } from './ready.ts';

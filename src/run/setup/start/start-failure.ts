@@ -1,7 +1,7 @@
+import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
 import type { ProviderName } from '../../../model/plan.ts';
-import type { ContainerState, PodState } from '../../../model/pod.ts';
 import { providerTraits } from '../../../model/provider-traits.ts';
-import { quantity } from '../../../model/quantity.ts';
+import { quantity } from '../../../model/text/quantity.ts';
 import { kubeletRetryMs, pullFailure } from '../../../rules/start-timeouts.ts';
 
 /** Why a pod does not start. */

@@ -1,15 +1,15 @@
 import { InfrastructureError } from '../../../model/errors.ts';
-import type { PodState } from '../../../model/pod.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import { gotSentinel } from '../../../pod/observer/server-view.ts';
 import { tlsProblemOf } from '../../../redis/tls.ts';
+import { secretReferences } from '../../../source/login/secret-references.ts';
+import { leadsToServers, serversIn } from '../../../source/parts/redis-service.ts';
+import { authFlag } from '../../../source/parts/server-access.ts';
+import { sentinelPort } from '../../../source/parts/server-container.ts';
 import { unseenViolation } from '../../../topology/presence.ts';
 import { livePods } from '../../../topology/state.ts';
 import { type ObservedContext, type RunContext, SetupBroken } from '../../context.ts';
 import { type RedisServer, serverOf } from '../../watch/world.ts';
-import { secretReferences } from '../login/secret-references.ts';
-import { leadsToServers, serversIn } from '../servers/redis-service.ts';
-import { authFlag } from '../servers/server-access.ts';
-import { sentinelPort } from '../servers/server-container.ts';
 import { listeningPorts } from './listening.ts';
 import { membership, meshError, sidecarMembership } from './mesh.ts';
 

@@ -1,14 +1,14 @@
-import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
+import { serversIn } from '../../../source/parts/redis-service.ts';
+import type { PreparedStep } from '../../../source/prepare-steps.ts';
+import type { ProgramSearch } from '../../../source/render/kustomize-program.ts';
+import type { Setup } from '../../../source/setup.ts';
+import type { Where } from '../../../source/source.ts';
 import type { RunContext } from '../../context.ts';
-import { withoutUnsupportedHolds } from '../../fault/fault-needs.ts';
+import { withoutUnsupportedHolds } from '../fault-needs.ts';
 import { prepareSetup } from '../prepare.ts';
-import { serversIn } from '../servers/redis-service.ts';
-import type { Setup } from '../setup.ts';
-import type { Where } from '../source.ts';
-import { supplyStandIns } from '../stand-ins/supply.ts';
+import { supplyStandIns } from '../start/supply-stand-ins.ts';
 import { operatorsElsewhere } from './operator-logs.ts';
 import { awaitOperatorPods } from './operator-pods.ts';
-import type { PreparedStep } from './prepare-steps.ts';
 import { runSteps } from './run-steps.ts';
 
 /**

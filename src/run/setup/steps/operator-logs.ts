@@ -1,9 +1,9 @@
 import { podState } from '../../../kube/pod-state.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import { workloadOf } from '../../../model/pod.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { workloadOf } from '../../../model/kube/pod.ts';
 import { inNamespace } from '../../../provider/in-namespace.ts';
+import { operatorsIn } from '../../../source/parts/operators.ts';
 import { type PlacedPod, type RunContext, SetupBroken } from '../../context.ts';
-import { operatorsIn } from '../../find/operators.ts';
 
 type Context = Pick<RunContext, 'provider' | 'plan' | 'setup' | 'signal'>;
 

@@ -1,12 +1,12 @@
 import { asGiven, existingKinds } from '../../../kube/existing-objects.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { DeadlineError } from '../../../model/errors.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import { quantity } from '../../../model/quantity.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { quantity } from '../../../model/text/quantity.ts';
+import { partOf } from '../../../source/parts/part.ts';
 import { isLasting } from '../../../topology/state.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
-import { partOf } from '../servers/part.ts';
 import { throwIfStepBlocked, watchStuckPods } from './stuck-pods.ts';
 
 /**

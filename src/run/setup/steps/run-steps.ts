@@ -1,15 +1,15 @@
 import { runLabel } from '../../../kube/labels.ts';
 import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { AwaitedObject } from '../../../model/plan.ts';
 import { runProcess } from '../../../platform/process.ts';
 import { inNamespace } from '../../../provider/in-namespace.ts';
+import type { PreparedStep } from '../../../source/prepare-steps.ts';
+import type { Setup } from '../../../source/setup.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { installStepChart } from '../chart/release-steps.ts';
-import type { Setup } from '../setup.ts';
-import type { PreparedStep } from './prepare-steps.ts';
 import { throwIfStepBlocked, watchStuckPods } from './stuck-pods.ts';
 
 /** A step's deadline, which allows for pulling an operator's image. */

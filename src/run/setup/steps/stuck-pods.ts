@@ -1,7 +1,7 @@
 import { podState } from '../../../kube/pod-state.ts';
 import { describeError, InfrastructureError } from '../../../model/errors.ts';
+import { partOf } from '../../../source/parts/part.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
-import { partOf } from '../servers/part.ts';
 import { clusterDelay } from '../start/infrastructure-failure.ts';
 import { isPullErrorStale, listEvents } from '../start/kube-events.ts';
 import { throwRefusedPods } from '../start/refused-pods.ts';

@@ -1,19 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
-import { withoutReplaced } from '../../../kube/helm/chart-values.ts';
 import { addRunLabels } from '../../../kube/labels.ts';
-import { releaseName } from '../../../kube/render/chart.ts';
 import { UsageError } from '../../../model/errors.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { isReleaseFile } from '../../../model/release-file.ts';
-import type { Credentials } from '../harness/credentials.ts';
+import type { Credentials } from '../../../source/login/credentials.ts';
+import { withNextPassword } from '../../../source/login/password.ts';
+import { placesOf } from '../../../source/places.ts';
+import { factsOfServers } from '../../../source/server-facts.ts';
+import type { Setup } from '../../../source/setup.ts';
+import { changesBetween, type ServerImage } from '../../../source/upgrade/image-changes.ts';
+import { nameOf, objectsAfter, rolloutBetween } from '../../../source/upgrade/rollout.ts';
 import { loadPolicies, type Openings, ownPodsPolicies } from '../harness/network-policies.ts';
-import { withNextPassword } from '../harness/password.ts';
-import { placesOf } from '../places.ts';
-import { factsOfServers } from '../server-facts.ts';
-import type { Setup } from '../setup.ts';
-import { changesBetween, type ServerImage } from './image-changes.ts';
-import { nameOf, objectsAfter, rolloutBetween } from './rollout.ts';
 
 /** A set-up, with what is needed to compare it with another. */
 export interface PreparedSetup {
@@ -28,49 +25,6 @@ export interface PreparedSetup {
   readonly serverImages: readonly ServerImage[];
   /** The `from` of each `--image` pair that matched. */
   readonly mappedImages: readonly string[];
-}
-
-/** Whether the plan names a set-up to roll out. */
-export function hasUpgrade({ faults }: Plan): boolean {
-  const { toManifests, toChart, toChartVersion, toValues, toSet } = faults;
-  return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet) !== undefined;
-}
-
-/**
- * The plan that would install the new set-up, in the same namespace and as the same release.
- * @param installed the name of the first release, which a GitOps file may have declared
- */
-export function upgradedPlan(plan: Plan, namespace: string, installed?: string): Plan {
-  const { setup, faults } = plan;
-  const { repo, chartVersion, setString = [], setFile = [], ...rest } = setup;
-  const { toSet = [] } = faults;
-  // Of a chart with manifests beside it, the part that the upgrade does not name stays.
-  const hasBoth = setup.chart !== null && setup.manifests !== null;
-  const chart =
-    hasBoth || faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;
-  const version = faults.toChartVersion ?? (chart === setup.chart ? chartVersion : undefined);
-  const isInRepo =
-    repo !== undefined &&
-    (isReleaseFile(chart) ? isReleaseFile(setup.chart) : /^\w[\w.-]*(?<!\.tgz)$/.test(chart ?? ''));
-  const release =
-    installed ?? setup.releaseName ?? (setup.chart === null ? null : releaseName(setup.chart));
-  return {
-    ...plan,
-    provider: { ...plan.provider, namespace },
-    setup: {
-      ...rest,
-      manifests: faults.toManifests ?? (hasBoth ? setup.manifests : null),
-      chart,
-      ...(isInRepo && { repo }),
-      ...(version !== undefined && { chartVersion: version }),
-      values: faults.toValues ?? setup.values,
-      set: [...(setup.set ?? []), ...toSet],
-      // Helm reads these after --set, so they would win.
-      setString: withoutReplaced(setString, toSet),
-      setFile: withoutReplaced(setFile, toSet),
-      ...(release !== null && { releaseName: release }),
-    },
-  };
 }
 
 /**

@@ -1,5 +1,5 @@
 import { UsageError } from '../../../model/errors.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import { type DriverContext, NoCounterFound, noticeMs } from '../../driver.ts';
 import { portsToTry, portText, type ServicePort } from '../../service-ports.ts';

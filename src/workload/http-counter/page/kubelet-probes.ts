@@ -1,8 +1,8 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import type { PageProbe } from '../../../model/event/counter.ts';
 import { valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
-import { serviceSelects } from '../../../model/label-selector.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { serviceSelects } from '../../../model/kube/label-selector.ts';
 import type { ServicePort } from '../../service-ports.ts';
 
 interface Probe {

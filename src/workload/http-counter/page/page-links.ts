@@ -1,6 +1,6 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { valueAt } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube-object.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { type Place, pathOn } from './page-request.ts';
 
 const calls =

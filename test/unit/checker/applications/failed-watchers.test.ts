@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { withFailedWatchers } from '../../../../src/checker/applications/failed-watchers.ts';
+import { withMissingEvidence } from '../../../../src/checker/guards/evidence-steps.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
-import { withMissingEvidence } from '../../../../src/checker/verdict/evidence-steps.ts';
 import type { WatcherName } from '../../../../src/model/application/watcher.ts';
-import type { CheckId, Finding } from '../../../../src/model/finding.ts';
+import type { CheckId, Finding } from '../../../../src/model/verdict/finding.ts';
 
 type Result = readonly [CheckId, Finding['verdict'], faultId?: string];
 

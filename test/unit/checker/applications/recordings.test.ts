@@ -10,8 +10,8 @@ import { evaluate, joinEvidence, judge } from '../../../../src/checker/evaluate.
 import type { Evidence } from '../../../../src/checker/run-index.ts';
 import { decide } from '../../../../src/checker/verdict/steps.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { Finding } from '../../../../src/model/finding.ts';
-import { collectEventLines } from '../../../../src/run/stored/read-event-lines.ts';
+import type { Finding } from '../../../../src/model/verdict/finding.ts';
+import { collectEventLines } from '../../../../src/stored/read-event-lines.ts';
 import { evidenceOf, runOfFiles, type StoredRun, storedRun } from '../stored/stored-run.ts';
 
 /**

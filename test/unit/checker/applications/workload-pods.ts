@@ -1,6 +1,6 @@
 import type { JobEvent } from '../../../../src/model/application/workload.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
-import type { ContainerState, PodState } from '../../../../src/model/pod.ts';
+import type { ContainerState, PodState } from '../../../../src/model/kube/pod.ts';
 
 type Change = Partial<ContainerState>;
 

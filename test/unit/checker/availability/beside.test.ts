@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { compareStopModes } from '../../../../src/checker/availability/stop-modes.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName, FaultRecord, FaultTimeline } from '../../../../src/model/fault.ts';
-import { stopModeLines } from '../../../../src/report/stop-mode-lines.ts';
+import { stopModeLines } from '../../../../src/report/text/stop-mode-lines.ts';
 import { victim } from '../script-plan.ts';
 
 /** Told at 10 s; the moments are ms after that. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { detailLines, statisticsLines } from '../../../../src/report/statistics-lines.ts';
+import { detailLines, statisticsLines } from '../../../../src/report/text/statistics-lines.ts';
 import { scriptRun } from '../script.ts';
 import { times } from '../script-plan.ts';
 

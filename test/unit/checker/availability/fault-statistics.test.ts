@@ -6,7 +6,7 @@ import { attributionOf } from '../../../../src/checker/counter/analysis.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
-import type { CheckId, Finding } from '../../../../src/model/finding.ts';
+import type { CheckId, Finding } from '../../../../src/model/verdict/finding.ts';
 import { at, indexedFault, lossWindowAt, request, runIndexOf } from '../small-index.ts';
 
 describe('the statistics of failovers', () => {

@@ -3,8 +3,8 @@ import { momentsOf, timelineOf } from '../../../../src/checker/availability/time
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { ViolationSpan } from '../../../../src/checker/structure/violation-spans.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
+import type { PodState } from '../../../../src/model/kube/pod.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
-import type { PodState } from '../../../../src/model/pod.ts';
 import type { ServerView } from '../../../../src/model/view.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { type ClusterNow, podState, viewEvent } from '../script-cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Finding } from '../../../../src/model/finding.ts';
+import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { at, indexedFault, request, runIndexOf } from '../small-index.ts';
 import { withOpenEnd } from '../verdict/weighed-checks.ts';
 

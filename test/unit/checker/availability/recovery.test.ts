@@ -6,7 +6,7 @@ import { effectsOf } from '../../../../src/checker/counter/analysis.ts';
 import { type IndexedFault, worldAt } from '../../../../src/checker/run-index.ts';
 import type { Recovery } from '../../../../src/checker/structure/convergence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { PodState } from '../../../../src/model/pod.ts';
+import type { PodState } from '../../../../src/model/kube/pod.ts';
 import { expectationOf, shardsOf } from '../../../../src/topology/cluster/expectation.ts';
 import { standaloneTopology } from '../../../../src/topology/replication/replication.ts';
 import { worldOf } from '../../topology/replication-world.ts';

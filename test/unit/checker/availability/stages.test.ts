@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { stageSamples, stageStatistics } from '../../../../src/checker/availability/stages.ts';
 import type { FaultRecord, FaultTimeline } from '../../../../src/model/fault.ts';
-import { statisticsLines } from '../../../../src/report/statistics-lines.ts';
+import { statisticsLines } from '../../../../src/report/text/statistics-lines.ts';
 import { judge } from '../judging.ts';
 import { victim } from '../script-plan.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { CauseContext } from '../../../../src/checker/causes/context.ts';
 import { worldAt } from '../../../../src/checker/run-index.ts';
-import type { CheckId } from '../../../../src/model/finding.ts';
-import type { Symptom } from '../../../../src/model/symptom.ts';
-import type { Violation } from '../../../../src/model/violation.ts';
+import type { CheckId } from '../../../../src/model/verdict/finding.ts';
+import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
+import type { Violation } from '../../../../src/model/verdict/violation.ts';
 import { type ViewChange, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, victim } from '../script-plan.ts';
 import { at, indexedFault } from '../small-index.ts';

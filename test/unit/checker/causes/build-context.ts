@@ -1,9 +1,9 @@
 import { type CauseId, causes, withCause } from '../../../../src/checker/causes/catalogue.ts';
 import type { CauseContext } from '../../../../src/checker/causes/context.ts';
 import type { Advice } from '../../../../src/checker/fixes/advice.ts';
-import type { Diagnosis } from '../../../../src/model/diagnosis.ts';
-import type { CheckId, Finding } from '../../../../src/model/finding.ts';
-import type { Symptom } from '../../../../src/model/symptom.ts';
+import type { Diagnosis } from '../../../../src/model/verdict/diagnosis.ts';
+import type { CheckId, Finding } from '../../../../src/model/verdict/finding.ts';
+import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { indexedFault } from '../small-index.ts';
 

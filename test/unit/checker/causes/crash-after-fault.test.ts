@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { worldAt } from '../../../../src/checker/run-index.ts';
-import type { ContainerState } from '../../../../src/model/pod.ts';
+import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
 import { at } from '../small-index.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { startRefusal } from '../../../../src/checker/causes/server-log.ts';
+import { startRefusal } from '../../../../src/checker/diagnostics/server-log.ts';
 
 const adviceFor = (reason) =>
   startRefusal([">>> 'sentinel monitor main 10.0.0.1 6379 2'", reason], true).advice.summary;

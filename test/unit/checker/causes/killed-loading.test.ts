@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { killedWhileLoading } from '../../../../src/checker/causes/terminations.ts';
+import { killedWhileLoading } from '../../../../src/checker/availability/terminations.ts';
 import type { ProbeLimit } from '../../../../src/model/event/profile.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
 import { container, profile } from '../profile/build-profile.ts';

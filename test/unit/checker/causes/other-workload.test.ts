@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { BlockingWorkload } from '../../../../src/model/event/lifecycle.ts';
-import type { Finding } from '../../../../src/model/finding.ts';
+import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { proven } from '../proven.ts';
 import { plan } from '../script-plan.ts';
 import { at } from '../small-index.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasOverlapped } from '../../../../src/checker/causes/terminations.ts';
+import { hasOverlapped } from '../../../../src/checker/availability/terminations.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { deployedMaster } from '../deployed-master.ts';

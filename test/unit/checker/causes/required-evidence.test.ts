@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { causes } from '../../../../src/checker/causes/catalogue.ts';
-import type { Symptom } from '../../../../src/model/symptom.ts';
+import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
 import { indexedFault } from '../small-index.ts';
 import { causeOf, explained, failed } from './build-context.ts';
 

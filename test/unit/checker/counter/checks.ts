@@ -5,7 +5,7 @@ import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import { workloadOf } from '../../../../src/checker/workloads/catalogue.ts';
 import { boundsRules } from '../../../../src/checker/workloads/http-counter/workload.ts';
 import { ledgerRules } from '../../../../src/checker/workloads/ledger-counter/workload.ts';
-import type { CheckId } from '../../../../src/model/finding.ts';
+import type { CheckId } from '../../../../src/model/verdict/finding.ts';
 
 /** The checks of the counter workload that a run's evidence selects, on accounts that a test made. */
 const rulesOf = (run: RunIndex) => (workloadOf(run).keepsLedger ? ledgerRules : boundsRules);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CauseContext } from '../../../../src/checker/causes/context.ts';
-import { undecidedText } from '../../../../src/checker/causes/stand-still.ts';
+import { undecidedText } from '../../../../src/checker/causes/service/stand-still.ts';
 import { forLibraryInUse, timeoutAdvice } from '../../../../src/checker/fixes/timeout-advice.ts';
 
 const advice = timeoutAdvice('the client');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
-import type { CheckId } from '../../../../src/model/finding.ts';
+import type { CheckId } from '../../../../src/model/verdict/finding.ts';
 import { seededRandom } from '../../../../src/platform/random.ts';
 import { failedChecks, inconclusiveChecks } from '../judging.ts';
 import { type GeneratedOptions, generatedRun } from './generated-run.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { coverageOf, spanAt, spansWithin } from '../../../../src/checker/guards/coverage.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { PodState } from '../../../../src/model/pod.ts';
+import type { PodState } from '../../../../src/model/kube/pod.ts';
 import { check, failedChecks, judge } from '../judging.ts';
 import { scriptRun } from '../script.ts';
 import { podState, viewEvent } from '../script-cluster.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { requireCoverage } from '../../../../src/checker/guards/require-coverage.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
-import type { CheckId, Finding } from '../../../../src/model/finding.ts';
+import type { CheckId, Finding } from '../../../../src/model/verdict/finding.ts';
 import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 
 /** Goal: a check with a coverage gap names what was not observed. Method: the few events on which a check depends, less one. */

@@ -8,7 +8,7 @@ import type {
   TimingEvent,
 } from '../../../../src/model/event/profile.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
-import { beyondTheRun } from '../../../../src/report/projection-text.ts';
+import { beyondTheRun } from '../../../../src/report/text/projection-text.ts';
 import { at, runIndexOf } from '../small-index.ts';
 import { evidenceOf, storedRun } from '../stored/stored-run.ts';
 import { container, MiB, profile } from './build-profile.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { CheckId } from '../../../../src/model/finding.ts';
+import type { CheckId } from '../../../../src/model/verdict/finding.ts';
 import { checked, type StoredRun, storedRun } from './stored-run.ts';
 
 /**

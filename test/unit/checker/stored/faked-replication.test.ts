@@ -3,7 +3,7 @@ import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { phaseUs } from '../../../../src/checker/phases.ts';
 import { ofKind } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { CheckId } from '../../../../src/model/finding.ts';
+import type { CheckId } from '../../../../src/model/verdict/finding.ts';
 import type { SentinelMaster } from '../../../../src/model/view.ts';
 import { checked, evidenceOf, storedRun } from './stored-run.ts';
 

@@ -4,7 +4,7 @@ import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { responsibleFault } from '../../../../src/checker/responsible-fault.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
-import type { CheckId, Finding } from '../../../../src/model/finding.ts';
+import type { CheckId, Finding } from '../../../../src/model/verdict/finding.ts';
 import { indexedFault, runIndexOf } from '../small-index.ts';
 import { evidenceOf, storedRun } from './stored-run.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { EventOf, RunIndex } from '../../../../src/checker/run-index.ts';
 import { withPlainClients } from '../../../../src/checker/structure/plain-clients.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { Finding } from '../../../../src/model/finding.ts';
+import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import type { Topology } from '../../../../src/topology/topology.ts';
 import { sentinelView, serverView, worldOf } from '../../topology/replication-world.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
-import type { PodState } from '../../../../src/model/pod.ts';
-import type { Violation } from '../../../../src/model/violation.ts';
+import type { PodState } from '../../../../src/model/kube/pod.ts';
+import type { Violation } from '../../../../src/model/verdict/violation.ts';
 import { podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
 import { at, runIndexOf } from '../small-index.ts';

@@ -5,7 +5,7 @@ import {
   withPlainClients,
 } from '../../../../src/checker/structure/plain-clients.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { Finding } from '../../../../src/model/finding.ts';
+import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { sentinelTopology as topology } from '../../../../src/topology/replication/replication.ts';
 import { sentinelView, serverView, worldOf } from '../../topology/replication-world.ts';
 

@@ -4,8 +4,8 @@ import {
   symptomsInMessage,
   unreadySymptoms,
 } from '../../../../src/checker/structure/start-symptoms.ts';
-import type { ContainerState } from '../../../../src/model/pod.ts';
-import type { Symptom } from '../../../../src/model/symptom.ts';
+import type { ContainerState } from '../../../../src/model/kube/pod.ts';
+import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
 import { idOf } from '../script-plan.ts';
 
 const crash = (how: 'ended' | 'stopped' | 'memory' | 'failed'): Symptom => ({

@@ -1,4 +1,4 @@
-import type { CheckId } from '../../../../src/model/finding.ts';
+import type { CheckId } from '../../../../src/model/verdict/finding.ts';
 import { clusterChecks } from '../../../../src/topology/cluster/checks.ts';
 import type { FaultObservation } from '../../../../src/topology/topology.ts';
 

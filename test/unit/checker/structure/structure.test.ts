@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { judgeStructure } from '../../../../src/checker/structure/structure.ts';
 import type { ViolationSpan } from '../../../../src/checker/structure/violation-spans.ts';
-import type { CheckId } from '../../../../src/model/finding.ts';
+import type { CheckId } from '../../../../src/model/verdict/finding.ts';
 import type { CheckViolation } from '../../../../src/topology/state.ts';
 import { violationText } from '../../../../src/topology/violation-text/violation-text.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { PodState } from '../../../../src/model/pod.ts';
+import type { PodState } from '../../../../src/model/kube/pod.ts';
 import { check, failedChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 import { podState } from '../script-cluster.ts';

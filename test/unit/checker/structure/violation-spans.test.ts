@@ -6,7 +6,7 @@ import {
   violationSpans,
 } from '../../../../src/checker/structure/violation-spans.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { PodState } from '../../../../src/model/pod.ts';
+import type { PodState } from '../../../../src/model/kube/pod.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
 import { podState, viewEvent } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';

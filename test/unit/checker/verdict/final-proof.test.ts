@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { finalFindings, hasEnded } from '../../../../src/checker/verdict/final-proof.ts';
-import type { Finding } from '../../../../src/model/finding.ts';
-import type { FinalState } from '../../../../src/model/subject.ts';
+import type { Finding } from '../../../../src/model/verdict/finding.ts';
+import type { FinalState } from '../../../../src/model/verdict/subject.ts';
 
 const cart = { kind: 'probe', name: 'cart' } as const;
 const faults = [{ id: 'f1' }, { id: 'f2' }];

@@ -1,4 +1,4 @@
-import type { CheckId, Finding } from '../../../../src/model/finding.ts';
+import type { CheckId, Finding } from '../../../../src/model/verdict/finding.ts';
 
 /** A failure of the whole run. */
 export const finding = (id: CheckId, change: Partial<Finding> = {}): Finding => ({

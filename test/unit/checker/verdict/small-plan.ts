@@ -1,8 +1,8 @@
 import type { EventOf } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { type FaultStep, stepsOf } from '../../../../src/model/fault-step.ts';
-import type { CheckId } from '../../../../src/model/finding.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
+import type { CheckId } from '../../../../src/model/verdict/finding.ts';
 import { plan, victim } from '../script-plan.ts';
 
 /** A plan of several master deletes. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { Evidence } from '../../../../src/checker/run-index.ts';
-import type { CheckId } from '../../../../src/model/finding.ts';
+import type { CheckId } from '../../../../src/model/verdict/finding.ts';
 import { evidenceOf, storedRun } from '../stored/stored-run.ts';
 
 const findingOf = (evidence: Evidence, id: CheckId) =>

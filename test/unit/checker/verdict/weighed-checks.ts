@@ -2,10 +2,10 @@ import * as openEnd from '../../../../src/checker/availability/outage/open-end.t
 import * as outage from '../../../../src/checker/availability/outage/outage.ts';
 import * as errors from '../../../../src/checker/availability/outage/persistent-errors.ts';
 import * as promotion from '../../../../src/checker/availability/promotion.ts';
+import { weighed } from '../../../../src/checker/guards/evidence-steps.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import * as formed from '../../../../src/checker/structure/formed.ts';
-import { weighed } from '../../../../src/checker/verdict/evidence-steps.ts';
-import type { Finding } from '../../../../src/model/finding.ts';
+import type { Finding } from '../../../../src/model/verdict/finding.ts';
 
 /** A check followed by the steps for host stalls and missing evidence, as a run applies them. */
 function withSteps<Rest extends unknown[]>(

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { type Evaluation, evaluate } from '../../../../src/checker/evaluate.ts';
 import { warningsOf } from '../../../../src/checker/warnings/warnings.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { Finding } from '../../../../src/model/finding.ts';
+import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { judge } from '../judging.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';

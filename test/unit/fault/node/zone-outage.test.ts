@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { findFault } from '../../../../src/fault/catalogue.ts';
 import type { Choice, Injection } from '../../../../src/fault/fault.ts';
 import type { FaultName, HoldMode } from '../../../../src/model/fault.ts';
-import { type Placement, zoneLabel } from '../../../../src/model/placement.ts';
+import { type Placement, zoneLabel } from '../../../../src/model/kube/placement.ts';
 import { clusterTopology as topology } from '../../../../src/topology/cluster/cluster.ts';
 import { well } from '../../topology/cluster-world.ts';
 

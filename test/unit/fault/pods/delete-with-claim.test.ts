@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { deleteWithClaim } from '../../../../src/fault/pods/delete-with-claim.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 
 const set = (spec: object, kind = 'StatefulSet'): KubeObject => ({
   apiVersion: 'apps/v1',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Injection } from '../../../../src/fault/fault.ts';
 import { imageUpgrade } from '../../../../src/fault/pods/image-upgrade.ts';
 import { withRestartAnnotation } from '../../../../src/fault/pods/rolling-restart.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 
 const running = (image: string, kind = 'StatefulSet'): KubeObject => ({
   apiVersion: 'apps/v1',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Injection } from '../../../../src/fault/fault.ts';
 import { rollingRestart } from '../../../../src/fault/pods/rolling-restart.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 
 const set = (kind: string, spec: object): KubeObject =>
   ({ apiVersion: 'apps/v1', kind, metadata: { name: 'redis' }, spec }) as KubeObject;

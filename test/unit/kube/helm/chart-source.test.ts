@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parseArguments } from '../../../../src/cli/arguments.ts';
 import { valueArguments } from '../../../../src/kube/helm/chart-values.ts';
-import { renderChart } from '../../../../src/kube/render/chart.ts';
 import { InfrastructureError, UsageError } from '../../../../src/model/errors.ts';
 import { asMap } from '../../../../src/model/json-value.ts';
-import { planFrom } from '../../../../src/run/setup/plan-from.ts';
-import { objectsOf } from '../../../../src/run/setup/source.ts';
-import { upgradedPlan } from '../../../../src/run/setup/upgrade/prepare-upgrade.ts';
+import { planFrom } from '../../../../src/source/plan-from.ts';
+import { renderChart } from '../../../../src/source/render/chart.ts';
+import { objectsOf } from '../../../../src/source/source.ts';
+import { upgradedPlan } from '../../../../src/source/upgrade/upgraded-plan.ts';
 import { configMap, folderOf } from '../manifest-files.ts';
 
 /** Goal: charts and values mean what they mean to Helm. Method: helm itself, and servers on loopback. */

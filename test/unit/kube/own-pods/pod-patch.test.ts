@@ -4,7 +4,7 @@ import { parsePodPatch, readPodPatch } from '../../../../src/kube/own-pods/read-
 import { observerManifests, shippedManifests } from '../../../../src/kube/shipped.ts';
 import { UsageError } from '../../../../src/model/errors.ts';
 import { asMap, fieldAt, type JsonMap, valueAt } from '../../../../src/model/json-value.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 
 const observer = (await observerManifests()).find(
   ({ kind }) => kind === 'Deployment',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { InfrastructureError, UsageError } from '../../../../src/model/errors.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { applyObjects } from '../../../../src/provider/embedded/agent/apply.ts';
 import { listObjects, removeMatching } from '../../../../src/provider/embedded/agent/listing.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { zoneLabel } from '../../../../src/model/placement.ts';
+import { zoneLabel } from '../../../../src/model/kube/placement.ts';
 import { placePod } from '../../../../src/provider/embedded/agent/controllers/scheduler.ts';
 import { createNodes } from '../../../../src/provider/embedded/agent/nodes.ts';
 import type { PodSpec } from '../../../../src/provider/embedded/agent/store/pod-objects.ts';

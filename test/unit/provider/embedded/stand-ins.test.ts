@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { failurePipe } from '../../../../src/provider/embedded/agent/image/busybox.ts';
 import {
   isAnotherVersion,

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { identify, isAlive } from '../../../../src/platform/process-identity.ts';
 import { waitFor } from '../../../../src/platform/wait.ts';
 import { imagesByNode, startPrefetch } from '../../../../src/provider/kind/prefetch.ts';

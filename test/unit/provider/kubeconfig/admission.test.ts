@@ -6,7 +6,7 @@ import { parsePodPatch } from '../../../../src/kube/own-pods/read-pod-patch.ts';
 import { observerManifests, shippedManifests } from '../../../../src/kube/shipped.ts';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
 import { asList, fieldAt, type JsonMap, valueAt } from '../../../../src/model/json-value.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import {
   openAdmission,
   type PodOrigin,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runLabel } from '../../../../src/kube/labels.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { foreignObjects } from '../../../../src/provider/kubeconfig/namespace-contents.ts';
 
 function object(kind: string, name: string, manager: string, metadata = {}): KubeObject {

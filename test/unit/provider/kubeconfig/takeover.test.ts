@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { takeovers } from '../../../../src/provider/kubeconfig/takeover.ts';
 
 const object = (kind: string, name: string, spec: object = {}, labels = {}): KubeObject => ({

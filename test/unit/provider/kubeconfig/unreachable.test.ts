@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { connectKube } from '../../../../src/kube/client/connection.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { LoadBalancer } from '../../../../src/provider/kubeconfig/load-balancer.ts';
 import {
   hopeless,

@@ -11,8 +11,8 @@ import {
   sideBySideText,
 } from '../../../../src/report/compare/comparison-text.ts';
 import { setupName, sideBySide } from '../../../../src/report/compare/side-by-side.ts';
-import { beyondTheRun } from '../../../../src/report/projection-text.ts';
-import { compareSetups } from '../../../../src/run/evidence/compare-folders.ts';
+import { beyondTheRun } from '../../../../src/report/text/projection-text.ts';
+import { compareSetups } from '../../../../src/stored/compare-folders.ts';
 import { scriptRun } from '../../checker/script.ts';
 
 const evidence = scriptRun({});

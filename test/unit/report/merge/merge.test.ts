@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { reasonsOf } from '../../../../src/checker/compose.ts';
 import { stepsOf } from '../../../../src/model/fault-step.ts';
 import type { Report } from '../../../../src/model/report.ts';
-import type { Verdict } from '../../../../src/model/verdict.ts';
+import type { Verdict } from '../../../../src/model/verdict/verdict.ts';
 import { mergeReports } from '../../../../src/report/merge/merge.ts';
 import { countsText, mergedMarkdown } from '../../../../src/report/merge/merged-markdown.ts';
 import { mergedPage } from '../../../../src/report/merge/merged-page.ts';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { coursesOf } from '../../../../src/checker/applications/workloads/course.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Clock } from '../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
 import type { ConnectionsReply } from '../../../../src/pod/observer/observer-protocol.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../../../src/model/errors.ts';
 import { asList, valueAt } from '../../../../src/model/json-value.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../../../src/model/plan.ts';
 import { parsePlan } from '../../../../src/plan/parse.ts';
 import { emptySource } from '../../../../src/plan/plan-source.ts';

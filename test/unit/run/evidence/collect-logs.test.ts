@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { WriteError } from '../../../../src/model/errors.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
-import type { PodState } from '../../../../src/model/pod.ts';
+import type { PodState } from '../../../../src/model/kube/pod.ts';
 import {
   afterInterruptionMs,
   beforeFaultMs,

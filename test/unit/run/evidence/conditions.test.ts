@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { podState } from '../../../../src/kube/pod-state.ts';
 import type { PodEvent } from '../../../../src/model/event/kube.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import {
   imagesUnderTest,
   manifestDigests,

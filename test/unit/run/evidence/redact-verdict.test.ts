@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
-import { redactEvent, redactor } from '../../../../src/run/evidence/redact.ts';
-import { secretsOf } from '../../../../src/run/evidence/secrets.ts';
+import { redactEvent, redactor } from '../../../../src/redact/redact.ts';
+import { secretsOf } from '../../../../src/redact/secrets.ts';
 import { scriptRun } from '../../checker/script.ts';
 
 /**

@@ -5,7 +5,7 @@ import { brotliDecompressSync } from 'node:zlib';
 import { recordingsFolder } from '../../../../scripts/known-bad/recordings.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Report } from '../../../../src/model/report.ts';
-import { readHistory } from '../../../../src/run/stored/read-history.ts';
+import { readHistory } from '../../../../src/stored/read-history.ts';
 
 function filesOf(name: string): Readonly<Record<string, string>> {
   const packed = readFileSync(join(recordingsFolder, `${name}.json.br`));

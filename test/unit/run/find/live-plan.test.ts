@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ContainerState } from '../../../../src/model/pod.ts';
+import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import { linesOf } from '../../../../src/run/find/live-plan.ts';
 import { emptyWorld, type WorldState } from '../../../../src/topology/state.ts';
 import { plan } from '../../checker/script-plan.ts';

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
-import { type PodState, workloadOf } from '../../../../src/model/pod.ts';
-import { multipleSetupsText, selectorText } from '../../../../src/run/find/multiple-setups.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
+import { type PodState, workloadOf } from '../../../../src/model/kube/pod.ts';
+import { multipleSetupsText } from '../../../../src/run/find/multiple-setups.ts';
 import { serverGroupsOf } from '../../../../src/run/find/server-groups.ts';
+import { selectorText } from '../../../../src/source/parts/setup-selector.ts';
 import { emptyWorld, type WorldState } from '../../../../src/topology/state.ts';
 import { podState } from '../../checker/script-cluster.ts';
 

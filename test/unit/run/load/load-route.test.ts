@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { KubeApiError } from '../../../../src/kube/client/errors.ts';
 import { asMap } from '../../../../src/model/json-value.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
 import { applyWithFallback, chooseLoadRoute } from '../../../../src/run/load/load-route.ts';

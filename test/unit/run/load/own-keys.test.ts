@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { UsageError } from '../../../../src/model/errors.ts';
 import type { KeyRemoval, TopologyContext } from '../../../../src/run/context.ts';
-import { keysOfRun } from '../../../../src/run/load/keys.ts';
+import { keysOfRun } from '../../../../src/run/keys.ts';
 import { prepareKeyRemoval, removeOwnKeys } from '../../../../src/run/load/remove-keys.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { emptyWorld, type WorldState } from '../../../../src/topology/state.ts';

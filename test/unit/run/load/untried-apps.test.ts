@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ProbeTarget } from '../../../../src/model/application/probes/probe.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { untriedApps } from '../../../../src/run/load/untried-apps.ts';
 
 /** Goal: apps of the user's own that got no load are named; servers, proxies and what is ours are not. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { redactor } from '../../../../src/run/evidence/redact.ts';
+import { redactor } from '../../../../src/redact/redact.ts';
 import { unifiedDiff } from '../../../../src/run/patch/diff.ts';
 
 const weak = [{ value: 'redis', after: ['WORD'] }];

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { UsageError } from '../../../../src/model/errors.ts';
-import { patchLines, patchMarkdown } from '../../../../src/report/fix-text.ts';
+import { patchLines, patchMarkdown } from '../../../../src/report/text/fix-text.ts';
 import { requireVerifiable, verifyPatch } from '../../../../src/run/patch/verify.ts';
 import { failedFor, patchedRepository } from './repository.ts';
 

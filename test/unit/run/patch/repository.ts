@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { parseArguments } from '../../../../src/cli/arguments.ts';
-import type { Finding } from '../../../../src/model/finding.ts';
-import { redactor } from '../../../../src/run/evidence/redact.ts';
-import { secretsOf } from '../../../../src/run/evidence/secrets.ts';
+import type { Finding } from '../../../../src/model/verdict/finding.ts';
+import { redactor } from '../../../../src/redact/redact.ts';
+import { secretsOf } from '../../../../src/redact/secrets.ts';
 import { patchFor } from '../../../../src/run/patch/patch.ts';
-import { planFrom } from '../../../../src/run/setup/plan-from.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
+import { planFrom } from '../../../../src/source/plan-from.ts';
 
 /** A git repository with these manifests, and the patch for a run of them. */
 export async function patchedRepository(

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { AskReply, JsonReply } from '../../../../src/pod/observer/observer-protocol.ts';
 import { logTimings } from '../../../../src/redis/log-timings.ts';
 import { containerLimits } from '../../../../src/run/profile/container-limits.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { asGiven } from '../../../../src/kube/existing-objects.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
-import { partOfPod } from '../../../../src/run/setup/servers/part.ts';
-import { missingPods } from '../../../../src/run/setup/servers/wanted-pods.ts';
+import { partOfPod } from '../../../../src/source/parts/part.ts';
+import { missingPods } from '../../../../src/source/parts/wanted-pods.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { plan } from '../../checker/script-plan.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
-import { partOf } from '../../../../src/run/setup/servers/part.ts';
-import { wantedPods } from '../../../../src/run/setup/servers/wanted-pods.ts';
+import { partOf } from '../../../../src/source/parts/part.ts';
+import { wantedPods } from '../../../../src/source/parts/wanted-pods.ts';
 import { plan } from '../../checker/script-plan.ts';
 
 /**

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { symptomsInMessage } from '../../../../src/checker/structure/start-symptoms.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { SetupPlan } from '../../../../src/model/plan.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
 import { type RunContext, SetupBroken } from '../../../../src/run/context.ts';
@@ -13,8 +13,8 @@ import {
   unwatchedPods,
   withOperatorLog,
 } from '../../../../src/run/setup/steps/operator-logs.ts';
-import { prepareSteps } from '../../../../src/run/setup/steps/prepare-steps.ts';
 import { runSteps } from '../../../../src/run/setup/steps/run-steps.ts';
+import { prepareSteps } from '../../../../src/source/prepare-steps.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { plan as basePlan } from '../../checker/script-plan.ts';
 

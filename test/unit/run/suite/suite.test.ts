@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { InterruptedError, UnfitTargetError, UsageError } from '../../../../src/model/errors.ts';
 import { faultsText, leastFaults } from '../../../../src/model/fault-step.ts';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Report } from '../../../../src/model/report.ts';
 import { batteryIds, parseSelection } from '../../../../src/model/suite.ts';
 import type { PlanValues } from '../../../../src/plan/plan-values.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
-import type { PodState } from '../../../../src/model/pod.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
+import type { PodState } from '../../../../src/model/kube/pod.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
 import { endpointChanges } from '../../../../src/run/watch/endpoint-changes.ts';

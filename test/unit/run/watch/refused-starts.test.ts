@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import type { ContainerState, PodState } from '../../../../src/model/kube/pod.ts';
 import type { ProviderName } from '../../../../src/model/plan.ts';
-import type { ContainerState, PodState } from '../../../../src/model/pod.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
 import { neverStarts } from '../../../../src/rules/never-starts.ts';

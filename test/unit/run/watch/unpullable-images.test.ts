@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PodEvent } from '../../../../src/model/event/kube.ts';
-import type { ContainerState, PodState } from '../../../../src/model/pod.ts';
+import type { ContainerState, PodState } from '../../../../src/model/kube/pod.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
 import { openRecorder } from '../../../../src/run/watch/recorder.ts';

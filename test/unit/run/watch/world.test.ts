@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PodState } from '../../../../src/model/pod.ts';
+import type { PodState } from '../../../../src/model/kube/pod.ts';
 import { serverOf } from '../../../../src/run/watch/world.ts';
 import { podState } from '../../checker/script-cluster.ts';
 import { ipOf } from '../../checker/script-plan.ts';

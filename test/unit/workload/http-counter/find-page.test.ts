@@ -1,7 +1,7 @@
 import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { LoadPlan } from '../../../../src/model/plan.ts';
 import type { TopologyContext } from '../../../../src/run/context.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';

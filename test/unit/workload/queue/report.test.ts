@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
-import { answers } from '../../../../src/report/answers.ts';
-import { clientTable } from '../../../../src/report/client-table.ts';
-import { requestCounts } from '../../../../src/report/tally.ts';
+import { answers } from '../../../../src/report/answers/answers.ts';
+import { requestCounts } from '../../../../src/report/answers/tally.ts';
+import { clientTable } from '../../../../src/report/tables/client-table.ts';
 import { clientsRun, scriptClient } from '../../checker/clients/script-client.ts';
 import { check } from '../../checker/judging.ts';
 import { times } from '../../checker/script-plan.ts';

@@ -5,7 +5,7 @@ import {
   type LogRead,
   logBeginning,
   splitLog,
-} from '../../../../model/log-read.ts';
+} from '../../../../model/kube/log-read.ts';
 import type { ContainerLog } from './container-log.ts';
 
 /** The logs that the node has of one container. */

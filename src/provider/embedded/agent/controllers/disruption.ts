@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../../../model/errors.ts';
-import { matchesSelector } from '../../../../model/label-selector.ts';
+import { matchesSelector } from '../../../../model/kube/label-selector.ts';
 import type { EvictionAnswer } from '../../../provider.ts';
 import { isFinished, isReady, isTerminating, setStatus } from '../kubelet/pod-facts.ts';
 import type { AnyObject, DisruptionBudget } from '../store/objects.ts';

@@ -1,4 +1,4 @@
-import { zoneLabel } from '../../../../model/placement.ts';
+import { zoneLabel } from '../../../../model/kube/placement.ts';
 import { claimNames, isFinished } from '../kubelet/pod-facts.ts';
 import type { KubeNode } from '../store/objects.ts';
 import type { Pod } from '../store/pod-objects.ts';

@@ -1,4 +1,4 @@
-import { hasLabels, matchesSelector, satisfies } from '../../../../model/label-selector.ts';
+import { hasLabels, matchesSelector, satisfies } from '../../../../model/kube/label-selector.ts';
 import type { KubeNode, Taint } from '../store/objects.ts';
 import type { PodSpec } from '../store/pod-objects.ts';
 import type {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { InfrastructureError, UsageError } from '../../../../model/errors.ts';
 import { canonicalJson } from '../../../../model/json-value.ts';
-import type { KubeObject } from '../../../../model/kube-object.ts';
+import type { KubeObject } from '../../../../model/kube/kube-object.ts';
 import { type AddressSource, applyObjects, replaceObject } from '../apply.ts';
 import { deleteObject, finishDeletion } from '../controllers/deletion.ts';
 import type { AnyObject } from '../store/objects.ts';

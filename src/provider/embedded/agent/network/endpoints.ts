@@ -1,4 +1,4 @@
-import { hasLabels } from '../../../../model/label-selector.ts';
+import { hasLabels } from '../../../../model/kube/label-selector.ts';
 import { deleteObject } from '../controllers/deletion.ts';
 import { isFinished, isReady, isTerminating } from '../kubelet/pod-facts.ts';
 import type { Endpoint, EndpointSlice, Service } from '../store/objects.ts';

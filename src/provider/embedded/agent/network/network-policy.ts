@@ -1,4 +1,4 @@
-import { matchesSelector } from '../../../../model/label-selector.ts';
+import { matchesSelector } from '../../../../model/kube/label-selector.ts';
 import type { Tools } from '../image/tools.ts';
 import { isFinished } from '../kubelet/pod-facts.ts';
 import type { Pod } from '../store/pod-objects.ts';

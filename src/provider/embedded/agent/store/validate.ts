@@ -2,7 +2,7 @@ import { objectName } from '../../../../kube/manifest-source.ts';
 import { validateObject as validateForApi } from '../../../../kube/validate.ts';
 import { InfrastructureError, UsageError } from '../../../../model/errors.ts';
 import { asList, asMap } from '../../../../model/json-value.ts';
-import type { KubeObject } from '../../../../model/kube-object.ts';
+import type { KubeObject } from '../../../../model/kube/kube-object.ts';
 import type { FieldRule } from './field-rules.ts';
 import { honouredKinds, inertKinds } from './kind-fields.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { modeOf } from '../../../../../src/checker/availability/recovery-mode.ts';
 import type { IndexedFault } from '../../../../../src/checker/run-index.ts';
 import type { FaultTarget } from '../../../../../src/model/fault.ts';
-import type { PodState } from '../../../../../src/model/pod.ts';
+import type { PodState } from '../../../../../src/model/kube/pod.ts';
 import type { WorldState } from '../../../../../src/topology/state.ts';
 import {
   podOf,

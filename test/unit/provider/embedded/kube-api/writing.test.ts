@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import { applyObjects } from '../../../../../src/provider/embedded/agent/apply.ts';
 import type { ApiError } from '../../../../../src/provider/embedded/agent/kube-api/api-error.ts';
 import { answer } from '../../../../../src/provider/embedded/agent/kube-api/requests.ts';

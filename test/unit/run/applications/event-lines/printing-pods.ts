@@ -7,15 +7,15 @@ import { readLogSince } from '../../../../../src/kube/client/log-since.ts';
 import type { EventLines } from '../../../../../src/model/application/event-lines/event-lines.ts';
 import { lineEvents } from '../../../../../src/model/application/event-lines/protocol.ts';
 import type { EventBody } from '../../../../../src/model/event.ts';
-import type { ContainerState, PodState } from '../../../../../src/model/pod.ts';
+import type { ContainerState, PodState } from '../../../../../src/model/kube/pod.ts';
 import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import type { Clock } from '../../../../../src/platform/clock.ts';
 import {
   type LinesContext,
   watchEventLines,
 } from '../../../../../src/run/applications/event-lines/watch-event-lines.ts';
-import { eventLinesIn } from '../../../../../src/run/stored/read-event-lines.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import { eventLinesIn } from '../../../../../src/stored/read-event-lines.ts';
 import { kubeletLog } from '../../../kube/kubelet-log.ts';
 
 export const startMs = 1798361000000;

@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { noLease } from '../../../../../src/model/application/event-lines/event-lines.ts';
-import { digestEvidence } from '../../../../../src/run/evidence/evidence-files.ts';
-import { eventLinesIn } from '../../../../../src/run/stored/read-event-lines.ts';
+import { digestEvidence } from '../../../../../src/stored/evidence-files.ts';
+import { eventLinesIn } from '../../../../../src/stored/read-event-lines.ts';
 import { printingPods, textsOf } from './printing-pods.ts';
 
 async function stored(texts: readonly string[], compress = false) {

@@ -4,7 +4,7 @@ import { ExecDeadlineError } from '../../../../../src/kube/client/exec.ts';
 import { podState } from '../../../../../src/kube/pod-state.ts';
 import type { ProbeCommand, ProbePlan } from '../../../../../src/model/application/probes/probe.ts';
 import { DeadlineError, InfrastructureError } from '../../../../../src/model/errors.ts';
-import type { PodState } from '../../../../../src/model/pod.ts';
+import type { PodState } from '../../../../../src/model/kube/pod.ts';
 import type { ProcessResult } from '../../../../../src/platform/process.ts';
 import {
   commandTries,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import { declareWorkloads } from '../../../../../src/run/applications/workloads/declare.ts';
-import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
+import { partLabel } from '../../../../../src/source/parts/part.ts';
 
 const object = (kind: string, name: string, rest: object): KubeObject =>
   ({ apiVersion: 'v1', kind, metadata: { name }, ...rest }) as KubeObject;

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../../src/model/event.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { WorkloadContext } from '../../../../../src/run/applications/workloads/await-proof.ts';
 import { jobState } from '../../../../../src/run/applications/workloads/job-state.ts';

@@ -8,10 +8,13 @@ import type { RunEvent } from '../../../../../src/model/event.ts';
 import { readPlanOptions } from '../../../../../src/plan/plan-source.ts';
 import { systemClock } from '../../../../../src/platform/clock.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';
-import { awaitUpgradeEnd, injectAndRecordUpgrade } from '../../../../../src/run/fault/upgrade.ts';
+import {
+  awaitUpgradeEnd,
+  injectAndRecordUpgrade,
+} from '../../../../../src/run/fault/rollout/upgrade.ts';
 import { installChart } from '../../../../../src/run/setup/chart/install-chart.ts';
-import { planFrom } from '../../../../../src/run/setup/plan-from.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
+import { planFrom } from '../../../../../src/source/plan-from.ts';
 import { folderOf } from '../../../kube/manifest-files.ts';
 
 /**

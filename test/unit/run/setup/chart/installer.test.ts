@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { addRunLabels } from '../../../../../src/kube/labels.ts';
-import { renderedChart } from '../../../../../src/kube/render/chart.ts';
 import { InfrastructureError, UsageError } from '../../../../../src/model/errors.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import { systemClock } from '../../../../../src/platform/clock.ts';
 import { SetupBroken } from '../../../../../src/run/context.ts';
 import type { ChartContext } from '../../../../../src/run/setup/chart/hooks.ts';
 import { openInstaller } from '../../../../../src/run/setup/chart/installer.ts';
 import { helmObjects, renderForInstall } from '../../../../../src/run/setup/chart/release-steps.ts';
+import { renderedChart } from '../../../../../src/source/render/chart.ts';
 
 /**
  * Goal: Helm's errors blame the right party. Method: a script in Helm's place that fails with a

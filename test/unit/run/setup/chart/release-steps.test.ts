@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { renderedChart } from '../../../../../src/kube/render/chart.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import { systemClock } from '../../../../../src/platform/clock.ts';
 import { SetupBroken } from '../../../../../src/run/context.ts';
 import type { ChartContext } from '../../../../../src/run/setup/chart/hooks.ts';
 import { runPreInstallHooks } from '../../../../../src/run/setup/chart/hooks.ts';
 import { installStepChart } from '../../../../../src/run/setup/chart/release-steps.ts';
-import { rolloutBetween } from '../../../../../src/run/setup/upgrade/rollout.ts';
+import { renderedChart } from '../../../../../src/source/render/chart.ts';
+import { rolloutBetween } from '../../../../../src/source/upgrade/rollout.ts';
 
 /** Goal: without Helm, a chart is still applied in Helm's order. Helm itself installs in e2e. */
 const hasHelm = spawnSync('helm', ['version', '--short'], { stdio: 'ignore' }).status === 0;

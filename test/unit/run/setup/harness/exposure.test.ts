@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { parseManifests } from '../../../../../src/kube/manifest-text.ts';
 import { asMap } from '../../../../../src/model/json-value.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
-import { redactor } from '../../../../../src/run/evidence/redact.ts';
-import { secretsOf } from '../../../../../src/run/evidence/secrets.ts';
+import { redactor } from '../../../../../src/redact/redact.ts';
+import { secretsOf } from '../../../../../src/redact/secrets.ts';
 import { isLoadBalancer } from '../../../../../src/run/setup/harness/exposure.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
-import type { Setup } from '../../../../../src/run/setup/setup.ts';
+import type { Setup } from '../../../../../src/source/setup.ts';
 import { plan } from '../../../checker/script-plan.ts';
 
 /** Goal: on the user's cluster nothing is public unless asked. Method: the prepared objects. */

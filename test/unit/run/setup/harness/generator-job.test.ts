@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { generatorPort } from '../../../../../src/generator/generator-protocol.ts';
 import { asMap, valueAt } from '../../../../../src/model/json-value.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../../../../src/model/plan.ts';
 import { validateObject } from '../../../../../src/provider/embedded/agent/store/validate.ts';
 import { generatorJob } from '../../../../../src/run/setup/harness/generator-job.ts';
@@ -10,8 +10,8 @@ import {
   ownPodsPolicies,
 } from '../../../../../src/run/setup/harness/network-policies.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
-import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
 import { podChanges } from '../../../../../src/run/watch/pod-changes.ts';
+import { partLabel } from '../../../../../src/source/parts/part.ts';
 import { plan } from '../../../checker/script-plan.ts';
 
 const images = [{ from: 'node', to: 'mirror.example/node' }];

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parseManifests } from '../../../../../src/kube/manifest-text.ts';
 import { shippedManifests } from '../../../../../src/kube/shipped.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { TopologyName } from '../../../../../src/model/plan.ts';
 import { ownAppObjects } from '../../../../../src/run/setup/harness/own-app.ts';
-import { partOf } from '../../../../../src/run/setup/servers/part.ts';
-import { roleServices } from '../../../../../src/run/setup/servers/role-services.ts';
+import { partOf } from '../../../../../src/source/parts/part.ts';
+import { roleServices } from '../../../../../src/source/parts/role-services.ts';
 import {
   redisContainer,
   sentinelContainer,
-} from '../../../../../src/run/setup/servers/server-container.ts';
+} from '../../../../../src/source/parts/server-container.ts';
 
 /**
  * The built-in app connects as an app of that topology would, and a Sentinel is not a data server.

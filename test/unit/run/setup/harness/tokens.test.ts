@@ -1,22 +1,22 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { podTemplatePath } from '../../../../../src/kube/pod-template.ts';
 import { asList, asMap, valueAt } from '../../../../../src/model/json-value.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { ProviderName } from '../../../../../src/model/plan.ts';
 import { parsePlan } from '../../../../../src/plan/parse.ts';
 import { emptySource } from '../../../../../src/plan/plan-source.ts';
 import { resolvePlan } from '../../../../../src/plan/resolve.ts';
 import { startObserver } from '../../../../../src/pod/observer/observer.ts';
 import { tokenHeader } from '../../../../../src/pod/token.ts';
+import { redactor } from '../../../../../src/redact/redact.ts';
+import { secretsOf } from '../../../../../src/redact/secrets.ts';
 import type { packageClient } from '../../../../../src/run/client-package/package-client.ts';
 import { clientObjects } from '../../../../../src/run/clients/client-objects.ts';
 import { prepareClients } from '../../../../../src/run/clients/prepare-clients.ts';
-import { redactor } from '../../../../../src/run/evidence/redact.ts';
-import { secretsOf } from '../../../../../src/run/evidence/secrets.ts';
 import { observerTokenIn } from '../../../../../src/run/setup/harness/access.ts';
 import { generatorJob } from '../../../../../src/run/setup/harness/generator-job.ts';
-import { secretEntries } from '../../../../../src/run/setup/harness/secret.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
+import { secretEntries } from '../../../../../src/source/login/secret.ts';
 
 /** Goal: only the observer's pod has the token that directs it. Method: every pod's variables. */
 const planText = `{workload: {clients: [ioredis]}, faults: {name: master-delete},

@@ -6,7 +6,7 @@ import { validateObject } from '../../../../../src/kube/validate.ts';
 import { asList, asMap, valueAt } from '../../../../../src/model/json-value.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
-import type { Setup } from '../../../../../src/run/setup/setup.ts';
+import type { Setup } from '../../../../../src/source/setup.ts';
 import { plan } from '../../../checker/script-plan.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rkc-ports-'));

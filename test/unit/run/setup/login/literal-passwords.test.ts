@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
-import { redactor } from '../../../../../src/run/evidence/redact.ts';
-import { secretsOf } from '../../../../../src/run/evidence/secrets.ts';
-import { candidatesOf } from '../../../../../src/run/setup/login/candidates.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
+import { redactor } from '../../../../../src/redact/redact.ts';
+import { secretsOf } from '../../../../../src/redact/secrets.ts';
 import {
   openQuestions,
   upgradedCredentials,
 } from '../../../../../src/run/setup/login/pending-login.ts';
-import { marked } from '../../../../../src/run/setup/servers/part.ts';
+import { candidatesOf } from '../../../../../src/source/login/candidates.ts';
+import { marked } from '../../../../../src/source/parts/part.ts';
 import { plan } from '../../../checker/script-plan.ts';
 
 /** Goal: a password that the manifests spell out is tried, followed through an upgrade, and hidden. */

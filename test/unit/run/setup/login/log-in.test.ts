@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { podState } from '../../../../../src/kube/pod-state.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { SetupPlan } from '../../../../../src/model/plan.ts';
 import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import { issueServingCertificate } from '../../../../../src/platform/certificates.ts';
@@ -17,10 +17,10 @@ import type { ObservedContext } from '../../../../../src/run/context.ts';
 import { observerTokenIn } from '../../../../../src/run/setup/harness/access.ts';
 import { logIn } from '../../../../../src/run/setup/login/log-in.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
-import type { Setup } from '../../../../../src/run/setup/setup.ts';
 import { followPods } from '../../../../../src/run/setup/start/deploy.ts';
 import { openObserver } from '../../../../../src/run/watch/observer-client.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import type { Setup } from '../../../../../src/source/setup.ts';
 import { plan as basePlan } from '../../../checker/script-plan.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../../src/checker/evaluate.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
+import type { PodState } from '../../../../../src/model/kube/pod.ts';
 import type { SetupPlan } from '../../../../../src/model/plan.ts';
-import type { PodState } from '../../../../../src/model/pod.ts';
 import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
-import type { PodState } from '../../../../../src/model/pod.ts';
+import type { PodState } from '../../../../../src/model/kube/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../../src/run/context.ts';
 import { throwIfInfrastructureFailed } from '../../../../../src/run/setup/start/infrastructure-failure.ts';

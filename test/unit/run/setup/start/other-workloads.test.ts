@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { PlanValues } from '../../../../../src/plan/plan-values.ts';
 import { SetupBroken } from '../../../../../src/run/context.ts';
-import { planFrom } from '../../../../../src/run/setup/plan-from.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { withBlockingWorkload } from '../../../../../src/run/setup/start/other-workloads.ts';
+import { planFrom } from '../../../../../src/source/plan-from.ts';
 import { folderOf } from '../../../kube/manifest-files.ts';
-import { service, store, textOf, workload } from '../select/objects.ts';
+import { service, store, textOf, workload } from '../../../source/select/objects.ts';
 
 const objects = [
   store(),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
-import { zoneLabel } from '../../../../../src/model/placement.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
+import { zoneLabel } from '../../../../../src/model/kube/placement.ts';
 import type { Plan, ProviderName } from '../../../../../src/model/plan.ts';
 import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import { readLayout } from '../../../../../src/run/setup/start/placement.ts';

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
-import type { PodState } from '../../../../../src/model/pod.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
+import type { PodState } from '../../../../../src/model/kube/pod.ts';
 import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import { type RunContext, SetupBroken } from '../../../../../src/run/context.ts';
-import { recoveryTimeoutMs } from '../../../../../src/run/fault/fault-timing.ts';
-import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
 import { awaitRedisPods } from '../../../../../src/run/setup/start/ready.ts';
+import { recoveryTimeoutMs } from '../../../../../src/run/watch/fault-timing.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import { partLabel } from '../../../../../src/source/parts/part.ts';
 import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
 import { plan, victim } from '../../../checker/script-plan.ts';
 import { podOf } from '../../../topology/replication-world.ts';

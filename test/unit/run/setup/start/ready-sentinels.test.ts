@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../../src/model/event.ts';
-import type { ContainerState } from '../../../../../src/model/pod.ts';
+import type { ContainerState } from '../../../../../src/model/kube/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../../src/run/context.ts';
 import { throwIfSentinelFailed } from '../../../../../src/run/setup/start/ready.ts';

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import type { PodEvent } from '../../../../../src/model/event/kube.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
+import type { ContainerState, PodState } from '../../../../../src/model/kube/pod.ts';
 import type { ProviderName } from '../../../../../src/model/plan.ts';
-import type { ContainerState, PodState } from '../../../../../src/model/pod.ts';
 import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../../src/run/context.ts';
-import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
 import { throwIfInfrastructureFailed } from '../../../../../src/run/setup/start/infrastructure-failure.ts';
 import { awaitRedisPods, observerStarted } from '../../../../../src/run/setup/start/ready.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import { partLabel } from '../../../../../src/source/parts/part.ts';
 import { podOf } from '../../../topology/replication-world.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ContainerState, PodState } from '../../../../../src/model/pod.ts';
+import type { ContainerState, PodState } from '../../../../../src/model/kube/pod.ts';
 import {
   crashedSince,
   endedServer,

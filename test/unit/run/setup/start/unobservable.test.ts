@@ -4,9 +4,9 @@ import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { NodeView } from '../../../../../src/model/view.ts';
 import { gotSentinel } from '../../../../../src/pod/observer/server-view.ts';
 import { SetupBroken, type TopologyContext } from '../../../../../src/run/context.ts';
-import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
 import { parseListening } from '../../../../../src/run/setup/start/listening.ts';
 import { refusedLogin, whyUnobservable } from '../../../../../src/run/setup/start/unobservable.ts';
+import { partLabel } from '../../../../../src/source/parts/part.ts';
 import { podState } from '../../../checker/script-cluster.ts';
 import { ipOf } from '../../../checker/script-plan.ts';
 

@@ -7,16 +7,19 @@ import { restartAnnotation } from '../../../../../src/fault/pods/rolling-restart
 import { UpgradeRefused, upgrade } from '../../../../../src/fault/pods/upgrade.ts';
 import { KubeApiError } from '../../../../../src/kube/client/errors.ts';
 import { ForeignObjectError, UsageError } from '../../../../../src/model/errors.ts';
-import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
+import { hideChartSecrets } from '../../../../../src/redact/chart-secrets.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';
-import { hideChartSecrets } from '../../../../../src/run/evidence/chart-secrets.ts';
-import { recoveryTimeoutMs } from '../../../../../src/run/fault/fault-timing.ts';
-import { awaitUpgradeEnd, injectAndRecordUpgrade } from '../../../../../src/run/fault/upgrade.ts';
-import { workloadsBeforeFault } from '../../../../../src/run/fault/workloads-before.ts';
+import {
+  awaitUpgradeEnd,
+  injectAndRecordUpgrade,
+} from '../../../../../src/run/fault/rollout/upgrade.ts';
+import { workloadsBeforeFault } from '../../../../../src/run/fault/rollout/workloads-before.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
-import { workloadsOf } from '../../../../../src/run/setup/servers/wanted-pods.ts';
-import { upgradedPlan } from '../../../../../src/run/setup/upgrade/prepare-upgrade.ts';
+import { recoveryTimeoutMs } from '../../../../../src/run/watch/fault-timing.ts';
+import { workloadsOf } from '../../../../../src/source/parts/wanted-pods.ts';
+import { upgradedPlan } from '../../../../../src/source/upgrade/upgraded-plan.ts';
 import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
 import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
 import { plan, victim } from '../../../checker/script-plan.ts';

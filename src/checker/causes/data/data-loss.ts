@@ -1,0 +1,238 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
+import { formatMs } from '../../../model/duration.ts';
+import { upgradeFault } from '../../../model/fault.ts';
+import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import { atSetting, inConfig, inScript, inWorkload } from '../../fixes/advice.ts';
+import { persist } from '../../fixes/shared-advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import {
+  anySymptom,
+  type Cause,
+  has,
+  hasFailed,
+  relatedSymptoms,
+  symptomsOfKind,
+} from '../cause.ts';
+import { affectedShards, type CauseContext } from '../context.ts';
+import { differenceText } from '../topology/promoted-replica.ts';
+import { lostBeforeMasterEnded } from './loss-timing.ts';
+import { missingPersistence } from './persistence.ts';
+
+export const writeChecks = ['counter-continuity', 'linearizable', 'jobs-processed'] as const;
+const checks = [...writeChecks, 'data-kept'] as const;
+
+export function isOnlyCopy({ fault }: CauseContext): boolean {
+  const shards = affectedShards(fault);
+  return shards.length > 0 && shards.every(({ members }) => members.length === 1);
+}
+
+/** Why keys, or all the data of a shard, are missing or changed. */
+export const dataLossCauses = [
+  {
+    id: 'new-master-evicts',
+    checks: ['data-kept'],
+    evidence: 'The new master evicted keys that the old one had room for',
+    explanation:
+      'The new master has a smaller maxmemory than the old one. A replica ignores its limit, so that shows only when it is promoted or restarted',
+    matches: (symptoms, context) =>
+      has(symptoms, 'evicted') &&
+      (differenceText(context, ({ about }) => about.startsWith('maxmemory')) || true),
+    fix: {
+      summary: 'Give every server of a shard the same maxmemory, in its configuration file',
+      snippet: snippets.sameMaxmemory,
+      at: inConfig,
+    },
+  },
+  {
+    id: 'keys-deleted-elsewhere',
+    checks,
+    evidence:
+      'The fault hit one pod, the topology recovered, and keys of several shards are missing',
+    explanation:
+      'Keys are missing from shards that the fault did not touch, so something else removed them',
+    matches: (_, context) => {
+      const { fault } = context;
+      if (fault && traitsOf(fault.name).class !== 'one-pod') return false;
+      if (hasFailed(context, 'topology-converged') || hasFailed(context, 'one-owner')) return false;
+      const missing = symptomsOfKind(relatedSymptoms(context), 'key-missing');
+      return new Set(missing.flatMap(({ owner }) => owner ?? [])).size > 1;
+    },
+    fix: {
+      summary:
+        'Check maxmemory-policy and expiry times, and look for FLUSHALL in sidecars, hooks and jobs',
+      snippet: snippets.commandCounts,
+      at: [],
+    },
+  },
+  {
+    id: 'slots-reassigned',
+    checks,
+    evidence: 'A missing key now belongs to a master of another shard',
+    explanation:
+      "The lost master's slots were assigned to a master of another shard, which never had their keys. Redis never does that by itself",
+    matches: (_, context) =>
+      symptomsOfKind(relatedSymptoms(context), 'key-missing').some(({ moved }) => moved),
+    fix: {
+      summary:
+        'Look for redis-cli --cluster fix, CLUSTER ADDSLOTS or SETSLOT in sidecars, jobs and operators, and let them wait for the replica',
+      snippet: shell("grep -rniE 'cluster +(fix|addslots|setslot)' ."),
+      at: [],
+    },
+  },
+  {
+    id: 'writable-replica',
+    checks: writeChecks,
+    evidence: 'A replica accepts writes, values repeat or decrease, and no key is missing',
+    explanation:
+      'The replicas accept writes (replica-read-only no). Writes that the app sends to one never reach the master, and are gone after the next full sync',
+    matches: (symptoms, context) => {
+      const all = [...symptoms, ...relatedSymptoms(context)];
+      return (
+        context.writableReplica &&
+        (has(all, 'decreased-without-restart') ||
+          (has(all, 'duplicate-value') && !has(all, 'rolled-back'))) &&
+        !has(all, 'key-missing') &&
+        !context.wiped
+      );
+    },
+    fix: {
+      summary: 'Set replica-read-only yes, and route the app to the master',
+      snippet: redisConf('replica-read-only yes'),
+      at: atSetting('replica-read-only'),
+    },
+  },
+  {
+    id: 'key-overwritten',
+    checks,
+    evidence: 'A master that kept running returned a lower value than before',
+    explanation:
+      'The server that had acknowledged the higher value kept running and then returned a lower one, so something other than the fault deleted or overwrote the key',
+    matches: (symptoms, context) =>
+      has([...symptoms, ...relatedSymptoms(context)], 'decreased-without-restart'),
+    fix: {
+      summary:
+        'Look for FLUSHALL, DEL or SET by other clients, and check expiry times and maxmemory-policy',
+      snippet: snippets.commandCounts,
+      at: [],
+    },
+  },
+  {
+    id: 'all-copies-stopped',
+    checks,
+    evidence: 'A shard lost its data, and servers that the fault did not target were stopped too',
+    explanation:
+      'Healthy servers that the fault did not target were stopped from outside. They held the data in memory only, so it was lost with them',
+    matches: (_, context) => context.wiped && has(relatedSymptoms(context), 'others-killed'),
+    fix: {
+      summary: 'Check their liveness probe: it must pass during a failover',
+      snippet: snippets.tolerantLiveness,
+      at: ['server-liveness-probe', ...inWorkload],
+    },
+  },
+  {
+    id: 'killed-after-grace-period',
+    checks,
+    evidence: 'The victim outlived its grace period, and data from before its end is missing',
+    explanation:
+      'The server did not stop on SIGTERM and was killed at the end of its grace period, so it could not save its data',
+    matches: (symptoms, context) =>
+      context.killed !== null &&
+      (context.wiped ||
+        (lostBeforeMasterEnded(symptoms, context) && context.handovers.length === 0)) &&
+      `${context.killed.pod} was killed after ${formatMs(context.killed.afterMs)}`,
+    fix: {
+      summary:
+        'Start the server with exec, so that it receives SIGTERM, and check its log for a failed shutdown',
+      snippet: snippets.execServer,
+      at: inScript,
+      inVictim: true,
+    },
+  },
+  {
+    id: 'replacement-started-early',
+    checks,
+    evidence: 'A shard lost its data, and the new pod answered over 2 s before the old one exited',
+    explanation:
+      'The new server started while the old one was still terminating, so it could not load what the old one saved on exit',
+    matches: (_, { wiped, overlapped }) => wiped && overlapped,
+    fix: {
+      summary:
+        'Use a StatefulSet with a volume: unlike a Deployment, it waits for the old pod to end',
+      snippet: snippets.dataClaim,
+      at: inWorkload,
+      inVictim: true,
+    },
+  },
+  {
+    id: 'empty-after-upgrade',
+    checks,
+    evidence: 'A shard of one server came back empty from an upgrade',
+    explanation: 'The server came back empty with the new set-up, and there is no other copy',
+    matches: (_, context) =>
+      context.fault?.name === upgradeFault && context.wiped && isOnlyCopy(context),
+    fix: {
+      summary:
+        'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly; a server that starts with appendonly newly on ignores its RDB file, so run CONFIG SET appendonly yes before the rollout',
+      snippet: shell(
+        'redis-cli config set appendonly yes',
+        "redis-cli info persistence | grep -E 'aof_rewrite_(in_progress|scheduled)' # roll out once both are 0",
+      ),
+      at: inWorkload,
+      inVictim: true,
+    },
+  },
+  {
+    id: 'only-copy-not-persisted',
+    checks,
+    evidence: 'A shard of one server came back empty',
+    explanation: 'The server came back empty, and there is no other copy',
+    matches: (_, context) => context.wiped && isOnlyCopy(context),
+    fix: persist,
+    narrow: missingPersistence,
+  },
+  {
+    id: 'empty-replica-promoted',
+    checks,
+    evidence: 'A shard lost its data, and its replica was promoted',
+    explanation: 'A replica that did not have the data was promoted',
+    matches: (_, { wiped, promoted }) => wiped && promoted,
+    fix: {
+      summary:
+        'Let replicas keep their data on a volume, and let a pod become ready only once it is in sync, so that a rollout waits for it',
+      snippet: snippets.readyInSync,
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'master-restarted-empty',
+    checks,
+    evidence: 'A shard lost its data, and no replica was promoted before its master was back',
+    explanation:
+      'The master came back empty before a replica took over, and its replicas synced the empty data set',
+    matches: (_, { wiped }) => wiped,
+    fix: {
+      ...persist,
+      withSentinels: {
+        summary:
+          'Let a master that lost its data wait at its start until the Sentinels name another, or keep its data with appendonly on a volume that outlives the pod',
+        snippet: snippets.askSentinelsAtStart,
+        at: inScript,
+        inVictim: true,
+      },
+    },
+    narrow: (context) =>
+      context.topologyVariant === 'withSentinels' ? null : missingPersistence(context),
+  },
+  {
+    id: 'incomplete-replica-promoted',
+    checks: ['data-kept'],
+    evidence: 'Sampled keys without a TTL are missing, and no client removed them',
+    explanation: 'The current master lacks keys that the old one had, so its copy was incomplete',
+    matches: anySymptom('sample-missing'),
+    fix: {
+      summary: 'Keep replica-read-only and replica-ignore-maxmemory at yes',
+      snippet: redisConf('replica-read-only yes', 'replica-ignore-maxmemory yes'),
+      at: inConfig,
+    },
+  },
+] as const satisfies readonly Cause[];

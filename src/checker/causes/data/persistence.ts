@@ -1,0 +1,99 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
+import { masteredShard } from '../../../model/fault.ts';
+import { redisConf } from '../../../model/verdict/fix.ts';
+import type { FaultAccount } from '../../availability/fault-account.ts';
+import { hasTakenOver } from '../../availability/timeline.ts';
+import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
+
+/** What the masters that a fault hit reported before it. Null in a field: unknown, or they differ. */
+export interface Persistence {
+  readonly appendOnly: boolean | null;
+  /** A claim is known to hold the data directory. */
+  readonly hasClaim: boolean;
+  readonly lostPower: boolean;
+}
+
+function masterVictims({ victims }: FaultAccount): FaultAccount['victims'] {
+  return victims.filter(({ target }) => masteredShard(target) !== null);
+}
+
+export function persistenceOf(run: RunIndex, account: FaultAccount): Persistence | null {
+  const pods = masterVictims(account).map(({ target }) => target.pod);
+  const profiles = ofKind(run.events, 'server-profile').filter(
+    ({ stage, faultId, pod }) =>
+      stage === 'before' && faultId === account.fault.id && pods.includes(pod),
+  );
+  if (profiles.length === 0) return null;
+  const allHave = (value: string) =>
+    profiles.every(({ settings }) => settings.appendonly === value);
+  return {
+    appendOnly: allHave('yes') ? true : allHave('no') ? false : null,
+    hasClaim: profiles.every(({ container }) => container?.dataClaim != null),
+    lostPower: traitsOf(account.fault.name).ends === 'power',
+  };
+}
+
+/** Whether every master that the fault hit was followed by a server that had loaded its files. */
+export function restartedFromDisk(account: FaultAccount): boolean {
+  const { ends, class: faultClass } = traitsOf(account.fault.name);
+  // A replica that is promoted after these has restarted too.
+  const allStopped = faultClass === 'shard' || faultClass === 'all';
+  const masters = masterVictims(account);
+  return (
+    ends !== 'never' &&
+    masters.length > 0 &&
+    masters.every(
+      ({ moments }) => moments.stoppedUs !== null && (allStopped || !hasTakenOver(moments)),
+    )
+  );
+}
+
+const appendOnlyOnClaim: Advice = {
+  summary:
+    'Turn on appendonly, because a snapshot lacks the writes since it was taken; on servers that have data, run CONFIG SET appendonly yes before the rollout',
+  snippet: redisConf('appendonly yes'),
+  at: ['appendonly-off', ...atSetting('appendonly')],
+  inVictim: true,
+};
+
+const keepAppendOnlyFile: Advice = {
+  summary:
+    'Mount a volume that outlives the pod at the data directory (dir), and keep its files at the start; appendonly is on already',
+  snippet: snippets.dataClaim,
+  at: ['ephemeral-data-volume', ...inWorkload],
+  inVictim: true,
+};
+
+const keepFiles: Advice = {
+  summary:
+    'Look for what deletes or replaces the data files at the start, or changes dir or appendfilename; appendonly is on and a claim holds the files',
+  snippet: null,
+  at: inScript,
+  inVictim: true,
+};
+
+const syncEveryWrite: Advice = {
+  summary:
+    'Set appendfsync always where no write may be lost with the power; it makes every write wait for the disk',
+  snippet: redisConf('appendfsync always'),
+  at: atSetting('appendfsync'),
+  inVictim: true,
+};
+
+/** Of the ways to keep data over a restart, those that the servers lack; null when that is unknown. */
+export function missingPersistence({
+  persistence,
+  wiped,
+}: {
+  readonly persistence: Persistence | null;
+  readonly wiped: boolean;
+}): Advice | null {
+  if (persistence === null || persistence.appendOnly === null) return null;
+  const { appendOnly, hasClaim, lostPower } = persistence;
+  // A server that came back with part of its data has a volume, and loads its files.
+  if (!appendOnly) return wiped ? null : appendOnlyOnClaim;
+  if (!wiped && lostPower) return syncEveryWrite;
+  return hasClaim || !wiped ? keepFiles : keepAppendOnlyFile;
+}

@@ -1,0 +1,204 @@
+import { shell } from '../../../model/verdict/fix.ts';
+import { type Advice, inWorkload } from '../../fixes/advice.ts';
+import { inAppCode, persist } from '../../fixes/shared-advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { type Cause, has, relatedSymptoms, symptomsOfKind } from '../cause.ts';
+import { withoutSurge } from '../lifecycle/surge.ts';
+import { isOnlyCopy, writeChecks } from './data-loss.ts';
+import { acknowledgedWithin, lostBeforeMasterEnded, rolledBackAtMasterEnd } from './loss-timing.ts';
+import { missingPersistence } from './persistence.ts';
+
+const waitForReplica: Advice = {
+  summary:
+    'Where a write must survive, send WAIT after it on the same connection and treat a reply of 0 as unknown; that narrows the loss and does not rule it out',
+  snippet: shell("printf 'INCR hits\\nWAIT 1 1000\\n' | redis-cli"),
+  at: ['app-workload'],
+  withJobs: {
+    summary:
+      'Where a job must survive, send WAIT after adding it, on the same connection, and add it again after a reply of 0; a worker may then get it twice, and that narrows the loss and does not rule it out',
+    snippet: null,
+    at: ['app-workload'],
+  },
+};
+
+const pauseWrites =
+  'Writes must be paused from before the failover until the old master is a replica (CLIENT PAUSE … WRITE), which min-replicas-to-write alone does too late; if a preStop hook already sends that pause, it failed or ended too soon: check its reply and its timeout';
+
+const inHook = ['server-pre-stop-hook', ...inWorkload] as const;
+
+/** Why single acknowledged writes are missing. These come after the loss of whole keys. */
+export const writeLossCauses = [
+  {
+    id: 'handover-without-write-pause',
+    checks: writeChecks,
+    evidence:
+      "A lost write was acknowledged between a replica's promotion and the old master's exit",
+    explanation:
+      'A replica was promoted while the old master was still running, and clients that stayed connected kept writing to the old one. Those writes are lost',
+    matches: (symptoms, context) =>
+      acknowledgedWithin([...symptoms, ...relatedSymptoms(context)], context.handovers),
+    fix: {
+      summary: pauseWrites,
+      snippet: shell(
+        '# needs Redis 6.2; it pauses writes until a replica has all of them',
+        'redis-cli failover timeout 5000',
+      ),
+      at: inHook,
+      inVictim: true,
+      inCluster: {
+        summary:
+          'Request the failover with CLUSTER FAILOVER, which pauses writes first, but not with FORCE or TAKEOVER',
+        snippet: shell(
+          '# the shipped cluster-handover.yaml has a whole preStop hook',
+          'redis-cli -h "$REPLICA" cluster failover',
+        ),
+        at: inHook,
+        inVictim: true,
+      },
+      withSentinels: {
+        summary: pauseWrites,
+        snippet: snippets.pausedHandover,
+        at: inHook,
+        inVictim: true,
+      },
+    },
+  },
+  {
+    id: 'unplanned-failover',
+    checks: writeChecks,
+    evidence: 'The master that acknowledged a lost write was replaced, and no fault targeted it',
+    explanation:
+      "There was a second failover that the fault does not explain, and the old master's last acknowledged writes were lost in it",
+    matches: (_, context) =>
+      symptomsOfKind(relatedSymptoms(context), 'lost').some(({ replaced }) => replaced),
+    fix: {
+      summary:
+        'The logs of the servers and Sentinels say whether it was requested or followed a timeout: remove the request, or raise the timeout',
+      snippet: shell('# in the report folder', "grep -riE 'failover|sdown|failing' logs"),
+      at: [],
+    },
+  },
+  {
+    id: 'writes-to-old-master',
+    checks: writeChecks,
+    evidence:
+      'A replaced master acknowledged writes during the same fault, or a lost write was acknowledged while there were two masters',
+    explanation:
+      'Two masters accepted writes: clients still reached one that had been replaced. Its writes were discarded when it became a replica or stopped',
+    matches: (symptoms, context) =>
+      context.findings.some(
+        ({ verdict, symptoms = [] }) => verdict === 'fail' && has(symptoms, 'wrote-to-old-master'),
+      ) || acknowledgedWithin([...symptoms, ...relatedSymptoms(context)], context.twoMasters),
+    fix: {
+      summary:
+        'Route clients through an address that follows the failover, and let a master without replicas refuse writes',
+      snippet: snippets.fence,
+      at: inWorkload,
+    },
+    narrow: withoutSurge,
+  },
+  {
+    id: 'app-counts-without-redis',
+    checks: writeChecks,
+    evidence: 'The app returned new values while the key had no master, and the counter lacks them',
+    explanation:
+      'The app returned new values while no master could store them, and never wrote them to Redis',
+    matches: (_, context) =>
+      symptomsOfKind(relatedSymptoms(context), 'rolled-back').some(({ uncounted }) => uncounted),
+    fix: inAppCode(
+      'Return an error while Redis is unavailable, or write those increments afterwards',
+    ),
+  },
+  {
+    id: 'counter-rolled-back',
+    checks: writeChecks,
+    evidence: 'The counter continued from an older value after its master was lost',
+    explanation:
+      'The counter lost its last increments: the server that became master had older data',
+    matches: (_, context) => rolledBackAtMasterEnd(relatedSymptoms(context), context),
+    fix: waitForReplica,
+    // WAIT cannot help where no running replica took over.
+    narrow: (context) =>
+      context.restartedFromDisk ? (missingPersistence(context) ?? persist) : null,
+  },
+  {
+    id: 'app-returns-duplicate-values',
+    checks: writeChecks,
+    evidence: 'Two requests got the same value, and no lost write explains it',
+    explanation:
+      'Two requests got the same value, so the app does not return the result of one atomic increment',
+    matches: (symptoms, { findings }) => {
+      const order = findings.find(({ id }) => id === 'linearizable')?.symptoms ?? [];
+      const first = symptoms[0]?.kind;
+      // Where values also decrease, the first contradiction in the history points to the cause.
+      return (
+        first === 'duplicate-value' ||
+        (first === 'inconsistent-values' &&
+          order[0]?.kind === 'duplicate-value' &&
+          !has([...symptoms, ...order], 'lost'))
+      );
+    },
+    fix: inAppCode(
+      'Return what INCR on the master returns, or an error: not a cached value, a read from a replica, or a value that the app computes and stores with SET',
+    ),
+  },
+  {
+    id: 'replicated-write-lost',
+    checks: writeChecks,
+    evidence: 'A replica had the lost write before its master stopped',
+    explanation:
+      'A replica had the write before its master stopped, and a server with older data became master',
+    matches: (symptoms) => symptomsOfKind(symptoms, 'lost').some(({ copied }) => copied),
+    fix: {
+      ...persist,
+      summary:
+        'Turn on appendonly and keep its file on a volume, and check the lag of the other replicas',
+    },
+    narrow: (context) => (context.restartedFromDisk ? missingPersistence(context) : null),
+  },
+  {
+    id: 'write-lost-without-failover',
+    checks: writeChecks,
+    evidence: 'Later writes to the same server survived, with no fault in between',
+    explanation: 'Later writes to the same server survived, so the fault did not lose this one',
+    matches: (symptoms, context) => {
+      // Only counter-continuity looks for later writes.
+      const own = context.findings.find(({ id }) => id === 'counter-continuity')?.symptoms;
+      const lost = symptomsOfKind(own ?? symptoms, 'lost');
+      return has(symptoms, 'lost') && lost.length > 0 && lost.every(({ followed }) => followed);
+    },
+    fix: inAppCode(
+      'Check that the app acknowledges a write only after Redis has, and that nothing deletes it',
+    ),
+  },
+  {
+    id: 'unsaved-writes-lost',
+    checks: writeChecks,
+    evidence: 'A shard of one server lost writes that were acknowledged before it stopped',
+    explanation: 'The server restarted without its last writes, and there is no other copy',
+    matches: (symptoms, context) => isOnlyCopy(context) && lostBeforeMasterEnded(symptoms, context),
+    fix: persist,
+    narrow: missingPersistence,
+  },
+  {
+    id: 'restarted-from-older-files',
+    checks: writeChecks,
+    evidence:
+      'A lost write was acknowledged before its master stopped, and no replica that kept running took over',
+    explanation:
+      'The shard restarted from files that lacked its last writes. Replicas do not prevent that: they restart too, or sync from the restarted master',
+    matches: (symptoms, context) =>
+      context.restartedFromDisk && lostBeforeMasterEnded(symptoms, context),
+    fix: persist,
+    narrow: missingPersistence,
+  },
+  {
+    id: 'asynchronous-replication',
+    checks: writeChecks,
+    evidence: 'A lost write was acknowledged before its master stopped or was replaced',
+    explanation:
+      'Redis acknowledges a write before its replica has it, and the last writes of the old master were never replicated',
+    matches: lostBeforeMasterEnded,
+    fix: waitForReplica,
+  },
+] as const satisfies readonly Cause[];

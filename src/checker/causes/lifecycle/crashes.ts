@@ -1,0 +1,199 @@
+import type { ContainerExit } from '../../../model/verdict/diagnosis.ts';
+import type { StartSymptom, Symptom } from '../../../model/verdict/symptom.ts';
+import { liveServerPods } from '../../../topology/state.ts';
+import { isLastingExit } from '../../diagnostics/pods.ts';
+import { inEitherWorkload, startRefusal } from '../../diagnostics/server-log.ts';
+import { type Advice, inWorkload } from '../../fixes/advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { crashed } from '../../structure/pod-trouble.ts';
+import { crashSymptom } from '../../structure/start-symptoms.ts';
+import { type Cause, symptomsOfKind } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
+
+type How = Extract<StartSymptom, { kind: 'crash-loop' }>['how'];
+
+const checks = ['topology-formed', 'topology-converged'] as const;
+
+/** The containers in the pods of servers and Sentinels that exited and did not recover. */
+function lastingExits({ diagnosis }: CauseContext): readonly ContainerExit[] {
+  return diagnosis.exits.filter(
+    (exit) => (exit.part === 'redis' || exit.part === 'sentinel') && isLastingExit(exit),
+  );
+}
+
+/** The first known reason in their logs. A Sentinel may fail for want of a server, so it comes last. */
+function loggedRefusal(context: CauseContext) {
+  const exits = lastingExits(context);
+  const ofPart = (part: ContainerExit['part']) => exits.filter((exit) => exit.part === part);
+  return [...ofPart('redis'), ...ofPart('sentinel')]
+    .filter(({ exitCode }) => exitCode !== 0)
+    .flatMap(({ pod, container, part, workload, lines }) => {
+      const reason = startRefusal(lines, part === 'sentinel');
+      return reason ? { ...reason, server: `${pod}/${container}`, workload } : [];
+    })
+    .at(0);
+}
+
+/** Whether a container keeps exiting in this way, at the start or since the fault. */
+function isLooping(how: How, symptoms: readonly Symptom[], context: CauseContext): boolean {
+  const { violations, world, fault } = context;
+  const unready = symptomsOfKind(violations, 'pod-not-ready').map(({ pod }) => pod);
+  const sinceFault = liveServerPods(world)
+    .filter(({ name }) => fault !== null && unready.includes(name))
+    .flatMap((pod) => crashed(pod) ?? [])
+    .map(crashSymptom);
+  return symptomsOfKind([...symptoms, ...sinceFault], 'crash-loop').some((one) => one.how === how);
+}
+
+/** A refusal in a log explains the exits of those that wait for that server, however they end. */
+function crashLoop(how: How): Cause['matches'] {
+  return (symptoms, context) => !loggedRefusal(context) && isLooping(how, symptoms, context);
+}
+
+/** The advice in the workload that exits, and without a place where several do. */
+function inExitingWorkload(context: CauseContext, advice: Advice): Advice {
+  const [workload, ...others] = new Set(lastingExits(context).map((exit) => exit.workload));
+  if (workload === undefined) return advice;
+  return { ...advice, at: others.length > 0 ? [] : inEitherWorkload, workload };
+}
+
+/** Where an Event says that a probe or a hook stopped the container, only that one is named. */
+function byEvents(context: CauseContext, general: Advice): Advice {
+  const events = lastingExits(context).flatMap(({ warnings }) => warnings);
+  const hasEvent = (start: string) => events.some((text) => text.startsWith(start));
+  const probe = ['Startup', 'Liveness'].find((name) => hasEvent(`Unhealthy: ${name} probe`));
+  if (hasEvent('FailedPostStartHook')) {
+    const summary = 'Correct the postStart hook: when it fails, the kubelet stops the container';
+    return inExitingWorkload(context, { ...general, summary, snippet: null });
+  }
+  if (probe === undefined) return inExitingWorkload(context, general);
+  const summary = `Correct the ${probe.toLowerCase()} probe, which fails: it must pass on a healthy server, and allow for the time that the server needs to start`;
+  return inExitingWorkload(context, { ...general, summary, snippet: null });
+}
+
+/** A refusal in the log of a container that keeps running, because its script outlives the server. */
+function refusalInRunningContainer({ diagnosis, world }: CauseContext) {
+  const servers = liveServerPods(world);
+  return diagnosis.blocked
+    .flatMap(({ object, container, workload, lines }) => {
+      const uid = servers.find(({ name }) => name === object)?.uid;
+      if (uid === undefined || world.views.get(uid)?.status === 'ok') return [];
+      const reason = startRefusal(lines, world.pods.get(uid)?.part === 'sentinel');
+      return reason ? { ...reason, server: `${object}/${container}`, workload } : [];
+    })
+    .at(0);
+}
+
+/** A pod of a server or Sentinel with a volume that the kubelet cannot mount. */
+function unmounted({ diagnosis, world }: CauseContext) {
+  return diagnosis.blocked.find(
+    ({ object, reasons }) =>
+      liveServerPods(world).some(({ name }) => name === object) &&
+      // A slow attachment has the same reason, and says nothing about the manifests.
+      reasons.some((text) => text.startsWith('FailedMount') && text.includes('not found')),
+  );
+}
+
+/** Containers of servers and Sentinels that exit or do not start. */
+export const crashCauses = [
+  {
+    id: 'container-exits-cleanly',
+    checks,
+    evidence: 'A container is in a restart loop with exit code 0',
+    explanation: 'A container keeps exiting without an error',
+    matches: crashLoop('ended'),
+    fix: {
+      summary:
+        'Look for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server, with daemonize no',
+      snippet: snippets.execServer,
+      at: inWorkload,
+    },
+    narrow: byEvents,
+  },
+  {
+    id: 'container-oom-killed',
+    checks,
+    evidence: 'A container is in a restart loop with the reason OOMKilled',
+    explanation: 'A container needs more memory than its limit, so the kernel kills it',
+    matches: (symptoms, context) => isLooping('memory', symptoms, context),
+    fix: {
+      summary: 'Raise the memory limit, or set maxmemory well below it',
+      snippet: snippets.memoryForFork,
+      // It may be any container of the pod.
+      at: inWorkload,
+    },
+    narrow: inExitingWorkload,
+  },
+  {
+    id: 'container-killed',
+    checks,
+    evidence: 'A container is in a restart loop with exit code 137 or 143',
+    explanation:
+      'A container keeps being stopped by a signal (exit code 137 is SIGKILL, 143 is SIGTERM)',
+    matches: crashLoop('stopped'),
+    fix: {
+      summary:
+        'Look for a failing liveness probe or postStart hook; both must allow for the time that the server needs to start',
+      snippet: snippets.patientStartup,
+      at: inWorkload,
+    },
+    narrow: byEvents,
+  },
+  {
+    id: 'container-crashes',
+    checks,
+    evidence: 'A container keeps exiting with an error, or cannot be created',
+    explanation: 'A container keeps failing to start',
+    matches: (symptoms, context) => {
+      const refusal = loggedRefusal(context);
+      return refusal ? `${refusal.server} ${refusal.text}` : isLooping('failed', symptoms, context);
+    },
+    fix: {
+      summary:
+        'Correct what its exit reason and log lines name; logs/ in the report folder has the whole log',
+      snippet: null,
+      at: inWorkload,
+    },
+    narrow: (context, fix) => {
+      const refusal = loggedRefusal(context);
+      return refusal
+        ? { ...refusal.advice, workload: refusal.workload }
+        : inExitingWorkload(context, fix);
+    },
+  },
+  {
+    id: 'server-exited-in-running-container',
+    checks,
+    evidence:
+      'A container runs, no server answers in it, and its log has a refusal of Redis to start',
+    explanation: 'The server exited at its start, and its container keeps running without it',
+    matches: (_, context) => {
+      const refusal = refusalInRunningContainer(context);
+      return refusal !== undefined && `${refusal.server} ${refusal.text}`;
+    },
+    fix: {
+      summary:
+        'Correct what the log names, and start the server with exec, so that its exit ends the container',
+      snippet: null,
+      at: inWorkload,
+    },
+    narrow: (context) => {
+      const refusal = refusalInRunningContainer(context);
+      return refusal ? { ...refusal.advice, workload: refusal.workload } : null;
+    },
+  },
+  {
+    id: 'volume-source-missing',
+    checks,
+    evidence: 'A pod does not start, and a FailedMount event says that an object was not found',
+    explanation: 'A pod mounts a ConfigMap or Secret that does not exist, so it cannot start',
+    matches: (_, context) => unmounted(context) !== undefined,
+    fix: {
+      summary:
+        'Add the object that the event names to the set-up, or correct its name in the volume',
+      snippet: null,
+      at: inEitherWorkload,
+    },
+    narrow: (context, fix) => ({ ...fix, workload: unmounted(context)?.workload }),
+  },
+] as const satisfies readonly Cause[];

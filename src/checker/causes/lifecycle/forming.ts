@@ -1,0 +1,131 @@
+import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import { atSetting, inWorkload } from '../../fixes/advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { anySymptom, type Cause, has, symptomsOfKind } from '../cause.ts';
+import { foreignAddresses } from '../context.ts';
+
+const checks = ['topology-formed'] as const;
+
+/** Servers that run and do not form a topology. These come after the more specific causes. */
+export const formingCauses = [
+  {
+    id: 'command-missing',
+    checks,
+    evidence: 'CLUSTER, INFO, PING or ROLE is an unknown command',
+    explanation: 'A command that every client needs was renamed or removed',
+    matches: anySymptom('command-missing'),
+    fix: {
+      summary: "Remove that command's rename-command, and restrict commands by ACL user instead",
+      snippet: redisConf('user default on >PASSWORD ~* &* +@all -flushall -flushdb'),
+      at: atSetting('rename-command'),
+    },
+  },
+  {
+    id: 'too-few-servers',
+    checks,
+    evidence: 'There are too few pods for three masters',
+    explanation: 'There are fewer Redis pods than a cluster needs',
+    matches: anySymptom('too-few-servers'),
+    fix: {
+      summary: 'Run three masters, each with a replica that can take over',
+      snippet: snippets.inSpecOf('StatefulSet', 'replicas: 6'),
+      at: ['server-replicas', ...inWorkload],
+    },
+  },
+  {
+    id: 'space-in-announced-address',
+    checks,
+    evidence: 'An address in CLUSTER NODES contains a space',
+    explanation:
+      'The address that the servers announce (cluster-announce-ip) contains a space, so nothing can connect to it',
+    matches: anySymptom('space-in-address'),
+    fix: {
+      summary:
+        'Announce status.podIP, or only the first word of hostname -I, which lists every address and ends with a space',
+      snippet: snippets.announcePodIp,
+      at: atSetting('cluster-announce-ip'),
+    },
+  },
+  {
+    id: 'no-slots-assigned',
+    checks,
+    evidence: 'The nodes know each other, and no slot is served',
+    explanation: 'The nodes know each other, and none was assigned slots',
+    matches: anySymptom('no-slots-assigned'),
+    fix: {
+      summary:
+        'redis-cli --cluster create rejects nodes that know others already: run CLUSTER MEET only after it, or assign the slots yourself (CLUSTER ADDSLOTSRANGE)',
+      snippet: shell(
+        '# needs Redis 7',
+        'redis-cli -h redis-0.redis cluster addslotsrange 0 5460',
+        'redis-cli -h redis-1.redis cluster addslotsrange 5461 10922',
+        'redis-cli -h redis-2.redis cluster addslotsrange 10923 16383',
+      ),
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'peers-cannot-reach-announced-address',
+    checks,
+    evidence: 'The cluster did not form, and a node announces an address that no Redis pod has',
+    explanation: 'The nodes could not join: they announce an address that is not that of their pod',
+    matches: (symptoms, { world }) => {
+      const [address] = foreignAddresses(world);
+      return has(symptoms, 'unformed') && address !== undefined && `One announces ${address}`;
+    },
+    fix: {
+      summary:
+        'Set cluster-announce-ip to status.podIP, as an argument, because Kubernetes expands no variable in a file',
+      snippet: snippets.announcePodIp,
+      at: atSetting('cluster-announce-ip'),
+    },
+  },
+  {
+    id: 'protected-mode',
+    checks,
+    evidence: 'A server answers DENIED',
+    explanation:
+      'A server rejects every client outside its own pod: protected-mode is yes and there is no password',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'no-answer').some(({ error }) => error?.startsWith('DENIED')),
+    fix: {
+      summary: 'Give the servers a password (requirepass), or set protected-mode no',
+      snippet: snippets.samePassword,
+      at: atSetting('protected-mode'),
+    },
+  },
+  {
+    id: 'server-not-listening',
+    checks,
+    evidence: 'The pod refuses connections on the Redis port',
+    explanation: 'The container runs, and no Redis server listens in it',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'unreachable').some(({ error }) => error === 'ECONNREFUSED'),
+    fix: {
+      summary:
+        'Its last log lines may say what the start script waits for; if that is a DNS name, set publishNotReadyAddresses on the headless Service and allow DNS in any NetworkPolicy',
+      snippet: snippets.inSpecOf('Service', 'clusterIP: None', 'publishNotReadyAddresses: true'),
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'pod-never-ready',
+    checks,
+    evidence: 'A pod is running and not ready, and none of its containers is waiting',
+    explanation: 'A pod runs and never becomes ready',
+    matches: (symptoms, { hasPassword }) =>
+      symptomsOfKind(symptoms, 'pod-not-ready').some(
+        ({ phase, reason }) => phase === 'Running' && !reason,
+      ) &&
+      (!hasPassword || 'The servers require a password, which their probes need too'),
+    fix: {
+      summary: 'Check the readiness probe of each of its containers',
+      snippet: snippets.inContainer(
+        'readinessProbe:',
+        '  exec: # with a password, set REDISCLI_AUTH in env',
+        "    command: [sh, -c, 'redis-cli ping | grep -q PONG']",
+      ),
+      at: inWorkload,
+    },
+  },
+] as const satisfies readonly Cause[];

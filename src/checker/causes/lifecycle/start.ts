@@ -1,0 +1,167 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
+import { formatMs } from '../../../model/duration.ts';
+import type { WritesRefusedEvent } from '../../../model/event/counter.ts';
+import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import { atSetting, inConfig, inWorkload } from '../../fixes/advice.ts';
+import { patientProbes } from '../../fixes/shared-advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import {
+  anySymptom,
+  type Cause,
+  checksOfService,
+  has,
+  relatedSymptoms,
+  symptomsOfKind,
+} from '../cause.ts';
+import { refusedWith } from '../service/server-errors.ts';
+import { crashCauses } from './crashes.ts';
+
+const checks = ['topology-formed'] as const;
+
+/** These errors meet every client that writes, so what one check saw explains the others too. */
+function writesRefused(error: WritesRefusedEvent['error']): Cause['matches'] {
+  return (symptoms, context) =>
+    symptomsOfKind(symptoms, 'writes-refused')[0]?.error === error ||
+    refusedWith(error)([...symptoms, ...relatedSymptoms(context)], context);
+}
+
+/** Servers that do not start, do not keep running, or reject every write. */
+export const startCauses = [
+  {
+    id: 'crlf-script',
+    checks,
+    evidence: 'A container did not start, and its script has CRLF line endings',
+    explanation:
+      "A script has CRLF line endings, and the kernel and the shell read the CR as part of each line's last word",
+    matches: (symptoms) => {
+      const [symptom] = symptomsOfKind(symptoms, 'crlf-script');
+      return symptom !== undefined && `The script is ${symptom.script}`;
+    },
+    fix: {
+      summary: 'Save the script with LF (dos2unix, or eol=lf in .gitattributes)',
+      snippet: shell('dos2unix start.sh', "echo '*.sh text eol=lf' >> .gitattributes"),
+      at: ['crlf-script'],
+    },
+  },
+  {
+    id: 'other-workload-does-not-start',
+    checks,
+    evidence: 'The run ended on the pods of a workload that Redis does not need',
+    explanation: 'A workload beside Redis does not start, so no fault was injected',
+    matches: (_, { blocking }) => blocking?.isNeeded === false && `It is ${blocking.name}`,
+    fix: {
+      summary:
+        'Leave it out with --only-redis (in a plan, setup.onlyRedis), or give it what it needs to start',
+      snippet: null,
+      // The event that ended the run has the workload's place.
+      at: [],
+    },
+  },
+  {
+    id: 'maxmemory-reached',
+    checks: [...checks, ...checksOfService],
+    evidence: 'Writes keep failing with OOM',
+    explanation: 'Redis is at its maxmemory and may evict nothing, so it rejects every write',
+    // A limit that the fault sets, or that only the promoted replica has, is another cause.
+    matches: (symptoms, context) =>
+      !(context.fault && traitsOf(context.fault.name).refusesWrites) &&
+      !context.promotedDifferences.some(({ rejected }) => rejected) &&
+      writesRefused('OOM')(symptoms, context),
+    fix: {
+      summary:
+        'Raise maxmemory (replication buffers count too), or choose a maxmemory-policy that evicts',
+      snippet: redisConf('maxmemory 1gb', '# only for a cache:', 'maxmemory-policy allkeys-lru'),
+      at: ['setting maxmemory', ...inConfig],
+    },
+  },
+  {
+    id: 'cannot-save',
+    checks: [...checks, ...checksOfService],
+    evidence: 'Writes keep failing with MISCONF',
+    explanation: 'Redis cannot save to its data directory, so it rejects every write',
+    matches: writesRefused('MISCONF'),
+    fix: {
+      summary: "Make sure that the volume has free space and is writable by the server's user",
+      snippet: snippets.ownVolume,
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'min-replicas-unmet',
+    checks,
+    evidence: 'Writes fail with NOREPLICAS before the fault',
+    explanation:
+      'The master has fewer replicas in sync than min-replicas-to-write requires, so it rejects every write',
+    matches: writesRefused('NOREPLICAS'),
+    fix: {
+      summary: 'Lower min-replicas-to-write, or add replicas',
+      snippet: redisConf('# for a master with two replicas', 'min-replicas-to-write 1'),
+      at: atSetting('min-replicas-to-write'),
+    },
+  },
+  {
+    id: 'cluster-bus-protected',
+    checks,
+    evidence: "The server's log names cluster-bus-port-protected-mode",
+    explanation:
+      'Redis refuses to start a cluster node whose bus has no TLS (cluster-bus-port-protected-mode, on by default in newer Redis 8)',
+    matches: anySymptom('bus-protected'),
+    fix: {
+      summary:
+        'Set tls-cluster yes, or set cluster-bus-port-protected-mode no where only trusted pods reach the bus port',
+      snippet: redisConf(
+        '# older Redis and Valkey reject this option',
+        'cluster-bus-port-protected-mode no',
+      ),
+      at: atSetting('cluster-bus-port-protected-mode'),
+    },
+  },
+  {
+    id: 'probe-kills-loading-server',
+    checks: ['topology-converged', 'outage-within-budget'],
+    evidence:
+      'A server was stopped while it answered LOADING, and its liveness or startup probe requires PONG',
+    explanation:
+      'A probe kills the server while it loads its data, so the load starts over at each restart',
+    matches: (_, { check, killedLoading, promoted }) => {
+      // After a promotion, writes do not wait for the server that loads.
+      if (!killedLoading || (check === 'outage-within-budget' && promoted)) return false;
+      const limits = killedLoading.probes.map(
+        ({ name, failingMs }) => `its ${name} probe may fail for ${formatMs(failingMs)}`,
+      );
+      return `${killedLoading.pod} was stopped while loading; ${limits.join(', and ')}`;
+    },
+    fix: patientProbes,
+  },
+  {
+    id: 'healthy-servers-stopped',
+    checks: ['topology-converged', 'promotion'],
+    evidence: 'During the fault, servers that it did not target exited with code 0, 137 or 143',
+    explanation: 'Healthy servers that the fault did not target were stopped from outside',
+    matches: (symptoms, context) =>
+      has([...symptoms, ...relatedSymptoms(context)], 'others-killed') &&
+      (!context.hasPassword || 'They require a password, which their probes need too'),
+    fix: {
+      summary:
+        'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state',
+      snippet: snippets.tolerantLiveness,
+      at: ['server-liveness-probe', ...inWorkload],
+    },
+  },
+  ...crashCauses,
+  {
+    id: 'operator-did-not-form',
+    checks,
+    evidence: 'An operator owns the pods, and no node met another',
+    explanation: 'An operator owns the pods and did not join them into a cluster',
+    matches: (symptoms) => {
+      const [symptom] = symptomsOfKind(symptoms, 'operator-did-not-form');
+      return symptom !== undefined && `See its log and the status of ${symptom.owner}`;
+    },
+    fix: {
+      summary: "If forming the cluster is not the operator's job, --form tool does it",
+      snippet: null,
+      at: inWorkload,
+    },
+  },
+] as const satisfies readonly Cause[];

@@ -1,0 +1,80 @@
+import { shell } from '../../../model/verdict/fix.ts';
+import { anySymptom, type Cause } from '../cause.ts';
+
+/** Why a new set-up did not take effect. */
+export const upgradeCauses = [
+  {
+    id: 'change-refused',
+    checks: ['upgrade-accepted'],
+    evidence: 'The API server refused an object of the new set-up',
+    explanation: 'The new set-up cannot be applied over the running one',
+    matches: anySymptom('change-refused'),
+    fix: {
+      summary:
+        'Change what the message names; for an immutable field of a StatefulSet, keep the old value, or plan to recreate it with kubectl delete --cascade=orphan',
+      snippet: shell(
+        'kubectl delete statefulset redis --cascade=orphan # its pods keep running',
+        'kubectl apply -f new.yaml',
+      ),
+      // The message names the object.
+      at: [],
+    },
+  },
+  {
+    id: 'upgrade-hook-failed',
+    checks: ['upgrade-accepted'],
+    evidence: 'Helm reported a failed hook before any rollout was seen',
+    explanation: 'A hook of the new chart failed or did not end, so Helm gave up the upgrade',
+    matches: anySymptom('upgrade-hook-failed'),
+    fix: {
+      summary:
+        "Correct what Helm's message and the hook's last log line name; a pre-upgrade hook runs against the old release, before any new object exists",
+      snippet: null,
+      at: [],
+    },
+  },
+  {
+    id: 'new-password-rejected',
+    checks: ['upgrade-accepted'],
+    evidence: "After the rollout a server rejected the new set-up's password",
+    explanation:
+      'A server does not use the password in the new Secret, so its clients are rejected',
+    matches: anySymptom('new-password-rejected'),
+    fix: {
+      summary:
+        'Roll every workload that reads the Secret, and look for an old password in a configuration or ACL file on the volume',
+      snippet: shell('kubectl rollout restart statefulset redis'),
+      at: [],
+    },
+  },
+  {
+    id: 'workload-broken-by-upgrade',
+    checks: ['upgrade-accepted'],
+    evidence:
+      'A workload without a server was ready before the upgrade, and its new pods crashed or stayed unready while every server was ready',
+    explanation:
+      'A proxy or app does not start in the new set-up; its old pods may hide that until they are replaced',
+    matches: anySymptom('rollout-stuck'),
+    fix: {
+      summary:
+        "Correct what the new pod's log names, in that workload's new configuration or pod template; the report folder has the log",
+      snippet: null,
+      at: [],
+    },
+  },
+  {
+    id: 'service-broken-by-upgrade',
+    checks: ['upgrade-accepted'],
+    evidence:
+      'A Service that reached Redis before the upgrade did not afterwards, while every server was ready',
+    explanation:
+      'In the new set-up a Service no longer leads to the servers, so new connections through it fail',
+    matches: anySymptom('service-broken'),
+    fix: {
+      summary:
+        "In the new set-up, make the Service's selector match the pods' labels, and its targetPort the number or name of the server's container port; if it leads to a proxy, check the proxy too",
+      snippet: null,
+      at: [],
+    },
+  },
+] as const satisfies readonly Cause[];

@@ -1,0 +1,58 @@
+import { inApp } from '../../fixes/advice.ts';
+import { inAppCode } from '../../fixes/shared-advice.ts';
+import { timeoutAdvice } from '../../fixes/timeout-advice.ts';
+import { type Cause, hasFailed, symptomsOfKind } from '../cause.ts';
+
+function stopped(consumer: 'group' | 'subscription'): Cause['matches'] {
+  return (symptoms) => symptomsOfKind(symptoms, 'consumer-stopped')[0]?.consumer === consumer;
+}
+
+const resubscribe = inAppCode(
+  'Subscribe after every reconnect, and send PING with a timeout on that connection, because a subscriber that only reads never notices a dead server',
+);
+
+/** Workers and subscribers that do not resume although Redis has recovered. */
+export const consumerCauses = [
+  {
+    id: 'stream-worker-stopped',
+    checks: ['app-consumers-resume'],
+    evidence: 'A consumer group kept up before the fault, and gets no entry after the recovery',
+    explanation:
+      'Redis has recovered and entries are waiting, but no worker of the group reads them',
+    matches: stopped('group'),
+    fix: {
+      ...timeoutAdvice(
+        "the worker's Redis client",
+        'catch errors inside the XREADGROUP loop and go on, keep a read timeout longer than its BLOCK, and create the group again on NOGROUP',
+      ),
+      at: inApp,
+    },
+  },
+  {
+    id: 'queue-consumers-stuck',
+    checks: ['consumers-resume', 'jobs-processed'],
+    evidence: 'Redis accepted jobs, and the consumers did not take them',
+    explanation: 'Redis accepted jobs, but the consumers of that queue did not take them',
+    matches: stopped('group'),
+    fix: inAppCode(
+      'A blocking read waits for ever on a silent server or a demoted master: give it a client-side timeout, reconnect to the current master and read the pending entries first',
+    ),
+  },
+  {
+    id: 'subscriber-not-resubscribed',
+    checks: ['app-consumers-resume'],
+    evidence: 'A channel had a subscriber throughout before the fault, and lacks it afterwards',
+    explanation: 'A subscription ends with its connection, and the client did not subscribe again',
+    matches: stopped('subscription'),
+    fix: resubscribe,
+  },
+  {
+    id: 'subscriber-not-listening',
+    checks: ['subscribers-resume', 'outage-within-budget'],
+    evidence: 'Redis accepted messages for over 3 s, and the subscriber heard none of them',
+    explanation: 'Redis accepted messages, but the subscriber was not listening',
+    matches: (symptoms, context) =>
+      stopped('subscription')(symptoms, context) || hasFailed(context, 'subscribers-resume'),
+    fix: resubscribe,
+  },
+] as const satisfies readonly Cause[];

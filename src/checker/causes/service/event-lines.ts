@@ -1,0 +1,130 @@
+import type { LineRole, LineSymptom } from '../../../model/application/event-lines/symptoms.ts';
+import { type Advice, inApp } from '../../fixes/advice.ts';
+import { inAppCode } from '../../fixes/shared-advice.ts';
+import { timeoutAdvice } from '../../fixes/timeout-advice.ts';
+import { type Cause, symptomsOfKind } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
+
+function stoodStill(...roles: readonly LineRole[]): Cause['matches'] {
+  return (symptoms) => {
+    const still = symptomsOfKind(symptoms, 'work-stood-still').find(({ role }) =>
+      roles.includes(role),
+    );
+    return still?.afterRelease
+      ? 'It resumed only after the silent master was released, so its real outage may be far longer: a node that is lost does not come back'
+      : still !== undefined;
+  };
+}
+
+type How = Extract<LineSymptom, { kind: 'job-not-done' }>['how'];
+
+function notDone(...hows: readonly How[]): Cause['matches'] {
+  return (symptoms) =>
+    symptomsOfKind(symptoms, 'job-not-done').some(({ how }) => hows.includes(how));
+}
+
+function heldTwice(inFault: boolean): Cause['matches'] {
+  return (symptoms) =>
+    symptomsOfKind(symptoms, 'lock-held-twice').some((one) => one.inFault === inFault);
+}
+
+/** Points the fix at the workload that the lines name, and never at the app in front of it. */
+function inNamedWorkload({ findings, check }: CauseContext, fix: Advice): Advice {
+  const symptoms = findings.flatMap(({ id, symptoms = [] }) => (id === check ? symptoms : []));
+  const [workload] = symptoms.flatMap((one) => ('workload' in one && one.workload) || []);
+  return workload === undefined
+    ? { ...fix, at: [] }
+    : { ...fix, workload: workload.split('/').at(-1) };
+}
+
+const reconnectWorker: Advice = {
+  ...timeoutAdvice(
+    "the worker's Redis client",
+    'let it block for only a few seconds at a time, and keep any read timeout above that, or it can drop a job whose delivery it cuts off',
+  ),
+  at: inApp,
+};
+
+/** What the event lines of the user's own pods show. */
+export const eventLineCauses = [
+  {
+    id: 'worker-stood-still',
+    checks: ['work-resumes'],
+    evidence: 'Redis took writes again and jobs waited, but the worker printed no `done`',
+    explanation: 'Redis took writes again and jobs waited, but the worker finished none',
+    matches: stoodStill('worker'),
+    fix: reconnectWorker,
+    narrow: inNamedWorkload,
+  },
+  {
+    id: 'caller-stood-still',
+    checks: ['work-resumes'],
+    evidence: 'Redis took writes again, but a workload printed no `enqueued` or `acquired`',
+    explanation: 'Redis took writes again, but this workload made no progress',
+    matches: stoodStill('producer', 'contender'),
+    fix: {
+      ...timeoutAdvice('its Redis client', 'a command that timed out may have been applied'),
+      at: inApp,
+    },
+    narrow: inNamedWorkload,
+  },
+  {
+    id: 'jobs-left-waiting',
+    checks: ['jobs-done'],
+    evidence: 'A job is not done, and neither is any later one of its producer',
+    explanation: 'The worker did neither this job nor any later one',
+    matches: notDone('waiting'),
+    fix: reconnectWorker,
+    narrow: inNamedWorkload,
+  },
+  {
+    id: 'job-in-loss-window',
+    checks: ['jobs-done'],
+    evidence: 'With `--loss strict`, a job that was acknowledged inside a loss window is not done',
+    explanation:
+      'The job was acknowledged inside a loss window, so it may never have reached the new master',
+    matches: notDone('in-loss-window'),
+    fix: {
+      summary:
+        'Count a job as enqueued only once WAIT 1 on the same connection confirms a replica, and enqueue it again otherwise, which can run it twice; or accept the window with --loss window',
+      snippet: null,
+      at: [],
+    },
+  },
+  {
+    id: 'job-not-redelivered',
+    checks: ['jobs-done'],
+    evidence:
+      'A job that is outside the loss windows, or was replicated, is not done, though it was started or later ones are done',
+    explanation:
+      'The job was started or passed over, and not finished by the end of the run; the queue may still deliver it again',
+    matches: notDone('started', 'passed-over'),
+    fix: inAppCode(
+      'Keep a job in Redis until it is done, and deliver it again soon after its worker goes silent; it can then run twice, so make it idempotent',
+    ),
+    narrow: inNamedWorkload,
+  },
+  {
+    id: 'lock-granted-twice',
+    checks: ['locks-exclusive'],
+    evidence: 'Two holders of a lock overlap, and none did before the first fault',
+    explanation:
+      'A lock is a key on one master. A second master, or a server that never got the key, grants it again',
+    matches: heldTwice(true),
+    fix: inAppCode(
+      'Use a lock only once WAIT on the same connection confirms that the replicas have it, which pauses grants during a failover; where two holders would do harm, let the resource check a fencing token',
+    ),
+    narrow: inNamedWorkload,
+  },
+  {
+    id: 'lock-not-exclusive',
+    checks: ['locks-exclusive'],
+    evidence: 'Two holders of a lock overlap before the first fault',
+    explanation: 'Holders overlapped before any fault, so the lock or its event lines are wrong',
+    matches: heldTwice(false),
+    fix: inAppCode(
+      'Acquire with SET NX PX and release only your own token; print `released` before the release is sent, and as LEASE_MS only what is left of the lease',
+    ),
+    narrow: inNamedWorkload,
+  },
+] as const satisfies readonly Cause[];

@@ -1,0 +1,245 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
+import { formatMs } from '../../../model/duration.ts';
+import { redisConf } from '../../../model/verdict/fix.ts';
+import { wasSignalled } from '../../availability/terminations.ts';
+import { tooFewMasters } from '../../availability/votes.ts';
+import {
+  type Advice,
+  atSentinelSetting,
+  atSetting,
+  inApp,
+  inWorkload,
+} from '../../fixes/advice.ts';
+import { inAppCode } from '../../fixes/shared-advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { anySymptom, type Cause, has, hasFailed, symptomsOfKind } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
+import { promotedReplicaCauses } from '../topology/promoted-replica.ts';
+import { refusedWith, serverErrorCauses } from './server-errors.ts';
+import { standStillCauses, withDiscovery } from './stand-still.ts';
+
+const checks = ['outage-within-budget'] as const;
+
+function persistentErrors(by: 'silence' | 'replica'): Cause['matches'] {
+  return (symptoms) => symptomsOfKind(symptoms, 'persistent-errors')[0]?.by === by;
+}
+
+function appRestarted(bySignal: boolean): Cause['matches'] {
+  return (_, { app }) =>
+    app?.kind === 'restarted' &&
+    wasSignalled(app.exitCode) === bySignal &&
+    `${app.pod} exited with code ${app.exitCode ?? 'unknown'}`;
+}
+
+const discoverMaster =
+  "Configure the app's client to discover the current master, and to refresh that after an error";
+
+const reconnectOnReadOnly = inAppCode(
+  'Connect through an address that leads only to the master, and reconnect on READONLY',
+);
+
+const spareReplica: Advice = {
+  summary:
+    'Keep min-replicas-to-write below the number of replicas (NOREPLICAS): add a replica, or lower it',
+  snippet: redisConf('# needs two replicas for each master', 'min-replicas-to-write 1'),
+  at: atSetting('min-replicas-to-write'),
+};
+
+const lowerTimeout = 'Lower the timeout after which a master counts as down, or raise the budget';
+
+/** Where the servers' own count of errors says what the app meets, only that remedy is left. */
+function byErrors({ frequentErrors }: CauseContext): Advice | null {
+  const names = frequentErrors.map(({ name }) => name);
+  if (names.includes('READONLY')) return reconnectOnReadOnly;
+  return names.includes('MOVED')
+    ? inAppCode('Let the client follow MOVED and refresh its slot map when it gets one')
+    : null;
+}
+
+/** Why the write outage exceeded its budget. */
+export const outageCauses = [
+  {
+    id: 'app-never-served',
+    checks,
+    evidence: 'No request was acknowledged before the fault',
+    explanation: 'The app acknowledged no request, even before the fault',
+    matches: (_, { findings }) =>
+      findings.some(
+        ({ id, symptoms = [] }) =>
+          id === 'load-sufficient' &&
+          symptomsOfKind(symptoms, 'too-few-before')[0]?.acknowledged === 0,
+      ),
+    fix: inAppCode(
+      "Check the app's Redis host and credentials, that its client follows MOVED in a cluster, and that its page shows the number",
+    ),
+  },
+  {
+    id: 'new-master-needs-replica',
+    checks,
+    evidence: 'After the promotion no write was accepted while the victim was down',
+    explanation:
+      'The new master accepts no writes while a member of its shard is missing, so the shard is down for as long as the pod is, however soon a replica takes over',
+    matches: anySymptom('no-writes-while-degraded'),
+    fix: spareReplica,
+  },
+  {
+    id: 'master-needs-replica',
+    checks,
+    evidence: 'The master kept running, and answered NOREPLICAS while its replica was down',
+    explanation:
+      'The master rejects writes while a replica is missing (min-replicas-to-write), so the shard is down for as long as the replica is',
+    matches: anySymptom('no-writes-without-replica'),
+    fix: spareReplica,
+  },
+  {
+    id: 'full-coverage-required',
+    checks,
+    evidence:
+      'A whole shard was down, a majority of the masters was left, and they reported cluster_state:fail',
+    explanation:
+      'The shards that still had their masters stopped too: cluster-require-full-coverage is yes, which is the default',
+    matches: (_, { fault, clusterDown }) =>
+      fault !== null &&
+      traitsOf(fault.name).class === 'shard' &&
+      clusterDown &&
+      tooFewMasters(fault) === null,
+    fix: {
+      summary: 'Set cluster-require-full-coverage no, so that the other shards keep serving',
+      snippet: redisConf('cluster-require-full-coverage no'),
+      at: atSetting('cluster-require-full-coverage'),
+    },
+  },
+  {
+    id: 'no-promotion',
+    checks,
+    evidence: 'The promotion check failed for the same fault',
+    explanation: 'No replica was promoted, so writes had to wait for the pod to come back',
+    matches: (_, context) => hasFailed(context, 'promotion'),
+    fix: {
+      summary: 'Apply the fix of the failed promotion check, of which this outage is the result',
+      snippet: null,
+      at: [],
+    },
+  },
+  {
+    id: 'slow-prestop-hook',
+    checks,
+    evidence:
+      'The victim has a preStop hook, writes stopped over 2 s before it exited, and the rest of the outage was within the budget',
+    explanation:
+      'Writes stopped long before the old master exited: its preStop hook blocks clients and waits, which makes the outage longer than a crash would',
+    matches: anySymptom('outage-before-exit'),
+    fix: {
+      summary:
+        'Let the preStop hook request a failover instead of only waiting, as in the shipped cluster-handover.yaml and sentinel-handover.yaml, or remove it; --beside process-kill compares a stop with the hook and one without',
+      snippet: null,
+      at: ['server-pre-stop-hook', ...inWorkload],
+      inVictim: true,
+    },
+  },
+  {
+    id: 'slow-failure-detection',
+    checks,
+    evidence: "Detecting the master's failure alone took longer than --outage-budget",
+    explanation: "The master's failure was detected too late for the outage budget",
+    matches: (_, { detectionMs, outageBudgetMs, fault }) =>
+      detectionMs !== null &&
+      outageBudgetMs !== null &&
+      detectionMs > outageBudgetMs &&
+      `Detection took ${formatMs(detectionMs)} (${fault?.expectation.sentinels ? 'down-after-milliseconds' : 'cluster-node-timeout'})`,
+    fix: {
+      summary: lowerTimeout,
+      snippet: snippets.lowerNodeTimeout,
+      at: atSetting('cluster-node-timeout'),
+      withSentinels: {
+        summary: lowerTimeout,
+        snippet: snippets.lowerDownAfter,
+        at: atSentinelSetting('down-after-milliseconds'),
+      },
+    },
+  },
+  {
+    id: 'app-requests-hang',
+    checks,
+    evidence: 'After Redis recovered, a share of the requests keeps getting no answer',
+    explanation: 'Redis recovered, but some requests to the app still get no answer',
+    matches: persistentErrors('silence'),
+    fix: inAppCode(
+      "Give the app's client a command timeout, and do not let it queue commands without limit while it is disconnected",
+    ),
+  },
+  {
+    id: 'app-writes-to-replica',
+    checks: [...checks, 'topology-formed'],
+    evidence:
+      'A share of the requests keeps failing, and the app or Redis reports READONLY for them',
+    explanation: "Some of the app's connections lead to a replica, which rejects writes (READONLY)",
+    matches: (symptoms, context) =>
+      persistentErrors('replica')(symptoms, context) ||
+      (has(symptoms, 'persistent-errors', 'requests-refused') &&
+        refusedWith('READONLY')(symptoms, context)),
+    fix: reconnectOnReadOnly,
+  },
+  ...promotedReplicaCauses,
+  ...serverErrorCauses,
+  {
+    id: 'app-restarted',
+    checks,
+    evidence: 'During the fault a container of the app restarted with exit code 0, 137 or 143',
+    explanation: "The app's own pods were restarted during the fault",
+    matches: appRestarted(true),
+    fix: {
+      summary: "Check the app's liveness probe: it must not fail while Redis fails over",
+      snippet: snippets.appProbe('liveness'),
+      at: ['app-liveness-probe', ...inApp],
+    },
+  },
+  {
+    id: 'app-crashed',
+    checks,
+    evidence: 'During the fault a container of the app restarted with another exit code',
+    explanation: "The app's own pods crashed during the fault",
+    matches: appRestarted(false),
+    fix: inAppCode('An error from Redis should fail one request, not the whole process'),
+  },
+  {
+    id: 'app-not-ready',
+    checks,
+    evidence: "The app's Service had no endpoint for at least half of the outage",
+    explanation: 'No pod of the app was ready, so its Service had nowhere to send requests',
+    matches: (_, { app }) => app?.kind === 'out-of-service' && `That lasted ${formatMs(app.forMs)}`,
+    fix: {
+      summary: "Check the app's readiness probe: it must not fail on every pod when Redis does",
+      snippet: snippets.appProbe('readiness'),
+      at: ['app-readiness-probe', ...inApp],
+    },
+  },
+  ...standStillCauses,
+  {
+    id: 'app-waits-for-old-master',
+    checks,
+    evidence: 'The new master accepted writes, and the app served none until the victim was back',
+    explanation:
+      'A replica took over and accepted writes, but the app served no request until the lost server was back',
+    matches: anySymptom('outage-until-return'),
+    fix: inAppCode(`${discoverMaster}; if it uses WAIT, the new master needs a replica too`),
+    narrow: (context) => byErrors(context) ?? withDiscovery(context),
+  },
+  {
+    id: 'app-never-recovers',
+    checks,
+    evidence: 'A master accepted writes again, and the app kept failing until the load ended',
+    explanation: 'A master accepted writes again, but the app did not recover',
+    matches: anySymptom('outage-after-return'),
+    fix: inAppCode(`${discoverMaster}; it must also keep reconnecting`),
+    narrow: (context) =>
+      byErrors(context) ??
+      withDiscovery(context) ??
+      // A single server has no other master to discover.
+      (context.fault?.expectation.nodeCount === 1
+        ? inAppCode(
+            "Let the app's client keep reconnecting, and look the host name up again each time",
+          )
+        : null),
+  },
+] as const satisfies readonly Cause[];

@@ -1,0 +1,78 @@
+import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
+import type { Advice } from '../../fixes/advice.ts';
+import { timeoutAdvice } from '../../fixes/timeout-advice.ts';
+import { type Cause, symptomsOfKind } from '../cause.ts';
+import { undecidedText } from './stand-still.ts';
+
+function recovered(how: ProbeSymptom['recovered']): Cause['matches'] {
+  return (symptoms, context) => {
+    const [symptom] = symptomsOfKind(symptoms, 'probe-outage');
+    if (symptom?.recovered !== how) return false;
+    const { probe, lastError } = symptom;
+    const seen =
+      lastError === null
+        ? `A try of probe ${probe} hung, and then succeeded`
+        : `Last error of probe ${probe}: ${lastError.endsWith('.') ? lastError.slice(0, -1) : lastError}`;
+    return `${seen}${undecidedText(context)}`;
+  };
+}
+
+/** It has no place: the workload that a probe reaches may only be waiting for another one. */
+function advice(summary: string): Advice {
+  return { summary, snippet: null, at: [] };
+}
+
+const clients = 'each Redis client behind the probe, those of workers too,';
+
+/** Probes that stay out for too long. Their tries show when that happened, but not where. */
+export const probeCauses = [
+  {
+    id: 'probe-needs-redis',
+    checks: ['probe-recovers'],
+    evidence: "A probe recovered with Redis, whose outage exceeded the probe's own budget",
+    explanation: "The probe was out while Redis was, and that is longer than the probe's budget",
+    matches: recovered('with-redis'),
+    fix: advice(
+      'If this must work without Redis, give each command a short timeout and fall back on an error; if not, give the probe a budget that covers a failover',
+    ),
+  },
+  {
+    id: 'probe-waited-for-old-master',
+    checks: ['probe-recovers'],
+    evidence: 'A probe stayed out after the promotion, until the silent master was released',
+    explanation:
+      'A new master took writes, but the probe recovered only when the silent one was released; a node that is lost does not come back',
+    matches: recovered('at-release'),
+    fix: timeoutAdvice(clients),
+  },
+  {
+    id: 'probe-fails-intermittently',
+    checks: ['probe-recovers'],
+    evidence: 'A probe kept failing between successes, beyond its budget',
+    explanation:
+      'Redis took writes, but some tries kept failing, as when only some pods or pooled connections have recovered',
+    matches: recovered('partly'),
+    fix: advice(
+      'Compare the logs of the pods behind the probe; each connection must be replaced after a timeout or READONLY, and then reach the current master',
+    ),
+  },
+  {
+    id: 'probe-not-recovered',
+    checks: ['probe-recovers'],
+    evidence: 'A probe had not succeeded again when the watch ended',
+    explanation: 'The probe did not succeed again while it was watched',
+    matches: recovered('never'),
+    fix: timeoutAdvice(clients, 'the process that gives this error must outlive a Redis error'),
+  },
+  {
+    id: 'probe-recovered-late',
+    checks: ['probe-recovers'],
+    evidence: 'A probe succeeded again, but after its budget',
+    explanation: 'The probe succeeded again, but too late',
+    matches: recovered('late'),
+    fix: timeoutAdvice(
+      clients,
+      'check whether their pods restarted, and if this outage is acceptable, give the probe its own budget',
+    ),
+  },
+] as const satisfies readonly Cause[];

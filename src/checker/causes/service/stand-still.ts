@@ -1,0 +1,87 @@
+import { type Advice, inApp } from '../../fixes/advice.ts';
+import { timeoutAdvice } from '../../fixes/timeout-advice.ts';
+import type { Cause } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
+
+const checkDiscovery = 'check that it discovers the master';
+
+const whatDecides =
+  'a --probe for each workload, or event lines from the workers, would show which one stood still';
+
+/** It asks for a probe only where a workload has neither one nor event lines. */
+function nextStep({ libraryUsers = [], probedWorkloads = [], findings }: CauseContext): string {
+  const workers = findings.flatMap(({ subjects = [] }) =>
+    subjects.filter(({ kind }) => kind === 'worker'),
+  );
+  const watched = new Set([...probedWorkloads, ...workers.map(({ name }) => name)]);
+  if (watched.size === 0) return whatDecides;
+  const others = new Set(
+    libraryUsers.map(({ workload }) => workload).filter((name) => !watched.has(name)),
+  );
+  return others.size === 0
+    ? 'the outages and logs of the workloads, side by side, may show which one stood still'
+    : `a --probe or event lines for ${[...others].join(', ')} would show which one stood still`;
+}
+
+/** For an app that already asks the Sentinels, in place of the advice to do so. */
+export function withDiscovery({ standStill }: CauseContext): Advice | null {
+  return standStill?.asksSentinels
+    ? { ...timeoutAdvice("the app's client", 'it already asks the Sentinels'), at: inApp }
+    : null;
+}
+
+/** A sentence for a cause that names no workload, where several may have stood still. */
+export function undecidedText(context: CauseContext): string {
+  const { standStill } = context;
+  return standStill?.where === 'undecided'
+    ? `. The connections do not single out a workload (${standStill.text}); ${nextStep(context)}`
+    : '';
+}
+
+/** Of several workloads that use Redis, the one that stood still need not be the one in front. */
+export const standStillCauses = [
+  {
+    id: 'workload-reconnected-late',
+    checks: ['outage-within-budget', 'probe-recovers'],
+    evidence:
+      'Redis was writable in time, and one workload alone had not reached the new master while the outage lasted',
+    explanation: 'One workload was not connected to the new master while the outage lasted',
+    matches: (_, { standStill, check }) =>
+      // The causes of the app's own outage say more about the workload in front.
+      (standStill?.where === 'behind' ||
+        (standStill?.where === 'front' && check === 'probe-recovers')) &&
+      `It is ${standStill.workload} (${standStill.text})`,
+    fix: {
+      ...timeoutAdvice("that workload's Redis client", checkDiscovery),
+      at: ['other-workload'],
+    },
+    narrow: ({ standStill }, fix) => {
+      if (!standStill?.workload) return null;
+      const { workload, asksSentinels } = standStill;
+      const summary = asksSentinels
+        ? `${workload} already asks the Sentinels. ${timeoutAdvice('its Redis client').summary}`
+        : timeoutAdvice(`the Redis client of ${workload}`, checkDiscovery).summary;
+      return { ...fix, summary, workload: workload.slice(workload.indexOf('/') + 1) };
+    },
+  },
+  {
+    id: 'stalled-workload-unknown',
+    checks: ['outage-within-budget'],
+    evidence:
+      'Redis was writable in time, a workload other than the app used the old master, and the connections single out none',
+    explanation:
+      'Redis was writable in time, but the connections do not show whether the app or another workload stood still',
+    matches: (_, { standStill, frequentErrors }) => {
+      if (standStill?.where !== 'undecided') return false;
+      const errors = frequentErrors.map(({ name }) => name).join(' and ');
+      return errors === ''
+        ? standStill.text
+        : `${standStill.text}; the servers often answered ${errors}`;
+    },
+    fix: { summary: `Run again: ${whatDecides}`, snippet: null, at: [] },
+    narrow: (context, fix) => {
+      const step = nextStep(context);
+      return step === whatDecides ? null : { ...fix, summary: `Find the workload: ${step}` };
+    },
+  },
+] as const satisfies readonly Cause[];

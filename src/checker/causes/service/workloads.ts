@@ -1,0 +1,58 @@
+import type { WorkloadSymptom } from '../../../model/application/workload.ts';
+import type { Advice } from '../../fixes/advice.ts';
+import { type Cause, symptomsOfKind } from '../cause.ts';
+
+function wentDown(how: WorkloadSymptom['how']): Cause['matches'] {
+  return (symptoms) => symptomsOfKind(symptoms, 'workload-down')[0]?.how === how;
+}
+
+/** Its place is the workload that the symptom names. */
+function inThatWorkload(summary: string): Advice {
+  return { summary, snippet: null, at: [] };
+}
+
+/** Workloads of the user's that did not survive a fault. */
+export const workloadCauses = [
+  {
+    id: 'job-failed',
+    checks: ['app-survives'],
+    evidence: 'A Job ran at the fault, and Kubernetes marked it as failed',
+    explanation: 'The Job was running when the fault hit, and Kubernetes gave it up',
+    matches: wentDown('job-failed'),
+    fix: inThatWorkload(
+      'If its log shows an error from Redis, reconnect and retry for as long as a failover takes; if the Job may run twice, raise its backoffLimit',
+    ),
+  },
+  {
+    id: 'workload-in-back-off',
+    checks: ['app-survives'],
+    evidence:
+      'A container exited before Redis recovered, and was not started again by the deadline',
+    explanation:
+      'It exited during the fault, and Kubernetes waits longer before each restart, up to minutes. It may well run once it is started',
+    matches: wentDown('back-off'),
+    fix: inThatWorkload(
+      'Retry in the process, also at its start, and keep Redis out of its liveness probe',
+    ),
+  },
+  {
+    id: 'workload-exited',
+    checks: ['app-survives'],
+    evidence: 'A container exited after Redis had recovered, or is never restarted',
+    explanation: 'It ran before the fault, has exited since, and does not stay up again',
+    matches: wentDown('crashing'),
+    fix: inThatWorkload(
+      'See its last lines; it must find the current master at every start, and reconnect after an error',
+    ),
+  },
+  {
+    id: 'workload-not-ready',
+    checks: ['app-survives'],
+    evidence: 'A pod was ready before the fault, and is not at the deadline',
+    explanation: 'Redis has recovered, but the pod is not ready again',
+    matches: wentDown('not-ready'),
+    fix: inThatWorkload(
+      'If its readiness probe uses Redis, give that connection a timeout and reconnect to the current master',
+    ),
+  },
+] as const satisfies readonly Cause[];

@@ -1,0 +1,150 @@
+import { redisConf } from '../../../model/verdict/fix.ts';
+import { atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
+import { rewriteAddress } from '../../fixes/shared-advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { type Cause, firstSymptom, has, symptomsOfKind } from '../cause.ts';
+
+/** Matches the address that a server gives for itself, at the start or after the fault. */
+function ownAddress(pattern: RegExp): Cause['matches'] {
+  return (symptoms, { violations }) =>
+    symptomsOfKind([...symptoms, ...violations], 'own-address').some(({ own }) =>
+      pattern.test(own),
+    );
+}
+
+const inRewrite = {
+  snippet: snippets.rewriteOwnAddress,
+  at: ['address-rewrite', ...inScript],
+  inVictim: true,
+} as const;
+
+/** Wrong addresses in a Redis Cluster. */
+export const addressCauses = [
+  {
+    id: 'no-endpoint-announced',
+    checks: ['topology-formed'],
+    evidence: 'CLUSTER SLOTS has a node without a host',
+    explanation: 'Clients are given no address for a node, so they keep asking the same server',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'clients-astray').some(({ address }) => address.startsWith(':')),
+    fix: {
+      summary:
+        'Set cluster-preferred-endpoint-type to ip, or to hostname together with cluster-announce-hostname',
+      snippet: redisConf('cluster-preferred-endpoint-type ip'),
+      at: atSetting('cluster-preferred-endpoint-type'),
+    },
+  },
+  {
+    id: 'placeholder-address',
+    checks: ['topology-formed', 'ip-rewrite'],
+    evidence: "A node's own address contains $, { or }",
+    explanation:
+      'The start script wrote its placeholder instead of the address, and Redis accepts that',
+    matches: ownAddress(/[{}$]/),
+    fix: {
+      summary: 'Make sure that the variable has its $ and is not in single quotes',
+      ...inRewrite,
+      at: ['setting cluster-announce-ip', ...inRewrite.at],
+    },
+  },
+  {
+    id: 'partial-address-rewrite',
+    checks: ['ip-rewrite'],
+    evidence: "A node's own address has more than four octets",
+    explanation:
+      "The start script's pattern covers only three of the four octets, so the address gets longer with every restart",
+    matches: ownAddress(/^(\d+\.){4,}\d+:/),
+    fix: {
+      summary: 'Replace the whole address up to the port, whatever it looks like',
+      ...inRewrite,
+    },
+  },
+  {
+    id: 'stale-announced-address',
+    checks: ['ip-rewrite', 'topology-converged'],
+    evidence: 'A node gives a wrong address for itself, and its peers list the same one',
+    explanation: 'The pod announces an address that it does not have, and its peers believe it',
+    // Peers learn a new address by themselves, unless the server keeps announcing the old one.
+    matches: (_, { violations }) =>
+      symptomsOfKind(violations, 'peer-address').some(({ node, address }) =>
+        symptomsOfKind(violations, 'own-address').some(
+          ({ pod, own }) => pod === node.pod && own === address,
+        ),
+      ),
+    fix: {
+      summary:
+        'Set cluster-announce-ip anew at each start instead of keeping it from an earlier one',
+      snippet: snippets.announcePodIp,
+      at: ['setting cluster-announce-ip', ...inScript],
+      inVictim: true,
+    },
+  },
+  {
+    id: 'address-not-rewritten',
+    checks: ['ip-rewrite'],
+    evidence: 'A node gives for itself the address that a victim had before the fault',
+    explanation:
+      'No start script puts the new address into nodes.conf: Redis never corrects its own address, and as a master it gives the old one to clients',
+    matches: (_, { violations, fault }) =>
+      symptomsOfKind(violations, 'own-address').some(({ own }) =>
+        fault?.targets.some(({ ip }) => own.startsWith(`${ip}:`)),
+      ),
+    fix: rewriteAddress,
+  },
+  {
+    id: 'all-addresses-rewritten',
+    checks: ['ip-rewrite', 'topology-converged', 'replication-restored', 'one-owner'],
+    evidence: 'A pod lists several other nodes under one wrong address',
+    explanation:
+      "The start script rewrites every node's address, not only the pod's own, so the pod looks for all its peers at one address",
+    matches: (_, { violations }) => {
+      const entries = symptomsOfKind(violations, 'peer-address').map(
+        ({ pod, address }) => `${pod} ${address}`,
+      );
+      return new Set(entries).size < entries.length;
+    },
+    fix: {
+      summary: 'Rewrite only the line of nodes.conf that has the flag myself',
+      ...inRewrite,
+    },
+  },
+  {
+    id: 'all-addresses-changed',
+    checks: ['topology-converged', 'ip-rewrite', 'slots-covered', 'one-owner'],
+    evidence: 'Every pod has a wrong address for a peer, and no node is new',
+    explanation:
+      'All pods got new addresses at once, so every stored peer address is stale and no node can tell the others',
+    matches: (_, { violations, fault }) => {
+      // A peer that no longer exists has no new address.
+      const moved = symptomsOfKind(violations, 'peer-address').filter(
+        ({ right }) => right !== null,
+      );
+      const pods = new Set(moved.map(({ pod }) => pod));
+      const nodes = fault?.expectation.ids.size ?? 0;
+      return nodes > 1 && pods.size >= nodes && !has(violations, 'other-node');
+    },
+    fix: {
+      summary: 'At each start, look the peers up in DNS and introduce them again with CLUSTER MEET',
+      snippet: snippets.meetPeers,
+      at: inScript,
+    },
+  },
+  {
+    id: 'unreachable-announced-address',
+    checks: ['topology-formed', 'ip-rewrite'],
+    evidence:
+      'The address that clients are given for a node does not lead to it, and no node is new',
+    explanation: 'Clients are sent to an address that does not lead to the node',
+    matches: (symptoms, context) =>
+      context.fault === null
+        ? has(symptoms, 'clients-astray', 'own-address')
+        : firstSymptom('clients-astray')(symptoms, context) &&
+          !has(context.violations, 'other-node'),
+    fix: {
+      summary: 'Check cluster-announce-ip, cluster-announce-port and cluster-announce-hostname',
+      snippet: snippets.announcePodIp,
+      // The evidence does not say which of the three is wrong.
+      at: inWorkload,
+    },
+  },
+] as const satisfies readonly Cause[];

@@ -1,0 +1,129 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
+import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import { inWorkload } from '../../fixes/advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { type Cause, has, symptomsOfKind } from '../cause.ts';
+
+const checks = [
+  'identity-kept',
+  'topology-converged',
+  'slots-covered',
+  'replication-restored',
+  'one-owner',
+] as const;
+
+const forgetOldNode = 'for host in $HOSTS; do redis-cli -h "$host" cluster forget "$OLD_ID"; done';
+
+/** Nodes that changed their identity, left the cluster, or disagree about who is a master. */
+export const membershipCauses = [
+  {
+    id: 'volume-deleted',
+    checks: [...checks, 'ip-rewrite'],
+    evidence: 'The fault deleted the claim, and the pod has a new node id',
+    explanation: 'The fault deleted the volume too, so the pod came back as an empty new node',
+    matches: (_, { violations, fault }) =>
+      has(violations, 'other-node') && fault !== null && Boolean(traitsOf(fault.name).takesClaim),
+    fix: {
+      summary:
+        'Introduce the pod to the others (CLUSTER MEET), make it a replica, and remove the old node',
+      snippet: shell(
+        'redis-cli --cluster add-node "$NEW_IP:6379" "$PEER_IP:6379" --cluster-slave --cluster-master-id "$MASTER_ID"',
+        forgetOldNode,
+      ),
+      at: [],
+    },
+  },
+  {
+    id: 'old-node-not-forgotten',
+    checks: [...checks, 'ip-rewrite'],
+    evidence: 'A pod has a new node id, and a node lists more nodes than there are pods',
+    explanation: 'The pod rejoined as a new node, and its old node is still listed as failed',
+    matches: (_, { violations }) =>
+      has(violations, 'other-node') &&
+      symptomsOfKind(violations, 'node-count').some(({ knows, expected }) => knows > expected),
+    fix: {
+      summary: 'Remove the old node from every node (CLUSTER FORGET), within one minute',
+      snippet: shell(forgetOldNode),
+      at: inWorkload,
+      inVictim: true,
+    },
+  },
+  {
+    id: 'nodes-conf-lost-data-kept',
+    checks: [...checks, 'ip-rewrite'],
+    evidence: 'A pod has a new node id, and two masters claim the same slots',
+    explanation:
+      'The pod kept its data and lost nodes.conf, so it came back as a new node that claims the slots of that data: two masters accept writes for them',
+    matches: (_, { violations }) =>
+      has(violations, 'other-node') && has(violations, 'slots-claimed-twice'),
+    fix: {
+      summary:
+        'Put cluster-config-file on the data volume, under a name that does not change with the pod',
+      snippet: snippets.keepNodesConf,
+      at: ['ephemeral-nodes-conf', ...inWorkload],
+      inVictim: true,
+    },
+  },
+  {
+    id: 'nodes-conf-lost',
+    checks: [...checks, 'ip-rewrite'],
+    evidence: 'A pod has a new node id',
+    explanation: 'The pod lost nodes.conf, so it came back as a new node that no other node knows',
+    matches: (_, { violations }) => has(violations, 'other-node'),
+    fix: {
+      summary:
+        'Put cluster-config-file on a volume that outlives the pod, under a name that does not change with the pod, and do not delete it at the start',
+      snippet: snippets.keepNodesConf,
+      at: ['ephemeral-nodes-conf', 'ephemeral-data-volume', ...inWorkload],
+      inVictim: true,
+    },
+  },
+  {
+    id: 'node-removed',
+    checks,
+    evidence: 'A node lists fewer nodes than before, and no node id changed',
+    explanation:
+      'Nodes were removed from the cluster and not added again. Redis never forgets a node by itself',
+    matches: (_, { violations }) =>
+      symptomsOfKind(violations, 'node-count').some(({ knows, expected }) => knows < expected),
+    fix: {
+      summary:
+        'Look for redis-cli --cluster del-node, CLUSTER FORGET or CLUSTER RESET in hooks, scripts, sidecars and operators',
+      snippet: shell("grep -rniE 'del-node|cluster +(forget|reset)' ."),
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'split-brain',
+    checks: ['slots-covered', 'one-owner'],
+    evidence: 'Two masters claim the same slots, or a key has two owners or values',
+    explanation:
+      'Split brain: two masters accept writes for the same keys, so the value that a client gets depends on the pod that it asks',
+    matches: (symptoms) => has(symptoms, 'slots-claimed-twice', 'split-brain'),
+    fix: {
+      summary:
+        'Find the master that the other nodes do not list for those slots, and let its pod keep nodes.conf and never form a cluster of its own',
+      snippet: shell(
+        'for host in $HOSTS; do echo "$host:"; redis-cli -h "$host" cluster nodes | grep master; done',
+      ),
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'password-mismatch',
+    checks,
+    evidence: 'After the fault a server rejects the password that worked before it',
+    explanation:
+      'A server came back with a different password than the others, so clients cannot log in to it',
+    matches: (_, { violations }) =>
+      symptomsOfKind(violations, 'no-answer').some(({ error }) => error?.startsWith('WRONGPASS')),
+    fix: {
+      summary: 'Keep the old password valid until every server and client has the new one',
+      snippet: redisConf(
+        '# in place of requirepass, until the rotation is over',
+        'user default on >OLD_PASSWORD >NEW_PASSWORD ~* &* +@all',
+      ),
+      at: inWorkload,
+    },
+  },
+] as const satisfies readonly Cause[];

@@ -1,0 +1,115 @@
+import { redisConf } from '../../../model/verdict/fix.ts';
+import { allPrioritiesZero, tooFewMasters, tooFewVotes } from '../../availability/votes.ts';
+import {
+  type Advice,
+  atSentinelSetting,
+  atSetting,
+  inWorkload,
+  sentinelWorkload,
+} from '../../fixes/advice.ts';
+import { addReplica } from '../../fixes/shared-advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import type { IndexedFault } from '../../run-index.ts';
+import { anySymptom, type Cause, has, relatedSymptoms } from '../cause.ts';
+import { affectedShards } from '../context.ts';
+
+const checks = ['promotion'] as const;
+
+const leaveTilt: Advice = {
+  summary:
+    'With resolve-hostnames a slow DNS lookup blocks a Sentinel, so check the search domains and upstream servers or announce stable addresses; also check its CPU limit and the disk under sentinel.conf',
+  snippet: snippets.inPodSpec(
+    'dnsConfig: # a full host name then skips the search domains',
+    "  options: [{ name: ndots, value: '2' }]",
+  ),
+  at: sentinelWorkload,
+};
+
+/** Why no replica was promoted. */
+export const promotionCauses = [
+  {
+    id: 'no-replica-in-sync',
+    checks,
+    evidence: "The victim's shard had no replica in sync before the fault",
+    explanation: 'There was no replica in sync to take over',
+    matches: (_, { fault }) => affectedShards(fault).some(({ replicas }) => replicas === 0),
+    fix: addReplica,
+  },
+  {
+    id: 'replica-no-failover',
+    checks,
+    evidence: 'Every replica of the victim has the flag nofailover',
+    explanation:
+      'The replicas are configured never to take over: cluster-replica-no-failover is yes',
+    matches: (_, { fault }) => fault !== null && allNoFailover(fault),
+    fix: {
+      summary: 'Set cluster-replica-no-failover no on at least one replica of each master',
+      snippet: redisConf('cluster-replica-no-failover no'),
+      at: atSetting('cluster-replica-no-failover'),
+    },
+  },
+  {
+    id: 'sentinel-quorum-lost',
+    checks,
+    evidence: 'Fewer Sentinels survived the fault than an election needs',
+    explanation: 'Too few Sentinels were left to elect a leader for the failover',
+    matches: (_, { fault }) => (fault && tooFewVotes(fault)) ?? false,
+    fix: {
+      summary:
+        'Run at least three Sentinels in different pods, with a quorum that the loss of one pod leaves: two of three',
+      snippet: snippets.quorumOfTwo,
+      at: atSentinelSetting('monitor'),
+    },
+  },
+  {
+    id: 'replica-priority-zero',
+    checks,
+    evidence: 'The Sentinels list every replica of the victim with priority 0',
+    explanation: 'No replica may take over: the replica-priority of each is 0',
+    matches: (_, { fault }) => fault !== null && allPrioritiesZero(fault),
+    fix: {
+      summary: 'Give at least one replica a replica-priority above 0',
+      snippet: redisConf('replica-priority 100'),
+      at: atSetting('replica-priority'),
+    },
+  },
+  {
+    id: 'master-majority-lost',
+    checks,
+    evidence: 'The fault left no majority of the masters',
+    explanation: 'Too few masters were left to elect a replica',
+    matches: (_, { fault }) => (fault && tooFewMasters(fault)) ?? false,
+    fix: {
+      summary:
+        'Run at least three masters, and spread them so that one failure leaves most of them',
+      snippet: snippets.spreadOver('node', 'zone'),
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'sentinel-tilt',
+    checks,
+    evidence: 'Sentinels were in TILT mode during the fault, while this machine kept running',
+    explanation:
+      'The Sentinels were repeatedly blocked for seconds. Each time they enter TILT mode and start no failover for 30 s',
+    matches: anySymptom('tilt'),
+    fix: leaveTilt,
+  },
+  {
+    id: 'sentinel-tilt-stale-replica',
+    checks: ['replication-restored'],
+    evidence:
+      'A replication link is down, and the Sentinels were in TILT mode during the same fault',
+    explanation: 'The Sentinels were in TILT mode, in which they reconfigure no replica',
+    matches: (symptoms, context) =>
+      has(symptoms, 'link-down') && has(relatedSymptoms(context), 'tilt'),
+    fix: leaveTilt,
+  },
+] as const satisfies readonly Cause[];
+
+function allNoFailover({ targets, before }: IndexedFault): boolean {
+  const replicas = [...before.views.values()]
+    .flatMap(({ server }) => server?.nodes.find(({ flags }) => flags.includes('myself')) ?? [])
+    .filter(({ masterId }) => targets.some(({ nodeId }) => nodeId !== null && nodeId === masterId));
+  return replicas.length > 0 && replicas.every(({ flags }) => flags.includes('nofailover'));
+}

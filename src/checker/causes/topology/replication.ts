@@ -1,0 +1,213 @@
+import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import type { Symptom } from '../../../model/verdict/symptom.ts';
+import type { WorldState } from '../../../topology/state.ts';
+import { syncRefusal } from '../../diagnostics/server-log.ts';
+import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
+import { addReplica } from '../../fixes/shared-advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { anySymptom, type Cause, checksOfService, has, symptomsOfKind } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
+
+const checks = ['replication-restored'] as const;
+
+function replicasIn({ views }: WorldState) {
+  return [...views.values()]
+    .flatMap(({ server }) => server?.replication ?? [])
+    .filter(({ role }) => role === 'slave');
+}
+
+function syncLines({ diagnosis }: CauseContext): readonly string[] {
+  return diagnosis.syncs.flatMap(({ lines }) => lines);
+}
+
+/** A replica logs a refused login at every attempt, so a log with other failures rules that out. */
+function hasReplicaLog({ diagnosis }: CauseContext): boolean {
+  return diagnosis.syncs.some(({ role, lines }) => role === 'replica' && lines.length > 0);
+}
+
+/** A readiness probe may require the link, so a refused sync explains a replica that is not ready. */
+function isUnreadyWithoutSync(symptoms: readonly Symptom[], { diagnosis }: CauseContext): boolean {
+  const unready = symptomsOfKind(symptoms, 'pod-not-ready').map(({ pod }) => pod);
+  return diagnosis.syncs.some(({ pod, lines }) => unready.includes(pod) && syncRefusal(lines));
+}
+
+const unreplicated = ['lonely-slots', 'lonely-master', 'no-replicas'] as const;
+
+const followMasterByName: Advice = {
+  summary:
+    'Let replicas follow their master by a host name that survives a restart, and let Sentinels replace a master that is gone',
+  snippet: redisConf('replicaof redis-0.redis 6379'),
+  at: ['setting replicaof', ...inWorkload],
+  inCluster: {
+    summary:
+      "Bring the master's pod back with its nodes.conf, and introduce its address with CLUSTER MEET at each start",
+    snippet: snippets.meetPeers,
+    at: inScript,
+  },
+  withSentinels: {
+    summary:
+      'Let each server ask the Sentinels for the master when it starts, and announce a host name by which they can reconfigure it',
+    snippet: snippets.askSentinelsAtStart,
+    at: inScript,
+  },
+};
+
+/** Replicas that are missing or do not replicate. */
+export const replicationCauses = [
+  {
+    id: 'server-listed-twice',
+    checks: [...checks, 'no-ghosts'],
+    evidence: 'A Sentinel lists one pod under two addresses',
+    explanation:
+      'The Sentinels know one server by its host name and by its address, and treat it as two. When they promote it they also make it a replica of itself, and then no server accepts writes',
+    matches: (symptoms, { violations }) =>
+      has(symptoms, 'listed-twice') ||
+      (has(symptoms, 'follows-itself') && has(violations, 'listed-twice')),
+    fix: {
+      summary: "Set replica-announce-ip to the pod's host name, so that it has only one name",
+      snippet: snippets.announceHostName,
+      at: ['setting replica-announce-ip', ...inScript],
+    },
+  },
+  {
+    id: 'replica-of-itself',
+    checks,
+    evidence: 'A server replicates from its own address',
+    explanation:
+      'A server was made a replica of itself, so it accepts no writes and receives no data',
+    matches: anySymptom('follows-itself'),
+    fix: {
+      summary:
+        'The start script must handle the case that the master it is told about is its own pod',
+      snippet: shell(
+        "# SELF is this pod's name or address, in the same form as $master",
+        '[ "$master" = "$SELF" ] || set -- --replicaof "$master" 6379',
+        'exec redis-server /conf/redis.conf "$@"',
+      ),
+      at: inScript,
+    },
+  },
+  {
+    id: 'replica-has-old-master-address',
+    checks,
+    evidence: 'After the fault a replica connects to an address that its master does not have',
+    explanation:
+      "The replica still connects to its master's old address. When both were down together, Redis never tells it the new one",
+    matches: (symptoms, { fault }) => fault !== null && has(symptoms, 'dials-elsewhere'),
+    fix: {
+      summary: "Introduce the master's new address with CLUSTER MEET at each start",
+      snippet: snippets.meetPeers,
+      at: inScript,
+    },
+  },
+  {
+    id: 'replica-follows-missing-master',
+    checks,
+    evidence: "A replica's link is down, and its master's address leads to no live pod",
+    explanation:
+      'The replica connects to an address that no Redis pod has any more, and was not given the new master',
+    matches: (symptoms) => symptomsOfKind(symptoms, 'link-down').some(({ astray }) => astray),
+    fix: followMasterByName,
+  },
+  {
+    id: 'maxclients-reached',
+    checks: [
+      ...checks,
+      ...checksOfService,
+      'topology-formed',
+      'topology-converged',
+      'app-survives',
+      'metrics',
+    ],
+    evidence: 'A server answered "max number of clients reached"',
+    explanation:
+      'The servers are at maxclients, so they reject every new connection, from replicas too',
+    matches: (_, { atMaxClients }) => atMaxClients,
+    fix: {
+      summary: 'Reuse or close connections in the app, or raise maxclients',
+      snippet: redisConf('maxclients 10000'),
+      at: atSetting('maxclients'),
+    },
+  },
+  {
+    id: 'replica-follows-dead-master',
+    checks,
+    evidence: "A replica's link is down, and its master is unreachable",
+    explanation: 'The replica still follows a master that does not answer, and was given no other',
+    matches: (symptoms, { violations }) =>
+      symptomsOfKind(symptoms, 'link-down').some(({ master }) =>
+        symptomsOfKind(violations, 'unreachable').some(
+          ({ server }) => server === (typeof master === 'string' ? master : master.pod),
+        ),
+      ),
+    fix: followMasterByName,
+  },
+  {
+    id: 'replica-cannot-sync',
+    checks: [...checks, 'topology-formed', 'topology-converged'],
+    evidence: "A replica's link to its master stays down",
+    explanation: 'A replica cannot sync from its master, so it cannot replace it',
+    matches: (symptoms, context) => {
+      const isDown =
+        has(symptoms, 'link-down') ||
+        isUnreadyWithoutSync(symptoms, context) ||
+        (has(symptoms, ...unreplicated) &&
+          replicasIn(context.world).some(({ masterLink }) => masterLink === 'down'));
+      if (!isDown) return false;
+      const reason = syncRefusal(syncLines(context));
+      if (reason) return `It ${reason.text}`;
+      return !context.hasPassword || hasReplicaLog(context) || 'The servers require a password';
+    },
+    fix: {
+      summary: "Correct what the replica's log names as the reason why the sync fails",
+      snippet: shell('# in the report folder', "grep -riE 'master|sync' logs"),
+      at: inWorkload,
+      withPassword: {
+        summary:
+          "Set masterauth on every server to the password of requirepass; if it is set, the replica's log says why the sync fails",
+        snippet: snippets.samePassword,
+        at: ['requirepass-without-masterauth', ...inWorkload],
+      },
+    },
+    narrow: (context, { summary, snippet, at }) =>
+      syncRefusal(syncLines(context))?.advice ??
+      (hasReplicaLog(context) ? { summary, snippet, at } : null),
+  },
+  {
+    id: 'no-replicas',
+    checks: ['topology-formed'],
+    evidence: 'A master has no replica, and no replica has its link down',
+    explanation: 'A master has no replica, so nothing can replace it',
+    matches: anySymptom(...unreplicated),
+    fix: addReplica,
+  },
+  {
+    id: 'independent-masters',
+    checks: ['topology-formed'],
+    evidence: 'Several pods of one workload are masters before the fault',
+    explanation: 'The pods are separate Redis servers, not copies of one',
+    matches: anySymptom('too-many-masters'),
+    fix: {
+      summary: 'Connect the servers with replicaof, Sentinels or cluster mode',
+      snippet: redisConf('# on every pod but the first', 'replicaof redis-0.redis 6379'),
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'old-master-not-demoted',
+    checks: [...checks, 'single-master'],
+    evidence: 'There are more masters at the end of the fault than before it',
+    explanation:
+      'Split brain: the old master is not a replica of the new one, so both accept writes, and those of one are lost when it becomes a replica',
+    matches: (symptoms, { violations }) =>
+      has([...symptoms, ...violations], 'too-many-masters') &&
+      !has(symptoms, 'wrote-to-old-master'),
+    fix: {
+      summary:
+        'The start script must ask who the master is now, instead of always starting as master',
+      snippet: snippets.askSentinelsAtStart,
+      at: inScript,
+      inVictim: true,
+    },
+  },
+] as const satisfies readonly Cause[];

@@ -1,0 +1,222 @@
+import { writeFenceCost } from '../../../model/server-facts.ts';
+import { sentinelConf, shell } from '../../../model/verdict/fix.ts';
+import {
+  atSentinelSetting,
+  atSetting,
+  inSentinelScript,
+  inWorkload,
+  sentinelWorkload,
+} from '../../fixes/advice.ts';
+import { routeBySentinels, useHostNames } from '../../fixes/shared-advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { anySymptom, type Cause, has, symptomsOfKind } from '../cause.ts';
+
+/** Sentinels that disagree or list the wrong servers, and clients that do not reach the master. */
+export const sentinelCauses = [
+  {
+    id: 'duplicate-sentinel-id',
+    checks: ['topology-formed', 'sentinels-agree'],
+    evidence: 'Several Sentinels report the same id',
+    explanation:
+      'Several Sentinels have the same id, so each mistakes the others for itself. None can get a majority, and no replica is ever promoted',
+    matches: anySymptom('same-sentinel-id'),
+    fix: {
+      summary: 'Do not copy sentinel myid with the rest of the configuration',
+      snippet: snippets.stableSentinelId,
+      at: atSentinelSetting('myid'),
+    },
+  },
+  {
+    id: 'sentinel-master-names-differ',
+    checks: ['topology-formed'],
+    evidence: 'A Sentinel does not know a master name that another monitors',
+    explanation:
+      'The Sentinels monitor the master under different names, so they do not discover each other and none gets a majority',
+    matches: anySymptom('knows-no-master'),
+    fix: {
+      summary: 'Use the same name in every sentinel monitor',
+      snippet: null,
+      at: atSentinelSetting('monitor'),
+    },
+  },
+  {
+    id: 'sentinels-below-quorum',
+    checks: ['topology-formed'],
+    evidence: 'A Sentinel reaches fewer Sentinels than its quorum',
+    explanation:
+      'The Sentinels reach fewer of each other than their quorum requires, so they can never replace a master',
+    matches: anySymptom('below-quorum'),
+    fix: {
+      summary:
+        'Run at least as many Sentinels as the quorum, allow port 26379 in any NetworkPolicy, and announce addresses that the others can reach',
+      snippet: snippets.quorumOfTwo,
+      at: sentinelWorkload,
+    },
+  },
+  {
+    id: 'sentinel-cannot-reach-master',
+    checks: ['topology-formed'],
+    evidence: 'Before the fault a Sentinel flags its master as down or disconnected',
+    explanation: 'The Sentinels get no valid answer from the master that they monitor',
+    matches: (_, { world, hasPassword }) =>
+      [...world.sentinels.values()]
+        .flatMap(({ sentinel }) => sentinel?.masters ?? [])
+        .some(({ flags }) => flags.includes('s_down') || flags.includes('disconnected')) &&
+      (!hasPassword || 'The servers require a password'),
+    fix: {
+      summary: 'Check the address in sentinel monitor',
+      snippet: snippets.sentinelHostNames,
+      at: atSentinelSetting('monitor'),
+      withPassword: {
+        summary:
+          "Give the Sentinels the servers' password with sentinel auth-pass, and check the address in sentinel monitor",
+        snippet: sentinelConf('# after sentinel monitor', 'sentinel auth-pass mymaster PASSWORD'),
+        at: atSentinelSetting('monitor'),
+      },
+    },
+  },
+  {
+    id: 'sentinel-names-old-address',
+    checks: ['sentinels-agree'],
+    evidence: 'The master that the Sentinels name is no live pod',
+    explanation:
+      'The Sentinels send clients to an address that no Redis pod has any more: they know servers by address, and a recreated pod has a new one',
+    matches: anySymptom('named-astray'),
+    fix: useHostNames,
+  },
+  {
+    id: 'sentinel-failover-missing',
+    checks: ['sentinels-agree'],
+    evidence: 'A Sentinel flags the master s_down, and no replica was promoted during this fault',
+    explanation: 'The Sentinels see that the master is down, and have not replaced it',
+    matches: (symptoms, { promoted }) =>
+      !promoted &&
+      symptomsOfKind(symptoms, 'master-flags').some(({ flags }) => flags.includes('s_down')),
+    fix: {
+      summary:
+        'Ask a Sentinel whether it has a quorum and a replica that it may promote; its log names the reason of a -failover-abort',
+      snippet: shell(
+        'redis-cli -p 26379 sentinel ckquorum mymaster',
+        'redis-cli -p 26379 sentinel replicas mymaster',
+      ),
+      at: sentinelWorkload,
+    },
+  },
+  {
+    id: 'replica-unknown-to-sentinel',
+    checks: ['no-ghosts'],
+    evidence: 'A Sentinel lists fewer live replicas than there are',
+    explanation:
+      'A Sentinel does not know every replica, and never promotes one that it does not know',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'replica-count').some(
+        ({ knows, there, astray }) => knows - astray.length < there,
+      ),
+    fix: {
+      summary:
+        'Let every replica follow the master itself and announce an address of its own, because the Sentinels learn of replicas from the master',
+      snippet: snippets.announceHostName,
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'stale-sentinel-entries',
+    checks: ['no-ghosts'],
+    evidence: 'A Sentinel lists a Sentinel that no longer exists',
+    explanation:
+      'The Sentinels still list a Sentinel that is gone. Stale entries count towards the majority that the next election needs',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'sentinel-count').some(
+        ({ knows, there, astray = [] }) => knows > there || astray.length > 0,
+      ),
+    fix: {
+      summary: 'Give each Sentinel a stable id and name, or each restart leaves an entry behind',
+      snippet: snippets.stableSentinelId,
+      at: ['sentinel myid', ...inSentinelScript],
+    },
+  },
+  {
+    id: 'sentinel-unknown-to-peers',
+    checks: ['no-ghosts'],
+    evidence: 'A Sentinel lists fewer Sentinels than there are',
+    explanation: 'A Sentinel does not know all the others, and an unknown one has no vote',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'sentinel-count').some(({ knows, there }) => knows < there),
+    fix: {
+      summary:
+        'Make sure that all Sentinels monitor the same master and announce reachable addresses',
+      snippet: sentinelConf(
+        '# needs Redis 6.2; each Sentinel announces the name of its own pod',
+        'sentinel resolve-hostnames yes',
+        'sentinel announce-hostnames yes',
+        'sentinel announce-ip sentinel-0.sentinel',
+      ),
+      at: sentinelWorkload,
+    },
+  },
+  {
+    id: 'old-master-not-fenced',
+    checks: ['single-master'],
+    evidence: 'A replaced master acknowledged writes, and min-replicas-to-write is not set',
+    explanation:
+      'Nothing stops a replaced master that does not know it yet, so clients that stay connected to it write data that will be discarded',
+    matches: (symptoms, { unfenced }) => unfenced && has(symptoms, 'wrote-to-old-master'),
+    fix: {
+      summary: `Set min-replicas-to-write, so that a replaced master stops accepting writes; ${writeFenceCost}`,
+      snippet: snippets.fence,
+      at: atSetting('min-replicas-to-write'),
+    },
+  },
+  {
+    id: 'routed-to-old-master',
+    checks: ['endpoint-follows-master'],
+    evidence: "A replaced master acknowledged writes that were sent to the master's address",
+    explanation:
+      'Clients are routed to a master that has been replaced and still reports the master role',
+    matches: anySymptom('wrote-to-old-master'),
+    fix: routeBySentinels,
+  },
+  {
+    id: 'routed-to-non-master',
+    checks: ['endpoint-follows-master'],
+    evidence: "Clients of the master's address reach another server after the failover",
+    explanation:
+      'Clients are routed to a server that is not the master, although all servers and Sentinels agree on the master',
+    matches: anySymptom('routed-to-non-master'),
+    fix: {
+      ...routeBySentinels,
+      summary:
+        'Let the proxy or Service follow the master that the Sentinels name, and close its connections to the old one',
+    },
+  },
+  {
+    id: 'service-selects-replicas',
+    checks: ['endpoint-follows-master'],
+    evidence: "The master's Service has several endpoints",
+    explanation:
+      'The Service selects more pods than the master, so some connections reach a replica, which rejects writes (READONLY)',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'service-astray').some(({ addresses }) => addresses.length > 1),
+    fix: {
+      summary: 'Select only the master, by a label that follows the failover',
+      snippet: snippets.selectMaster,
+      at: ['master-service'],
+    },
+  },
+  {
+    id: 'service-not-updated',
+    checks: ['endpoint-follows-master'],
+    evidence: "The master's Service has no endpoint, or one that is not the master",
+    explanation:
+      'The Service does not lead to the master: the role label on the pods did not follow the failover',
+    matches: anySymptom('service-astray'),
+    fix: {
+      summary:
+        'Check the log of whatever sets the role label, and that its service account may patch every Redis pod',
+      snippet: shell(
+        'kubectl auth can-i patch pod/redis-1 --as system:serviceaccount:NAMESPACE:ACCOUNT',
+      ),
+      at: inWorkload,
+    },
+  },
+] as const satisfies readonly Cause[];

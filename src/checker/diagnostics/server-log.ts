@@ -1,0 +1,144 @@
+/** The reasons that Redis logs when it refuses to start or to sync, each with its own remedy. */
+import { redisConf, sentinelConf } from '../../model/verdict/fix.ts';
+import { type Advice, atSentinelSetting, inConfig, inWorkload } from '../fixes/advice.ts';
+import * as snippets from '../fixes/snippets.ts';
+
+export interface LoggedReason {
+  /** What the log says, as the end of a sentence about the server: `refuses the directive x`. */
+  readonly text: string;
+  readonly advice: Advice;
+}
+
+/** Servers and Sentinels may be in one workload or in two. */
+export const inEitherWorkload = ['server-workload', 'sentinel-workload'] as const;
+
+/** rdb.c; Valkey has the same words. */
+const newerFormat = /Can't handle RDB format version (\d+)/;
+
+function firstMatch(lines: readonly string[], pattern: RegExp): string | undefined {
+  return lines.map((line) => pattern.exec(line)?.[1]).find((match) => match !== undefined);
+}
+
+/** Why a server or Sentinel exited at its start; null when its lines have no known reason. */
+export function startRefusal(lines: readonly string[], isSentinel: boolean): LoggedReason | null {
+  const version = firstMatch(lines, newerFormat);
+  if (version !== undefined) {
+    const summary =
+      'Keep a server version that is at least that of the one which wrote the data; Redis cannot load the files of a newer RDB format, so a downgrade needs an export or an empty volume';
+    return {
+      text: `cannot load its data, which has the newer RDB format ${version}`,
+      advice: { summary, snippet: null, at: inWorkload },
+    };
+  }
+  const path = firstMatch(lines, /can't open config file '([^']*)': No such file/);
+  if (path !== undefined) {
+    const summary = `Mount the configuration at ${path}, or correct that path in the command`;
+    return {
+      text: `does not find its configuration file ${path}`,
+      advice: { summary, snippet: null, at: inEitherWorkload },
+    };
+  }
+  if (lines.some((line) => /Can't resolve instance hostname/.test(line))) {
+    return {
+      text: 'cannot resolve a host name in its configuration',
+      advice: {
+        summary:
+          'Set sentinel resolve-hostnames yes; if it is set, let the start script wait until the name resolves',
+        snippet: sentinelConf('# needs Redis 6.2', 'sentinel resolve-hostnames yes'),
+        at: atSentinelSetting('monitor'),
+      },
+    };
+  }
+  if (lines.some((line) => /Duplicate master name/.test(line))) {
+    return {
+      text: 'finds sentinel monitor twice for one master in its configuration',
+      advice: {
+        summary:
+          'Write each sentinel monitor line once: a start script that appends it must leave alone a file that has it, since the file outlives the container',
+        snippet: null,
+        at: atSentinelSetting('monitor'),
+      },
+    };
+  }
+  // config.c quotes the line that it refuses.
+  const directive = firstMatch(lines, /(?:^|# +)>>> '((?:sentinel )?[\w-]+)/i)?.toLowerCase();
+  if (directive === undefined) return null;
+  return {
+    text: `refuses the directive ${directive}`,
+    advice: {
+      summary: `Correct the name or the arguments of ${directive}, as the log says, or remove it if this version does not have it`,
+      snippet: null,
+      at: [
+        `directive ${directive}`,
+        // A Sentinel may share its pod with a server.
+        ...(isSentinel || directive.startsWith('sentinel ')
+          ? (['sentinel-config', 'sentinel-workload'] as const)
+          : inConfig),
+      ],
+    },
+  };
+}
+
+const needlessPassword = /without any password configured|no password is set/;
+const wrongPassword = /WRONGPASS|invalid password/;
+const missingPassword = /NOAUTH/;
+
+/** Whether a replica's log line says that its master refused its login. */
+export function isLoginRefusal(line: string): boolean {
+  return [needlessPassword, wrongPassword, missingPassword].some((pattern) => pattern.test(line));
+}
+
+/** Why a sync failed, by the lines of the replicas and their masters (replication.c, networking.c). */
+export function syncRefusal(lines: readonly string[]): LoggedReason | null {
+  const hasLine = (pattern: RegExp) => lines.some((line) => pattern.test(line));
+  if (hasLine(needlessPassword)) {
+    return {
+      text: 'sends a password, and its master has none',
+      advice: {
+        summary: 'Set requirepass on every server to the password of masterauth, or remove both',
+        snippet: snippets.samePassword,
+        at: inConfig,
+      },
+    };
+  }
+  if (hasLine(wrongPassword)) {
+    return {
+      text: 'sends a password that its master rejects',
+      advice: {
+        summary:
+          "Give masterauth the master's password on every server, and masteruser its user if that is not default",
+        snippet: snippets.samePassword,
+        at: ['directive masterauth', ...inConfig],
+      },
+    };
+  }
+  if (hasLine(missingPassword)) {
+    return {
+      text: 'does not log in to its master, which requires a password',
+      advice: {
+        summary: 'Set masterauth on every server to the password of requirepass',
+        snippet: snippets.samePassword,
+        at: ['requirepass-without-masterauth', ...inWorkload],
+      },
+    };
+  }
+  if (hasLine(/output buffer limits/)) {
+    return {
+      text: 'is disconnected by its master for exceeding the output buffer limit',
+      advice: {
+        summary: 'Raise the output buffer limit for replicas above the writes during a full sync',
+        snippet: redisConf('client-output-buffer-limit replica 1gb 512mb 120'),
+        at: ['directive client-output-buffer-limit', ...inConfig],
+      },
+    };
+  }
+  if (!hasLine(newerFormat)) return null;
+  return {
+    text: 'cannot load the newer RDB format of its master',
+    advice: {
+      summary: 'Let no replica run an older server version than its master',
+      snippet: null,
+      at: inWorkload,
+    },
+  };
+}

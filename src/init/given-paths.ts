@@ -1,0 +1,54 @@
+import { existsSync } from 'node:fs';
+import { isAbsolute, relative, resolve } from 'node:path';
+import { UsageError } from '../model/errors.ts';
+import type { PlanValues } from '../plan/plan-values.ts';
+
+/** The settings with paths as a checkout has them, and the files and folders among them. */
+export function withCheckedPaths(
+  root: string,
+  given: PlanValues,
+): { readonly values: PlanValues; readonly paths: readonly string[] } {
+  const paths: string[] = [];
+  const local = (flag: string, path: string, existing = path) => {
+    const fromRoot = (one: string) => relative(root, resolve(root, one)) || '.';
+    if (!isInside(fromRoot(path))) {
+      throw new UsageError(`${flag} ${path}: outside the repository, so no workflow can read it`);
+    }
+    if (!existsSync(resolve(root, existing))) {
+      throw new UsageError(`${flag} ${path}: there is no such file or folder`);
+    }
+    paths.push(fromRoot(existing));
+    return asArgument(fromRoot(path));
+  };
+  const exists = (path: string) => existsSync(resolve(root, path));
+  const beforeGlob = (path: string) => (exists(path) ? path : path.replace(/[^/]*[*?[{].*/, ''));
+  const { manifests, chart, repo, values: files } = given;
+  const isRemote =
+    chart !== undefined &&
+    (repo !== undefined || (!exists(chart) && /^[a-z+]+:\/\/|^\w[\w.-]*\/\w[\w.-]*$/.test(chart)));
+  if (isRemote && repo === undefined && !chart.includes('://')) {
+    throw new UsageError(
+      `--chart ${chart}: there is no such folder, and a workflow knows no Helm repository by name; give --chart NAME --repo URL`,
+    );
+  }
+  const values: PlanValues = {
+    ...given,
+    ...(manifests !== undefined && {
+      manifests: manifests
+        .split('\n')
+        .map((path) => local('--manifests', path, beforeGlob(path)))
+        .join('\n'),
+    }),
+    ...(chart !== undefined && !isRemote && { chart: local('--chart', chart) }),
+    ...(files !== undefined && { values: files.map((path) => local('--values', path)) }),
+  };
+  return { values, paths };
+}
+
+function isInside(path: string): boolean {
+  return !isAbsolute(path) && path.split('/')[0] !== '..';
+}
+
+export function asArgument(path: string): string {
+  return path.startsWith('-') ? `./${path}` : path;
+}

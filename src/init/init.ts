@@ -1,0 +1,157 @@
+import { UsageError } from '../model/errors.ts';
+import { toolRepository } from '../model/repository.ts';
+import { checkConsistency } from '../plan/consistency.ts';
+import type { PlanSource } from '../plan/plan-source.ts';
+import { toolVersion } from '../platform/tool-version.ts';
+import { type Choice, choicesOf, listLines, obstacleOf, splitChoice } from './choice.ts';
+import { withCheckedPaths } from './given-paths.ts';
+import { type InitResult, skippedLines, type WrittenPlan } from './init-text.ts';
+import { requireAbsent, writeNew } from './new-files.ts';
+import { type CheckPlan, type CompletedPlan, completePlan } from './plan/complete-plan.ts';
+import { namedPlanPath, planPath, planText } from './plan/plan-file.ts';
+import { repositoryFiles, requireRepositoryRoot } from './repository-files.ts';
+import { findCandidates, isBelow } from './search/candidates.ts';
+import { requiredCheck, workflowPath, workflowText } from './workflow-file.ts';
+
+export interface InitOptions {
+  /** The source as the flags name it; without one, the repository is searched. */
+  readonly flags: PlanSource;
+  /** What the workflow `uses`; null for this release. */
+  readonly action: string | null;
+  /** Whether several set-ups get a plan each, instead of being listed. */
+  readonly all?: boolean;
+  readonly checkPlan: CheckPlan;
+}
+
+interface Planned {
+  readonly choice: Choice;
+  readonly plan: CompletedPlan;
+}
+
+const actionReference = /^(\.\/[\w./-]*|[\w.-]+\/[\w./-]+@[\w./-]+)$/;
+
+/**
+ * Writes a checked plan and a pull-request workflow for the Redis in the repository at `root`. A
+ * plan that needs something from the user is written too, and the result says what.
+ * @throws UsageError, with nothing written, when one of the files exists or the set-up is not clear
+ */
+export async function init(
+  root: string,
+  options: InitOptions,
+  signal: AbortSignal,
+): Promise<InitResult> {
+  const action = options.action ?? `${toolRepository}@v${toolVersion}`;
+  if (!actionReference.test(action)) {
+    throw new UsageError(
+      `--action: expected OWNER/REPO@REF or ./PATH, got ${JSON.stringify(action)}`,
+    );
+  }
+  requireRepositoryRoot(root);
+  for (const path of [planPath, workflowPath]) requireAbsent(root, path);
+  const { planned, invalid, skipped } = await planRepository(root, options, signal);
+  const names = uniqueNames(planned.map(({ choice }) => choice.name));
+  const files = planned.map((one, index) => {
+    const name = names[index] ?? one.choice.name;
+    const path = planned.length === 1 ? planPath : namedPlanPath(name);
+    return { ...one, name, path };
+  });
+  const texts = {
+    ...Object.fromEntries(
+      files.map(({ path, plan }) => [path, planText(path, plan.values, plan.comments)]),
+    ),
+    [workflowPath]: workflowText(action, files),
+  };
+  signal.throwIfAborted();
+  writeNew(root, texts);
+  const plans = files.map(({ name, path, choice, plan: { status, problem, notes } }) => ({
+    name,
+    path,
+    found: choice.found,
+    status,
+    problem,
+    notes,
+  }));
+  const advice = planned.flatMap(({ choice }) => choice.advice);
+  return {
+    found: plans.map(({ found }) => found).join('; '),
+    plans,
+    invalid,
+    skipped,
+    written: Object.keys(texts),
+    next: [...new Set(advice), ...nextSteps(plans, options.action === null ? action : null)],
+  };
+}
+
+/** @throws UsageError without a set-up, and with the list where the user has to choose */
+async function planRepository(
+  root: string,
+  { flags, all = false, checkPlan }: InitOptions,
+  signal: AbortSignal,
+): Promise<Pick<InitResult, 'invalid' | 'skipped'> & { readonly planned: readonly Planned[] }> {
+  const search = await findCandidates(root, await repositoryFiles(root, signal), signal);
+  const isSearched = (flags.values.manifests ?? flags.values.chart) === undefined;
+  const named = isSearched ? ['.'] : withCheckedPaths(root, flags.values).paths;
+  const isNamed = ({ file }: { readonly file: string }) =>
+    named.some((path) => file === path || isBelow(file, path));
+  const invalid = search.invalid.filter(isNamed).map(({ message }) => message);
+  const skipped = search.unsupported
+    .filter(isNamed)
+    .map(({ file, description }) => `${file}: ${description}`);
+  const refusal = (lines: readonly string[]) =>
+    new UsageError([...lines, ...skippedLines({ invalid, skipped })].join('\n'));
+  const planned: Planned[] = [];
+  const planEach = async (choices: readonly Choice[]): Promise<void> => {
+    if (choices.length > 1 && !all) throw refusal(listLines(choices));
+    for (const choice of choices) {
+      const obstacle = isSearched ? await obstacleOf(root, choice) : null;
+      if (obstacle !== null) {
+        skipped.push(obstacle);
+        continue;
+      }
+      const { values } = withCheckedPaths(root, choice.source);
+      checkConsistency({ ...values, onlyRedis: true }, flags.origins);
+      const plan = await completePlan(root, values, checkPlan, signal);
+      const parts = splitChoice(choice, plan.setups ?? []);
+      if (parts === null) planned.push({ choice, plan });
+      else await planEach(parts);
+    }
+  };
+  await planEach(choicesOf(root, flags.values, search));
+  if (planned.length > 0) return { planned, invalid, skipped };
+  throw refusal([
+    skipped.length > 0
+      ? 'init: found no Redis or Valkey server that can be tested; if there is one, name it with --manifests PATH or --chart CHART'
+      : 'init: found no manifests, kustomization, chart or release with Redis here; name yours with --manifests PATH or --chart CHART',
+  ]);
+}
+
+function uniqueNames(names: readonly string[]): string[] {
+  const taken = new Set<string>();
+  for (const name of names) {
+    let unique = name;
+    for (let count = 2; taken.has(unique); count++) unique = `${name}-${count}`;
+    taken.add(unique);
+  }
+  return [...taken];
+}
+
+/** @param defaultAction the reference in the workflow, unless the user gave it */
+function nextSteps(plans: readonly WrittenPlan[], defaultAction: string | null): string[] {
+  const example = (plans.find(({ status }) => status === 'accepted') ?? plans[0])?.path;
+  const open = plans.flatMap(({ status, path }) => {
+    if (status === 'accepted') return [];
+    const first =
+      status === 'refused' ? 'Supply what is named above, then' : 'Where it can be rendered,';
+    return `${first} check the plan: redis-k8s-chaos plan ${path}`;
+  });
+  return [
+    ...open,
+    `Find known mistakes: redis-k8s-chaos lint ${example}`,
+    `Try it: redis-k8s-chaos run ${example}`,
+    ...(defaultAction === null
+      ? []
+      : [`In the workflow, replace ${defaultAction} by the repository and commit that you trust.`]),
+    `Commit ${plans.length === 1 ? 'both' : 'these'} files and open a pull request.`,
+    `To block pull requests that fail, require the check ${requiredCheck} in the branch's rules.`,
+  ];
+}

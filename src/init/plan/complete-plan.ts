@@ -1,0 +1,202 @@
+/** From a source to a plan that `plan` accepts, or to what the user has to supply. */
+import { join, resolve } from 'node:path';
+import { fetchChart, withDependencies } from '../../kube/helm/chart-source.ts';
+import { objectName } from '../../kube/manifest-source.ts';
+import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Plan } from '../../model/plan.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import type { PlanValues } from '../../plan/plan-values.ts';
+import { pathKind } from '../../platform/files.ts';
+import { findOnPath } from '../../platform/find-on-path.ts';
+import { type DeclaredSetup, separateSetups } from '../../source/parts/declared-setups.ts';
+import { serverWorkloads } from '../../source/parts/workloads.ts';
+import { planFrom } from '../../source/plan-from.ts';
+import { renderChart } from '../../source/render/chart.ts';
+import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
+import { selectionRemarks } from '../../source/select/plan-selection.ts';
+import { objectsOf, type Source } from '../../source/source.ts';
+import { whereOf } from '../../source/target/where.ts';
+import { isOperatorResource } from '../search/signs.ts';
+import { cachePolicy } from './cache.ts';
+import { findPlaceholders, placeholder, type Render } from './placeholders.ts';
+import type { Comments } from './plan-file.ts';
+
+export interface CompletedPlan {
+  readonly values: PlanValues;
+  /** Why a setting is there. */
+  readonly comments: Comments;
+  /** What `plan` says: `unchecked` where a program or the network is missing. */
+  readonly status: 'accepted' | 'refused' | 'unchecked';
+  /** What to supply, or why it could not be checked. */
+  readonly problem: string | null;
+  /** What was chosen and left out, and warnings; one line each. */
+  readonly notes: readonly string[];
+  /** Where the source has several set-ups and the plan selects none. */
+  readonly setups?: readonly DeclaredSetup[];
+}
+
+/** Says what `plan` would: it throws a UsageError for what a run refuses. */
+export type CheckPlan = (
+  plan: Plan,
+  signal: AbortSignal,
+) => Promise<{ readonly warnings: readonly string[] }>;
+
+type Draft = Pick<CompletedPlan, 'values' | 'comments' | 'notes'>;
+
+/** Renders the source, adds the settings that its objects call for, and checks the result. */
+export async function completePlan(
+  root: string,
+  source: PlanValues,
+  checkPlan: CheckPlan,
+  signal: AbortSignal,
+): Promise<CompletedPlan> {
+  let draft: Draft = {
+    values: { ...source, onlyRedis: true },
+    comments: {
+      onlyRedis: 'Deploys Redis and what it depends on; setup.include brings other objects back.',
+      ...(source.set && { set: 'Switches on Redis, which the chart leaves off by default.' }),
+    },
+    notes: (source.set ?? []).map((one) => `Redis is off by default, so the plan sets ${one}`),
+  };
+  // The workflow runs it on kind.
+  const planOf = (values: PlanValues) =>
+    planFrom(null, { values: located(root, values), origins: {} }, 'kind', signal);
+  const read = async (): Promise<Source | UsageError> => {
+    const plan = await planOf(draft.values);
+    return objectsOf(plan, await whereOf(plan, 'r0', signal), { signal }).catch(usageError);
+  };
+  try {
+    let rendered = await read();
+    if (rendered instanceof UsageError && source.chart !== undefined) {
+      const render = renderer(await planOf(draft.values), signal);
+      const { keys, problem } = await findPlaceholders(located(root, source), rendered, render);
+      draft = withPlaceholders(draft, keys);
+      if (problem !== null) return { ...draft, status: 'refused', problem };
+      rendered = await read();
+    }
+    if (rendered instanceof UsageError) throw rendered;
+    const { objects } = rendered;
+    const { redis } = serverWorkloads(objects, source.selector ?? null);
+    const resource = redis.length === 0 ? objects.find(isOperatorResource) : undefined;
+    draft = withNotes(draft, selectionRemarks(rendered.remarks));
+    if (resource) return { ...draft, status: 'refused', problem: operatorProblem(resource) };
+    draft = withLoss(withNodes(draft, objects), cachePolicy(objects, redis));
+    const checked = await checkPlan(await planOf(draft.values), signal).catch(usageError);
+    if (checked instanceof UsageError) {
+      const isAmbiguous = checked.message.includes('separate Redis set-ups');
+      const setups = isAmbiguous && { setups: separateSetups(objects) };
+      return { ...draft, status: 'refused', problem: checked.message, ...setups };
+    }
+    const warnings = checked.warnings.map((warning) => `warning: ${warning}`);
+    return { ...withNotes(draft, warnings), status: 'accepted', problem: null };
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof UsageError || error instanceof InfrastructureError)) throw error;
+    const status = error instanceof UsageError ? 'refused' : 'unchecked';
+    return { ...draft, status, problem: error.message };
+  }
+}
+
+function usageError(error: unknown): UsageError {
+  if (error instanceof UsageError) return error;
+  throw error;
+}
+
+/** A plan's paths start at the working directory, which need not be the repository's root. */
+function located(root: string, values: PlanValues): PlanValues {
+  if (resolve(root) === process.cwd()) return values;
+  const { manifests, chart, repo, values: files } = values;
+  const at = (path: string) => resolve(root, path);
+  return {
+    ...values,
+    ...(manifests && { manifests: manifests.split('\n').map(at).join('\n') }),
+    ...(chart && repo === undefined && !chart.includes('://') && { chart: at(chart) }),
+    ...(files && { values: files.map(at) }),
+  };
+}
+
+/** Renders the plan's chart again and again, but downloads a folder's dependencies only once. */
+function renderer(plan: Plan, signal: AbortSignal): Render {
+  const path = plan.setup.chart ?? '';
+  const prepare = async () => {
+    const where = await whereOf(plan, 'r0', signal);
+    const program = await findOnPath('helm', process.env);
+    const isFolder = (await pathKind(path)) === 'folder';
+    if (!isFolder || program === null || (await pathKind(join(path, 'charts'))) !== 'missing') {
+      return { where, fetched: null };
+    }
+    const helm = { path: program, env: process.env, signal };
+    const chart = await fetchChart(helm, { chart: path });
+    return { where, fetched: await withDependencies(helm, chart, { chart: path }) };
+  };
+  let prepared: ReturnType<typeof prepare> | undefined;
+  return async (setString) => {
+    prepared ??= prepare();
+    const { where, fetched } = await prepared;
+    const setup = { ...plan.setup, setString };
+    const { namespace, capabilities } = where;
+    const chart = fetched
+      ? await renderChart({ ...setup, path, namespace, capabilities, fetched }, { signal })
+      : undefined;
+    return (await objectsOf({ ...plan, setup }, { ...where, chart }, { signal })).objects;
+  };
+}
+
+function withNotes(draft: Draft, notes: readonly string[]): Draft {
+  return { ...draft, notes: [...draft.notes, ...notes] };
+}
+
+function withSetting(draft: Draft, values: PlanValues, comments: Comments, note: string): Draft {
+  return {
+    values: { ...draft.values, ...values },
+    comments: { ...draft.comments, ...comments },
+    notes: [...draft.notes, note],
+  };
+}
+
+function withPlaceholders(draft: Draft, keys: readonly string[]): Draft {
+  if (keys.length === 0) return draft;
+  return withSetting(
+    draft,
+    { setString: keys.map((key) => `${key}=${placeholder}`) },
+    {
+      setString:
+        "Placeholders, not secrets: the chart requires these values, and Redis's objects do not depend on them.",
+    },
+    `placeholders for values that only the rest of the application requires: ${keys.join(', ')}`,
+  );
+}
+
+function withNodes(draft: Draft, objects: readonly KubeObject[]): Draft {
+  const { nodes = 1, zones } = nodesNeeded(objects) ?? {};
+  if (nodes === 1) return draft;
+  return withSetting(
+    draft,
+    { nodes, ...(zones !== undefined && { zones }) },
+    { nodes: "The fewest on which kind meets the pods' required affinity and spread." },
+    `${quantity(nodes, 'node')}${zones === undefined ? '' : ` and ${quantity(zones, 'zone')}`}, for the pods' required affinity and spread`,
+  );
+}
+
+function withLoss(draft: Draft, policy: string | null): Draft {
+  if (policy === null) return draft;
+  const cache = `a cache (maxmemory-policy ${policy}, no persistence)`;
+  return withSetting(
+    draft,
+    { loss: 'any' },
+    { loss: `This is ${cache}, so lost data is no failure. Remove this if its data matters.` },
+    `loss: any, because this is ${cache}`,
+  );
+}
+
+function operatorProblem(resource: KubeObject): string {
+  return [
+    `${objectName(resource)} (${resource.apiVersion}) has no pods until its operator runs. Add the operator's chart, in the version that you use, to the plan's setup.steps:`,
+    '  steps:',
+    '    - chart: NAME',
+    '      repo: URL',
+    '      chartVersion: VERSION',
+    '      namespace: redis-operator',
+  ].join('\n');
+}

@@ -1,0 +1,75 @@
+import { existsSync } from 'node:fs';
+import { lstat, readdir } from 'node:fs/promises';
+import { dirname, join, posix, resolve } from 'node:path';
+import { UsageError } from '../model/errors.ts';
+import { confinedPath } from '../platform/confined-path.ts';
+import { findOnPath } from '../platform/find-on-path.ts';
+import { runProcess } from '../platform/process.ts';
+
+const skippedFolders = ['.git', 'node_modules'];
+/** Marks a report folder, which holds copies of manifests. */
+const reportMarker = '.redis-k8s-chaos';
+/** The API server accepts no larger request, so a larger file is data. */
+const maxFileBytes = 3 * 1024 * 1024;
+
+/** @throws UsageError below the top of a git repository, where GitHub reads no workflow */
+export function requireRepositoryRoot(root: string): void {
+  const start = resolve(root);
+  for (let folder = start; ; folder = dirname(folder)) {
+    if (existsSync(join(folder, '.git'))) {
+      if (folder === start) return;
+      throw new UsageError(`init: run it in the root of the repository, ${folder}`);
+    }
+    if (folder === dirname(folder)) return;
+  }
+}
+
+/**
+ * The YAML and JSON files and templates that a checkout has, sorted, by their paths from `root`.
+ * Links, ignored files and report folders are left out.
+ */
+export async function repositoryFiles(root: string, signal: AbortSignal): Promise<string[]> {
+  const all = (await gitFiles(root, signal)) ?? (await filesBelow(root, '.', signal));
+  const reports = all
+    .filter((file) => posix.basename(file) === reportMarker)
+    .map((file) => `${posix.dirname(file)}/`);
+  const wanted = [...new Set(all)].filter(
+    (file) =>
+      /\.(ya?ml|json|tpl|gotmpl)$|(^|\/)Kustomization$/.test(file) &&
+      !file.split('/').some((part) => skippedFolders.includes(part)) &&
+      !reports.some((folder) => file.startsWith(folder)),
+  );
+  // Git lists what its index says, also below a folder that has become a link.
+  const inside = [...Map.groupBy(wanted, (file) => posix.dirname(file))].flatMap(([folder, own]) =>
+    confinedPath(root, folder) === null ? [] : own,
+  );
+  const files: string[] = [];
+  for (const file of inside) {
+    const found = await lstat(join(root, file)).catch(() => null); // git lists deleted files too
+    if (found?.isFile() && found.size <= maxFileBytes) files.push(file);
+  }
+  return files.sort();
+}
+
+async function gitFiles(root: string, signal: AbortSignal): Promise<string[] | null> {
+  const git = existsSync(join(root, '.git')) ? await findOnPath('git', process.env) : null;
+  if (git === null) return null;
+  // A checkout's own configuration may name programs: one that watches its files, and one that
+  // fetches what a partial clone lacks, such as a .gitignore.
+  const command = ['-C', root, '-c', 'core.fsmonitor=', 'ls-files'];
+  const env = { ...process.env, GIT_ALLOW_PROTOCOL: 'none', GIT_NO_LAZY_FETCH: '1' };
+  const args = [...command, '-z', '--cached', '--others', '--exclude-standard'];
+  const { exitCode, stdout } = await runProcess(git, args, { timeoutMs: 60_000, signal, env });
+  return exitCode === 0 ? stdout.toString('utf8').split('\0') : null;
+}
+
+async function filesBelow(root: string, folder: string, signal: AbortSignal): Promise<string[]> {
+  signal.throwIfAborted();
+  const entries = await readdir(join(root, folder), { withFileTypes: true }).catch(() => []);
+  const files: string[][] = [];
+  for (const entry of entries.filter(({ name }) => !skippedFolders.includes(name))) {
+    const path = posix.join(folder, entry.name);
+    files.push(entry.isDirectory() ? await filesBelow(root, path, signal) : [path]);
+  }
+  return files.flat();
+}

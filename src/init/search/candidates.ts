@@ -1,0 +1,163 @@
+import { posix } from 'node:path';
+import { imagesOf } from '../../kube/pod-template.ts';
+import type { PlanValues } from '../../plan/plan-values.ts';
+import { outsideReference } from '../../source/render/outside-references.ts';
+import { Charts } from './charts.ts';
+import { type Found, withAdvice } from './found.ts';
+import { joinServers } from './join-servers.ts';
+import { Kustomizations } from './kustomizations.ts';
+import { findManifests } from './manifests.ts';
+import { namesOf, ranked, stageOfFound, withoutDuplicates } from './ranking.ts';
+import { followReferences } from './references.ts';
+import { findRedisReleases } from './releases.ts';
+import { Renderer } from './renderer.ts';
+import { Repository } from './repository.ts';
+import { isServerImage, redisIn, redisWord } from './signs.ts';
+import { splitSetups } from './split-setups.ts';
+import { stageOf } from './stage.ts';
+import { findUnsupported } from './unsupported.ts';
+
+/** Something in a repository that deploys Redis. Paths start at the repository's root. */
+export interface Candidate
+  extends Pick<Found, 'kind' | 'paths' | 'description' | 'inputs' | 'advice'> {
+  /** Short and unique; fit for a file name. */
+  readonly name: string;
+  /** The settings of a plan that deploy it. */
+  readonly source: PlanValues;
+}
+
+/** A file that may be a part of a Redis set-up, but cannot be parsed. */
+export interface InvalidFile {
+  readonly file: string;
+  /** Begins with file, line and column. */
+  readonly message: string;
+}
+
+/** What was found and cannot be offered. */
+export interface Refused {
+  readonly file: string;
+  readonly description: string;
+}
+
+export interface SearchResult {
+  /** Production first; examples and archives last. */
+  readonly candidates: readonly Candidate[];
+  /** Bases, duplicates and test data, which a flag may still name. */
+  readonly others: readonly Candidate[];
+  readonly invalid: readonly InvalidFile[];
+  /** Dragonfly, KeyDB, and sources that refer to files outside the repository. */
+  readonly unsupported: readonly Refused[];
+}
+
+/**
+ * Searches the files, in time that grows with their size. A few candidates are rendered, if Helm or
+ * kustomize is on PATH; nothing of the repository's is run, and nothing is downloaded.
+ */
+export async function findCandidates(
+  root: string,
+  files: readonly string[],
+  signal: AbortSignal,
+  env: NodeJS.ProcessEnv = process.env,
+): Promise<SearchResult> {
+  const repository = new Repository(root, files);
+  const renderer = new Renderer(root, env, signal);
+  const charts = new Charts(repository);
+  const kustomizations = new Kustomizations(repository, charts);
+  const manifests = files.filter(
+    (file) =>
+      /\.(ya?ml|json)$/.test(file) &&
+      (kustomizations.isResource(file) || !(kustomizations.owns(file) || charts.owns(file))),
+  );
+  const plain = manifests.filter((file) => !kustomizations.isResource(file));
+  const releases = findRedisReleases(repository, charts);
+  const users = [...releases.found, ...(await kustomizations.find(renderer))];
+  const all = [...users, ...charts.find(users), ...findManifests(repository, plain)];
+  const isListed = (one: Found) => !one.isPart && stageOfFound(repository, one) !== 'test-data';
+  const refused: Refused[] = [];
+  const usable: Found[] = [];
+  for (const one of ranked(repository, all.filter(isListed))) {
+    // A release's reader confines its own references.
+    const outside = one.kind === 'release' ? null : await outsideReference(root, sourceOf(one));
+    if (outside !== null) refused.push({ file: one.paths[0] ?? '.', description: outside });
+    else usable.push(...(one.needsRendering ? await renderedChart(one, renderer) : [one]));
+  }
+  const whole = ranked(repository, setupsOf(repository, usable, manifests));
+  const listed = new Set(withoutDuplicates(whole));
+  const others = [
+    ...whole.filter((one) => !listed.has(one)),
+    ...all.filter((one) => !isListed(one)),
+  ];
+  const unsupported = [...findUnsupported(repository, charts, manifests), ...releases.unsupported]
+    .filter(({ file }) => stageOf(repository, file) !== 'test-data')
+    .map(({ file, product, what }) => ({
+      file,
+      description: `${product} is not supported (${what})`,
+    }));
+  const candidates = named(repository, [...listed]);
+  return {
+    candidates,
+    others: named(repository, others),
+    invalid: invalidFiles(repository, candidates),
+    unsupported: [...unsupported, ...refused],
+  };
+}
+
+/** One for each set-up, with all of its files. */
+function setupsOf(
+  repository: Repository,
+  found: readonly Found[],
+  manifests: readonly string[],
+): Found[] {
+  // A plan cannot add files to a chart.
+  const charts = found.filter(({ kind }) => kind === 'chart');
+  const rest = found.filter(({ kind }) => kind !== 'chart');
+  const completed = followReferences(repository, joinServers(repository, rest), manifests);
+  return [...completed, ...charts].flatMap(splitSetups);
+}
+
+/** Nothing for a chart that turns out to use Redis's image only as a client. */
+async function renderedChart(found: Found, renderer: Renderer): Promise<Found[]> {
+  const objects = await renderer.chart(found);
+  if (objects === null) return [found];
+  if (redisIn(objects) !== null) return [{ ...found, objects }];
+  if (objects.flatMap(imagesOf).some(isServerImage)) return [];
+  const advice = 'With these values it renders no Redis; switch it on with --set KEY=VALUE.';
+  return [withAdvice(found, advice)];
+}
+
+function sourceOf({ kind, paths, settings }: Found): PlanValues {
+  const field = kind === 'chart' || kind === 'release' ? 'chart' : 'manifests';
+  return { [field]: paths.join('\n'), ...settings };
+}
+
+function named(repository: Repository, found: readonly Found[]): Candidate[] {
+  const names = namesOf(found);
+  return found.map((one, index) => {
+    const { kind, paths, inputs, advice } = one;
+    const stage = stageOfFound(repository, one);
+    const isAside = stage === 'archive' || stage === 'example';
+    return {
+      name: names[index] ?? 'redis',
+      kind,
+      paths,
+      source: sourceOf(one),
+      description: isAside ? `${one.description}; an ${stage}, by its path` : one.description,
+      inputs,
+      ...(advice && { advice }),
+    };
+  });
+}
+
+function invalidFiles(repository: Repository, candidates: readonly Candidate[]): InvalidFile[] {
+  const used = candidates.flatMap(({ inputs }) => inputs.filter((path) => repository.has(path)));
+  const folders = new Set(used.map((file) => posix.dirname(file)));
+  return [...repository.errors]
+    .filter(([file]) => redisWord.test(repository.text(file)) || folders.has(posix.dirname(file)))
+    .filter(([file]) => stageOf(repository, file) !== 'test-data')
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([file, message]) => ({ file, message }));
+}
+
+export function isBelow(path: string, folder: string): boolean {
+  return folder === '.' || path.startsWith(`${folder}/`);
+}

@@ -1,0 +1,61 @@
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { PlanValues } from '../../plan/plan-values.ts';
+import { serversOf } from '../../source/server/server.ts';
+import type { Place } from './nearest.ts';
+import { foldersAbove, type Repository } from './repository.ts';
+import { stageOf } from './stage.ts';
+
+/** Something that deploys Redis, before it is compared with the rest. Paths start at the root. */
+export interface Found {
+  readonly kind: 'manifests' | 'kustomization' | 'chart' | 'release';
+  readonly paths: readonly string[];
+  /** What a plan needs besides the paths. */
+  readonly settings?: Pick<PlanValues, 'values' | 'set' | 'releaseName' | 'selector'>;
+  /** The Redis in it, in words. */
+  readonly description: string;
+  /** The files and folders that it is made from. */
+  readonly inputs: readonly string[];
+  /** What the user has to see to before it can run. */
+  readonly advice?: string;
+  /** What it deploys, where that is known exactly. */
+  readonly objects?: readonly KubeObject[];
+  /** The number of its data servers, where its objects have other set-ups too. */
+  readonly serverCount?: number;
+  /** Equal for two that deploy the same, where their objects are not known. */
+  readonly fingerprint?: string;
+  /** Whether its text leaves a doubt that rendering it here can remove. */
+  readonly needsRendering?: boolean;
+  /** Whether Redis is a part of an application's release. */
+  readonly isBundled?: boolean;
+  /** Names that may say what it is for, where its path does not. */
+  readonly stageHints?: readonly string[];
+  /** Another candidate builds on it, as an overlay does on its base. */
+  readonly isPart?: boolean;
+}
+
+/** A server that speaks Redis's protocol, and that a run cannot test. */
+export interface Unsupported {
+  readonly file: string;
+  readonly product: 'Dragonfly' | 'KeyDB';
+  /** Its workload, release or chart, in words. */
+  readonly what: string;
+}
+
+/** The folders around its first path, the nearest first. */
+export function foldersAround(repository: Repository, { paths: [path = '.'] }: Found): string[] {
+  return repository.has(path) || path === '.' ? foldersAbove(path) : [path, ...foldersAbove(path)];
+}
+
+export function placeOf(repository: Repository, found: Found, object: KubeObject): Place {
+  const stage = stageOf(repository, found.paths[0] ?? '.');
+  return { folders: foldersAround(repository, found), stage, object };
+}
+
+export function withAdvice(found: Found, advice: string): Found {
+  return { ...found, advice: found.advice ? `${found.advice} ${advice}` : advice };
+}
+
+export function hasOnlySentinels({ objects = [] }: Found): boolean {
+  const kinds = serversOf(objects).map(({ kind }) => kind);
+  return kinds.length > 0 && !kinds.includes('data');
+}

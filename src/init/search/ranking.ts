@@ -1,0 +1,100 @@
+import { posix } from 'node:path';
+import { canonicalJson } from '../../model/json-value.ts';
+import { selectRedis } from '../../source/select/select-redis.ts';
+import { serversOf } from '../../source/server/server.ts';
+import { type Found, hasOnlySentinels } from './found.ts';
+import type { Repository } from './repository.ts';
+import { type Stage, stageOf, stageOfName, stageRank } from './stage.ts';
+
+/** What is nearer to a cluster comes first, and a source before a file that may be made from it. */
+const kindOrder: readonly Found['kind'][] = ['release', 'kustomization', 'chart', 'manifests'];
+/** Parts of a path that tell no set-up from another. */
+const commonNames =
+  /^(\.|k8s|kubernetes|kube|kustomize|deploy|deployments?|manifests?|overlays?|helm|charts?|apps?|helm-?release|release|helmfile|infra|src)$/;
+const maxNameLength = 40;
+
+/** By its path, or else by its values files, release name and namespace. */
+export function stageOfFound(repository: Repository, found: Found): Stage {
+  const { paths, settings, stageHints = [] } = found;
+  const own = stageOf(repository, paths[0] ?? '.');
+  if (own !== 'unmarked') return own;
+  const hinted = [...(settings?.values ?? []), ...stageHints].map(stageOfName);
+  return hinted.find((one) => ['production', 'staging', 'development'].includes(one)) ?? own;
+}
+
+export function ranked(repository: Repository, found: readonly Found[]): Found[] {
+  const keyed = found.map((one) => ({
+    one,
+    key: [
+      stageRank(stageOfFound(repository, one)),
+      Number(hasOnlySentinels(one)),
+      Number(one.settings?.set !== undefined),
+      Number(isSingleServer(one)),
+      Number(one.isBundled ?? false),
+      kindOrder.indexOf(one.kind),
+      one.paths[0]?.split('/').length ?? 0,
+      one.inputs.length,
+    ],
+  }));
+  const compare = (a: readonly number[], b: readonly number[]) =>
+    a.map((value, index) => value - (b[index] ?? 0)).find(Boolean) ?? 0;
+  return keyed.sort((a, b) => compare(a.key, b.key)).map(({ one }) => one);
+}
+
+/** A set-up with a failover has more to test. */
+function isSingleServer({ objects = [], serverCount }: Found): boolean {
+  if (serverCount !== undefined) return serverCount === 1;
+  const servers = serversOf(objects);
+  return servers.length === 1 && servers[0]?.replicas === 1;
+}
+
+/** The first of those that deploy the same Redis objects. */
+export function withoutDuplicates(found: readonly Found[]): Found[] {
+  const groups = Map.groupBy(found, (one) => fingerprintOf(one) ?? one);
+  return [...groups.values()].flatMap((group) => group.slice(0, 1));
+}
+
+/** Without namespaces, annotations, and the labels that an overlay puts on everything. */
+function fingerprintOf({ objects, settings, fingerprint }: Found): string | undefined {
+  if (objects === undefined) return fingerprint;
+  const kept = selectRedis(objects, { selector: settings?.selector ?? null }).kept.filter(
+    ({ kind }) => !['Namespace', 'CustomResourceDefinition'].includes(kind),
+  );
+  const isCommon = (key: string, value: unknown) =>
+    kept.every(({ metadata }) => metadata.labels?.[key] === value);
+  const replacer = (key: string, value: unknown) =>
+    typeof value === 'string' && (key === 'namespace' || isCommon(key, value)) ? undefined : value;
+  const texts = kept
+    .map((object) => JSON.stringify({ ...object, metadata: object.metadata.name }, replacer))
+    .map((text) => canonicalJson(JSON.parse(text)));
+  return texts.length === 0 ? undefined : [...new Set(texts)].sort().join('\n');
+}
+
+/** For each, the shortest end of its path that no earlier one has, in letters, digits and dashes. */
+export function namesOf(found: readonly Found[]): string[] {
+  const taken = new Set<string>();
+  const choices = found.map(({ paths: [path = '.'], settings }) => {
+    const parts = [
+      ...path.replace(/\.(ya?ml|json)(\.gotmpl)?$/, '').split('/'),
+      ...(settings?.releaseName ? [settings.releaseName] : []),
+      ...(settings?.selector ? [posix.basename(settings.selector.replaceAll('=', '/'))] : []),
+    ].filter((part) => !commonNames.test(part.toLowerCase()));
+    const names = parts.map((_, index) => slugOf([...new Set(parts.slice(-index - 1))].join('-')));
+    return names.length === 0 ? ['redis'] : names;
+  });
+  const counts = Map.groupBy(
+    choices.flatMap((names) => [...new Set(names)]),
+    (name) => name,
+  );
+  return choices.map((names, index) => {
+    let name = names.find((one) => counts.get(one)?.length === 1) ?? names[0] ?? 'redis';
+    while (taken.has(name)) name = `${name}-${index + 1}`;
+    taken.add(name);
+    return name;
+  });
+}
+
+function slugOf(text: string): string {
+  const slug = text.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
+  return slug.slice(-maxNameLength).replaceAll(/^-|-$/g, '') || 'redis';
+}

@@ -1,0 +1,72 @@
+import { resolve } from 'node:path';
+import { InfrastructureError } from '../../model/errors.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { findOnPath } from '../../platform/find-on-path.ts';
+import { runProcess } from '../../platform/process.ts';
+import { version } from '../../provider/embedded/agent/kube-api/discovery.ts';
+import type { Found } from './found.ts';
+import { parseWithoutDefinitions, unlessInvalid } from './repository.ts';
+
+/** For each of Helm and kustomize. Further candidates are judged by their text. */
+const maxRenders = 24;
+const timeoutMs = 30_000;
+
+/**
+ * Renders candidates with the programs on PATH, without plugins and downloads. A result is null
+ * when the program is missing or fails; `plan` says why, for the candidate that is chosen.
+ */
+export class Renderer {
+  readonly #root: string;
+  readonly #env: NodeJS.ProcessEnv;
+  readonly #signal: AbortSignal;
+  readonly #renders = new Map<string, number>();
+
+  constructor(root: string, env: NodeJS.ProcessEnv, signal: AbortSignal) {
+    this.#root = root;
+    // kustomize gives git the `ref` of a base unchecked, and an option there can name a program.
+    this.#env = { ...env, GIT_ALLOW_PROTOCOL: 'none' };
+    this.#signal = signal;
+  }
+
+  /** For a kustomization that names nothing outside the repository. */
+  async kustomization(folder: string): Promise<KubeObject[] | null> {
+    const path = resolve(this.#root, folder);
+    return (await findOnPath('kustomize', this.#env)) === null
+      ? this.#render('kubectl', ['kustomize', path])
+      : this.#render('kustomize', ['build', path]);
+  }
+
+  /** For a chart without a link that leads outside the repository. */
+  async chart({ paths: [folder = '.'], settings }: Found): Promise<KubeObject[] | null> {
+    const path = resolve(this.#root, folder);
+    // Helm would fetch what a schema refers to.
+    return this.#render('helm', [
+      ...['template', 'redis', path, '--skip-tests', '--skip-schema-validation'],
+      // Some builds of Helm assume a Kubernetes that is too old for current charts.
+      `--kube-version=${version.gitVersion}`,
+      ...(settings?.values ?? []).map((file) => `--values=${csvField(resolve(this.#root, file))}`),
+      ...(settings?.set ?? []).map((value) => `--set=${value}`),
+    ]);
+  }
+
+  async #render(name: string, args: readonly string[]): Promise<KubeObject[] | null> {
+    const count = this.#renders.get(name) ?? 0;
+    this.#renders.set(name, count + 1);
+    const program = count < maxRenders ? await findOnPath(name, this.#env) : null;
+    if (program === null) return null;
+    try {
+      const options = { timeoutMs, signal: this.#signal, env: this.#env };
+      const { exitCode, stdout } = await runProcess(program, args, options);
+      if (exitCode !== 0) return null;
+      return unlessInvalid(() => parseWithoutDefinitions(stdout.toString('utf8'), name));
+    } catch (error) {
+      if (error instanceof InfrastructureError) return null;
+      throw error;
+    }
+  }
+}
+
+/** Helm reads `--values` as CSV, where a comma in a folder's name would start another path. */
+function csvField(text: string): string {
+  return `"${text.replaceAll('"', '""')}"`;
+}

@@ -1,0 +1,147 @@
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { parse } from 'yaml';
+import { parseManifests, throwParseError } from '../../kube/manifest-text.ts';
+import { imagesOf } from '../../kube/pod-template.ts';
+import { UsageError } from '../../model/errors.ts';
+import { asMap, type JsonMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { encodingOf } from '../../platform/input-text.ts';
+
+const manifestStart = /^(apiVersion *:| {0,4}\{? *"apiVersion" *:)/m;
+/** An action of a Go template where YAML expects a key or a value. */
+const templateAction = /(^|[:-] )[ \t]*\{\{/m;
+/** What SOPS adds to a file, and what only kustomize or Flux reads. */
+const otherFormat = /^(sops *:|\s*"sops" *:|apiVersion *: *["']?kustomize\.)/m;
+const valuesFile = /(^|[/._-])values([._-][^/]*)?\.ya?ml$/;
+
+/**
+ * The listed files of a repository, by their paths from its root. Each is read once. No other path
+ * is ever opened, so no reference leads outside.
+ */
+export class Repository {
+  readonly root: string;
+  readonly files: readonly string[];
+  /** Why a file that looks like a manifest is none: `FILE:LINE:COLUMN: …`. */
+  readonly errors = new Map<string, string>();
+  readonly #listed: ReadonlySet<string>;
+  readonly #below = new Map<string, string[]>();
+  readonly #texts = new Map<string, string>();
+  readonly #objects = new Map<string, readonly KubeObject[] | null>();
+
+  constructor(root: string, files: readonly string[]) {
+    this.root = root;
+    this.files = files;
+    this.#listed = new Set(files);
+    for (const file of files) {
+      for (const folder of foldersAbove(file)) addTo(this.#below, folder, file);
+    }
+  }
+
+  has(file: string): boolean {
+    return this.#listed.has(file);
+  }
+
+  /** The files in a folder and its subfolders. */
+  filesBelow(folder: string): readonly string[] {
+    return this.#below.get(folder) ?? [];
+  }
+
+  /** Empty for a file that is not listed. */
+  text(file: string): string {
+    if (!this.has(file)) return '';
+    let text = this.#texts.get(file);
+    if (text === undefined) {
+      const bytes = readFileSync(join(this.root, file));
+      text = new TextDecoder(encodingOf(bytes)).decode(bytes);
+      this.#texts.set(file, text);
+    }
+    return text;
+  }
+
+  /** Empty after a syntax error, which Helm and kustomize report themselves. */
+  map(file: string): JsonMap {
+    try {
+      return asMap(parse(this.text(file), { logLevel: 'error', uniqueKeys: false, merge: true }));
+    } catch {
+      return {};
+    }
+  }
+
+  /** Null for a file that is not a valid manifest. */
+  objects(file: string): readonly KubeObject[] | null {
+    if (!this.#objects.has(file)) this.#objects.set(file, this.#parse(file));
+    return this.#objects.get(file) ?? null;
+  }
+
+  #parse(file: string): readonly KubeObject[] | null {
+    const text = this.text(file);
+    if (!text.includes('apiVersion')) return null;
+    return unlessInvalid(
+      () => parseWithoutDefinitions(text, file),
+      ({ message }) => {
+        const isManifest =
+          manifestStart.test(text) &&
+          text.includes('metadata') &&
+          !message.includes('it has no kind');
+        const isOther =
+          templateAction.test(text) || otherFormat.test(text) || valuesFile.test(file);
+        if (isManifest && !isOther) this.errors.set(file, message);
+      },
+    );
+  }
+}
+
+/** Custom resource definitions are most of an install file, and say nothing about its servers. */
+export function parseWithoutDefinitions(text: string, file: string): KubeObject[] {
+  const documents = text
+    .split(/^(?=---)/m)
+    .map((document) =>
+      /^kind: CustomResourceDefinition\s*$/m.test(document)
+        ? document.replaceAll(/.+/g, '')
+        : document,
+    );
+  return withoutMalformed(parseManifests(documents.join(''), file, 'lenient'));
+}
+
+/**
+ * A malformed object is left out with the rest of the application.
+ * @throws UsageError for one that may be a part of Redis, and when there is no other
+ */
+function withoutMalformed(objects: readonly KubeObject[]): KubeObject[] {
+  const isWellFormed = (one: KubeObject) => unlessInvalid(() => throwParseError(one)) !== null;
+  const kept = objects.filter(isWellFormed);
+  for (const one of objects) {
+    const names = [one.metadata.name, ...imagesOf(one)];
+    if (kept.length === 0 || names.some((name) => /redis|valkey/i.test(name))) throwParseError(one);
+  }
+  return kept;
+}
+
+export function unlessInvalid<T>(load: () => T, onInvalid?: (error: UsageError) => void): T | null {
+  try {
+    return load();
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    onInvalid?.(error);
+    return null;
+  }
+}
+
+/** The nearest first, and the root last. */
+export function foldersAbove(path: string): string[] {
+  const parts = path.split('/');
+  return parts.map((_, index) => parts.slice(0, -index - 1).join('/') || '.');
+}
+
+/** The path that a file in `folder` refers to; null when it is outside the repository. */
+export function pathFrom(folder: string, reference: string): string | null {
+  const path = posix.join(folder, reference).replace(/\/$/, '');
+  return posix.isAbsolute(reference) || path.split('/')[0] === '..' ? null : path;
+}
+
+export function addTo<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  const list = lists.get(key);
+  if (list) list.push(item);
+  else lists.set(key, [item]);
+}

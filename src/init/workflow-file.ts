@@ -1,0 +1,89 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Document, parseDocument, type YAMLMap } from 'yaml';
+import { projectFolder } from '../kube/shipped-files.ts';
+import { UsageError } from '../model/errors.ts';
+
+export const workflowPath = '.github/workflows/redis-chaos.yml';
+
+/** The job to require in the branch's rules, for one plan and for several. */
+export const requiredCheck = 'redis-chaos';
+
+/** A plan file that the workflow runs. The Action finds the files that it reads. */
+export interface WorkflowPlan {
+  readonly name: string;
+  /** From the root of the repository. */
+  readonly path: string;
+}
+
+const matrixJob = 'plan';
+/** GitHub refuses a larger matrix. */
+const maxPlans = 256;
+
+/**
+ * The shipped example workflow for these plans; for several, a matrix.
+ * @throws UsageError for plans that a workflow cannot name
+ */
+export function workflowText(action: string, plans: readonly WorkflowPlan[]): string {
+  requireUsable(plans);
+  const example = readFileSync(join(projectFolder(), 'workflows', 'pull-request.yml'), 'utf8');
+  const document: Document = parseDocument(example.replace(/^(#.*\n)+/, ''));
+  const step = ['jobs', requiredCheck, 'steps', 2];
+  document.setIn([...step, 'uses'], document.createNode(action));
+  const base = document.getIn([...step, 'with', 'base']);
+  const isSeveral = plans.length > 1;
+  const plan = isSeveral ? expression('matrix.plan') : plans[0]?.path;
+  document.setIn([...step, 'with'], { plan, base });
+  if (isSeveral) makeMatrix(document, plans);
+  document.commentBefore = [
+    ' A pull request that changes Redis is linted, and has to survive the loss of a master and the',
+    ` upgrade from the base branch. Any other passes without a run. Require the check ${requiredCheck}.`,
+  ].join('\n');
+  return document.toString({ lineWidth: 0, nullStr: '' });
+}
+
+function makeMatrix(document: Document, plans: readonly WorkflowPlan[]): void {
+  const job = document.getIn(['jobs', requiredCheck]) as YAMLMap;
+  job.setIn(['steps', 3, 'with', 'name'], `redis-chaos-report-${expression('matrix.name')}`);
+  const include = plans.map(({ name, path }) => ({ name, plan: path }));
+  job.items.unshift(
+    document.createPair('name', `${matrixJob} ${expression('matrix.name')}`),
+    document.createPair('strategy', { 'fail-fast': false, matrix: { include } }),
+  );
+  const gate = document.createNode({
+    needs: matrixJob,
+    if: 'always()',
+    'runs-on': 'ubuntu-latest',
+    'timeout-minutes': 5,
+    steps: [
+      {
+        name: 'Every plan passed',
+        env: { RESULT: expression(`needs.${matrixJob}.result`) },
+        run: 'test "$RESULT" = success',
+      },
+    ],
+  });
+  gate.commentBefore = ' It always runs, because GitHub counts a skipped job as passed.';
+  document.set('jobs', document.createNode({ [matrixJob]: job, [requiredCheck]: gate }));
+}
+
+/** GitHub evaluates `${{ }}` in inputs and in a matrix, and restricts the names of artifacts. */
+function requireUsable(plans: readonly WorkflowPlan[]): void {
+  if (plans.length > maxPlans) {
+    throw new UsageError(
+      `init: a workflow can run ${maxPlans} plans, not ${plans.length}; choose one set-up with its flag`,
+    );
+  }
+  for (const { name, path } of plans) {
+    const isPlain = /^[\p{L}\p{N}_.-]+$/u;
+    const parts = [...path.split('/'), ...(plans.length > 1 ? [name] : [])];
+    if (parts.every((part) => isPlain.test(part))) continue;
+    throw new UsageError(
+      `init: a workflow cannot name the plan ${JSON.stringify(name)} at ${JSON.stringify(path)}; it may have only letters, digits and _.-`,
+    );
+  }
+}
+
+function expression(text: string): string {
+  return `\${{ ${text} }}`;
+}

@@ -1,0 +1,56 @@
+import { valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+
+/** The events at which Helm runs this object as a hook; none for an ordinary object. */
+export function hookEvents(object: KubeObject): readonly string[] {
+  const hook = valueAt(object, ['metadata', 'annotations', 'helm.sh/hook']);
+  return typeof hook === 'string' ? hook.split(',').map((event) => event.trim()) : [];
+}
+
+/** The hooks for one event, in the order in which Helm runs them: by weight, then by name. */
+export function hooksFor(event: string, objects: readonly KubeObject[]): readonly KubeObject[] {
+  const weight = (object: KubeObject) =>
+    Number(valueAt(object, ['metadata', 'annotations', 'helm.sh/hook-weight'])) || 0;
+  const byName = ({ metadata: a }: KubeObject, { metadata: b }: KubeObject) =>
+    Number(a.name > b.name) - Number(a.name < b.name);
+  return objects
+    .filter((object) => hookEvents(object).includes(event))
+    .sort((a, b) => weight(a) - weight(b) || byName(a, b));
+}
+
+/** Whether the object is a hook only for a test, an upgrade, a rollback or a deletion. */
+export function isLaterHook(object: KubeObject): boolean {
+  const events = hookEvents(object);
+  // crd-install is Helm 2's name for what is now in crds/.
+  return events.length > 0 && !events.some((event) => /^(pre|post|crd)-install$/.test(event));
+}
+
+export function skippedHookRemark(hook: KubeObject): string {
+  return `${hook.kind} ${hook.metadata.name} of the chart is a hook for ${hookEvents(hook).join(', ')}: not applied`;
+}
+
+/**
+ * The objects of a rendered chart in the order of an installation: custom resource definitions,
+ * `pre-install` hooks by weight, ordinary objects, `post-install` hooks
+ * (helm.sh/docs/topics/charts_hooks). Other hooks belong to an upgrade, a deletion or `helm test`;
+ * they are left out and listed.
+ */
+export function byHooks(rendered: readonly KubeObject[]): {
+  readonly objects: readonly KubeObject[];
+  readonly laterHooks: readonly KubeObject[];
+  readonly remarks: readonly string[];
+} {
+  const laterHooks = rendered.filter(isLaterHook);
+  const before = hooksFor('pre-install', rendered);
+  // A hook for both events is applied only once, before the objects.
+  const after = hooksFor('post-install', rendered).filter((hook) => !before.includes(hook));
+  const hooks = new Set([...laterHooks, ...before, ...after]);
+  const all = rendered.filter((object) => !hooks.has(object));
+  const isDefinition = ({ kind }: KubeObject) => kind === 'CustomResourceDefinition';
+  const plain = all.filter((object) => !isDefinition(object));
+  return {
+    objects: [...all.filter(isDefinition), ...before, ...plain, ...after],
+    laterHooks,
+    remarks: laterHooks.map(skippedHookRemark),
+  };
+}

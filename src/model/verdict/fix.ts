@@ -1,0 +1,21 @@
+import type { fix, patch } from '../schema/fix.ts';
+import type { TypeOf } from '../schema/nodes.ts';
+
+/** What to change about a cause, a warning or a lint finding, as reports have it. */
+export type Fix = TypeOf<typeof fix>;
+export type Snippet = NonNullable<Fix['snippet']>;
+export type Place = NonNullable<Fix['place']>;
+
+/** What a report says of fix.patch. */
+export type PatchReport = TypeOf<typeof patch>;
+export type Verification = NonNullable<PatchReport['verification']>;
+
+function snippetIn(language: Snippet['language']) {
+  return (...lines: readonly string[]): Snippet => ({ language, text: lines.join('\n') });
+}
+
+/** Snippets from their lines. */
+export const yaml = snippetIn('yaml');
+export const redisConf = snippetIn('redis.conf');
+export const sentinelConf = snippetIn('sentinel.conf');
+export const shell = snippetIn('shell');

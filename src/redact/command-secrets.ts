@@ -1,0 +1,82 @@
+/** Finds the secrets in a user's command by their position. */
+import type { ProbeCommand } from '../model/application/probes/probe.ts';
+import {
+  hideUrlSecrets,
+  parametersOf,
+  redactionMark,
+  urlPattern,
+} from '../model/text/hidden-values.ts';
+import { valuesByPattern } from '../model/text/secret-patterns.ts';
+import type { Redact } from './redact.ts';
+
+const secretName = String.raw`(?:[\w.-]{0,64}(?:passw(?:or)?d|passphrase|secret|token|(?:api|access|secret)[_-]?key|[_-](?:pass|pwd|auth))|pass|pwd|auth)`;
+const redisCli = String.raw`\b(?:redis|valkey)-(?:cli|benchmark)\b[^\n|;&]{0,500}?`;
+/** A variable or a command's output reveals nothing, and an option is not the value of another. */
+const word = String.raw`(?!"?[$\x60]|--)((?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'";&|)])(?:\\.|[^\s'";&|)])*)`;
+
+/** Each has two groups: what stands before the secret, and the secret. */
+const positions: readonly RegExp[] = [
+  String.raw`((?<![\w-])--?(?!-?no-)${secretName}[ \t]+)${word}`,
+  String.raw`((?<![\w.?&-])${secretName}=)${word}`,
+  String.raw`(${redisCli}[ \t](?:-a|auth(?:[ \t]+[\w.-]+(?=[ \t]+[^\s;&|<>]))?)[ \t]+)${word}`,
+  String.raw`(\bcurl\b[^\n|;]{0,500}?[ \t](?:-[a-z]*u|--user)[ \t]+["']?[^\s:"']*:)${word}`,
+  String.raw`(\b(?:authorization|cookie|x-${secretName}):[ \t]*(?:(?:bearer|basic|token) +)?)(?![\s$]|(?:bearer|basic|token) )([^"'\n]+)`,
+  String.raw`("${secretName}":[ \t]*")(?!\$)([^"]+)`,
+].map((source) => new RegExp(source, 'gi'));
+
+function hideInLine(line: string): string {
+  return positions
+    .reduce((rest, position) => rest.replace(position, `$1${redactionMark}`), line)
+    .replaceAll(urlPattern, (url) => (hasOnlyVariables(url) ? url : hideUrlSecrets(url)));
+}
+
+/** As in `redis://:$REDIS_PASSWORD@redis`, which a stored plan can keep. */
+function hasOnlyVariables(url: string): boolean {
+  const values = [urlPassword(url), ...parametersOf(url).map(({ value }) => value)];
+  return values.every((value) => /^(\$\{?\w+\}?)?$/.test(value));
+}
+
+/** A user without a password may be a token. */
+export function urlPassword(url: string): string {
+  return /^[\w+.-]+:\/\/(?:[^/?:]*:)?([^/?]*)@/.exec(url)?.[1] ?? '';
+}
+
+/** Whether the arguments before this one make all of it a secret. */
+function isSecretArgument(argument: string, index: number, all: readonly string[]): boolean {
+  const before = all.slice(0, index).map((one) => (/^[\w./-]+$/.test(one) ? one : 'x'));
+  return (
+    !argument.startsWith('--') && hideInLine(`${before.join(' ')} x:x`).endsWith(redactionMark)
+  );
+}
+
+/** `--password=two words` is one argument, so its value does not end where a shell's word would. */
+const secretAssignment = new RegExp(`^(-${secretName}=)(.+)`, 'is');
+
+export function hideCommandSecrets(command: ProbeCommand, redact: Redact): ProbeCommand {
+  const hide: Redact = (text) => hideInLine(redact(text));
+  if (typeof command === 'string') return hide(command);
+  return command.map((argument, index) =>
+    isSecretArgument(argument, index, command)
+      ? redactionMark
+      : hide(argument.replace(secretAssignment, `$1${redactionMark}`)),
+  );
+}
+
+/** The values in a password's position, as they are written and as the program gets them. */
+export function commandSecrets(command: ProbeCommand): readonly string[] {
+  if (typeof command !== 'string') {
+    return command.flatMap((argument, index) =>
+      isSecretArgument(argument, index, command)
+        ? [argument, argument.replace(/^[\w.@-]*:/, '')] // It may be USER:PASSWORD.
+        : (secretAssignment.exec(argument)?.[2] ?? commandSecrets(argument)),
+    );
+  }
+  const found = positions
+    .flatMap((position) => [...command.matchAll(position)])
+    .map(([, , value = '']) => value.replace(/^(["'])(.*)\1$/s, '$2'));
+  return [
+    ...found,
+    ...found.map((value) => value.replaceAll(/\\(.)/g, '$1')),
+    ...valuesByPattern(command),
+  ];
+}

@@ -1,0 +1,252 @@
+import { traitsOf } from '../../fault/catalogue.ts';
+import { formatMs } from '../../model/duration.ts';
+import type { FaultRecord } from '../../model/fault.ts';
+import { masteredShard, silentFromMs } from '../../model/fault.ts';
+import type { Report } from '../../model/report.ts';
+import { untimedCaveat } from '../attempts.ts';
+import type { Comparison, FigureChange } from '../compare/compare.ts';
+import { type FigureId, outageDecided } from '../compare/figures.ts';
+import { escapedCell } from '../markdown.ts';
+import {
+  countedText,
+  endedByHandover,
+  faultsText,
+  outcomeName,
+  partlyHitText,
+  targetText,
+  victimsWere,
+  withoutRefusedUpgrade,
+} from '../text/fault-text.ts';
+import { plural } from '../text/plural.ts';
+import { lossOfPass } from './losses.ts';
+import { writesLost } from './rpo-answer.ts';
+import { type Rto, rtoOf } from './rto.ts';
+import { amount } from './tally.ts';
+
+export const answerLabels = {
+  verdict: 'Result',
+  target: 'Fault target',
+  outage: 'Write outage (RTO)',
+  losses: 'Acknowledged writes lost (RPO)',
+  consumers: 'Consumer outage',
+  trend: 'Slower than the previous run',
+} as const;
+
+/** One key figure on the first screen: the answer in a word or two, and its explanation. */
+export interface Answer {
+  readonly topic: keyof typeof answerLabels;
+  readonly label: string;
+  readonly answer: string;
+  readonly more: string;
+  /** Left out when the answer is neither good nor bad: the target, the outage. */
+  readonly tone?: 'good' | 'bad' | 'open';
+}
+
+/**
+ * What readers ask first. `lastTime` compares this run with the previous one; null when there was
+ * none.
+ */
+export function answers(report: Report, lastTime: Comparison | null): readonly Answer[] {
+  const trend = lastTime && slower(lastTime);
+  const injected = withoutRefusedUpgrade(report);
+  return [
+    { topic: 'verdict', label: answerLabels.verdict, ...result(report) },
+    { topic: 'target', label: answerLabels.target, ...faultTargets(injected) },
+    { topic: 'outage', label: answerLabels.outage, ...writeOutage(injected) },
+    { topic: 'losses', label: answerLabels.losses, ...writesLost(report) },
+    ...consumerPause(report),
+    ...(trend ? [{ topic: 'trend', label: answerLabels.trend, ...trend } as const] : []),
+  ];
+}
+
+/** The same as a list, for a summary. */
+export function answersMarkdown(all: readonly Answer[]): string {
+  return all
+    .map(({ label, answer, more }) => `- **${label}** ${escapedCell(`${answer}: ${more}`)}`)
+    .join('\n');
+}
+
+type Answered = Omit<Answer, 'topic' | 'label'>;
+
+function result(report: Report): Answered {
+  const { checks, verdict } = report;
+  const loss = lossOfPass(report);
+  const deciding = checks.filter(({ expectedRed }) => expectedRed !== true);
+  const share = (what: string) =>
+    `${deciding.filter((check) => check.verdict === what).length} of ${plural(deciding.length, 'check')}`;
+  const excused = checks.length - deciding.length;
+  const apart = excused === 0 ? '' : `; ${plural(excused, 'expected failure')}`;
+  switch (verdict) {
+    case 'pass':
+      return {
+        answer: 'Passed',
+        tone: loss === null ? 'good' : 'open',
+        more: `${share('pass')} passed${apart}${loss === null ? '' : `; ${loss}`}`,
+      };
+    case 'fail':
+      return { answer: 'Failed', tone: 'bad', more: `${share('fail')} failed${apart}` };
+    case 'inconclusive':
+      return {
+        answer: 'Inconclusive',
+        tone: 'open',
+        more: `${share('inconclusive')} lacked evidence`,
+      };
+    case 'error':
+      return { answer: 'Error', tone: 'open', more: 'the run could not be completed' };
+  }
+}
+
+/** Lowers the first letter of each clause, so that an acronym such as DNS stays. */
+function inLowerCase(clauses: string): string {
+  return clauses.replace(/(?<=^|; )[A-Z]/g, (letter) => letter.toLowerCase());
+}
+
+function faultTargets(report: Report): Answered {
+  const { faults } = report;
+  const [first, ...others] = faults;
+  if (!first) return { answer: 'None', more: 'no fault was injected' };
+  const pods = [...new Set(faults.map(({ target }) => target.pod))];
+  if (others.length > 0) {
+    const answer = pods.length === 1 ? first.target.pod : `${pods.length} pods`;
+    const done = [...Map.groupBy(faults, ({ id }) => id).values()];
+    return {
+      answer,
+      more:
+        done.length === 1
+          ? (partlyHitText(faults) ?? victimsWere(first.name, faults))
+          : inLowerCase(faultsText(done)),
+    };
+  }
+  return {
+    answer: first.target.pod,
+    more: `${targetText(first.target)}, ${victimsWere(first.name, faults)}`,
+  };
+}
+
+function writeOutage(report: Report): Answered {
+  const { operations, faults, checks } = report;
+  const rto = rtoOf(report);
+  if (rto === null) return { answer: 'Not measured', more: 'there was no load' };
+  if (faults.length === 0) {
+    const more = `no fault was injected; the longest gap between writes to a key was ${formatMs(rto.ms)}`;
+    return { answer: 'Not measured', tone: 'open', more };
+  }
+  if (!outageDecided(checks)) {
+    const doubt = operations.generators?.lost
+      ? 'a generator was lost'
+      : `${operations.generators ? 'a generator or the host' : 'the host itself'} may have caused it`;
+    const seen = `${formatMs(rto.ms)} observed, but ${doubt}`;
+    return { answer: 'Not measured', tone: 'open', more: seen };
+  }
+  const [first, ...others] = faults;
+  const outcome = others.length > 0 ? outcomesText(faults) : first ? outcomeText(first) : '';
+  return {
+    answer: `${rto.atLeast === null ? '' : 'At least '}${formatMs(rto.ms)}`,
+    more: [
+      gapText(report, rto),
+      ...untimedCaveat(report),
+      ...outageCaveats(report, rto),
+      outcome,
+    ].join('; '),
+  };
+}
+
+function gapText({ operations: { longestOutageMs } }: Report, { ms }: Rto): string {
+  const acknowledged = formatMs(longestOutageMs ?? 0);
+  if (acknowledged === formatMs(ms)) return 'the longest of any key';
+  return `the longest gap between surviving writes of a key (${acknowledged} counting writes that were later lost)`;
+}
+
+function outageCaveats({ faults }: Report, { atLeast, heldMs }: Rto): readonly string[] {
+  const restarts = faults.every(({ name }) => traitsOf(name).ends === 'exit');
+  const hint = restarts ? ' (--hold none measures a plain restart)' : '';
+  return [
+    ...(atLeast === 'never-ended' ? ['writes had not resumed when the load ended'] : []),
+    ...(atLeast === 'unplaced-losses'
+      ? ['lost writes count as service here, because it is not known which the fault lost']
+      : []),
+    ...(heldMs === null
+      ? []
+      : [`the run itself held the fault for ${formatMs(heldMs)} of it${hint}`]),
+  ];
+}
+
+const untested = ', so failure detection was not tested';
+
+function outcomesText(faults: readonly FaultRecord[]): string {
+  if (faults.every(endedByHandover)) return `a planned handover each time${untested}`;
+  const [mode, ...others] = new Set(faults.map((fault) => fault.mode));
+  const isSpecial = (fault: FaultRecord) => endedByHandover(fault) || fault.missed;
+  return mode !== undefined && others.length === 0 && !faults.some(isSpecial)
+    ? `${modeTexts[mode]} each time`
+    : countedText(faults.map(outcomeName));
+}
+
+function outcomeText(fault: FaultRecord): string {
+  if (fault.missed) return outcomeName(fault);
+  if (endedByHandover(fault)) return `a planned handover${untested}`;
+  const { mode, target, timeline } = fault;
+  if (mode === 'promoted' && traitsOf(fault.name).takeover === 'commanded') {
+    return `a replica took over on command${untested}`;
+  }
+  const zeroMs = silentFromMs(timeline);
+  if (mode === 'promoted' && timeline.promotedMs !== null && zeroMs !== null) {
+    const afterMs = timeline.promotedMs - zeroMs;
+    return afterMs > 0
+      ? `a replica took over after ${formatMs(afterMs)}`
+      : 'a replica took over before it exited';
+  }
+  if (mode === 'unrecovered' && masteredShard(target) === null) return 'it did not come back';
+  if (mode === 'unrecovered' && timeline.promotedMs !== null) {
+    return 'a replica was promoted, but the set-up did not recover';
+  }
+  return modeTexts[mode];
+}
+
+const modeTexts = {
+  promoted: 'a replica took over',
+  restarted: 'it came back in its old role',
+  wiped: 'its data is gone',
+  drifted: 'masters and replicas changed their roles',
+  unrecovered: 'no replica took over',
+} as const;
+
+/** Only with a queue workload. */
+function consumerPause({ operations: { jobs }, checks }: Report): readonly Answer[] {
+  if (!jobs) return [];
+  const verdicts = checks.filter(({ id }) => id === 'consumers-resume').map((one) => one.verdict);
+  const { redelivered } = jobs;
+  const longestPauseMs = outageDecided(checks) ? jobs.longestPauseMs : null;
+  return [
+    {
+      topic: 'consumers',
+      label: answerLabels.consumers,
+      answer: longestPauseMs === null ? 'Not measured' : formatMs(longestPauseMs),
+      more: `${longestPauseMs === null ? '' : "of the built-in app's queues; "}${amount(redelivered)} redelivered`,
+      ...(verdicts.includes('fail') && { tone: 'bad' }),
+    },
+  ];
+}
+
+const figureLabels: Readonly<Record<FigureId, string>> = {
+  outage: 'write outage',
+  promotion: 'promotion after',
+  redundancy: 'all replicas in sync after',
+  latency: 'p95 latency',
+  lost: 'lost',
+};
+
+/** Null when no time was measured in both runs. */
+function slower(comparison: Comparison): Answered | null {
+  const times = comparison.figures.filter(
+    ({ unit, base, head }) => unit === 'ms' && base !== null && head !== null,
+  );
+  const changeText = ({ id, base, head }: FigureChange) =>
+    `${figureLabels[id]} ${formatMs(head ?? 0)}, previously ${formatMs(base ?? 0)}`;
+  const worse = times.filter(({ regressed }) => regressed);
+  const [first] = times;
+  if (!first) return null;
+  return worse.length > 0
+    ? { answer: 'Yes', tone: 'bad', more: worse.map(changeText).join('; ') }
+    : { answer: 'No', tone: 'good', more: changeText(first) };
+}

@@ -1,0 +1,42 @@
+import { formatMs } from '../../model/duration.ts';
+import type { Report } from '../../model/report.ts';
+
+/** The write outage of a run as it is shown. */
+export interface Rto {
+  /** The longest gap between surviving writes, or between acknowledged ones where that is all we know. */
+  readonly ms: number;
+  /** Why `ms` is only a lower bound; null when it is exact. */
+  readonly atLeast: 'never-ended' | 'unplaced-losses' | null;
+  /** The writes to its key that were acknowledged during it and then lost. */
+  readonly lost: number;
+  /** For how much of it the run itself kept the fault in force; null when no release ended it. */
+  readonly heldMs: number | null;
+}
+
+/** Null without load. Whether the host may have caused it is for `outageDecided` to say. */
+export function rtoOf({ operations, faults, checks }: Report): Rto | null {
+  const { longestOutageMs, longestSurvivingGap: gap } = operations;
+  if (longestOutageMs === null) return null;
+  const isOpen =
+    gap === undefined
+      ? faults.some(({ mode, target }) => mode === 'unrecovered' && target.role === 'master')
+      : !gap.ended;
+  const hasLosses =
+    operations.lost > 0 ||
+    checks.some(
+      ({ id, verdict, dataLoss }) =>
+        id === 'counter-continuity' && (verdict === 'fail' || dataLoss),
+    );
+  const isUnplaced = hasLosses && gap?.lossesKnown !== true;
+  return {
+    ms: gap?.lost ? gap.ms : longestOutageMs,
+    atLeast: isOpen ? 'never-ended' : isUnplaced ? 'unplaced-losses' : null,
+    lost: gap?.lost ?? 0,
+    heldMs: gap?.heldMs ?? null,
+  };
+}
+
+/** `4.9s`, `at least 26.6s` or `12.6s (held)`, for a cell of a table. */
+export function rtoText({ ms, atLeast, heldMs }: Pick<Rto, 'ms' | 'atLeast' | 'heldMs'>): string {
+  return `${atLeast === null ? '' : 'at least '}${formatMs(ms)}${heldMs === null ? '' : ' (held)'}`;
+}

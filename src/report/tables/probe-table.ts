@@ -1,0 +1,90 @@
+import { formatMs } from '../../model/duration.ts';
+import type { Report } from '../../model/report.ts';
+import { escapedCell as cell } from '../markdown.ts';
+import { markedVerdict } from '../verdict-marks.ts';
+import { markdownTable, terminalTable } from './tables.ts';
+
+export type ProbeResult = NonNullable<Report['probes']>[number];
+
+export const probesTitle = 'Probes';
+export const probesNote =
+  'Each row is the worst fault of a probe. A probe shows availability only: it says nothing about lost data.';
+export const probeHeads = [
+  'probe',
+  'result',
+  'outage',
+  'budget',
+  'Redis outage',
+  'target',
+] as const;
+
+const maxTargetLength = 60;
+
+/** `4.0s to 6.1s`, `at least 49.0s`: tries show only bounds. */
+export function probeOutageText({ outageMs, outageAtMostMs, intermittent }: ProbeResult): string {
+  if (outageMs === null) return '–';
+  const bounds =
+    outageAtMostMs === null
+      ? `at least ${formatMs(outageMs)}`
+      : outageMs === 0
+        ? `at most ${formatMs(outageAtMostMs)}`
+        : `${formatMs(outageMs)} to ${formatMs(outageAtMostMs)}`;
+  return intermittent ? `${bounds}, and failing now and then` : bounds;
+}
+
+/** The cells after a probe's name and result. Their text is not escaped. */
+export function probeCells(result: ProbeResult): readonly string[] {
+  const { budgetMs, afterRedis, redisOutageMs, statuses, pods = [] } = result;
+  const isAllowed =
+    result.verdict === 'pass' &&
+    !afterRedis &&
+    (result.outageAtMostMs ?? 0) > (budgetMs ?? Infinity);
+  const target = result.target.replaceAll(/\s+/g, ' ');
+  const shown =
+    target.length > maxTargetLength
+      ? `${target.slice(0, maxTargetLength).toWellFormed()}…`
+      : target;
+  const seen = [
+    ...(statuses ? [`status ${statuses.join(', ')}`] : []),
+    ...(pods.length > 1 ? [`${pods.length} pods`] : []),
+  ];
+  return [
+    `${probeOutageText(result)}${isAllowed ? ', less the time of its tries' : ''}`,
+    budgetMs === null ? '–' : `${formatMs(budgetMs)}${afterRedis ? ' after Redis' : ''}`,
+    redisOutageMs === null ? '–' : formatMs(redisOutageMs),
+    seen.length > 0 ? `${shown} (${seen.join('; ')})` : shown,
+  ];
+}
+
+export function excusedText({ excused }: ProbeResult): string {
+  return excused ? ' (expected)' : '';
+}
+
+export function probeLines(probes: readonly ProbeResult[] = []): readonly string[] {
+  if (probes.length === 0) return [];
+  const rows = probes.map((one) => [
+    one.name,
+    `${one.verdict}${excusedText(one)}`,
+    ...probeCells(one),
+  ]);
+  return [
+    ...terminalTable(probeHeads, rows),
+
+    probesNote,
+  ];
+}
+
+export function probesMarkdown(probes: readonly ProbeResult[] = []): string {
+  if (probes.length === 0) return '';
+  const rows = probes.map((one) => [
+    cell(one.name),
+    `${markedVerdict(one.verdict)}${excusedText(one)}`,
+    ...probeCells(one).map(cell),
+  ]);
+  const reasons = probes
+    .filter(({ verdict }) => verdict !== 'pass')
+    .map(({ name, reason }) => `- **${cell(name)}**: ${cell(reason)}`);
+  return [`### ${probesTitle}`, markdownTable(probeHeads, rows).join('\n'), probesNote]
+    .concat(reasons.length > 0 ? reasons.join('\n') : [])
+    .join('\n\n');
+}

@@ -1,0 +1,36 @@
+import type { Report } from '../../model/report.ts';
+import { formatBytes } from '../../model/size.ts';
+import { plural } from './plural.ts';
+
+/** `cluster on kind, Redis 7.4.1, Kubernetes v1.33.1`, without what the run never found out. */
+export function environmentText(report: Report): string {
+  const { topology, provider, redis, kubernetes } = report.environment;
+  const known = (value: string) => value !== 'unknown';
+  return [
+    [topology, provider].filter(known).join(' on '),
+    known(redis) ? `Redis ${redis}` : '',
+    known(kubernetes) ? `Kubernetes ${kubernetes}` : '',
+    dataText(report),
+    generatorsText(report),
+  ]
+    .filter((part) => part !== '')
+    .join(', ');
+}
+
+function generatorsText({ operations: { generators } }: Report): string {
+  if (!generators) return '';
+  const { count, clockErrorMs, lost } = generators;
+  const errorMs = Math.ceil(clockErrorMs * 10) / 10;
+  return `${plural(count, 'generator')} (clock error up to ${errorMs} ms${lost > 0 ? `; ${lost} lost` : ''})`;
+}
+
+/** How much data was tested; nothing for a run that ended before, or one of an earlier version. */
+function dataText({ data, plan }: Report): string {
+  if (!data) return plan.faults.assertOnly ? 'no test data' : '';
+  const details = [
+    ...(data.keys > 0 ? [`${data.keys.toLocaleString('en')} keys`] : []),
+    ...(data.churnedKeys ? [`${data.churnedKeys.toLocaleString('en')} rewrites`] : []),
+    ...(data.reason ? [data.reason] : []),
+  ];
+  return `${data.keys > 0 ? `${formatBytes(data.bytes)} of` : 'no'} test data (${details.join('; ')})`;
+}

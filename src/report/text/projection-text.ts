@@ -1,0 +1,58 @@
+import { formatMs } from '../../model/duration.ts';
+import { type Report, standInCaveat } from '../../model/report.ts';
+import { formatBytes } from '../../model/size.ts';
+
+/** A titled list that the terminal, the summary and the page each show in their own way. */
+export interface NoteSection {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
+/** What lies beyond the run: what it left out, could not show or made up, and the projection. */
+export function beyondTheRun({
+  projection,
+  untested = [],
+  leftOut,
+  environment,
+  verdict,
+}: Pick<Report, 'projection' | 'untested' | 'leftOut'> &
+  Partial<Pick<Report, 'environment' | 'verdict'>>): readonly NoteSection[] {
+  return [
+    { title: 'Left out', lines: leftOut === undefined ? [] : [leftOut] },
+    {
+      title: 'Tested on another version',
+      lines: verdict === 'fail' && environment ? standInCaveat({ environment }) : [],
+    },
+    ...(projection ? [projectionSection(projection)] : []),
+    { title: 'Not tested on the embedded provider', lines: untested },
+    {
+      title: 'Stand-ins for what production supplies',
+      lines: environment?.standIns?.map(({ text }) => text) ?? [],
+    },
+  ].filter(({ lines }) => lines.length > 0);
+}
+
+function projectionSection(projection: NonNullable<Report['projection']>): NoteSection {
+  const { targetBytes, measuredBytes, shardBytes, residentBytes, copyOnWriteBytes } = projection;
+  const title = `Projection from ${formatBytes(measuredBytes)} to ${formatBytes(targetBytes)} (${formatBytes(shardBytes)} in the largest shard)`;
+  // A warning says why nothing was projected.
+  if (residentBytes === null) return { title, lines: [] };
+  const time = (name: string, figure: typeof projection.save) => {
+    if (figure === null) return [];
+    const delay = figure.fixedMs > 0 ? `, with a fixed delay of ${formatMs(figure.fixedMs)}` : '';
+    return `${name}: about ${formatMs(figure.projectedMs)}${delay} (measured: ${formatMs(figure.measuredMs)} for ${formatBytes(figure.measuredBytes)})`;
+  };
+  const fork =
+    copyOnWriteBytes === null
+      ? ''
+      : `, and ${formatBytes(copyOnWriteBytes)} of copy-on-write at this run's write rate`;
+  const lines = [
+    time('Save', projection.save),
+    time('Load at a restart', projection.load),
+    time('Full sync', projection.fullSync),
+    `Memory of a server: about ${formatBytes(residentBytes)}${fork}`,
+    projection.unmeasured,
+    projection.busyHost ? 'The host was short of CPU, so these times are probably too long' : [],
+  ];
+  return { title, lines: lines.flat() };
+}

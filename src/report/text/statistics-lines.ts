@@ -1,0 +1,94 @@
+import { formatMs } from '../../model/duration.ts';
+import type {
+  FailoverStatistics,
+  OutageQuantile,
+  Proportion,
+  StageStatistics,
+} from '../../model/report.ts';
+import { plural } from './plural.ts';
+
+/** The statistics of a run's failovers, for the terminal. */
+export function statisticsLines(statistics: FailoverStatistics): readonly string[] {
+  return [...failoverLines(statistics), ...(statistics.stages ?? []).map(stageLine)];
+}
+
+/** With fewer trials the upper bound of a rate is above 10 %, and reads like a finding. */
+const minTrialsForBound = 30;
+
+function rates({ red, lossy }: FailoverStatistics): readonly (readonly [string, Proportion])[] {
+  return [
+    ['failed a check', red],
+    ['lost an acknowledged write', lossy],
+  ];
+}
+
+function boundText({ upper }: Proportion, confidence: number): string {
+  return `at most ${Number((upper * 100).toPrecision(2))} % (${Math.round(confidence * 100)} % confidence)`;
+}
+
+export const detailsTitle = 'Stage durations and confidence bounds';
+
+/** What a summary folds away: the duration of each stage, and the upper bound of each rate. */
+export function detailLines(statistics: FailoverStatistics): readonly string[] {
+  const { stages = [], confidence } = statistics;
+  const bounds = rates(statistics)
+    .filter(([, { of }]) => of > 0)
+    .map(([what, rate]) => `true rate of failovers that ${what}: ${boundText(rate, confidence)}`);
+  return [...stages.map(stageLine), ...bounds];
+}
+
+function failoversText(count: number): string {
+  return count === 1 ? '1 failover' : `${count.toLocaleString('en')} failovers`;
+}
+
+/** How many failovers failed or lost a write, and how long their outages were. */
+export function failoverLines(statistics: FailoverStatistics): readonly string[] {
+  const { confidence, failovers } = statistics;
+  const outageMs = statistics.survivingGapMs ?? statistics.outageMs;
+  const counts = rates(statistics).map(([what, rate]) => {
+    const { count, of } = rate;
+    if (of === 0) return `inconclusive whether any of ${failoversText(failovers)} ${what}`;
+    const inconclusive = of < failovers ? ` (${failovers - of} more inconclusive)` : '';
+    const bound = of < minTrialsForBound ? '' : `; the true rate is ${boundText(rate, confidence)}`;
+    return `${count} of ${failoversText(of)} ${what}${inconclusive}${bound}`;
+  });
+  if (outageMs.max === null) return counts;
+  return [
+    ...counts,
+    `write outage per failover: p50 ${quantileText(outageMs.p50)}${p95Text(outageMs.p95)}, max ${formatMs(outageMs.max)}`,
+  ];
+}
+
+const stageTexts: Readonly<Record<StageStatistics['stage'], string>> = {
+  suspected: 'from the exit to the first suspicion',
+  failed: 'then until the servers agree that it failed',
+  promoted: 'then until a replica was promoted',
+  served: 'then until its first write',
+  silence: 'from the last write to the next one',
+};
+
+function stageLine({ stage, count, meanMs, spreadMs, trendMs }: StageStatistics): string {
+  const trend =
+    trendMs === null
+      ? ''
+      : `; each time ${formatMs(Math.abs(trendMs))} ${trendMs < 0 ? 'shorter' : 'longer'}`;
+  return `${stageTexts[stage]}: mean ${formatMs(meanMs)} ± ${formatMs(spreadMs)} (${plural(count, 'sample')})${trend}`;
+}
+
+/** With few failovers, p95 would only repeat the maximum. */
+function p95Text(quantile: OutageQuantile | null): string {
+  return quantile === null || quantile.high === null ? '' : `, p95 ${quantileText(quantile)}`;
+}
+
+function quantileText(quantile: OutageQuantile | null): string {
+  if (quantile === null) return '–';
+  const { value, low, high } = quantile;
+  return `${formatMs(value)}${boundsText(low, high)}`;
+}
+
+/** With few failovers, a quantile has a bound on one side only, or on none. */
+function boundsText(low: number | null, high: number | null): string {
+  if (low === null && high === null) return '';
+  if (high === null) return ` (${formatMs(low ?? 0)} or more)`;
+  return low === null ? ` (${formatMs(high)} at most)` : ` (${formatMs(low)} to ${formatMs(high)})`;
+}

@@ -1,0 +1,77 @@
+import type { Choice, Fault } from '../../../fault/fault.ts';
+import { majorityRefusal } from '../../../fault/majority.ts';
+import { overlapRefusal } from '../../../fault/together.ts';
+import { InfrastructureError } from '../../../model/errors.ts';
+import type { FaultTarget } from '../../../model/fault.ts';
+import { type FaultStep, stepsOf } from '../../../model/fault-step.ts';
+import type { TargetSpec } from '../../../model/target.ts';
+import { proxyOf } from '../../../source/parts/proxy.ts';
+import { NoFaultTarget, type TopologyContext } from '../../context.ts';
+import type { AimedFault } from '../../injected-fault.ts';
+import { serverIn } from '../../watch/world.ts';
+
+/**
+ * The default target. Successive faults rotate through the shards, except when only one key is
+ * counted (the user's app), where a fault on another shard would go unnoticed, and when the
+ * topology needs several faults in a row (Sentinel).
+ */
+export function aimOf(
+  { setup, topology }: TopologyContext,
+  fault: Fault,
+  step: FaultStep,
+  number: number,
+): TargetSpec | null {
+  if (step.target !== null || fault.aims === 'itself') return step.target;
+  const rotate = number > 1 && setup.app.own && topology.failovers === 1;
+  return rotate ? { kind: 'each-master' } : null;
+}
+
+/**
+ * The number that `each-master` counts with. Faults of one round without a target get the same
+ * number and so hit the same shard, so that their effects can be compared.
+ */
+export function turnOf({ plan }: TopologyContext, { target }: FaultStep, number: number): number {
+  return target === null ? Math.ceil(number / stepsOf(plan.faults).length) : number;
+}
+
+/**
+ * Chooses the victims from what the servers say at this moment. `inForce` are the faults that this
+ * one overlaps.
+ * @throws NoFaultTarget when no target is left after the first fault: that is the set-up's doing
+ * and not an error of the tool
+ */
+export function chooseTargets(
+  context: TopologyContext,
+  shards: readonly string[],
+  fault: Fault,
+  choice: Omit<Choice, 'topology' | 'world' | 'proxy' | 'alreadyHit'>,
+  inForce: readonly AimedFault[],
+): readonly FaultTarget[] {
+  const { topology, recorder, setup } = context;
+  const { world } = recorder;
+  let targets: readonly FaultTarget[];
+  try {
+    const proxy = proxyOf(setup.objects)?.name ?? null;
+    const alreadyHit = new Set(inForce.flatMap((one) => one.targets.map(({ uid }) => uid)));
+    targets = fault.choose({ topology, world, proxy, alreadyHit, ...choice });
+  } catch (error) {
+    if (choice.number === 1 || !(error instanceof InfrastructureError)) throw error;
+    throw new NoFaultTarget(error.message, { cause: error });
+  }
+  const refused =
+    inForce.length > 0
+      ? overlapRefusal(topology, world, shards, inForce, { fault, targets })
+      : fault.class === 'one-pod'
+        ? majorityRefusal(topology, world, shards, targets)
+        : null;
+  if (refused !== null) throw new NoFaultTarget(`${fault.name}: ${refused}`);
+  return targets.map((target) => withServer(context, target));
+}
+
+/** Adds the data server's container, which the topology does not know. */
+function withServer(context: TopologyContext, target: FaultTarget): FaultTarget {
+  const server = target.role === 'sentinel' ? null : serverIn(context, target);
+  return server
+    ? { ...target, container: server.container, server: `${target.uid}/${server.container}` }
+    : target;
+}

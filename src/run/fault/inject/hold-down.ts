@@ -1,0 +1,142 @@
+import { formatMs } from '../../../model/duration.ts';
+import { DeadlineError } from '../../../model/errors.ts';
+import { masteredShard } from '../../../model/fault.ts';
+import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
+import { minimumDowntimeMs } from '../../../rules/outage-budget.ts';
+import type { Applications } from '../../applications/side-by-side.ts';
+import type { TopologyContext } from '../../context.ts';
+import type { InjectedFault } from '../../injected-fault.ts';
+import type { Load } from '../../load/recorded-load.ts';
+import { promotionTimeoutMs } from '../../watch/fault-timing.ts';
+import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
+import { holdAfterHandover, wasHandedOver } from '../recovery/after-handover.ts';
+import { probeUnauthenticated } from '../recovery/auth-probe.ts';
+import { holdForApplications } from '../recovery/await-applications.ts';
+import { isRestarted } from '../recovery/restarted.ts';
+import { holdAfterPromotion } from './hold-after-promotion.ts';
+import { confirmLanded } from './landing.ts';
+import { releaseHolds } from './release.ts';
+
+/** Whose recovery a hold waits for. */
+interface Watched {
+  readonly load: Pick<Load, 'acknowledged' | 'ofClients'>;
+  readonly applications: Applications;
+}
+
+/**
+ * Confirms that a fault hit its targets and, when they are held, waits for a promotion or its
+ * deadline. Where no promotion is expected, it holds them for as long as one would take.
+ * `injectOverlapping` runs once the fault has hit.
+ */
+export async function awaitLandingAndPromotion(
+  context: TopologyContext,
+  injected: InjectedFault,
+  { load, applications }: Watched,
+  injectOverlapping: () => Promise<void>,
+): Promise<void> {
+  await confirmLanded(context, injected);
+  if (injected.step.hold === 'none' && injected.fault.lastsMs) {
+    const endUs = injected.injectedUs + injected.fault.lastsMs(injected.timing) * 1000;
+    const leftMs = (endUs - context.recorder.nowUs()) / 1000;
+    if (leftMs > 0) await context.clock.sleep(leftMs, context.signal);
+    await releaseHolds(context, injected);
+    await probeUnauthenticated(context, 'during', injected.id);
+    return;
+  }
+  await probeUnauthenticated(context, 'during', injected.id);
+  await injectOverlapping();
+  if (injected.holds.length === 0) return;
+  if (injected.predicted === null || !injected.held) {
+    const forApplications = holdForApplications(context, applications, injected);
+    await holdWithoutPromotion(context, injected);
+    await forApplications.wait();
+  } else if (await awaitPromotions(context, injected)) {
+    injected.progress.promoted = true;
+    const promotedUs = context.clock.nowUs();
+    const forApplications = holdForApplications(context, applications, injected);
+    if (wasHandedOver(context, injected))
+      context.progress.say('this was a planned handover, not a detected failure');
+    if (await holdAfterHandover(context, injected, load, forApplications.isPending)) return;
+    const heldMs = (context.clock.nowUs() - promotedUs) / 1000;
+    await holdAfterPromotion(context, injected, load, heldMs);
+    await outlastBudget(context, injected, promotedUs);
+    await forApplications.wait();
+  }
+}
+
+/**
+ * Keeps a silent pod silent until the outage budget is over, unless the plan sets `--away`. A client
+ * that waits on a dead socket would otherwise be woken by the release and look healthy.
+ */
+async function outlastBudget(
+  { plan, clock, signal, progress }: TopologyContext,
+  { fault, step, timing }: InjectedFault,
+  promotedUs: number,
+): Promise<void> {
+  if (!fault.silencesPod || step.awayMs !== null) return;
+  const forMs = minimumDowntimeMs(timing.promotion, plan.assert.outageBudgetMs) ?? 0;
+  const leftMs = forMs - (clock.nowUs() - promotedUs) / 1000;
+  if (leftMs <= 0) return;
+  progress.status('keeping the target silent until the outage budget is over');
+  await clock.sleep(leftMs, signal);
+}
+
+/**
+ * Waits until other servers own the shards of the held victims.
+ * @returns whether every one of these shards has a new master
+ */
+export async function awaitPromotions(
+  context: TopologyContext,
+  injected: InjectedFault,
+): Promise<boolean> {
+  const { recorder, progress, topology } = context;
+  const timeoutMs = promotionTimeoutMs(injected.timing);
+  let allPromoted = true;
+  for (const [index, target] of injected.targets.entries()) {
+    const shard = masteredShard(target);
+    if (shard === null) continue;
+    let restarted = false;
+    const promoted = await waitExcludingStalls(
+      context,
+      { what: `a replica of ${target.pod} to be promoted`, timeoutMs, everyMs: 20 },
+      () => {
+        const successor = topology
+          .owners(recorder.world)
+          .find(({ view }) => !topology.isTarget(view, target) && topology.claim(view, target));
+        if (successor) return { done: true, value: successor.pod.name };
+        restarted = isRestarted(context, injected, index);
+        return restarted
+          ? { done: true, value: null }
+          : { done: false, seen: `${shard} has no new master` };
+      },
+    ).catch((error: unknown) => {
+      if (!(error instanceof DeadlineError)) throw error;
+      return null; // the checker finds the same in the events
+    });
+    allPromoted &&= promoted !== null;
+    if (restarted) progress.say(`${target.pod}: its container restarted, so no failover is needed`);
+    else if (promoted !== null) progress.say(`promoted: ${promoted}`);
+    else progress.say(`promotion is failing: no promotion within ${formatMs(timeoutMs)}`, 'bad');
+  }
+  return allPromoted;
+}
+
+/**
+ * Where no replica can take over, holds the victims for as long as a promotion would have taken,
+ * counted from the last one's exit. A shorter hold would prove nothing about the other servers.
+ */
+async function holdWithoutPromotion(
+  context: TopologyContext,
+  injected: InjectedFault,
+): Promise<void> {
+  const { timing, step } = injected;
+  const { silenceMs, promotion } = timing;
+  const downMs = Math.max(
+    promotion?.highMs ?? 0,
+    2 * silenceMs,
+    holdAfterPromotionMs(step, silenceMs),
+  );
+  const what = injected.held ? 'holding the target down' : 'keeping the fault active';
+  context.progress.status(`${what} for ${formatMs(downMs)}: no promotion is expected`);
+  await context.clock.sleep(downMs, context.signal);
+}

@@ -1,0 +1,121 @@
+import { isFailoverImpossible } from '../../../checker/availability/votes.ts';
+import { findFault, promotionAfter } from '../../../fault/catalogue.ts';
+import { randomOfFault } from '../../../fault/draw.ts';
+import { attemptId } from '../../../model/event/fault.ts';
+import type { FaultName, FaultTarget } from '../../../model/fault.ts';
+import { targetRoleText } from '../../../model/fault.ts';
+import { stepOfNumber } from '../../../model/fault-step.ts';
+import type { Draw } from '../../../model/target.ts';
+import { plainDelete } from '../../../topology/plain-delete.ts';
+import type { Expectation } from '../../../topology/topology.ts';
+import { NoFaultTarget, type TopologyContext } from '../../context.ts';
+import { type InjectedFault, recordFault } from '../../injected-fault.ts';
+import type { RunKeys } from '../../keys.ts';
+import { faultDeadlineMs, timingOf } from '../../watch/fault-timing.ts';
+import { longestApplicationHoldMs } from '../recovery/await-applications.ts';
+import { injectAndRecordUpgrade } from '../rollout/upgrade.ts';
+import { aimOf, chooseTargets, turnOf } from './choose-targets.ts';
+import { incarnationOf } from './incarnation.ts';
+import { injectionOf } from './injection.ts';
+import { dataLossRisk } from './only-copy.ts';
+
+/**
+ * Injects the nth fault of the plan, counted from 1, into the targets that it chooses at this
+ * moment. `inForce` are the faults that it overlaps.
+ * @throws NoFaultTarget when no target is left, or the fault may destroy an existing set-up's data
+ */
+export async function injectFault(
+  context: TopologyContext,
+  keys: RunKeys,
+  number: number,
+  expectation: Pick<Expectation, 'shards'>,
+  inForce: readonly InjectedFault[],
+  watchesApplications: boolean,
+): Promise<InjectedFault> {
+  const { plan, recorder, progress } = context;
+  const planned = stepOfNumber(plan.faults, number);
+  const fault = findFault(planned.fault);
+  const { targets, draws } = aimFault(context, keys, number, expectation, inForce);
+  const risk = await dataLossRisk(context, planned, targets);
+  if (risk !== null) throw new NoFaultTarget(risk);
+  const isPlain = number === plainDelete(plan, context.topology, recorder.events);
+  const step = isPlain ? { ...planned, hold: 'none' as const } : planned;
+  if (isPlain) {
+    progress.say('plain delete (like `kubectl delete pod`): the pod may lose its data');
+  }
+  const timing = faultTiming(context, fault.name, targets);
+  const predicted = promotionAfter(fault.name, targets, timing);
+  const aimed = { id: attemptId(recorder.events, number), fault, step, targets, predicted };
+
+  for (const target of targets) {
+    progress.say(`${fault.name}: ${target.pod} (${target.ip}, ${targetRoleText(target)})`);
+  }
+  for (const { of, among, drawn } of draws) {
+    progress.say(`drawn by the seed: ${drawn} of ${among.length} ${of} (${among.join(', ')})`);
+  }
+  const pods = targets.map(({ pod }) => pod).join(', ') || 'nothing';
+  const drawn = draws.length > 0 ? { draws } : {};
+  recordFault(context, aimed, 'inject', `${fault.name} of ${pods}`, drawn);
+  const injectedUs = recorder.nowUs();
+  const runIds = runIdsOf(context, targets);
+  const forApplicationsMs = watchesApplications
+    ? longestApplicationHoldMs(plan, { predicted, timing })
+    : 0;
+  const healAfterMs = faultDeadlineMs(plan, number, timing, forApplicationsMs);
+  const injection = injectionOf(context, keys, aimed, { healAfterMs });
+  const holds = await injectAndRecordUpgrade(context, fault, injection);
+  // A fault that lasts only for a moment is not held.
+  const held =
+    holds.length > 0 && fault.takeover === undefined && !(step.hold === 'none' && fault.lastsMs);
+  recordFault(context, aimed, 'injected', `done${held ? ', held' : ''}`, { held });
+  const before = { promoted: false, released: false };
+  const doneUs = recorder.nowUs();
+  return { ...aimed, holds, held, timing, injectedUs, doneUs, runIds, progress: before };
+}
+
+/**
+ * Whom the nth fault would hit at this moment. Every attempt at it draws the same numbers.
+ * @throws NoFaultTarget when no target is left
+ */
+export function aimFault(
+  context: TopologyContext,
+  keys: RunKeys,
+  number: number,
+  expectation: Pick<Expectation, 'shards'>,
+  inForce: readonly InjectedFault[] = [],
+): { readonly targets: readonly FaultTarget[]; readonly draws: readonly Draw[] } {
+  const { plan } = context;
+  const planned = stepOfNumber(plan.faults, number);
+  const fault = findFault(planned.fault);
+  const draws: Draw[] = [];
+  const shards = expectation.shards.map(({ name }) => name);
+  const choice = {
+    key: keys.aim,
+    target: aimOf(context, fault, planned, number),
+    rollout: context.setup.upgrade,
+    number,
+    turn: turnOf(context, planned, number),
+    random: randomOfFault(plan.seed, number),
+    recordDraw: (draw: Draw) => draws.push(draw),
+  };
+  const targets = chooseTargets(context, shards, fault, choice, inForce);
+  return { targets, draws };
+}
+
+/** The fault's timing; it allows for no second election where no replica can be promoted. */
+function faultTiming(context: TopologyContext, name: FaultName, targets: readonly FaultTarget[]) {
+  const timing = timingOf(context, targets);
+  const isHopeless = isFailoverImpossible({ name, targets, before: context.recorder.world });
+  return isHopeless && timing.promotion
+    ? { ...timing, leastHoldMs: timing.promotion.highMs }
+    : timing;
+}
+
+function runIdsOf(context: TopologyContext, targets: readonly FaultTarget[]): Map<string, string> {
+  return new Map(
+    targets.flatMap((target) => {
+      const runId = incarnationOf(context.recorder.world, target);
+      return runId === undefined ? [] : [[target.uid, runId] as const];
+    }),
+  );
+}

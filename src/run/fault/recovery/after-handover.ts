@@ -1,0 +1,105 @@
+import { isHandoverOf } from '../../../checker/availability/timeline.ts';
+import { indexFaults } from '../../../checker/index-faults.ts';
+import { formatMs } from '../../../model/duration.ts';
+import { masteredShard } from '../../../model/fault.ts';
+import { areTogether } from '../../../model/fault-step.ts';
+import { holdAfterHandoverMs, stableAfterHandoverMs } from '../../../rules/handover.ts';
+import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
+import type { Expectation } from '../../../topology/topology.ts';
+import type { TopologyContext } from '../../context.ts';
+import type { InjectedFault } from '../../injected-fault.ts';
+import type { Load } from '../../load/recorded-load.ts';
+import { awaitHealthy } from '../../setup/start/settle.ts';
+import { isFailureTimerRunning } from './failure-timers.ts';
+
+/** Whether the fault stood alone and every master that it hit handed over, as the checker sees it. */
+export function wasHandedOver(
+  { recorder, topology, plan }: Pick<TopologyContext, 'recorder' | 'topology' | 'plan'>,
+  { id, timing }: Pick<InjectedFault, 'id' | 'timing'>,
+): boolean {
+  const events = recorder.events.toSorted((a, b) => a.atUs - b.atUs);
+  const faults = indexFaults(topology, events, recorder.nowUs(), plan.faults);
+  const fault = faults.find((one) => one.id === id);
+  if (!fault || faults.some((one) => areTogether(plan.faults, id, one.id) && one !== fault))
+    return false;
+  const masters = fault.targets.filter((target) => masteredShard(target) !== null);
+  const run = { events, topology, timing };
+  return masters.length > 0 && masters.every((target) => isHandoverOf(run, fault, target));
+}
+
+/** How long every client has at the end of a short hold to show that it is still served. */
+const servedWithinMs = 3000;
+
+/**
+ * The hold after a completed handover (rules/handover.ts). It ends early only if every key of every
+ * client is served in its last seconds and no server still waits for a master's answer.
+ * @returns whether that was enough; otherwise the usual hold must follow
+ */
+export async function holdAfterHandover(
+  context: TopologyContext,
+  injected: Pick<InjectedFault, 'id' | 'timing' | 'step'>,
+  { acknowledged, ofClients }: Pick<Load, 'acknowledged' | 'ofClients'>,
+  isApplicationPending: () => boolean = () => false,
+): Promise<boolean> {
+  const { clock, signal, progress } = context;
+  const { id, step, timing } = injected;
+  const usualMs = holdAfterPromotionMs(step, timing.silenceMs);
+  if (step.awayMs !== null || usualMs <= holdAfterHandoverMs) return false;
+  if (!wasHandedOver(context, injected)) return false;
+  progress.status(`holding the target down for ${formatMs(holdAfterHandoverMs)} more`);
+  await clock.sleep(holdAfterHandoverMs - servedWithinMs, signal);
+  const clients = [acknowledged, ...(ofClients?.() ?? [])].map((now) => ({
+    now,
+    before: new Map(now),
+  }));
+  await clock.sleep(servedWithinMs, signal);
+  const isServed = clients.every(({ now, before }) =>
+    [...now].every(([key, count]) => count > (before.get(key) ?? 0)),
+  );
+  if (!isServed || isApplicationPending()) return false;
+  if (await isFailureTimerRunning(context, 'masters')) return false;
+  recordShortened(context, id, 'hold', holdAfterHandoverMs, usualMs);
+  return true;
+}
+
+/** A window that took this much longer than planned was interrupted by a relapse. */
+const relapseMs = 1000;
+
+/**
+ * Waits out the stability window. After a completed handover the short one is enough
+ * (rules/handover.ts), unless it had a relapse or a server still waits for a peer's answer.
+ * @returns false when the deadline passed first
+ */
+export async function awaitStable(
+  context: TopologyContext,
+  injected: Pick<InjectedFault, 'id' | 'timing'>,
+  expectation: Expectation,
+  deadlineMs: number,
+): Promise<boolean> {
+  const { stableMs } = injected.timing;
+  if (stableMs > stableAfterHandoverMs && wasHandedOver(context, injected)) {
+    const startUs = context.clock.nowUs();
+    const stayed = await awaitHealthy(context, expectation, stableAfterHandoverMs, deadlineMs);
+    const tookMs = (context.clock.nowUs() - startUs) / 1000;
+    const isCalm = stayed && tookMs < stableAfterHandoverMs + relapseMs;
+    if (isCalm && !(await isFailureTimerRunning(context, 'any'))) {
+      recordShortened(context, injected.id, 'window', stableAfterHandoverMs, stableMs);
+      return true;
+    }
+  }
+  return awaitHealthy(context, expectation, stableMs, deadlineMs);
+}
+
+function recordShortened(
+  { recorder, progress }: TopologyContext,
+  faultId: string,
+  wait: 'hold' | 'window',
+  toMs: number,
+  usualMs: number,
+): void {
+  recorder.record({ kind: 'shortened', faultId, wait, toMs });
+  const what = wait === 'hold' ? 'hold' : 'stability window';
+  progress.say(
+    `${what} ended after ${formatMs(toMs)} instead of ${formatMs(usualMs)}: the handover is complete and no failure detection is pending`,
+  );
+}

@@ -1,0 +1,118 @@
+import { failingBaseline } from '../../../checker/guards/failing-baseline.ts';
+import {
+  baselineShortfall,
+  observationShortfall,
+  type RunningLoad,
+} from '../../../checker/guards/shortfall.ts';
+import { indexEvidence } from '../../../checker/index-evidence.ts';
+import type { Evidence, RunIndex } from '../../../checker/run-index.ts';
+import { formatMs } from '../../../model/duration.ts';
+import { maxExtensionMs } from '../../../rules/observation-windows.ts';
+import type { TopologyContext } from '../../context.ts';
+import type { Load } from '../../load/recorded-load.ts';
+import { topologyNow } from '../../setup/start/detect-topology.ts';
+import { timingOf } from '../../watch/fault-timing.ts';
+import { stalePolls } from '../../watch/fresh-polls.ts';
+import type { Recorder } from '../../watch/recorder.ts';
+
+type CountedLoad = Pick<Load, 'acknowledged' | 'acknowledgedSince'>;
+
+/** Each look replays the evidence, on the event loop that also sends the load. */
+const lookEveryMs = 1000;
+
+/**
+ * How much longer each run's latest fault may still be watched, ms. A fault is judged until the next
+ * one begins or the audit ends, so several waits draw on this. It is 0 for one that did not recover.
+ */
+const remainingMs = new WeakMap<Recorder, number>();
+
+/**
+ * After a fault's stability window, goes on watching under load while the checker lacks a clean
+ * window, requests or connections. What happened before stays in the evidence and is judged.
+ */
+export async function extendObservation(
+  context: TopologyContext,
+  load: CountedLoad,
+): Promise<void> {
+  remainingMs.set(context.recorder, maxExtensionMs + timingOf(context).stableMs);
+  await extendWindow(context, load);
+}
+
+/** The same for what has happened since, within what is left of the bound. */
+export async function extendWindow(context: TopologyContext, load?: CountedLoad): Promise<void> {
+  const limitMs = remainingMs.get(context.recorder) ?? 0;
+  if (limitMs <= 0) return;
+  const waitedMs = await waitWhile(context, 'extending the observation', limitMs, () =>
+    observationShortfall(indexSoFar(context), load ? runningLoad(load) : null),
+  );
+  remainingMs.set(context.recorder, limitMs - waitedMs);
+}
+
+/**
+ * Postpones a fault until the one before it has been watched for long enough, and the state that it
+ * will be compared with is known. At the bound the run goes on, and the checker says what is missing.
+ */
+export async function awaitBaseline(context: TopologyContext, load: CountedLoad): Promise<void> {
+  await extendWindow(context, load);
+  const waitedMs = await waitWhile(
+    context,
+    'postponing the fault',
+    maxExtensionMs,
+    () => stalePolls(context) ?? baselineShortfall(indexSoFar(context)),
+  );
+  // A silence of the observer has interrupted the last fault's window too.
+  if (waitedMs > 0) await extendWindow(context, load);
+  remainingMs.delete(context.recorder);
+}
+
+const maxWarmUpMs = 20_000;
+
+/** Gives a user's app whose requests still fail more time to warm up before the first fault. */
+export async function awaitWarmUp(context: TopologyContext): Promise<void> {
+  if (context.setup.app.own) return;
+  await waitWhile(context, 'postponing the fault', maxWarmUpMs, () =>
+    failingBaseline(indexSoFar(context, context.history.soFar())) === null
+      ? null
+      : 'requests to the app keep failing',
+  );
+}
+
+/** Waits until nothing is lacking or the limit is reached, and notes it. Returns the ms waited. */
+async function waitWhile(
+  { clock, signal, progress, recorder }: TopologyContext,
+  action: string,
+  limitMs: number,
+  shortfall: () => string | null,
+): Promise<number> {
+  const reason = shortfall();
+  if (reason === null) return 0;
+  progress.say(`${action} by up to ${formatMs(limitMs)}: ${reason}`);
+  const startUs = clock.nowUs();
+  const waitedMs = () => (clock.nowUs() - startUs) / 1000;
+  let lacking: string | null = reason;
+  while (lacking !== null && waitedMs() < limitMs) {
+    progress.status(lacking);
+    await clock.sleep(lookEveryMs, signal);
+    lacking = shortfall();
+  }
+  const end = lacking === null ? '' : `; at the limit: ${lacking}`;
+  recorder.record({
+    kind: 'note',
+    text: `${action} took ${formatMs(waitedMs())}: ${reason}${end}`,
+  });
+  return waitedMs();
+}
+
+/** The checker's view of the events, as if the run ended now. */
+function indexSoFar(
+  { plan, setup, recorder }: TopologyContext,
+  operations: Evidence['operations'] = [],
+): RunIndex {
+  const now = { kind: 'note', text: '', atUs: recorder.nowUs() } as const;
+  const topology = topologyNow(setup.topology, recorder.events);
+  return indexEvidence({ plan, topology, events: [...recorder.events, now], operations });
+}
+
+function runningLoad({ acknowledged, acknowledgedSince }: CountedLoad): RunningLoad | null {
+  return acknowledgedSince ? { keyCount: acknowledged.size, acknowledgedSince } : null;
+}

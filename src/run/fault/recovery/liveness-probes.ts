@@ -1,0 +1,64 @@
+import { asMap } from '../../../model/json-value.ts';
+import { type PendingProbe, pendingLiveness } from '../../../rules/liveness.ts';
+import type { RunContext } from '../../context.ts';
+
+/** The longest wait for a liveness probe to begin, ms. */
+const maxDelayMs = 60_000;
+/** How long a failing probe is watched: six attempts, ten seconds apart, and a restart. */
+const maxWaitMs = 90_000;
+const pollIntervalMs = 500;
+
+type ProbeContext = Pick<RunContext, 'provider' | 'clock' | 'signal' | 'recorder' | 'progress'>;
+
+/**
+ * Waits until every liveness probe has run, and every failing one has passed or had its container
+ * killed. This exposes probes that kill healthy servers during a failover or some time after their
+ * start. Probes that begin too late to wait for are recorded. `victims` are the uids of pods whose
+ * probes failed because of a fault that is over.
+ */
+export async function awaitLivenessProbes(
+  context: ProbeContext,
+  faultId: string,
+  victims: readonly string[] = [],
+): Promise<void> {
+  const { clock, signal, recorder, progress } = context;
+  const startMs = clock.wallMs();
+  let tooLate: readonly PendingProbe[] = [];
+  for (;;) {
+    const pending = await pendingNow(context, victims);
+    const nowMs = clock.wallMs();
+    tooLate = pending.filter(
+      ({ state, untilMs }) =>
+        (state === 'delayed' && untilMs - startMs > maxDelayMs) || nowMs - startMs > maxWaitMs,
+    );
+    const [next] = pending.filter((probe) => !tooLate.includes(probe));
+    if (next === undefined) break;
+    const what = next.state === 'delayed' ? 'to start' : 'to pass or restart the container';
+    progress.status(`waiting for the liveness probe of ${next.pod} ${what}`);
+    await clock.sleep(pollIntervalMs, signal);
+  }
+  if (tooLate.length === 0) return;
+  const probes = tooLate.map(({ pod, container, state, untilMs }) => ({
+    pod,
+    container,
+    state,
+    inMs: untilMs - clock.wallMs(),
+  }));
+  recorder.record({ kind: 'unprobed', faultId, probes });
+}
+
+async function pendingNow(
+  { provider, clock, signal }: ProbeContext,
+  victims: readonly string[],
+): Promise<readonly PendingProbe[]> {
+  const [pods, events] = await Promise.all([
+    provider.list('Pod', null, signal),
+    // The user's cluster may deny listing Events.
+    provider.list('Event', null, signal).catch(() => []),
+  ]);
+  signal.throwIfAborted();
+  const relevant = events.filter(
+    ({ involvedObject }) => !victims.includes(String(asMap(involvedObject).uid)),
+  );
+  return pendingLiveness(pods, relevant, clock.wallMs());
+}

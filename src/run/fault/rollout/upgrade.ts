@@ -1,0 +1,170 @@
+import type { Fault, Hold, Injection } from '../../../fault/fault.ts';
+import { UpgradeRefused } from '../../../fault/pods/upgrade.ts';
+import { UsageError } from '../../../model/errors.ts';
+import type { LoginEvent, UpgradeEvent } from '../../../model/event/fault.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { AskReply } from '../../../pod/observer/observer-protocol.ts';
+import { objectsAfter } from '../../../source/upgrade/rollout.ts';
+import { resized } from '../../../topology/resize.ts';
+import type { Expectation } from '../../../topology/topology.ts';
+import { NoFaultTarget, SetupBroken, type TopologyContext } from '../../context.ts';
+import { allowingAll, loadPolicySelector } from '../../setup/harness/network-policies.ts';
+import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
+
+/**
+ * Injects a fault. For an upgrade it also records what changes and what the API server answered.
+ * @throws NoFaultTarget after a refusal, which ends the faults; the checker fails the run for it
+ */
+export async function injectAndRecordUpgrade(
+  context: TopologyContext,
+  fault: Fault,
+  injection: Injection,
+): Promise<readonly Hold[]> {
+  const { setup, recorder, progress, installation } = context;
+  const { upgrade } = setup;
+  if (fault.rollsTo !== 'to-setup' || !upgrade) return fault.inject(injection);
+  const { changes, restarted, notRestarted = [], resize } = upgrade;
+  const newPassword =
+    upgrade.password !== setup.password || upgrade.sentinelPassword !== setup.sentinelPassword;
+  const { faultId } = injection;
+  const event = { kind: 'rollout', faultId, changes, restarted, resize, newPassword } as const;
+  for (const change of changes) progress.say(change);
+  await openLoadPolicies(context);
+  try {
+    const rollOut = installation?.upgrade;
+    const holds = await fault.inject(
+      rollOut ? { ...injection, rollout: { ...upgrade, rollOut } } : injection,
+    );
+    recorder.record({ ...event, notRestarted, refusal: null });
+    recorder.record({
+      kind: 'places',
+      upgraded: true,
+      places: upgrade.places,
+      servers: upgrade.servers,
+    });
+    if (restarted.length > 0) {
+      progress.say(`restarting ${restarted.join(', ')}, whose pod template did not change`);
+    }
+    return holds;
+  } catch (error) {
+    if (error instanceof SetupBroken || error instanceof UpgradeRefused) {
+      await closeLoadPolicies(context, false);
+    }
+    if (error instanceof SetupBroken) {
+      recorder.record({ ...event, refusal: error.message, hookFailed: true });
+      throw new NoFaultTarget(`a Helm hook failed and stopped the upgrade: ${error.message}`);
+    }
+    if (!(error instanceof UpgradeRefused)) throw error;
+    recorder.record({ ...event, refusal: error.message });
+    throw new NoFaultTarget(
+      `${installation?.upgrade ? 'Helm' : 'the API server'} refused the upgrade: ${error.message}`,
+    );
+  }
+}
+
+/** Waits for the end of this fault's upgrade or for `isEnough`, and records it if Helm fails. */
+export async function awaitUpgradeEnd(
+  context: TopologyContext,
+  faultId: string,
+  isEnough?: () => Promise<boolean>,
+): Promise<void> {
+  const { installation, recorder } = context;
+  const applied = appliedUpgrade(context);
+  if (applied?.faultId !== faultId) return;
+  try {
+    if (installation?.upgrade) await installation.finished(isEnough);
+  } catch (error) {
+    if (!(error instanceof UsageError || error instanceof SetupBroken)) throw error;
+    const { kind, changes, restarted, resize, newPassword } = applied;
+    const refusal = error.message;
+    recorder.record({ kind, faultId, changes, restarted, resize, newPassword, refusal });
+    return closeLoadPolicies(context, false);
+  }
+  await closeLoadPolicies(context, true);
+}
+
+/**
+ * Our policies for the load cannot change at the same moment as the user's. Those that come or go
+ * allow everything meanwhile, so that they neither isolate a pod nor keep the load out.
+ */
+async function openLoadPolicies({ setup, provider, signal }: TopologyContext): Promise<void> {
+  const { added = [], removed = [] } = setup.upgrade?.loadPolicies ?? {};
+  const changing = [...added, ...removed];
+  if (changing.length > 0) await provider.apply(changing.map(allowingAll), signal);
+}
+
+/** After a failure it is unknown which of the user's policies exist, so none of these stays. */
+async function closeLoadPolicies(
+  { setup, provider, signal }: TopologyContext,
+  isApplied: boolean,
+): Promise<void> {
+  const { added = [], removed = [] } = setup.upgrade?.loadPolicies ?? {};
+  const unwanted = isApplied ? removed : [...added, ...removed];
+  if (isApplied && added.length > 0) await provider.apply(added, signal);
+  if (unwanted.length > 0) await provider.remove(loadPolicySelector(unwanted), signal);
+}
+
+/** The last upgrade that was accepted; null before the first. */
+export function appliedUpgrade({
+  recorder,
+}: Pick<TopologyContext, 'recorder'>): UpgradeEvent | null {
+  const event = recorder.events.findLast((one) => one.kind === 'rollout' && one.refusal === null);
+  return event?.kind === 'rollout' ? event : null;
+}
+
+/** What must hold now: the state before the first fault, with the new set-up's replica counts. */
+export function currentExpectation(context: TopologyContext, initial: Expectation): Expectation {
+  return resized(context.topology, initial, appliedUpgrade(context)?.resize);
+}
+
+/** The objects that are deployed now. Those that an upgrade dropped stay, unless Helm deleted them. */
+export function currentObjects(context: TopologyContext): readonly KubeObject[] {
+  const { objects, upgrade } = context.setup;
+  return upgrade && appliedUpgrade(context) ? objectsAfter(objects, upgrade) : objects;
+}
+
+/** The servers' password, which is the new set-up's once that is applied. */
+export function currentPassword(context: TopologyContext): string | null {
+  const { password, upgrade } = context.setup;
+  return upgrade && appliedUpgrade(context) ? upgrade.password : password;
+}
+
+const maxLoginAttempts = 5;
+const loginRetryMs = 200;
+
+/**
+ * Logs in to every server with the password that this fault introduced. Our pods try both
+ * passwords, so nothing else would show a server that kept the old one.
+ */
+export async function probeNewPasswords(context: TopologyContext, faultId: string): Promise<void> {
+  const { setup, observer, recorder, clock, signal } = context;
+  const { upgrade } = setup;
+  if (!upgrade || appliedUpgrade(context)?.faultId !== faultId) return;
+  const probe = async ({ address }: RedisServer, pod: string, login: readonly string[]) => {
+    for (let attempt = 1; ; attempt++) {
+      const result = loginResult(await observer.ask(address, ['AUTH', ...login], { auth: false }));
+      if (result.accepted !== null || attempt === maxLoginAttempts) {
+        return recorder.record({ kind: 'login', faultId, pod, ...result });
+      }
+      await clock.sleep(loginRetryMs, signal);
+    }
+  };
+  const { password, sentinelPassword } = upgrade;
+  const user = setup.user === null ? [] : [setup.user];
+  await Promise.all([
+    ...(password === null || password === setup.password
+      ? []
+      : redisServers(context).map((server) => probe(server, server.pod, [...user, password]))),
+    ...(sentinelPassword === null || sentinelPassword === setup.sentinelPassword
+      ? []
+      : sentinelServers(context).map((server) =>
+          probe(server, `${server.pod}/${server.container}`, [sentinelPassword]),
+        )),
+  ]);
+}
+
+function loginResult(reply: AskReply): Pick<LoginEvent, 'accepted' | 'answer'> {
+  if (reply.ok) return { accepted: true, answer: 'OK' };
+  const { class: errorClass, message } = reply.error;
+  return { accepted: errorClass === 'WRONGPASS' ? false : null, answer: message };
+}

@@ -1,0 +1,181 @@
+import { cpus } from 'node:os';
+import type { Evaluation } from '../../checker/evaluate.ts';
+import { WriteError } from '../../model/errors.ts';
+import type { Plan, ProviderName } from '../../model/plan.ts';
+import type { Environment, Report } from '../../model/report.ts';
+import { formatPlan } from '../../plan/format.ts';
+import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';
+import { toolVersion } from '../../platform/tool-version.ts';
+import type { ProviderEnvironment } from '../../provider/provider.ts';
+import type { Redact } from '../../redact/redact.ts';
+import { buildReport } from '../../report/build.ts';
+import { compareWithPrevious } from '../../report/compare/previous-run.ts';
+import { junitXml } from '../../report/junit-xml.ts';
+import { commentBytes, withinLimit } from '../../report/markdown.ts';
+import { loadRates } from '../../report/rate-slices.ts';
+import { hasHiddenValues, hiddenValuesComment } from '../../report/replay.ts';
+import { summaryMarkdown } from '../../report/summary-markdown.ts';
+import { releasesOf, type Setup } from '../../source/setup.ts';
+import { digestEvidence } from '../../stored/evidence-files.ts';
+import { reportPage } from '../../stored/html-page.ts';
+import type { ReportFolder } from '../../stored/report-folder.ts';
+import { topologyOf } from '../../topology/catalogue.ts';
+import { imagesUnderTest, manifestDigests, stalledShare } from '../evidence/conditions.ts';
+import type { Patch } from '../patch/patch.ts';
+import { topologyNow } from '../setup/start/detect-topology.ts';
+import type { Recorder } from '../watch/recorder.ts';
+import type { Judgement } from './3-judge.ts';
+import { providerOf } from './provider-of.ts';
+
+interface PublishInput {
+  readonly plan: Plan;
+  readonly runId: string;
+  readonly folder: ReportFolder;
+  readonly recorder: Recorder;
+  readonly judgement: Pick<Judgement, 'now' | 'evidence'>;
+  /** The earlier reports to compare this run with. */
+  readonly earlier: readonly Report[];
+  /** Null when the provider never came up. */
+  readonly environment: ProviderEnvironment | null;
+  /** The provider that was chosen; null when even the choice failed. */
+  readonly chosen: ProviderName | null;
+  readonly setup: Setup;
+  readonly redact: Redact;
+  readonly startedAt: string;
+  readonly wallMs: () => number;
+  readonly eventsFile: NdjsonWriter;
+  readonly patch?: Pick<Patch, 'report' | 'diff'>;
+}
+
+/**
+ * Writes the report in all its formats. When the disk is full, the reserved space holds as much as
+ * fits; the verdict is then `error`, both in the result and in what could be written.
+ */
+export async function publish(input: PublishInput): Promise<Report> {
+  const { recorder, folder } = input;
+  recorder.record({ kind: 'phase', name: 'report', edge: 'end' });
+  input.judgement.now(); // records what ended the run before the event log is closed
+  folder.useReserve();
+  // A shortened file must still contain the event that ended the run, so that `check` comes to the
+  // same verdict.
+  await input.eventsFile.close(recorder.events.filter(({ kind }) => decisive.has(kind)));
+  const first = reportOf(input, input.judgement.now()); // its last lines may be those that did not fit
+  return writeReport(input, { ...first, ...(input.patch && { patch: input.patch.report }) });
+}
+
+/** Writes the files of a report, in place of any that `publish` wrote before. */
+export async function writeReport(input: PublishInput, first: Report): Promise<Report> {
+  const unwritten = await writeAll(input, first);
+  if (unwritten.length === 0) return first;
+  const report: Report = { ...first, verdict: 'error', reasons: [...unwritten, ...first.reasons] };
+  await writeAll(input, report);
+  return report;
+}
+
+const decisive: ReadonlySet<string> = new Set(['infrastructure', 'leftover']);
+
+function reportOf(input: PublishInput, evaluation: Evaluation): Report {
+  const { plan, recorder, folder, runId, startedAt } = input;
+  const environment = environmentOf(input, evaluation);
+  return buildReport({
+    toolVersion,
+    run: { id: runId, seed: plan.seed, startedAt, wallMs: input.wallMs() },
+    environment,
+    plan,
+    events: recorder.events,
+    evaluation,
+    evidence: digestEvidence(folder.path, { plan, environment }),
+  });
+}
+
+/** Points in the summary's rate chart: about one a second, and no wider than a page. */
+const summarySlices = 60;
+
+/**
+ * Writes every file, even if another one fails.
+ * @returns why files are missing, one line each
+ */
+async function writeAll(input: PublishInput, report: Report): Promise<readonly string[]> {
+  const { plan, folder, patch } = input;
+  const evidence = input.judgement.evidence();
+  const lastTime = compareWithPrevious(input.earlier, report);
+  const rates = loadRates(evidence.run.history, summarySlices);
+  const summary = () => summaryMarkdown(report, { rates, lastTime });
+  const files: readonly (readonly [string, () => string | Promise<string>])[] = [
+    ['report.json', () => `${JSON.stringify(report, null, 2)}\n`],
+    [
+      'plan.yaml',
+      () => formatPlan(plan) + (hasHiddenValues(plan) ? `${hiddenValuesComment}\n` : ''),
+    ],
+    ['summary.md', summary],
+    // What a workflow can post to a pull request as it is.
+    ['comment.md', () => withinLimit(summary(), 'summary.md in the report', commentBytes)],
+    ...(patch ? [[patch.report.file, () => patch.diff] as const] : []),
+    ['junit.xml', () => junitXml(report)],
+    ['report.html', () => reportPage({ report, evidence, lastTime }, folder.path)],
+  ];
+  const unwritten: string[] = [];
+  for (const [name, text] of files) {
+    try {
+      folder.write(name, await text());
+    } catch (error) {
+      if (!(error instanceof WriteError)) throw error;
+      unwritten.push(error.message);
+    }
+  }
+  return unwritten;
+}
+
+function environmentOf(input: PublishInput, { faults }: Evaluation): Environment {
+  const { environment, chosen, recorder, setup, plan } = input;
+  const versions = new Set<string>();
+  let clockErrorUs: number | null = null;
+  for (const event of recorder.events) {
+    if (event.kind === 'view' && event.view.server) versions.add(event.view.server.version);
+    if (event.kind === 'clock') clockErrorUs = Math.max(clockErrorUs ?? 0, event.errorUs);
+  }
+  const topology = topologyNow(setup.topology, recorder.events);
+  const charts = releasesOf(setup).map(
+    ({ name: release, chart: { name, version, appVersion } }) => ({
+      name,
+      version,
+      appVersion,
+      release,
+    }),
+  );
+  return {
+    provider: providerOf(environment?.provider ?? null, chosen, plan.provider.name),
+    kubernetes: environment?.kubernetes ?? 'unknown',
+    redis: [...versions].sort().join(', ') || 'unknown',
+    topology,
+    ...(charts.length > 0 && { charts }),
+    images: imagesUnderTest(recorder.events, setup.app.own),
+    manifests: manifestDigests(setup, input.runId, input.redact),
+    fidelity: [
+      ...setup.remarks,
+      ...tooFewFaultsRemarks(topology, plan.faults.failovers),
+      ...(environment?.fidelity ?? []),
+    ],
+    ...(setup.standIns?.length && { standIns: setup.standIns }),
+    host: {
+      platform: process.platform,
+      cpus: cpus().length,
+      node: process.version,
+      stalledShare: stalledShare(recorder.events, faults),
+    },
+    clockErrorMs: clockErrorUs === null ? null : clockErrorUs / 1000,
+  };
+}
+
+/** What a run cannot show when it has fewer faults than the topology needs. */
+function tooFewFaultsRemarks(
+  topology: ReturnType<typeof topologyNow>,
+  planned: number | null,
+): string[] {
+  const { failovers, displayName } = topologyOf(topology);
+  return planned !== null && planned > 0 && planned < failovers
+    ? [
+        `only ${planned} of the ${failovers} consecutive faults that a ${displayName} needs: what one fault leaves behind (stale Sentinel or replica entries, a start script that does not find the new master) shows only in the next`,
+      ]
+    : [];
+}

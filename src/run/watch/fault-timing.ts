@@ -1,0 +1,76 @@
+import type { FaultTarget } from '../../model/fault.ts';
+import { type FaultStep, overlapping, stepOfNumber } from '../../model/fault-step.ts';
+import type { AssertPlan, Plan } from '../../model/plan.ts';
+import { recoveredWithinMs } from '../../rules/green-within.ts';
+import { holdAfterPromotionMs } from '../../rules/hold-after-promotion.ts';
+import { minimumDowntimeMs } from '../../rules/outage-budget.ts';
+import { startAllowance } from '../../rules/start-allowance.ts';
+import { recoveringWorkloads } from '../../source/parts/wanted-pods.ts';
+import type { Timing } from '../../topology/topology.ts';
+import type { TopologyContext } from '../context.ts';
+import type { InjectedFault } from '../injected-fault.ts';
+
+/** On SIGTERM, Redis 7 and newer wait this long for lagging replicas (`shutdown-timeout`). */
+const shutdownTimeoutMs = 10_000;
+
+/**
+ * How long to wait for a promotion before it counts as late: it allows for one failed election and
+ * for the server's own time to stop.
+ */
+export function promotionTimeoutMs({ leastHoldMs }: Timing): number {
+  return shutdownTimeoutMs + leastHoldMs + 5000;
+}
+
+/** The longest that a hold can last. Host stalls may double its deadlines (stall-aware-wait.ts). */
+export function longestHoldMs(
+  step: Pick<FaultStep, 'awayMs'>,
+  timing: Timing,
+  { outageBudgetMs }: Pick<AssertPlan, 'outageBudgetMs'>,
+): number {
+  const afterPromotionMs = holdAfterPromotionMs(step, timing.silenceMs);
+  const minDowntimeMs = minimumDowntimeMs(timing.promotion, outageBudgetMs) ?? 0;
+  return 2 * promotionTimeoutMs(timing) + Math.max(afterPromotionMs, minDowntimeMs) + 60_000;
+}
+
+/**
+ * The nth fault's deadline from its start, including the faults that overlap its hold. The user's
+ * application may extend each hold by `forApplicationsMs`.
+ */
+export function faultDeadlineMs(
+  plan: Pick<Plan, 'faults' | 'assert'>,
+  number: number,
+  timing: Timing,
+  forApplicationsMs: number,
+): number {
+  const { faults, assert } = plan;
+  const [next] = overlapping(faults, number);
+  const ownMs = longestHoldMs(stepOfNumber(faults, number), timing, assert) + forApplicationsMs;
+  if (next === undefined) return ownMs;
+  const nextMs = faultDeadlineMs(plan, next, timing, forApplicationsMs);
+  return ownMs + stepOfNumber(faults, next).pauseMs + nextMs;
+}
+
+/**
+ * The waits and deadlines for these targets (or for all servers), from their own settings as they
+ * reported them, or else from those in the manifests.
+ */
+export function timingOf(
+  { topology, recorder, plan }: TopologyContext,
+  targets?: readonly FaultTarget[],
+): Timing {
+  const uids = targets?.map(({ uid }) => uid);
+  const reported = topology.readSettings(recorder.events, recorder.world, uids);
+  const planned = plan.setup.nodeTimeoutMs;
+  return topology.timing(
+    reported ?? (planned === null ? topology.defaults : { silenceMs: planned, known: true }),
+  );
+}
+
+/** The deadline for recovery after the release, not counting host stalls. */
+export function recoveryTimeoutMs(
+  { plan, setup }: Pick<TopologyContext, 'plan' | 'setup'>,
+  { timing, targets }: Pick<InjectedFault, 'timing' | 'targets'>,
+): number {
+  const redis = startAllowance(recoveringWorkloads(setup));
+  return recoveredWithinMs(plan.assert, timing, redis, targets.length);
+}

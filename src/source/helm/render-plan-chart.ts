@@ -1,0 +1,58 @@
+import type { Release } from '../../kube/helm/release.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Plan } from '../../model/plan.ts';
+import { isUsersCluster } from '../../model/provider-traits.ts';
+import { isReleaseFile } from '../../model/release-file.ts';
+import { pathKind } from '../../platform/files.ts';
+import { renderRelease } from '../gitops/render-release.ts';
+import { type Chart, type RenderedChart, renderChart } from '../render/chart.ts';
+import type { ProgramSearch } from '../render/kustomize-program.ts';
+import { selectRedis } from '../select/select-redis.ts';
+
+interface ChartUse {
+  /** The set-up's manifests; null among a plan's steps, which choose the namespace. */
+  readonly beside: readonly KubeObject[] | null;
+  /** Whether it is the set-up to upgrade to. */
+  readonly isNext: boolean;
+}
+
+/** Renders a chart of the plan, or the GitOps release that it names in place of one. */
+export async function renderPlanChart(
+  { setup, provider }: Plan,
+  chart: Chart,
+  { beside, isNext }: ChartUse,
+  search: Partial<ProgramSearch>,
+): Promise<RenderedChart> {
+  if (!isReleaseFile(chart.path) || (await pathKind(chart.path)) === 'folder') {
+    return renderChart(chart, search);
+  }
+  const keep = (objects: readonly KubeObject[]) => {
+    const choice = { selector: setup.selector, include: setup.include ?? [] };
+    const { kept } = selectRedis([...(beside ?? []), ...objects], choice);
+    return objects.filter((object) => kept.includes(object));
+  };
+  const options = {
+    runHelmfile: setup.runHelmfile,
+    // On a cluster that others share, the run keeps its own namespace.
+    isNamespaceFree:
+      chart.namespace === 'default' &&
+      provider.namespace === null &&
+      beside?.every(({ metadata }) => metadata.namespace !== 'default') === true,
+    isNext,
+    keep: chart.onlyRedis ? keep : undefined,
+    mayMakePassword: chart.onlyRedis === true && !isUsersCluster(provider.name),
+  };
+  return renderRelease(chart, options, search);
+}
+
+interface WithCharts {
+  readonly chart?: RenderedChart | undefined;
+  readonly upgrade?: { readonly chart?: RenderedChart | undefined } | null | undefined;
+  readonly releases?: readonly Release[] | undefined;
+}
+
+/** How a set-up's GitOps releases were read, and what of them is not applied; one line each. */
+export function releaseRemarks({ chart, upgrade, releases = [] }: WithCharts): readonly string[] {
+  const all = [...releases, chart?.release, upgrade?.chart?.release];
+  return [...new Set(all.flatMap((release) => release?.remarks ?? []))];
+}

@@ -1,0 +1,62 @@
+import { UsageError } from '../../model/errors.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { SetupPlan } from '../../model/plan.ts';
+import { secretValueOf, withSecret } from './secret.ts';
+
+/** Our own Secret that gives the app and the observer the servers' password. */
+const secretName = 'rkc-redis-auth';
+
+/**
+ * The servers' password, from the place that `--auth` names: an environment variable of this
+ * process or a Secret of the manifests. Null without `--auth`. It never gets into a log, a report
+ * or an argument list.
+ * @throws UsageError when it is not there
+ */
+export function passwordOf(
+  auth: SetupPlan['auth'],
+  objects: readonly KubeObject[],
+  env: NodeJS.ProcessEnv,
+  flag = '--auth',
+): string | null {
+  if (auth === null) return null;
+  if (auth.kind === 'env') {
+    const value = env[auth.variable];
+    if (value) return value;
+    throw new UsageError(
+      `${flag} env:${auth.variable}: the environment variable is empty or not set`,
+    );
+  }
+  return secretValueOf(objects, auth, flag);
+}
+
+/** The user and password for the servers, and the Sentinels' password where it differs. */
+export interface Passwords {
+  readonly user: string | null;
+  readonly password: string | null;
+  readonly sentinelPassword: string | null;
+}
+
+/** Passes our own pods the passwords that an upgrade introduces; null is one that does not change. */
+export function withNextPassword(
+  objects: readonly KubeObject[],
+  { password, sentinelPassword }: Omit<Passwords, 'user'>,
+): KubeObject[] {
+  const held = [
+    { variable: 'REDIS_NEXT_PASSWORD', key: 'password', value: password },
+    { variable: 'SENTINEL_NEXT_PASSWORD', key: 'sentinel-password', value: sentinelPassword },
+  ].flatMap(({ value, ...place }) => (value === null ? [] : [{ ...place, value }]));
+  return withSecret(objects, `${secretName}-next`, held);
+}
+
+/** Passes the passwords, if any, to our own pods through a Secret. */
+export function withPassword(
+  objects: readonly KubeObject[],
+  { user, password, sentinelPassword }: Passwords,
+): KubeObject[] {
+  const held = [
+    { variable: 'REDIS_PASSWORD', key: 'password', value: password },
+    { variable: 'SENTINEL_PASSWORD', key: 'sentinel-password', value: sentinelPassword },
+  ].flatMap(({ value, ...place }) => (value === null ? [] : [{ ...place, value }]));
+  const login = user === null ? [] : [{ name: 'REDIS_USERNAME', value: user }];
+  return withSecret(objects, secretName, held, login);
+}

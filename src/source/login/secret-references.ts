@@ -1,0 +1,221 @@
+import { objectError, objectName } from '../../kube/manifest-source.ts';
+import { podTemplatePath } from '../../kube/pod-template.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { InfrastructureError } from '../../model/errors.ts';
+import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Plan } from '../../model/plan.ts';
+import { isUsersCluster } from '../../model/provider-traits.ts';
+import type { Provider } from '../../provider/provider.ts';
+import { containersIn } from '../server/pod.ts';
+import type { Where } from '../source.ts';
+import { secretsText } from './secret.ts';
+
+/** A Secret that a pod's containers get, as variables or files. Pull secrets are none. */
+export interface SecretReference {
+  readonly name: string;
+  /** Null for all keys. */
+  readonly keys: readonly string[] | null;
+  readonly optional: boolean;
+}
+
+/** The fields that name an object of each kind: in `env`, in `envFrom` and in a volume. */
+const fieldsOf = {
+  Secret: { variable: 'secretKeyRef', variables: 'secretRef', volume: 'secret' },
+  ConfigMap: { variable: 'configMapKeyRef', variables: 'configMapRef', volume: 'configMap' },
+} as const;
+
+type ReferredKind = keyof typeof fieldsOf;
+
+export function secretReferences(workload: KubeObject): readonly SecretReference[] {
+  return referencesTo('Secret', workload);
+}
+
+function referencesTo(kind: ReferredKind, workload: KubeObject): readonly SecretReference[] {
+  const fields = fieldsOf[kind];
+  const path = podTemplatePath(workload);
+  if (path === null) return [];
+  const containers = containersIn(workload).map(({ spec }) => spec);
+  const variables = containers.flatMap(({ env, envFrom }) => [
+    ...asList(env).map((entry) => asMap(asMap(entry).valueFrom)[fields.variable]),
+    ...asList(envFrom).map((entry) => asMap(entry)[fields.variables]),
+  ]);
+  const mounted = containers.flatMap(({ volumeMounts }) =>
+    asList(volumeMounts).map((mount) => asMap(mount).name),
+  );
+  const files = asList(valueAt(workload, [...path, 'spec', 'volumes']))
+    .map(asMap)
+    .filter(({ name }) => mounted.includes(name))
+    .flatMap((volume) => [volume, ...asList(asMap(volume.projected).sources)])
+    .map((source) => asMap(source)[fields.volume]);
+  return [...variables, ...files].map(asMap).flatMap(referenceOf);
+}
+
+function referenceOf({ name, secretName = name, key, items, optional }: JsonMap) {
+  if (typeof secretName !== 'string') return [];
+  const keys = key === undefined ? asList(items).map((item) => asMap(item).key) : [key];
+  return {
+    name: secretName,
+    keys: keys.length > 0 ? keys.map(String) : null,
+    optional: optional === true,
+  };
+}
+
+/** The names that a workload or pod requires and that are not among the objects. */
+function missingOf(
+  kind: ReferredKind,
+  workload: KubeObject,
+  objects: readonly KubeObject[],
+): readonly string[] {
+  return referencesTo(kind, workload)
+    .filter(({ optional }) => !optional)
+    .map(({ name }) => name)
+    .filter((name) => !objects.some((one) => one.kind === kind && one.metadata.name === name));
+}
+
+/** What may supply an object that the manifests lack. */
+interface Supply {
+  readonly steps: Plan['setup']['steps'];
+  /** Whether the namespace is the user's, and may have the object already. */
+  readonly mayExist: boolean;
+}
+
+interface Placed {
+  readonly namespace: string;
+  readonly where: Where;
+}
+
+function supplyOf(
+  { provider, setup }: Pick<Plan, 'provider' | 'setup'>,
+  { namespace, where }: Placed,
+): Supply {
+  const mayExist = isUsersCluster(provider.name) && namespace !== where.namespace;
+  return { steps: setup.steps, mayExist };
+}
+
+/**
+ * Refuses a set-up whose pods could never start, because they need a Secret or a ConfigMap that
+ * nothing creates.
+ * @throws UsageError naming the workload and the object
+ */
+export function requireReferences(
+  plan: Pick<Plan, 'provider' | 'setup'>,
+  objects: readonly KubeObject[],
+  placed: Placed,
+): void {
+  requireSecrets(plan, objects, placed);
+  requireConfigMaps(objects, supplyOf(plan, placed));
+}
+
+export function requireSecrets(
+  plan: Pick<Plan, 'provider' | 'setup'>,
+  objects: readonly KubeObject[],
+  placed: Placed,
+): void {
+  const [missing] = neverCreated('Secret', objects, supplyOf(plan, placed));
+  if (missing === undefined) return;
+  const hasStandIns = !isUsersCluster(plan.provider.name) && !plan.setup.onlyRedis;
+  const standIn = hasStandIns ? '; with --only-redis a password gets a stand-in' : '';
+  throw objectError(
+    missing.workload,
+    [],
+    `needs Secret ${missing.name}, which the manifests do not create: ${secretsText(objects)}; ${howToAdd}${standIn}`,
+  );
+}
+
+/** The run adds the first, with its own program; a cluster puts the others into every namespace. */
+const suppliedConfigMaps = [
+  'hit-counter-app',
+  'kube-root-ca.crt',
+  'openshift-service-ca.crt',
+  'istio-ca-root-cert',
+];
+
+export function requireConfigMaps(objects: readonly KubeObject[], supply: Supply): void {
+  const missing = neverCreated('ConfigMap', objects, supply).find(
+    ({ name }) => !suppliedConfigMaps.includes(name),
+  );
+  if (missing === undefined) return;
+  const names = objects.flatMap(({ kind, metadata }) =>
+    kind === 'ConfigMap' ? metadata.name : [],
+  );
+  const present = names.length === 0 ? 'no ConfigMap at all' : names.join(', ');
+  throw objectError(
+    missing.workload,
+    [],
+    `needs ConfigMap ${missing.name}, which the manifests do not create: they have ${present}; ${howToAdd}`,
+  );
+}
+
+const howToAdd = 'add it with --manifests, or in a step of a plan file (setup.steps)';
+
+function neverCreated(
+  kind: ReferredKind,
+  objects: readonly KubeObject[],
+  { steps, mayExist }: Supply,
+): readonly { readonly workload: KubeObject; readonly name: string }[] {
+  const hasCommand = steps?.some(({ command }) => command !== undefined) ?? false;
+  if (mayExist || hasCommand || objects.some((object) => mayCreate(kind, object))) return [];
+  // OpenShift and some controllers create the object that an annotation names.
+  const isAnnotated = (name: string): boolean =>
+    objects.some(({ metadata }) => Object.values(metadata.annotations ?? {}).includes(name));
+  return objects.filter(startsPods).flatMap((workload) =>
+    missingOf(kind, workload, objects)
+      .filter((name) => !isAnnotated(name))
+      .map((name) => ({ workload, name })),
+  );
+}
+
+function startsPods({ kind, spec }: KubeObject): boolean {
+  return (
+    ['StatefulSet', 'Deployment', 'ReplicaSet', 'Pod'].includes(kind) && asMap(spec).replicas !== 0
+  );
+}
+
+/** A custom resource, such as an ExternalSecret or a Certificate, or a role that allows it. */
+function mayCreate(
+  wanted: ReferredKind,
+  { apiVersion, kind, rules, roleRef }: KubeObject,
+): boolean {
+  // Charts often add resources for the Prometheus operator, which creates nothing of theirs.
+  if (isCustomResource({ apiVersion })) return !apiVersion.startsWith('monitoring.coreos.com/');
+  if (kind.endsWith('RoleBinding')) {
+    return ['edit', 'admin', 'cluster-admin'].includes(String(asMap(roleRef).name));
+  }
+  const hasAny = (list: unknown, ...words: string[]) =>
+    [...words, '*'].some((word) => asList(list).includes(word));
+  return asList(rules)
+    .map(asMap)
+    .some(
+      ({ verbs, resources }) =>
+        hasAny(verbs, 'create') && hasAny(resources, `${wanted.toLowerCase()}s`),
+    );
+}
+
+/**
+ * The error for a pod that still waits for a Secret when a wait has failed; null when none does.
+ * Whatever should have created it lies outside the test, so this is no finding about the set-up.
+ */
+export async function missingSecretError(
+  { provider, signal }: { readonly provider: Provider; readonly signal: AbortSignal },
+  pods: readonly KubeObject[],
+  cause: Error,
+): Promise<Error | null> {
+  const waiting = pods.filter(
+    (pod) =>
+      asMap(pod.status).phase === 'Pending' &&
+      !pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job') &&
+      secretReferences(pod).length > 0,
+  );
+  if (waiting.length === 0) return null;
+  const secrets = await provider.list('Secret', null, signal).catch(() => null);
+  for (const pod of waiting) {
+    const [name] = secrets === null ? [] : missingOf('Secret', pod, secrets);
+    if (name === undefined) continue;
+    return new InfrastructureError(
+      `${objectName(pod)} needs Secret ${name}, which has not been created; install what creates it, or add it with --manifests (${cause.message})`,
+      { cause },
+    );
+  }
+  return null;
+}

@@ -1,0 +1,17 @@
+import { podTemplatePath } from '../../kube/pod-template.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { containersIn, isPersistent } from '../server/pod.ts';
+
+/**
+ * Whether what a container writes into a folder outlives its pod: the innermost volume mounted there
+ * decides, and without one the files are the container's own. Null when nothing is known of the
+ * workload. Pure.
+ */
+export function outlivesPod(
+  workload: KubeObject | undefined,
+  container: string,
+  folder: string,
+): boolean | null {
+  if (!workload || podTemplatePath(workload) === null) return null;
+  return containersIn(workload).some((one) => one.name === container && isPersistent(one, folder));
+}

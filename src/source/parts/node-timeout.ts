@@ -1,0 +1,31 @@
+import { asMap } from '../../model/json-value.ts';
+import { agreed, flagNumbers, numbersIn } from '../server/likely.ts';
+import { settingValue } from '../server/server.ts';
+import { isScript } from '../server/texts.ts';
+import type { Setup } from '../setup.ts';
+import { dataServerOf } from './declared-servers.ts';
+import { workloadsOf } from './wanted-pods.ts';
+
+const name = 'cluster-node-timeout';
+
+/**
+ * The node timeout of a server that does not reveal its settings (CONFIG renamed or denied), ms.
+ * Its arguments in the manifests win, as they do in Redis; then the file that it read according to
+ * INFO; then what the manifests surely set; then the value on which all ConfigMaps of the set-up
+ * agree. Null means unknown, and must not be taken for the default.
+ */
+export function nodeTimeoutElsewhere(
+  setup: Pick<Setup, 'objects' | 'selector'>,
+  configFile: string | null,
+): number | null {
+  const servers = workloadsOf(setup).flatMap((one) => dataServerOf(setup.objects, one) ?? []);
+  const texts = setup.objects
+    .filter(({ kind }) => kind === 'ConfigMap')
+    .flatMap(({ data }) => Object.values(asMap(data)).map(String));
+  return (
+    agreed(servers.flatMap((server) => flagNumbers(server, name))) ??
+    numbersIn([configFile ?? ''], name).at(-1) ??
+    agreed(servers.flatMap((server) => Number(settingValue(server, name, '')) || [])) ??
+    agreed(texts.flatMap((text) => numbersIn([text], name).slice(isScript(text) ? 0 : -1)))
+  );
+}

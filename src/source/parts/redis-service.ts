@@ -1,0 +1,234 @@
+import { podTemplatePath } from '../../kube/pod-template.ts';
+import { asMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { serviceSelects } from '../../model/kube/label-selector.ts';
+import { isMasterServiceName } from '../../rules/master-service.ts';
+import { type DeclaredServer, declaredSentinel, declaredServer } from './declared-servers.ts';
+import { partLabel } from './part.ts';
+import { redisPort, sentinelPort } from './server-container.ts';
+
+/**
+ * The Service that leads to the servers' data port: first one that is named after the master,
+ * otherwise the first that selects their pods. Next to it there may be Services for metrics, for
+ * the cluster bus or for the replicas.
+ */
+export function redisService(
+  objects: readonly KubeObject[],
+  redis: readonly KubeObject[],
+): ServicePort | null {
+  const masters = objects.filter(({ metadata }) => isMasterServiceName(metadata.name));
+  const wanted = dataServers(objects);
+  const own = serviceOf(masters, redis, wanted);
+  const found = own?.leads
+    ? own
+    : (byRole(masters, redis, objects) ?? serviceOf(objects, redis, wanted));
+  return found && { name: found.name, port: found.port };
+}
+
+/** The first of these that leads to a server once an operator or a sidecar has labelled its pod. */
+function byRole(
+  candidates: readonly KubeObject[],
+  redis: readonly KubeObject[],
+  objects: readonly KubeObject[],
+): ServicePort | null {
+  const workloads = objects.filter((object) => podTemplatePath(object) !== null);
+  for (const service of candidates) {
+    if (service.kind !== 'Service' || workloads.some((one) => selects(service, one))) continue;
+    const port = dataPort(service, redis, objects);
+    if (port !== null) return { name: service.metadata.name, port };
+  }
+  return null;
+}
+
+/** The Service that leads to the Sentinels; null when they have none. */
+export function sentinelService(
+  objects: readonly KubeObject[],
+  sentinels: readonly KubeObject[],
+): ServicePort | null {
+  const found = serviceOf(objects, sentinels, sentinelsOf(objects));
+  return found?.leads ? { name: found.name, port: found.port } : null;
+}
+
+/** The servers' workloads in a prepared set-up, and server pods that an operator created. */
+export function serversIn(objects: readonly KubeObject[]): readonly KubeObject[] {
+  return objects.filter((object) => markedPart(object) === 'redis');
+}
+
+/** The part that a workload's pods are labelled with; null for the user's other workloads. */
+export function markedPart(object: KubeObject): string | null {
+  const path = podTemplatePath(object);
+  if (path === null) return null;
+  const part = asMap(valueAt(object, [...path, 'metadata', 'labels']))[partLabel];
+  return typeof part === 'string' ? part : null;
+}
+
+/**
+ * Whether a Service leads to a server's data port, and not to a Sentinel, an exporter or only the
+ * cluster bus.
+ */
+export function leadsToServers(
+  service: KubeObject,
+  redis: readonly KubeObject[],
+  objects: readonly KubeObject[],
+): boolean {
+  return serviceOf([service], redis, dataServers(objects))?.leads ?? false;
+}
+
+/**
+ * The port at which a Service leads to a server's data port; null when it does not. Its selector
+ * may have more labels than the pod template, because a role label may be added at run time.
+ */
+export function dataPort(
+  service: KubeObject,
+  redis: readonly KubeObject[],
+  objects: readonly KubeObject[],
+): number | null {
+  const ports = redis.flatMap((workload) => {
+    const found = serviceOf(
+      [withTemplateSelector(service, workload)],
+      [workload],
+      dataServers(objects),
+    );
+    return found?.leads ? [found.port] : [];
+  });
+  return ports[0] ?? null;
+}
+
+/** The Service without those labels in its selector that the workload's pods may only get later. */
+function withTemplateSelector(service: KubeObject, workload: KubeObject): KubeObject {
+  const given = podOf(workload).metadata?.labels ?? {};
+  const asked = Object.entries((service.spec as ServiceSpec).selector ?? {});
+  const selector = Object.fromEntries(asked.filter(([label]) => label in given));
+  return { ...service, spec: { ...(service.spec as ServiceSpec), selector } };
+}
+
+/** Like `selects`, also for a Service that asks for a role or for a single pod's name. */
+export function maySelect(
+  objects: readonly KubeObject[],
+  service: KubeObject,
+  workload: KubeObject,
+): boolean {
+  if (service.kind !== 'Service') return false;
+  const isPlain = objects.some((one) => podTemplatePath(one) !== null && selects(service, one));
+  return selects(isPlain ? service : withTemplateSelector(service, workload), workload);
+}
+
+function dataServers(objects: readonly KubeObject[]): ServerKind {
+  return { usual: redisPort, server: (workload) => declaredServer(objects, workload, true) };
+}
+
+function sentinelsOf(objects: readonly KubeObject[]): ServerKind {
+  return { usual: sentinelPort, server: (workload) => declaredSentinel(objects, workload) };
+}
+
+export interface ServicePort {
+  readonly name: string;
+  readonly port: number;
+}
+
+type Server = Pick<DeclaredServer, 'port' | 'isComputed'>;
+
+interface ServerKind {
+  readonly usual: number;
+  readonly server: (workload: KubeObject) => Server | null;
+}
+
+/** The Service that best leads to the wanted server in these workloads; `leads`: it surely does. */
+export function serviceOf(
+  objects: readonly KubeObject[],
+  redis: readonly KubeObject[],
+  wanted: ServerKind,
+): (ServicePort & { readonly leads: boolean }) | null {
+  const found = objects.flatMap((object) => {
+    const selected = redis.filter((workload) => selects(object, workload));
+    return portsOf(object)
+      .toSorted((a, b) => Number(b.port === wanted.usual) - Number(a.port === wanted.usual))
+      .flatMap((entry) => {
+        const leads = selected.some((workload) => leadsToServer(object, entry, workload, wanted));
+        const { name } = object.metadata;
+        return selected.length > 0 ? [{ name, port: entry.port, leads }] : [];
+      });
+  });
+  return (
+    found.find(({ leads }) => leads) ?? headlessService(objects, redis, wanted) ?? found[0] ?? null
+  );
+}
+
+/**
+ * Clients use a headless Service as a name for the pods and connect to the servers' own port,
+ * whether the Service lists it or not.
+ */
+function headlessService(
+  objects: readonly KubeObject[],
+  redis: readonly KubeObject[],
+  wanted: ServerKind,
+): (ServicePort & { readonly leads: boolean }) | null {
+  for (const object of objects) {
+    if (!isHeadless(object)) continue;
+    const server = redis
+      .filter((workload) => selects(object, workload))
+      .map((workload) => wanted.server(workload))
+      .find((one) => one !== null);
+    if (server) {
+      const port = headlessPort(object, server);
+      return { name: object.metadata.name, port, leads: true };
+    }
+  }
+  return null;
+}
+
+/** The server's own port or, if a script computes that, the one that the Service lists. */
+function headlessPort(service: KubeObject, { port, isComputed }: Server): number {
+  const listed = portsOf(service).map((entry) => entry.port);
+  return isComputed && !listed.includes(port) ? (listed[0] ?? port) : port;
+}
+
+interface ServiceEntry {
+  readonly port: number;
+  readonly targetPort?: number | string;
+}
+
+interface ServiceSpec {
+  readonly type?: string;
+  readonly clusterIP?: string;
+  readonly selector?: Readonly<Record<string, string>>;
+  readonly ports?: readonly ServiceEntry[];
+}
+
+export function portsOf({ kind, spec }: KubeObject): readonly ServiceEntry[] {
+  return kind === 'Service' ? ((spec as ServiceSpec).ports ?? []) : [];
+}
+
+export function selects(service: KubeObject, workload: KubeObject): boolean {
+  return serviceSelects(service, podOf(workload).metadata?.labels ?? {});
+}
+
+/** A headless Service resolves to the pods, so its `port` counts and not its `targetPort`. */
+function leadsToServer(
+  service: KubeObject,
+  { port, targetPort = port }: ServiceEntry,
+  workload: KubeObject,
+  wanted: ServerKind,
+): boolean {
+  const pod = podOf(workload);
+  const server = wanted.server(workload);
+  if (server === null) return false;
+  if (isHeadless(service)) return port === server.port;
+  if (typeof targetPort === 'number') return targetPort === server.port;
+  const { containers = [] } = (pod.spec ?? {}) as {
+    containers?: readonly {
+      ports?: readonly { name?: string; containerPort: number }[];
+    }[];
+  };
+  return containers.some(({ ports = [] }) =>
+    ports.some(({ name, containerPort }) => name === targetPort && containerPort === server.port),
+  );
+}
+
+function isHeadless({ kind, spec }: KubeObject): boolean {
+  return kind === 'Service' && (spec as ServiceSpec).clusterIP === 'None';
+}
+
+export function podOf(workload: KubeObject): KubeObject {
+  return valueAt(workload, podTemplatePath(workload) ?? []) as KubeObject;
+}

@@ -1,0 +1,81 @@
+import { posix } from 'node:path';
+import { podTemplatePath } from '../../kube/pod-template.ts';
+import { asList, isMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { containersIn } from '../server/pod.ts';
+import { mountedFiles, withoutComments } from '../server/texts.ts';
+import { outlivesPod } from './data-volume.ts';
+import { mayRemove } from './removed-files.ts';
+
+/** Redis commands in a script that may destroy a server's data: NOSAVE, a flush. */
+const destroysData = /\bnosave\b|\bflush(all|db)\b/i;
+/** Settings that name a command in order to forbid it: `rename-command` and an ACL's `-command`. */
+const forbiddenCommand = /(rename-command[\s"',\\]+|[\s"']-)flush(all|db)\b/gi;
+
+/** A server's persistence settings. */
+interface Disk {
+  /** Whether it has an append-only file; null when unknown. */
+  readonly aof: boolean | null;
+  readonly dataFolder: string | null;
+  /** Its `appendfilename` and `appenddirname`; null or left out for the defaults. */
+  readonly aofFile?: string | null;
+  readonly aofFolder?: string | null;
+  /** The folder of its identity file (nodes.conf); null when there is none. */
+  readonly stateFolder: string | null;
+}
+
+/**
+ * Whether a plain delete may bring a server back with its identity but without all of its data.
+ * Only an append-only file on a volume that outlives the pod is safe: an RDB snapshot needs a
+ * graceful shutdown with time to save. Null when unknown. Pure.
+ */
+export function mayLoseDataOnRestart(
+  disk: Disk,
+  objects: readonly KubeObject[],
+  workload: KubeObject | undefined,
+  container: string,
+): boolean | null {
+  const { aof, dataFolder, stateFolder } = disk;
+  const isPersistent = (folder: string | null) =>
+    workload === undefined || folder === null || outlivesPod(workload, container, folder) !== false;
+  // A node that lost its state file returns with a new id, which no replica follows.
+  if (!isPersistent(stateFolder)) return false;
+  if (aof === null) return null;
+  if (!aof || !isPersistent(dataFolder)) return true;
+  if (workload === undefined) return false;
+  const pod = valueAt(workload, podTemplatePath(workload) ?? []);
+  const files = mountedFiles(objects, workload).map(({ text }) => text);
+  const texts = [...textsIn(pod), ...files].map(withoutComments);
+  if (texts.some((text) => destroysData.test(text.replaceAll(forbiddenCommand, '')))) return true;
+  const containers = containersIn(workload);
+  // Without the server's word, its data may be in any of its volumes.
+  const folders =
+    dataFolder === null
+      ? asList(containers.find(({ name }) => name === container)?.spec.volumeMounts).map((mount) =>
+          String(valueAt(mount, ['mountPath'])),
+        )
+      : [dataFolder];
+  const data = folders.flatMap((folder) => aofFiles(disk).map((file) => posix.join(folder, file)));
+  return mayRemove(texts, containers, container, data);
+}
+
+/**
+ * The files that a server with an append-only file loads: one before Redis 7, and since then a
+ * folder of them. It does not read its RDB snapshot.
+ */
+function aofFiles({ aofFile, aofFolder }: Disk): readonly string[] {
+  const file = aofFile ?? 'appendonly.aof';
+  const parts = ['manifest', '1.base.rdb', '1.base.aof', '1.incr.aof'];
+  return [file, ...parts.map((part) => `${aofFolder ?? 'appendonlydir'}/${file}.${part}`)];
+}
+
+/** Every text in a pod. A command with its arguments is one text, and a script among them another. */
+function textsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value];
+  if (!isMap(value)) return asList(value).flatMap(textsIn);
+  const { command, args, ...rest } = value;
+  const words = [...asList(command), ...asList(args)].map(String);
+  const scripts = words.filter((word) => /\s/.test(word));
+  const line = words.filter((word) => !scripts.includes(word)).join(' ');
+  return [line, ...scripts, ...Object.values(rest).flatMap(textsIn)];
+}

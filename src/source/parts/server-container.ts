@@ -1,0 +1,100 @@
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import {
+  hasSentinelPort,
+  listeningContainer,
+  listensAsServer,
+  namesSentinel,
+  namesServer,
+  redisPort,
+  sentinelPort,
+} from '../server/signs.ts';
+
+export { redisPort, sentinelPort };
+
+/** The distance from a node's client port to its bus port. */
+const busOffset = 10_000;
+
+interface ContainerSpec {
+  readonly name: string;
+  readonly image?: string;
+  readonly command?: readonly string[];
+  readonly args?: readonly string[];
+  readonly env?: readonly { readonly name: string; readonly value?: string }[];
+  readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
+}
+
+/**
+ * The container of a pod that runs the Redis server, with its declared port; null when none does.
+ * Image and program decide, or else ports, probes and Services, because a server that crashes cannot
+ * be asked. `scripted` are the containers whose mounted script starts a server.
+ */
+export function redisContainer(
+  pod: KubeObject,
+  scripted: ReadonlySet<string> = new Set(),
+  servicePorts: readonly number[] = [],
+): { readonly name: string; readonly port: number } | null {
+  const containers = containersOf(pod);
+  const declares = (container: ContainerSpec) =>
+    container.ports?.some((port) => port.containerPort === redisPort) ?? false;
+  const named = containers.filter((one) => namesServer(one) || scripted.has(one.name));
+  const found = named.find(declares) ?? named[0] ?? listeningContainer(containers, servicePorts);
+  return found ? { name: found.name, port: portOf(found) } : null;
+}
+
+function containersOf(pod: KubeObject): readonly ContainerSpec[] {
+  return (pod.spec as { containers?: readonly ContainerSpec[] } | undefined)?.containers ?? [];
+}
+
+/** Whether the image or command shows that a pod runs a Redis server, and not only its port. */
+export function runsServer(pod: KubeObject): boolean {
+  return containersOf(pod).some(namesServer);
+}
+
+/**
+ * The server's port among those declared: 6379; else one whose name suggests clients; else the first
+ * that is not another one's bus (cluster.h: port + 10000).
+ */
+function portOf(container: ContainerSpec): number {
+  const declared = container.ports ?? [];
+  const numbers = declared.map(({ containerPort }) => containerPort);
+  if (numbers.includes(redisPort)) return redisPort;
+  const listening = listensAsServer(container);
+  if (listening !== null) return listening;
+  const named = declared.find(({ name }) => name === 'redis' || name === 'client');
+  const isBus = (port: number) => numbers.includes(port - busOffset);
+  return named?.containerPort ?? numbers.find((port) => !isBus(port)) ?? redisPort;
+}
+
+/** The container of a pod that runs a Sentinel, with its declared port; null when none does. */
+export function sentinelContainer(
+  pod: KubeObject,
+  servicePorts: readonly number[] = [],
+): { readonly name: string; readonly port: number } | null {
+  const containers = containersOf(pod);
+  const found =
+    containers.find(namesSentinel) ??
+    containers.find(
+      (one) => containers.length === 1 && !namesServer(one) && hasSentinelPort(one, servicePorts),
+    );
+  if (!found) return null;
+  const named = found.ports?.find(({ name }) => name !== undefined && /sentinel/.test(name));
+  const [only, ...more] = found.ports ?? [];
+  const single = only !== undefined && more.length === 0 ? only.containerPort : sentinelPort;
+  const declared = hasSentinelPort(found) ? sentinelPort : (named?.containerPort ?? single);
+  return { name: found.name, port: declared };
+}
+
+/**
+ * The server's container in a pod that the plan's selector names; if none looks like a server, the
+ * first one is taken.
+ */
+export function selectedContainer(
+  pod: KubeObject,
+): { readonly name: string; readonly port: number } | null {
+  const spec = pod.spec as { containers?: readonly ContainerSpec[] } | undefined;
+  const [first] = spec?.containers ?? [];
+  if (!first) return null;
+  return (
+    redisContainer(pod) ?? { name: first.name, port: first.ports?.[0]?.containerPort ?? redisPort }
+  );
+}

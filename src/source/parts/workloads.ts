@@ -1,0 +1,173 @@
+import type { PodEvent } from '../../model/event/kube.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { hasLabels } from '../../model/kube/label-selector.ts';
+import type { Plan } from '../../model/plan.ts';
+import {
+  type DeclaredServer,
+  declaredSentinel,
+  declaredServer,
+  declaredServerIn,
+  scriptedClient,
+  scriptedServers,
+  servicePortsOf,
+} from './declared-servers.ts';
+import { servesNeighbours } from './neighbours.ts';
+import { parseSelector, partOf, type ServerChoice } from './part.ts';
+import { runsServer } from './server-container.ts';
+
+/** The workloads under test, from the manifests. */
+export interface ServerWorkloads {
+  /** The plan's selector for their pods, or how to recognise them without one. */
+  readonly selector: ServerChoice;
+  /** Workloads that run data servers. */
+  readonly redis: readonly KubeObject[];
+  /** Workloads that run a Sentinel of this set-up. */
+  readonly sentinels: readonly KubeObject[];
+  /** Client ports by `WORKLOAD/CONTAINER`, and by container name alone. */
+  readonly redisPorts: Map<string, number>;
+  readonly sentinelPorts: ReadonlyMap<string, number>;
+  /** The part that a workload belongs to; null when it is none that we know. */
+  partIn(object: KubeObject): PodEvent['part'] | null;
+}
+
+/** The server's container and port from the plan; detected when null or omitted. */
+type ServerOverrides = Pick<Plan['setup'], 'container' | 'port'>;
+
+/**
+ * Finds the workloads that run servers. `operators` are left out, because an operator may mount the
+ * scripts that it gives to its servers.
+ * @throws UsageError for an invalid selector
+ */
+export function serverWorkloads(
+  objects: readonly KubeObject[],
+  labels: string | null,
+  operators: readonly KubeObject[] = [],
+  named: ServerOverrides = {},
+): ServerWorkloads {
+  const selector = labels === null ? choiceOf(objects) : parseSelector(labels);
+  const redisIn = (object: KubeObject) =>
+    operators.includes(object) ? null : redisServerOf(objects, object, selector, named);
+  const redis = objects.filter((object) => redisIn(object) !== null);
+  const sentinelIn = (object: KubeObject) =>
+    podOf(object) === null || operators.includes(object) ? null : declaredSentinel(objects, object);
+  const everySentinel = objects.filter((object) => sentinelIn(object) !== null);
+  const sentinels = chosenSentinels(
+    everySentinel,
+    selector,
+    (one) => declaredServer(objects, one, false) !== null || servesNeighbours(objects, one, redis),
+  );
+  const redisPorts = portsOf(redis, redisIn);
+  const sentinelPorts = portsOf(sentinels, sentinelIn);
+  // Charts often call every container after themselves: that name alone shows no Sentinel.
+  for (const name of redisPorts.keys()) if (!name.includes('/')) sentinelPorts.delete(name);
+  return {
+    selector,
+    redis,
+    sentinels,
+    redisPorts,
+    sentinelPorts,
+    partIn(object) {
+      if (redis.includes(object)) return 'redis';
+      if (podOf(object) !== null && scriptedClient(objects, object)) return 'other';
+      if (!everySentinel.includes(object)) return null;
+      return sentinels.includes(object) ? 'sentinel' : 'other';
+    },
+  };
+}
+
+function redisServerOf(
+  objects: readonly KubeObject[],
+  object: KubeObject,
+  selector: ServerChoice,
+  { container = null, port = null }: ServerOverrides,
+): DeclaredServer | null {
+  const found =
+    container === null
+      ? foundServer(objects, object, selector)
+      : namedServer(objects, object, selector, container);
+  return found === null || port === null ? found : { name: found.name, port };
+}
+
+/** The container of that name, in the selected pods or else in any. */
+function namedServer(
+  objects: readonly KubeObject[],
+  object: KubeObject,
+  selector: ServerChoice,
+  container: string,
+): DeclaredServer | null {
+  const pod = podOf(object);
+  const selected = selector !== null && selector !== 'named';
+  if (pod === null || (selected && partOf(pod, selector) !== 'redis')) return null;
+  return declaredServerIn(objects, object, container);
+}
+
+function foundServer(
+  objects: readonly KubeObject[],
+  object: KubeObject,
+  selector: ServerChoice,
+): DeclaredServer | null {
+  const pod = podOf(object);
+  if (pod === null) return null;
+  const selected = selector !== null && selector !== 'named';
+  if (!selected && scriptedClient(objects, object)) return null;
+  const isRedis =
+    partOf(pod, selector, servicePortsOf(objects, object)) === 'redis' ||
+    (!selected && scriptedServers(objects, object).size > 0);
+  if (!isRedis) return null;
+  // A selector may match the Sentinels' pods too.
+  const isDeclared = declaredServer(objects, object, false) !== null;
+  return isDeclared || declaredSentinel(objects, object) === null
+    ? declaredServer(objects, object, selected)
+    : null;
+}
+
+/**
+ * If any workload shows by image or command that it runs a server, one that only declares the port
+ * is no server.
+ */
+function choiceOf(objects: readonly KubeObject[]): ServerChoice {
+  const isNamed = objects.some((object) => {
+    const pod = podOf(object);
+    return pod !== null && (runsServer(pod) || scriptedServers(objects, object).size > 0);
+  });
+  return isNamed ? 'named' : null;
+}
+
+function portsOf(
+  objects: readonly KubeObject[],
+  find: (object: KubeObject) => { readonly name: string; readonly port: number } | null,
+): Map<string, number> {
+  return new Map(
+    objects.flatMap((object) => {
+      const found = find(object);
+      if (!found) return [];
+      const { name, port } = found;
+      return [[`${object.metadata.name}/${name}`, port] as const, [name, port] as const];
+    }),
+  );
+}
+
+/**
+ * Where labels select the servers, Sentinels with the same labels belong to them, and other
+ * Sentinels in the namespace belong to another set-up. If no Sentinel has these labels, all count
+ * but those that watch, or share their pod with, a server that was not selected.
+ */
+function chosenSentinels(
+  all: readonly KubeObject[],
+  selector: ServerChoice,
+  isOfOthers: (sentinel: KubeObject) => boolean,
+): readonly KubeObject[] {
+  if (selector === null || selector === 'named') return all;
+  const chosen = all.filter((object) => {
+    const labels = podOf(object)?.metadata?.labels ?? {};
+    return hasLabels(labels, Object.fromEntries(selector));
+  });
+  return chosen.length > 0 ? chosen : all.filter((object) => !isOfOthers(object));
+}
+
+function podOf(object: KubeObject): KubeObject | null {
+  if (!['StatefulSet', 'Deployment', 'ReplicaSet', 'Pod', 'DaemonSet'].includes(object.kind)) {
+    return null;
+  }
+  return object.kind === 'Pod' ? object : (object.spec as { template: KubeObject }).template;
+}

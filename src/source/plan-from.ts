@@ -1,0 +1,40 @@
+import { randomInt } from 'node:crypto';
+import { stat } from 'node:fs/promises';
+import { findFault } from '../fault/catalogue.ts';
+import { UsageError } from '../model/errors.ts';
+import type { Plan } from '../model/plan.ts';
+import { parsePlan } from '../plan/parse.ts';
+import type { PlanSource } from '../plan/plan-source.ts';
+import { resolvePlan } from '../plan/resolve.ts';
+import { inputLabel, readInputText } from '../platform/input-text.ts';
+
+/**
+ * Combines the plan file with flags or inputs into one plan.
+ * @throws UsageError with its position in the file
+ */
+export async function planFrom(
+  planPath: string | null,
+  flags: PlanSource,
+  provider: 'auto' | 'kind',
+  signal?: AbortSignal,
+): Promise<Plan> {
+  const file = planPath === null ? null : await readPlan(planPath, signal);
+  return resolvePlan(file, flags, {
+    seed: randomInt(2 ** 32),
+    provider,
+    traits: {
+      aims: (fault) => findFault(fault).aims ?? 'master',
+      overlaps: (fault) => findFault(fault).overlaps,
+    },
+  });
+}
+
+/** @throws UsageError for a folder, and for a file that is no plan */
+export async function readPlan(path: string, signal?: AbortSignal): Promise<PlanSource> {
+  if ((await stat(path).catch(() => null))?.isDirectory()) {
+    throw new UsageError(
+      `cannot read the plan ${path}: it is a folder; use --manifests for manifests, or --chart for a chart`,
+    );
+  }
+  return parsePlan(await readInputText(path, 'the plan', signal), inputLabel(path));
+}

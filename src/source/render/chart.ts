@@ -1,0 +1,176 @@
+import { basename } from 'node:path';
+import type { Capabilities } from '../../kube/client/capabilities.ts';
+import { byHooks, hookEvents, skippedHookRemark } from '../../kube/helm/chart-hooks.ts';
+import {
+  type ChartSource,
+  type FetchedChart,
+  fetchChart,
+  isRemote,
+  withDependencies,
+} from '../../kube/helm/chart-source.ts';
+import { type ChartValues, checkValues, passwordsIn } from '../../kube/helm/chart-values.ts';
+import { networkTrouble } from '../../kube/helm/helm-program.ts';
+import { type Release, runOnChart } from '../../kube/helm/release.ts';
+import { parseManifests } from '../../kube/manifest-text.ts';
+import { checkedObjects } from '../../kube/validate.ts';
+import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { findOnPath } from '../../platform/find-on-path.ts';
+import { rememberChartOrigins } from '../helm/chart-origin.ts';
+import type { ProgramSearch } from './kustomize-program.ts';
+
+/** A user's Helm chart, from the plan or one of its steps. */
+export interface Chart extends Omit<ChartSource, 'chart'>, ChartValues {
+  /** As in `--chart`. */
+  readonly path: string;
+  readonly namespace: string;
+  /** By default the last part of `path`. */
+  readonly releaseName?: string | undefined;
+  readonly capabilities?: Capabilities | undefined;
+  /** The chart, if it was fetched already. */
+  readonly fetched?: FetchedChart | undefined;
+  /** Only some of its objects will be used, and the caller checks those. */
+  readonly onlyRedis?: boolean | undefined;
+}
+
+export interface RenderedChart {
+  readonly release: Release;
+  /** What an installation creates. */
+  readonly objects: readonly KubeObject[];
+  /** Those of them that are in `crds/`, and their text. */
+  readonly crds: readonly KubeObject[];
+  readonly definitions: string;
+  /** Whether Helm rendered it on the cluster, in order to install or upgrade it. */
+  readonly isLive: boolean;
+  /** The hooks for an upgrade, a deletion or a test. */
+  readonly laterHooks: readonly KubeObject[];
+  /** What it had before `--only-redis` chose among it. */
+  readonly whole?: Pick<RenderedChart, 'objects' | 'crds' | 'laterHooks'>;
+  /** Which chart it is, and how the result differs from an installation; one line each. */
+  readonly remarks: readonly string[];
+}
+
+/**
+ * Renders a chart with helm from PATH, as `helm install NAME CHART` would apply it: custom resource
+ * definitions, hooks before the installation, the objects, and the hooks after it. The positions of
+ * its objects refer to the rendered text, which the helm command shows.
+ * @throws UsageError (exit 64) with helm's message and the values file that it names;
+ * InfrastructureError when helm is not on PATH or does not end, or a repository cannot be reached
+ */
+export async function renderChart(
+  chart: Chart,
+  search: Partial<ProgramSearch> = {},
+): Promise<RenderedChart> {
+  const { env = process.env, signal = new AbortController().signal } = search;
+  const { path: given, repo, chartVersion, values: files, set, setString, setFile } = chart;
+  const source = { chart: given, repo, chartVersion };
+  const values = { declared: chart.declared, values: files, set, setString, setFile };
+  await isRemote(source); // a wrong path is reported before a missing helm
+  await checkValues(values);
+  const path = await findOnPath('helm', env);
+  const name = chart.releaseName ?? releaseName(given);
+  if (path === null) {
+    throw new InfrastructureError(
+      `chart ${given}: helm is not on PATH; install it (https://helm.sh/docs/intro/install), or render the chart elsewhere (helm template ${name} ${given} > all.yaml) and give --manifests all.yaml`,
+    );
+  }
+  const helm = { path, env, signal };
+  const { kubeVersion, unknown, apiVersions = [] } = chart.capabilities ?? {};
+  const clusterFlags = [
+    ...(kubeVersion ? ['--kube-version', kubeVersion] : []),
+    ...apiVersions.flatMap((api) => ['--api-versions', api]),
+  ];
+  const flags = ['--namespace', chart.namespace, '--include-crds', ...clusterFlags];
+  const passwords = await passwordsIn(values);
+  let release: Release = {
+    name,
+    given,
+    chart: chart.fetched ?? (await fetchChart(helm, source)),
+    values,
+    passwords,
+    ...(chart.onlyRedis && { partial: { flags: clusterFlags } }),
+  };
+  let result = await runOnChart(helm, 'template', release, flags);
+  if (result.error?.includes('missing in charts/ directory') && release.chart.content === given) {
+    release = { ...release, chart: await withDependencies(helm, release.chart, source) };
+    result = await runOnChart(helm, 'template', release, flags);
+  }
+  if (result.error !== null && lacksRemoteSchema(result.error)) {
+    throw new InfrastructureError(
+      `chart ${given}: Helm cannot download a part of its values schema: ${result.error}`,
+    );
+  }
+  if (result.error !== null) throw chartError('template', release, result.error);
+  const rendered = renderedChart(release, result.stdout);
+  await rememberChartOrigins(helm, release, result.stdout, rendered.objects, flags);
+  const assumed = `chart ${given} is rendered for helm's default Kubernetes version: ${unknown}`;
+  return unknown === undefined
+    ? rendered
+    : { ...rendered, remarks: [...rendered.remarks, assumed] };
+}
+
+/** Helm reports a schema's `$ref` that it cannot reach as a fault of the values. */
+function lacksRemoteSchema(error: string): boolean {
+  return /specifications of the schema.* Get "https?:/.test(error) && networkTrouble.test(error);
+}
+
+/**
+ * @param installer the Helm that rendered the text on the cluster
+ * @throws UsageError for a text without objects, or with one that the API would refuse
+ */
+export function renderedChart(
+  release: Release,
+  text: string,
+  installer?: { readonly version: string },
+): RenderedChart {
+  const { name, given, chart } = release;
+  const parsing = release.partial ? 'lenient' : 'strict';
+  const sorted = byHooks(parseManifests(text, `helm template ${name} ${given}`, parsing));
+  if (sorted.objects.length === 0) {
+    throw new UsageError(`chart ${given}: there is no Kubernetes object in what it renders`);
+  }
+  const objects = release.partial ? sorted.objects : checkedObjects(sorted.objects);
+  const app = chart.appVersion === null ? '' : ` (app version ${chart.appVersion})`;
+  const which = `chart ${chart.name} ${chart.version}${app}, as release ${name}`;
+  const definitions = text
+    .split(/^(?=# Source: )/m)
+    .filter((part) => /^# Source: [^/]+(\/charts\/[^/]+)*\/crds\//.test(part))
+    .join('');
+  const tests = sorted.laterHooks.filter((hook) =>
+    hookEvents(hook).every((event) => event.startsWith('test')),
+  );
+  return {
+    ...{ release, objects, laterHooks: sorted.laterHooks, isLive: installer !== undefined },
+    ...{ definitions, crds: parseManifests(definitions, given, parsing) },
+    remarks: installer
+      ? [
+          `${which}, installed by Helm ${installer.version}`,
+          ...tests.map(skippedHookRemark),
+          ...(release.remarks ?? []),
+        ]
+      : [which, ...sorted.remarks, ...(release.remarks ?? [])],
+  };
+}
+
+/**
+ * The name of the chart's folder, file or reference, which most people use for their release. It
+ * becomes part of most objects' names.
+ */
+export function releaseName(path: string): string {
+  const last = basename(path.replace(/\/+$/, ''));
+  const base = (path.includes('://') ? last.replace(/[:@?].*/, '') : last).replace(
+    /(-v?\d+\.\d+\.\d+\S*)?\.tgz$/,
+    '',
+  );
+  const name = base.toLowerCase().replaceAll(/[^a-z0-9-]+/g, '-');
+  return name.slice(0, 40).replaceAll(/^-+|-+$/g, '') || 'redis';
+}
+
+/** An error with helm's message, and the values file if it is about one. */
+export function chartError(command: string, release: Release, words: string): UsageError {
+  const message = `helm ${command} ${release.name} ${release.given}: ${words}`;
+  const file = release.values.values?.find((one) => words.includes(`parse ${one}`));
+  if (file === undefined) return new UsageError(message);
+  const line = Number(/line (\d+)/.exec(words)?.[1] ?? 1);
+  return new UsageError(message, { position: { file, line: Math.max(1, line), column: 1 } });
+}

@@ -1,0 +1,111 @@
+import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import {
+  expressionsOf,
+  type Requirement,
+  satisfies,
+  serviceLabels,
+} from '../../model/kube/label-selector.ts';
+import { podLabelsOf, podSpecOf, type SourceIndex } from './source-index.ts';
+
+const podNameLabel = 'statefulset.kubernetes.io/pod-name';
+/** Kubernetes adds these to a workload's pods. */
+const builtInLabel =
+  /^(apps\.kubernetes\.io\/pod-index|controller-revision-hash|pod-template-hash|(batch\.kubernetes\.io\/)?job-name)$/;
+const roleWord = /role|master|primary|leader|replica|slave/i;
+
+/** A Service's selector as a label selector; null when it selects no pods. */
+export function serviceSelector(service: KubeObject): JsonMap | null {
+  const matchLabels = serviceLabels(service);
+  return matchLabels && { matchLabels };
+}
+
+/**
+ * The workloads whose pods a label selector of `owner` selects. If it selects none by their
+ * templates, those whose pods it may select once a role label is set or moved.
+ */
+export function selectedBy(
+  index: SourceIndex,
+  owner: KubeObject,
+  selector: unknown,
+): readonly KubeObject[] {
+  const exact = selectedExactlyBy(index, owner, selector);
+  if (exact.length > 0 || selector === null || selector === undefined) return exact;
+  const wanted = requirementsOf(selector);
+  return index.workloads.filter((workload) => {
+    const labels = podLabelsOf(workload);
+    const unmet = wanted.filter((one) => !isMet(one, workload));
+    const isRole = ({ key, values = [] }: Requirement): boolean =>
+      key !== podNameLabel && roleWord.test([key, ...values].join(' '));
+    const hasMatch = unmet.length < wanted.length;
+    return (
+      index.areNear(owner, workload) &&
+      unmet.every(
+        (one) => isRole(one) || (hasMatch && one.key !== podNameLabel && !(one.key in labels)),
+      )
+    );
+  });
+}
+
+export function selectedExactlyBy(
+  index: SourceIndex,
+  owner: KubeObject,
+  selector: unknown,
+): readonly KubeObject[] {
+  if (selector === null || selector === undefined) return [];
+  const wanted = requirementsOf(selector);
+  return index.workloads.filter(
+    (workload) => index.areNear(owner, workload) && wanted.every((one) => isMet(one, workload)),
+  );
+}
+
+/** Whether a selector selects an operator's pods, as far as they inherit their resource's labels. */
+export function selectsPodsOf(resource: KubeObject, selector: unknown): boolean {
+  const { podLabels, labels } = asMap(resource.spec);
+  const inherited = { ...asMap(resource.metadata.labels), ...asMap(labels), ...asMap(podLabels) };
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: '', labels: inherited } };
+  return (
+    selector !== null && requirementsOf(selector).every((one) => isMet(one, pod as KubeObject))
+  );
+}
+
+/** The numbers and names of the ports that a Service sends traffic to. */
+export function targetsOf(service: KubeObject): readonly unknown[] {
+  return asList(asMap(service.spec).ports)
+    .map(asMap)
+    .map(({ port, targetPort = port }) => targetPort);
+}
+
+/** The numbers and names of the ports that a workload's containers declare. */
+export function declaredPorts(workload: KubeObject): readonly unknown[] {
+  return asList(podSpecOf(workload).containers)
+    .flatMap((container) => asList(asMap(container).ports).map(asMap))
+    .flatMap(({ name, containerPort }) =>
+      name === undefined ? [containerPort] : [name, containerPort],
+    );
+}
+
+function requirementsOf(selector: unknown): readonly Requirement[] {
+  const { matchLabels } = asMap(selector);
+  return [
+    ...Object.entries(asMap(matchLabels)).map(([key, value]) => ({
+      key,
+      operator: 'In',
+      values: [String(value)],
+    })),
+    ...expressionsOf(selector),
+  ];
+}
+
+function isMet({ key, operator, values = [] }: Requirement, workload: KubeObject): boolean {
+  const isNegative = operator === 'NotIn' || operator === 'DoesNotExist';
+  if (key === podNameLabel && !isNegative) {
+    const isOwn = (pod: string): boolean => pod.replace(/-\d+$/, '') === workload.metadata.name;
+    return workload.kind === 'StatefulSet' && (operator === 'Exists' || values.some(isOwn));
+  }
+  if (key.endsWith('job-name') && operator === 'In') {
+    return workload.kind === 'Job' && values.includes(workload.metadata.name);
+  }
+  if (builtInLabel.test(key)) return true;
+  return satisfies({ key, operator, values }, podLabelsOf(workload)[key]);
+}

@@ -1,0 +1,115 @@
+import { isCustomResource } from '../../kube/scope.ts';
+import { asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { redisPort, sentinelPort } from '../parts/server-container.ts';
+import { serverWorkloads } from '../parts/workloads.ts';
+import { type ClosureOptions, closureOf } from './closure.ts';
+import {
+  groupOf,
+  indexSource,
+  isEncrypted,
+  ownNameOf,
+  redisWord,
+  type SourceIndex,
+} from './source-index.ts';
+import type { Core } from './supporting-workloads.ts';
+
+export interface SelectOptions extends ClosureOptions {
+  /** The plan's selector for the servers' pods. */
+  readonly selector?: string | null | undefined;
+  /** The plan's name of the servers' container. */
+  readonly container?: string | null | undefined;
+  /** Chooses among servers in several namespaces. */
+  readonly namespace?: string | null;
+  readonly ignoresNamespaces?: boolean;
+}
+
+export interface Selection {
+  /** In the order of the source. Empty when it has no Redis. */
+  readonly kept: readonly KubeObject[];
+  readonly leftOut: readonly KubeObject[];
+  /** Why other workloads had to stay, and what applies to Redis but was left out; one line each. */
+  readonly remarks: readonly string[];
+}
+
+/**
+ * Splits a source into Redis with all that it depends on, and the rest. Pure; the objects need not
+ * be valid.
+ * @throws UsageError for an invalid selector
+ */
+export function selectRedis(
+  objects: readonly KubeObject[],
+  options: SelectOptions = {},
+): Selection {
+  const plain = objects.filter((object) => !isEncrypted(object));
+  const given = ({ metadata }: KubeObject): string | null =>
+    options.ignoresNamespaces ? null : metadata.namespace || null;
+  const core = coreOf(indexSource(plain, given), plain, options);
+  // An object without a namespace goes where the run works.
+  const named = (some: readonly KubeObject[]): string[] => [
+    ...new Set(some.flatMap((one) => given(one) ?? [])),
+  ];
+  const [only = '', ...more] = named(plain);
+  const home = named(core.servers)[0] ?? options.namespace ?? (more.length === 0 ? only : '');
+  const index = indexSource(plain, (object) =>
+    options.ignoresNamespaces ? null : (given(object) ?? home),
+  );
+  const { kept, remarks } = closureOf(index, objects, core, options);
+  return {
+    kept: objects.filter((object) => kept.has(object)),
+    leftOut: objects.filter((object) => !kept.has(object)),
+    remarks,
+  };
+}
+
+/** These resources order a managed Redis from a cloud, and make no pods. */
+const cloudGroup = /(cloud\.google\.com|upbound\.io|crossplane\.io|azure\.com|k8s\.aws)$/;
+
+function isRedisResource(object: KubeObject): boolean {
+  if (!isCustomResource(object) || cloudGroup.test(groupOf(object))) return false;
+  const { clusterDef, clusterDefinitionRef } = asMap(object.spec);
+  return /redis|valkey/i.test(
+    [object.kind, groupOf(object), clusterDef, clusterDefinitionRef].join(' '),
+  );
+}
+
+function coreOf(index: SourceIndex, all: readonly KubeObject[], options: SelectOptions): Core {
+  const { selector = null, container = null, namespace = null } = options;
+  const find = (labels: string | null, named: string | null) => {
+    // Each namespace has its own ConfigMaps, which decide what a script starts.
+    const byNamespace = Map.groupBy(index.workloads, ({ metadata }) => metadata.namespace);
+    const found = [...byNamespace.values()].flatMap(([first]) =>
+      first ? serverWorkloads(index.around(first), labels, [], { container: named }) : [],
+    );
+    return {
+      data: found.flatMap(({ redis }) => redis),
+      sentinels: found.flatMap(({ sentinels }) => sentinels),
+      ports: found.flatMap((one) => [...one.redisPorts.values(), ...one.sentinelPorts.values()]),
+    };
+  };
+  const chosen = find(selector, container);
+  const every = selector === null && container === null ? chosen : find(null, null);
+  const resources = selector !== null && chosen.data.length > 0 ? [] : all.filter(isRedisResource);
+  const candidates = [...chosen.data, ...resources];
+  const isHere = ({ metadata }: KubeObject): boolean =>
+    (metadata.namespace ?? namespace) === namespace;
+  const data =
+    candidates.some(isHere) && namespace !== null ? candidates.filter(isHere) : candidates;
+  const sentinels = chosen.sentinels.filter((one) => data.some((near) => index.areNear(one, near)));
+  const readable = new Set(index.objects);
+  // Validation says what is wrong with a server that is too broken to be recognised.
+  const broken = all.filter(
+    (object) =>
+      !readable.has(object) &&
+      object.kind !== 'Service' &&
+      (data.length === 0 || data.some((near) => index.areNear(object, near))) &&
+      (redisWord.test(ownNameOf(object)) ||
+        /"image":"([^"]*\/)?(redis|valkey)[\w-]*[:@"]/.test(JSON.stringify(object))),
+  );
+  const servers = [...new Set([...data, ...sentinels, ...broken])];
+  return {
+    servers,
+    neighbours: [...every.data, ...every.sentinels].filter((one) => !servers.includes(one)),
+    ports: [...chosen.ports, redisPort, sentinelPort],
+  };
+}

@@ -1,0 +1,201 @@
+/** The workloads without a server that make a set-up work. */
+import { imagesOf } from '../../kube/pod-template.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { asList, asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { mayWrite, rulesOf } from './accounts.ts';
+import { backendsOf } from './attached-objects.ts';
+import { podReferences, type Reference } from './named-objects.ts';
+import { selectedBy, selectedExactlyBy, serviceSelector, targetsOf } from './pod-selectors.ts';
+import { contentOf, hasWord, podTexts } from './pod-texts.ts';
+import {
+  groupOf,
+  isBatch,
+  ownNameOf,
+  podSpecOf,
+  redisWord,
+  type SourceIndex,
+  textsIn,
+} from './source-index.ts';
+
+/** The servers under test, or the resources from which an operator makes them. */
+export interface Core {
+  readonly servers: readonly KubeObject[];
+  /** The servers that were not chosen. */
+  readonly neighbours: readonly KubeObject[];
+  readonly ports: readonly number[];
+}
+
+const proxyImage =
+  /(^|[/-])(haproxy|envoy|twemproxy|nutcracker|predixy|corvus|camellia)([-:@]|$)|(redis|valkey|sentinel)[\w-]*(proxy|tunnel)/;
+/** Other servers that speak Redis's protocol on its port. */
+const otherServerImage = /dragonfly|keydb|kvrocks|garnet/;
+const client = /\b(redis|valkey)-(cli|trib)\b/;
+/** The commands that change who serves what, or how. */
+const administration =
+  /--cluster[\s"',]+(create|add-node|del-node|fix|reshard|rebalance|call)\b|\bredis-trib|\bcluster[\s"',]+(meet|addslots|replicate|failover|forget|reset|setslot)|\b(replicaof|slaveof)\b|\bsentinel[\s"',]+(monitor|set|reset|remove|failover)\b|\bacl[\s"',]+(setuser|load)\b/i;
+/** An app may do this for its own sake whenever it starts, but a Job does it for the set-up. */
+const reconfiguration = /\bconfig[\s"',]+set\b/i;
+const kubectlChange =
+  /\bkubectl\b.*\b(apply|create|delete|exec|label|annotate|patch|replace|scale|rollout restart)\b/;
+const formingWord = /(^|-)(init|creat|bootstrap|set-?up|form|join|config|heal(?!th)|repair)/;
+
+/** Proxies, role labellers, operators, and whatever forms or repairs the set-up. */
+export function supportingWorkloads(index: SourceIndex, core: Core): readonly KubeObject[] {
+  const [hosts, otherHosts] = [hostsOf(index, core.servers), hostsOf(index, core.neighbours)];
+  const services = index.objects.filter(
+    (object) => object.kind === 'Service' && core.servers.some((one) => index.areNear(one, object)),
+  );
+  const behindPort = new Set(
+    services
+      .filter((service) => usesPort(service, core.ports))
+      .map((service) => backendsOf(index, service))
+      .filter((backends) => !backends.some((one) => core.servers.includes(one)))
+      .flat(),
+  );
+  const needsLabeller = services.some((service) => followsRole(index, service, core));
+  return index.workloads.filter((workload) => {
+    if ([...core.servers, ...core.neighbours].includes(workload)) return false;
+    if (operates(index, workload, core.servers)) return true;
+    if (!core.servers.some((server) => index.areNear(server, workload))) return false;
+    const { script, configuration } = podTexts(index, workload);
+    const namesOurs = hosts.some((host) => hasWord(configuration, host));
+    if (!namesOurs && otherHosts.some((host) => hasWord(configuration, host))) return false;
+    const administers =
+      administration.test(script) || (isBatch(workload) && reconfiguration.test(script));
+    if (administers && (client.test(script) || namesOurs)) return true;
+    if (kubectlChange.test(script) && (client.test(script) || changesServers(script, core)))
+      return true;
+    const images = imagesOf(workload);
+    const isNamed = redisWord.test([ownNameOf(workload), ...images].join(' '));
+    if (isBatch(workload)) return mayForm(index, workload, core, isNamed);
+    if (images.some((image) => otherServerImage.test(image))) return false;
+    if (behindPort.has(workload) || (namesOurs && runsOnlyProxy(workload))) return true;
+    const mayLabel = mayWrite(index, workload, ['pods', 'services', 'endpoints', 'endpointslices']);
+    return (
+      mayLabel &&
+      (isNamed || client.test(script) || (needsLabeller && redisWord.test(configuration)))
+    );
+  });
+}
+
+/** The names under which these servers are reached. */
+function hostsOf(index: SourceIndex, servers: readonly KubeObject[]): readonly string[] {
+  const services = index.objects.filter(
+    (object) =>
+      object.kind === 'Service' &&
+      selectedBy(index, object, serviceSelector(object)).some((one) => servers.includes(one)),
+  );
+  return [...servers, ...services].map(({ metadata }) => metadata.name);
+}
+
+function usesPort(service: KubeObject, ports: readonly number[]): boolean {
+  const own = asList(asMap(service.spec).ports).map((entry) => asMap(entry).port);
+  return [...own, ...targetsOf(service)].some((port) => ports.includes(Number(port)));
+}
+
+/** Whether a Service leads to a server only once a program has set a label or its endpoints. */
+function followsRole(index: SourceIndex, service: KubeObject, { servers, ports }: Core): boolean {
+  const selector = serviceSelector(service);
+  if (selector === null)
+    return usesPort(service, ports) && !('externalName' in asMap(service.spec));
+  return (
+    selectedExactlyBy(index, service, selector).length === 0 &&
+    selectedBy(index, service, selector).some((one) => servers.includes(one))
+  );
+}
+
+function changesServers(script: string, { servers }: Core): boolean {
+  return script
+    .split('\n')
+    .some(
+      (line) =>
+        kubectlChange.test(line) &&
+        !/\bsecrets?\b/.test(line) &&
+        servers.some(({ metadata }) => hasWord(line, metadata.name)),
+    );
+}
+
+/** An app may have a proxy beside it; a proxy has at most an exporter. */
+function runsOnlyProxy(workload: KubeObject): boolean {
+  const images = asList(podSpecOf(workload).containers).map((one) => String(asMap(one).image));
+  const rest = images.filter((image) => !proxyImage.test(image));
+  return rest.length < images.length && rest.every((image) => /exporter|reloader/.test(image));
+}
+
+/**
+ * A Job whose program is in its image may form the set-up if it is called so, or is given the
+ * addresses of single servers. One whose script shows other commands only waits for Redis or uses it.
+ */
+function mayForm(
+  index: SourceIndex,
+  job: KubeObject,
+  { servers }: Core,
+  isNamed: boolean,
+): boolean {
+  const { script, configuration } = podTexts(index, job);
+  if (job.kind === 'CronJob' || mayWrite(index, job, ['secrets'])) return false;
+  // A script may wait with redis-cli, and then start one that is in the image.
+  const isVisible = client.test(script) || /\b(nc|kubectl|nslookup)\b/.test(script);
+  if (isVisible && !/\.(sh|py|rb)\b/.test(withoutMountedNames(index, job, script))) return false;
+  const name = ownNameOf(job);
+  const namesPods = servers.some(({ metadata }) => configuration.includes(`${metadata.name}-1.`));
+  const isForRedis =
+    namesPods || isNamed || (/cluster/.test(name) && redisWord.test(configuration));
+  return isForRedis && formingWord.test(name);
+}
+
+function withoutMountedNames(index: SourceIndex, job: KubeObject, script: string): string {
+  return podReferences(job)
+    .flatMap(({ kind, name }) => index.named(job, kind, name))
+    .flatMap((object) => Object.keys(contentOf(object)))
+    .reduce((text, key) => text.replaceAll(key, ''), script);
+}
+
+/** Whether it is the operator of one of these resources: its rights name their API group. */
+function operates(
+  index: SourceIndex,
+  workload: KubeObject,
+  servers: readonly KubeObject[],
+): boolean {
+  const groups = servers.filter(isCustomResource).map(groupOf);
+  return (
+    groups.length > 0 &&
+    !isBatch(workload) &&
+    rulesOf(index, workload).some(({ apiGroups }) =>
+      asList(apiGroups).some((group) => groups.includes(String(group))),
+    )
+  );
+}
+
+/** Whether the source lacks a ConfigMap or a Secret, or the content that is read from it. */
+export function isUnfilled(index: SourceIndex, near: KubeObject, reference: Reference): boolean {
+  const { kind, name, key } = reference;
+  if (kind !== 'Secret' && kind !== 'ConfigMap') return false;
+  const content = contentOf(index.named(near, kind, name).at(-1));
+  return key === undefined ? Object.keys(content).length === 0 : !content[key];
+}
+
+/**
+ * The workloads that make a ConfigMap or a Secret: they may write it, and their script or their
+ * role names it. An app that only reads it names it elsewhere, and a mere right shows nothing.
+ */
+export function makersOf(
+  index: SourceIndex,
+  near: KubeObject,
+  { kind, name }: Reference,
+): readonly KubeObject[] {
+  const resource = `${kind.toLowerCase()}s`;
+  return index.workloads.filter((workload) => {
+    if (!index.areNear(near, workload) || !mayWrite(index, workload, [resource])) return false;
+    const { script, configuration } = podTexts(index, workload);
+    if (!isBatch(workload)) {
+      return /\bkubectl\b.*\b(create|apply|patch)\b/.test(script) && hasWord(script, name);
+    }
+    const inRole = rulesOf(index, workload).flatMap(({ resourceNames }) => textsIn(resourceNames));
+    const isReader = podReferences(workload).some((one) => one.kind === kind && one.name === name);
+    const own = ownNameOf(workload);
+    const isCalledSo = redisWord.test(own) && /secret|password|auth|cert|tls/.test(own);
+    return !isReader && (hasWord(configuration, name) || inRole.includes(name) || isCalledSo);
+  });
+}

@@ -1,0 +1,35 @@
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { serviceSelects } from '../model/kube/label-selector.ts';
+import type { ServerFacts } from '../model/server-facts.ts';
+import { exporterPorts } from './parts/exporters.ts';
+import { serversUnderTest } from './places.ts';
+import { factsOf } from './server/facts.ts';
+import type { Server } from './server/server.ts';
+import type { Setup } from './setup.ts';
+
+/** The exporter in a server's pod. */
+export function exporterOf({ workload, containers, container }: Server) {
+  const exporters = exporterPorts([workload]);
+  return containers.find(
+    (one) => one !== container && exporters.has(`${workload.metadata.name}/${one.name}`),
+  );
+}
+
+/** The facts of one server; `objects` has at least the Services that select it. */
+export function serverFacts(server: Server, objects: readonly KubeObject[]): ServerFacts | null {
+  const services = objects.filter((one) => serviceSelects(one, server.labels));
+  return factsOf(server, services, exporterOf(server));
+}
+
+/** The evidence from which the checker writes its snippets. */
+export function factsOfServers({
+  objects,
+  selector,
+}: Pick<Setup, 'objects' | 'selector'>): readonly ServerFacts[] {
+  return (
+    serversUnderTest({ objects, selector })
+      // An operator would undo a change to what it made.
+      .filter(({ workload }) => !workload.metadata.ownerReferences?.length)
+      .flatMap((server) => serverFacts(server, objects) ?? [])
+  );
+}

@@ -1,0 +1,232 @@
+import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { asList, asMap, asText, fieldAt, type JsonMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import {
+  configBytes,
+  type DataFacts,
+  recordedSettings,
+  type ServerFacts,
+  type SettingFacts,
+  secretSettings,
+} from '../../model/server-facts.ts';
+import { likelyLines, likelyNumber } from './likely.ts';
+import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
+import { type Container, isPersistent, mountAt } from './pod.ts';
+import { dataFolderOf, type Server, settingValue } from './server.ts';
+import { podAddress } from './shell.ts';
+import { fileName, passwordFacts, plainWord, startFacts } from './start-facts.ts';
+import { environmentOf, traceHandler } from './trace.ts';
+
+const requiredAntiAffinity = [
+  'affinity',
+  'podAntiAffinity',
+  'requiredDuringSchedulingIgnoredDuringExecution',
+];
+
+/**
+ * `services` are those that select the server's pods. Null for a server whose names Kubernetes
+ * would refuse.
+ */
+export function factsOf(
+  server: Server,
+  services: readonly KubeObject[],
+  exporter: Container | undefined,
+): ServerFacts | null {
+  const { kind, workload, container, settings } = server;
+  const [name, containerName] = [plainWord(workload.metadata.name), plainWord(container.name)];
+  if (name === null || containerName === null) return null;
+  const { port, cli } = clientOf(server);
+  const nodesConf = plainWord(nodesConfOf(server));
+  const announced = server.setting('cluster-announce-ip');
+  const exporterName = plainWord(exporter?.name);
+  return {
+    kind,
+    workload: { kind: workload.kind, name, namespace: plainWord(workload.metadata.namespace) },
+    replicas: server.replicas,
+    labels: selectingLabels(server),
+    podDomain: podDomainOf(workload, services),
+    service: plainWord(services.find((one) => leadsTo(one, port, container))?.metadata.name),
+    container: containerName,
+    fields: [
+      ...fieldsOf('container', container.spec),
+      ...fieldsOf('pod', container.pod),
+      ...fieldsOf('pod.securityContext', asMap(container.pod.securityContext)),
+      ...fieldsOf('workload', asMap(workload.spec)),
+    ],
+    port,
+    cli,
+    password: passwordFacts(server),
+    podIpVariable: plainWord(podIpVariableOf(container)),
+    announcesPodIp: announced.state === 'set' && announced.isPodAddress,
+    start: startFacts(server),
+    configPath: plainWord(settings.file),
+    configFile: settings.fileOrigin && fileName(settings.fileOrigin),
+    settings: settingsOf(server),
+    masterName: kind === 'sentinel' ? masterNameOf(server) : null,
+    data: dataOf(server),
+    nodesConf:
+      nodesConf === null
+        ? null
+        : {
+            path: nodesConf,
+            isPersistent: isPersistent(container, nodesConf),
+            isRewritten: addressRewrites(server).length > 0,
+          },
+    memoryLimitBytes: memoryLimitBytes(container) || null,
+    maxmemoryBytes: maxmemoryBytes(server) || null,
+    runAs: { user: idOf(container, 'runAsUser'), group: idOf(container, 'runAsGroup') },
+    spreadKeys: asList(container.pod.topologySpreadConstraints)
+      .map(asMap)
+      .flatMap(({ topologyKey }) => plainWord(topologyKey) ?? []),
+    gracePeriodSeconds: Number(container.pod.terminationGracePeriodSeconds ?? 30) || 0,
+    setsNdots: asList(asMap(container.pod.dnsConfig).options).some(
+      (one) => asMap(one).name === 'ndots',
+    ),
+    mustBeApart: asList(valueAt(container.pod, requiredAntiAffinity)).length > 0,
+    probes: probesOf(container),
+    exporter:
+      exporter && exporterName
+        ? {
+            container: exporterName,
+            hasEnv: exporter.spec.env !== undefined,
+            hasPassword: !getsNoPassword(exporter),
+          }
+        : null,
+  };
+}
+
+/** 0 without a limit. */
+export function memoryLimitBytes({ spec }: Container): number {
+  return Number((quantityOf(valueAt(spec, ['resources', 'limits', 'memory'])) ?? 0n) / oneUnit);
+}
+
+/** Null when it is not known. */
+export function maxmemoryBytes(server: Server): number | null {
+  return configBytes(settingValue(server, 'maxmemory', '0') ?? '');
+}
+
+/** The container's variable that has status.podIP. */
+export function podIpVariableOf(container: Container): string | null {
+  const env = environmentOf(container);
+  const known = asList(container.spec.env)
+    .map(asMap)
+    .find(({ name, valueFrom }) => valueFrom && env.get(String(name)) === podAddress);
+  return asText(known?.name);
+}
+
+function fieldsOf(prefix: string, map: JsonMap): readonly string[] {
+  return Object.keys(map).map((key) => `${prefix}.${key}`);
+}
+
+/** The workload's selector, because other labels of the template may change with each release. */
+function selectingLabels({ workload, labels }: Server): Readonly<Record<string, string>> {
+  const selected = Object.entries(asMap(valueAt(workload, ['spec', 'selector', 'matchLabels'])));
+  return Object.fromEntries(
+    (selected.length > 0 ? selected : Object.entries(labels))
+      .filter(([key, value]) => plainWord(key) && (value === '' || plainWord(value)))
+      .map(([key, value]) => [key, String(value)]),
+  );
+}
+
+function podDomainOf({ kind, spec }: KubeObject, services: readonly KubeObject[]) {
+  const name = kind === 'StatefulSet' ? plainWord(asMap(spec).serviceName) : null;
+  const service = services.find(({ metadata }) => metadata.name === name);
+  const { clusterIP, publishNotReadyAddresses } = asMap(service?.spec);
+  return name === null
+    ? null
+    : {
+        name,
+        isHeadless: clusterIP === 'None',
+        publishesUnready: publishNotReadyAddresses === true,
+      };
+}
+
+function leadsTo({ spec }: KubeObject, port: number, container: Container): boolean {
+  const declared = asList(container.spec.ports)
+    .map(asMap)
+    .find(({ containerPort }) => containerPort === port);
+  return asList(asMap(spec).ports)
+    .map(asMap)
+    .some((one) => one.port === port && [undefined, port, declared?.name].includes(one.targetPort));
+}
+
+const tlsOptions = { cacert: 'tls-ca-cert-file', cert: 'tls-cert-file', key: 'tls-key-file' };
+
+function clientOf(server: Server): Pick<ServerFacts, 'port' | 'cli'> {
+  const [plain, secure] = ['port', 'tls-port'].map((name) => likelyNumber(server, name));
+  const [family = 'redis'] = /^(valkey|keydb)/.exec(server.launch?.program ?? '') ?? [];
+  if (plain !== 0 || typeof secure !== 'number') {
+    const usual = server.kind === 'data' ? 6379 : 26_379;
+    return { port: typeof plain === 'number' && plain > 0 ? plain : usual, cli: `${family}-cli` };
+  }
+  const files = Object.entries(tlsOptions).flatMap(([option, name]) => {
+    const path = plainWord(likelyLines(server, name).at(-1)?.words[0]);
+    return path === null ? [] : `--${option} ${path}`;
+  });
+  return { port: secure, cli: [`${family}-cli`, '--tls', ...files].join(' ') };
+}
+
+function settingsOf(server: Server): Readonly<Record<string, SettingFacts>> {
+  const entries = Object.keys(recordedSettings).flatMap((name): [string, SettingFacts][] => {
+    const setting = server.setting(name);
+    const isForSentinels = name.startsWith('sentinel ');
+    if (setting.state === 'default' || (isForSentinels && server.kind === 'data')) return [];
+    if (setting.state === 'hidden') {
+      // A password that nothing names is taken to be missing.
+      const isMissing = secretSettings.includes(name) && setting.origin === null;
+      return isMissing ? [] : [[name, { value: null, isInFile: false }]];
+    }
+    const { words, origin } = setting;
+    const isShown = !secretSettings.includes(name) && words.every((word) => plainWord(word));
+    const file = server.settings.fileOrigin;
+    const isInFile = file?.object === origin.object && file.path.join() === origin.path.join();
+    return [[name, { value: isShown ? words.join(' ') : null, isInFile }]];
+  });
+  return Object.fromEntries(entries);
+}
+
+function masterNameOf(server: Server): string | null {
+  const names = ['monitor', 'down-after-milliseconds', 'failover-timeout']
+    .flatMap((name) => likelyLines(server, `sentinel ${name}`))
+    .flatMap(({ words }) => plainWord(words[0]) ?? []);
+  if (names.length > 0) return names[0] ?? null;
+  const written = [...server.container.files.values()].map(({ text }) => text).join('\n');
+  return /^\s*sentinel (?:monitor|down-after-milliseconds) ([\w.-]+) /m.exec(written)?.[1] ?? null;
+}
+
+function dataOf(server: Server): DataFacts | null {
+  const { container, workload } = server;
+  const folder = plainWord(dataFolderOf(server));
+  if (folder === null) return null;
+  const mount = mountAt(container, folder);
+  const name = plainWord(mount?.name);
+  const size = mount && asMap(asMap(fieldAt(workload, mount.origin.path)).emptyDir).sizeLimit;
+  return {
+    folder,
+    isPersistent: isPersistent(container, folder),
+    volume: name === null ? null : { name, size: plainWord(size) },
+  };
+}
+
+function idOf({ spec, pod }: Container, field: string): number | null {
+  const id = asMap(spec.securityContext)[field] ?? asMap(pod.securityContext)[field];
+  return typeof id === 'number' ? id : null;
+}
+
+function probesOf(container: Container): ServerFacts['probes'] {
+  const [readiness = '', liveness = '', startup = ''] = ['readiness', 'liveness', 'startup'].map(
+    (name) => traceHandler(container, `${name}Probe`)?.text,
+  );
+  const {
+    initialDelaySeconds = 0,
+    periodSeconds = 10,
+    failureThreshold = 3,
+  } = asMap(container.spec.startupProbe);
+  const seconds = Number(initialDelaySeconds) + Number(periodSeconds) * Number(failureThreshold);
+  return {
+    readinessWaitsForSync:
+      readiness.includes('master_link_status') && `${readiness} ${startup}`.includes('PONG'),
+    livenessAcceptsLoading: liveness.includes('LOADING') && liveness.includes('MASTERDOWN'),
+    startupSeconds: container.spec.startupProbe ? seconds || 0 : 0,
+  };
+}

@@ -1,0 +1,189 @@
+/**
+ * The mistakes that more than one of lint, the place of a fix and fix.patch looks for. Each adds its
+ * own guards: lint for whether the mistake does harm, the patch for whether its edit is safe.
+ */
+
+import { posix } from 'node:path';
+import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { majorityOf } from '../../model/server-facts.ts';
+import { meantDirective } from './directive-names.ts';
+import { type Container, isPersistent, type MountedFile, type Origin } from './pod.ts';
+import { dataFolderOf, type Server, settingValue } from './server.ts';
+import type { Directive } from './settings.ts';
+import { fileAt, type Step } from './trace.ts';
+
+export function misspeltDirectives({
+  settings,
+}: Server): readonly (Directive & { meant: string })[] {
+  return settings.directives.flatMap((directive) => {
+    const meant = meantDirective(directive.name);
+    return meant ? { ...directive, meant } : [];
+  });
+}
+
+const variable = /^\$(\([A-Z_]+\)|\{[A-Z_]+\}|[A-Z]+_[A-Z_]+|HOSTNAME)(\.|$)/;
+
+/** The directives in force that get a variable's name as their value. */
+export function unexpandedDirectives({ settings }: Server): readonly Directive[] {
+  const last = new Map(settings.directives.map((one) => [one.name, one]));
+  return [...last.values()].filter(
+    ({ name, words, isVerbatim }) =>
+      isVerbatim &&
+      words.some((word) => variable.test(word ?? '')) &&
+      settings.get(name).state === 'set',
+  );
+}
+
+/** The mounted files without the execute bit that are a container's command. */
+export function unexecutableScripts({
+  containers,
+}: Server): readonly { container: Container; file: MountedFile }[] {
+  return containers.flatMap((container) => {
+    const file = fileAt(container, String(asList(container.spec.command)[0]));
+    return file && (file.mode & 0o111) === 0 ? { container, file } : [];
+  });
+}
+
+/** The mode with the execute bit wherever it has the read bit. */
+export function withExecuteBits(mode: number): number {
+  return mode | ((mode & 0o444) >> 2);
+}
+
+/** The data folder, if it is known and outlives the pod. */
+export function persistentFolder(server: Server): string | null {
+  const folder = dataFolderOf(server);
+  return folder !== null && isPersistent(server.container, folder) ? folder : null;
+}
+
+/** The data folder, if it is known and ends with the pod. */
+export function ephemeralFolder(server: Server): string | null {
+  return persistentFolder(server) === null ? dataFolderOf(server) : null;
+}
+
+/** The path of nodes.conf; null outside a cluster, and when it is not known. */
+export function nodesConfOf(server: Server): string | null {
+  if (settingValue(server, 'cluster-enabled', 'no') !== 'yes') return null;
+  const name = settingValue(server, 'cluster-config-file', 'nodes.conf');
+  if (name === null || /[$%{]/.test(name)) return null;
+  const folder = name.startsWith('/') ? '/' : dataFolderOf(server);
+  return folder === null ? null : posix.resolve(folder, name);
+}
+
+/** The same, if the file ends with the pod. */
+export function ephemeralNodesConf(server: Server): string | null {
+  const file = nodesConfOf(server);
+  return file === null || isPersistent(server.container, file) ? null : file;
+}
+
+function isSedInPlace({ program, words }: Step, file: string | null): boolean {
+  return program === 'sed' && words.at(-1) === file && words.some((word) => /^-[Er]?i/.test(word));
+}
+
+/** The commands before the start that may rewrite an address in nodes.conf. */
+export function addressRewrites(server: Server): readonly Step[] {
+  const file = nodesConfOf(server);
+  return server.beforeStart.steps.filter(
+    (step) =>
+      isSedInPlace(step, file) ||
+      (/^(sed|awk|perl)$/.test(step.program) &&
+        step.words.some((word) => /myself|nodes\.conf/.test(word))),
+  );
+}
+
+/** The `sed -i` on nodes.conf, if there is exactly one. */
+export function soleSedRewrite(server: Server): Step | null {
+  const file = nodesConfOf(server);
+  const [step, another] = addressRewrites(server).filter((one) => isSedInPlace(one, file));
+  return step && !another ? step : null;
+}
+
+/** The command at which `set -e` ends the first start, because there is no nodes.conf yet. */
+export function failingReadOfNodesConf(server: Server): Step | null {
+  const file = nodesConfOf(server);
+  if (file === null || !server.beforeStart.isComplete) return null;
+  for (const step of server.beforeStart.steps) {
+    const { program, words, output, end } = step;
+    const mayAvoid = ['exit', 'return', 'cp', 'mv', 'touch'].includes(program) || output === file;
+    if (mayAvoid || step === server.launch) return null;
+    const reads = ['sed', 'grep', 'cat', 'awk'].includes(program) && words.at(-1) === file;
+    if (reads && step.stopsOnError && !step.isConditional && (end === '\n' || end === ';'))
+      return step;
+  }
+  return null;
+}
+
+export function announcesNoIp(server: Server): boolean {
+  return server.setting('cluster-announce-ip').state === 'default';
+}
+
+export function requiresFullCoverage(server: Server): boolean {
+  return (
+    settingValue(server, 'cluster-enabled', 'no') === 'yes' &&
+    settingValue(server, 'cluster-require-full-coverage', 'yes') === 'yes'
+  );
+}
+
+export function lacksMasterauth(server: Server): boolean {
+  return (
+    server.setting('requirepass').state !== 'default' &&
+    server.setting('masterauth').state === 'default'
+  );
+}
+
+export function lacksWriteFence(server: Server): boolean {
+  return settingValue(server, 'min-replicas-to-write', '0') === '0';
+}
+
+/** Whether the loss of one Sentinel leaves too few for the quorum or for a majority. */
+export function needsEverySentinel(quorum: number, sentinels: number): boolean {
+  return Math.max(majorityOf(sentinels), quorum || 0) >= sentinels;
+}
+
+/** Whether an exporter's container names no password, Secret or credentials. */
+export function getsNoPassword({ spec }: Container): boolean {
+  const { command, args, env, envFrom, volumeMounts } = spec;
+  const given = JSON.stringify([command, args, env, volumeMounts]);
+  return !envFrom && !/pass|pwd|auth|secret|cred|@|KeyRef/i.test(given);
+}
+
+export interface RoleRule {
+  readonly rule: JsonMap;
+  /** That of its resourceNames. */
+  readonly origin: Origin;
+}
+
+/** The rules of these Roles that allow changing a resource. */
+export function rulesThatWrite(
+  roles: readonly KubeObject[],
+  resource: string,
+): readonly RoleRule[] {
+  const has = (rule: JsonMap, field: string, ...wanted: string[]) =>
+    asList(rule[field]).some((one) => one === '*' || wanted.includes(String(one)));
+  return roles
+    .flatMap((object) =>
+      asList(object.rules).map((rule, index) => ({
+        rule: asMap(rule),
+        origin: { object, path: ['rules', index, 'resourceNames'] },
+      })),
+    )
+    .filter(
+      ({ rule }) => has(rule, 'resources', resource) && has(rule, 'verbs', 'patch', 'update'),
+    );
+}
+
+/** The pods of a StatefulSet that these rules leave out, although they name its first. */
+export function unnamedPods({ workload, replicas }: Server, rules: readonly RoleRule[]): string[] {
+  const { kind, metadata, spec } = workload;
+  if (kind !== 'StatefulSet' || asMap(spec).ordinals) return [];
+  const lists = rules.map(({ rule }) => asList(rule.resourceNames));
+  const named = new Set(lists.flat());
+  if (lists.some(({ length }) => length === 0) || !named.has(`${metadata.name}-0`)) return [];
+  const length = Math.min(replicas ?? 0, named.size + maxUnnamedPods);
+  return Array.from({ length }, (_, at) => `${metadata.name}-${at}`).filter(
+    (pod) => !named.has(pod),
+  );
+}
+
+/** `replicas` may be any number in a manifest. */
+const maxUnnamedPods = 1000;

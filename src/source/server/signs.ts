@@ -1,0 +1,197 @@
+/**
+ * What a container's own spec shows about the program in it. A vendor's image hides the command, so
+ * its name, ports and probes have to tell.
+ */
+
+import { parseImageName } from '../../kube/image-name.ts';
+import { asList, asMap } from '../../model/json-value.ts';
+import { withVariables } from './texts.ts';
+
+/** The client port when the manifests name no other. */
+export const redisPort = 6379;
+/** Sentinel's port when the manifests name no other (sentinel.c: REDIS_SENTINEL_PORT). */
+export const sentinelPort = 26_379;
+
+export interface ContainerSpec {
+  readonly name?: unknown;
+  readonly image?: unknown;
+  readonly command?: unknown;
+  readonly args?: unknown;
+  readonly env?: unknown;
+  readonly ports?: unknown;
+  readonly startupProbe?: unknown;
+  readonly readinessProbe?: unknown;
+  readonly livenessProbe?: unknown;
+}
+
+/** How a server is started as a Sentinel; not a host of that name, after `-h` or in an address. */
+const sentinelCommand =
+  /(?<!(?:\s-h\s+|=)["']?|[-.@]|\/\/)\b(redis|valkey)-sentinel\b(?!:|-[\d$])|--sentinel(?![\w.-])/;
+
+/** Matches the server's program where it is started, and not a host of the same name. */
+const serverCommand =
+  /(?:^|\bexec\s+|[;&|({]\s*|(?<!\/)\/|-c\s+)(redis|valkey|keydb|redis-stack)-server\b/;
+
+/** Words with which vendors name their build of a program: `redis-photon`, `redis-7-c9s`. */
+const packaging =
+  /^(server|cluster|stack|bundle|oss|hardened|fips|distroless|minimal|slim|photon|alpine|debian|ubuntu|bitnami|iamguarded|library|mirrored|dhi|(ubi|rhel|centos|el)\d*|c\d+s|v?\d+|amd64|arm64)$/;
+
+/** What is found next to a server, may have its name or its port, and is none. */
+const otherPrograms =
+  /^(\w*proxy(v2)?|envoy|nutcracker|predixy|codis|camellia|twem|nginx|traefik|stunnel|ghostunnel|socat|gateway|\w*exporter|metrics|\w*insight|\w*commander|phpredisadmin|webdis|ui|gui|webui|dashboard|operator|controller|cli|client|tools|benchmark|backup|shake|dragonfly(db)?)$/;
+
+export function commandLineOf({ command, args, env }: ContainerSpec): string {
+  return withVariables([...asList(command), ...asList(args)].join(' '), env);
+}
+
+function wordsIn(name: unknown): readonly string[] {
+  return String(name ?? '')
+    .toLowerCase()
+    .split(/[-_.]/);
+}
+
+/** The words of an image's name, without registry, owner and tag. */
+export function imageWords({ image }: ContainerSpec): readonly string[] {
+  return wordsIn(
+    parseImageName(String(image ?? ''))
+      .name.split('/')
+      .at(-1),
+  );
+}
+
+/** The program that an image is named after: `valkey` for `acme/valkey-hardened:2`. */
+function imageProgram(container: ContainerSpec): string {
+  return imageWords(container)
+    .filter((word) => !packaging.test(word))
+    .join('-');
+}
+
+/**
+ * Clients often use the server's image: a command with `redis-cli` and no server is a client, and
+ * so is an idle debug pod (`sleep infinity`).
+ */
+function runsClient(container: ContainerSpec): boolean {
+  const commandLine = commandLineOf(container);
+  const idles =
+    /^(\S*sh -\w*c (-- )?)?((exec )?(\S*\/)?(sleep|tail) [^;&|]*|while (true|:); ?do sleep \w+; ?done;?\s*)$/;
+  return (
+    (/\b(redis|valkey)-(cli|benchmark)\b/.test(commandLine) || idles.test(commandLine)) &&
+    !/\b(redis|valkey|keydb|redis-stack)-server\b/.test(commandLine)
+  );
+}
+
+/** Whether its image, program or name shows a client, exporter, UI, proxy or operator. */
+function runsOtherProgram(container: ContainerSpec): boolean {
+  const program = String(asList(container.command)[0] ?? '').replace(/.*\/|-cli$/gs, '');
+  // A chart's name may come first in a container's: `oauth2-proxy-redis`.
+  const words = [...imageWords(container), ...wordsIn(program), wordsIn(container.name).at(-1)];
+  return words.some((word) => otherPrograms.test(word ?? ''));
+}
+
+function probesOf({ startupProbe, readinessProbe, livenessProbe }: ContainerSpec) {
+  return [startupProbe, readinessProbe, livenessProbe].map(asMap);
+}
+
+function declaredPorts({ ports }: ContainerSpec): readonly number[] {
+  return asList(ports).map((port) => Number(asMap(port).containerPort));
+}
+
+/** The ports at which a probe runs the command-line client against its own pod. */
+function pingedPorts(container: ContainerSpec): readonly number[] {
+  return probesOf(container).flatMap(({ exec }) => {
+    const text = withVariables(asList(asMap(exec).command).join(' '), container.env);
+    const options = /\b(?:redis|valkey)-cli\b([^|;&\n]*)/.exec(text)?.[1];
+    if (options === undefined) return [];
+    const host = /\s-[hus]\s+["']?(\S+)/.exec(options)?.[1] ?? 'localhost';
+    const isOwn = /^(localhost|127\.|::1|\$[({]?(hostname|POD_IP)\b)/i.test(host);
+    const port = Number(/\s-p\s+["']?([^\s"']+)/.exec(options)?.[1] ?? redisPort);
+    return isOwn && Number.isInteger(port) ? port : [];
+  });
+}
+
+/** The ports that a container declares or is probed at. */
+function ownPorts(container: ContainerSpec): readonly number[] {
+  const probed = probesOf(container).map(({ tcpSocket }) => asMap(tcpSocket).port);
+  return [
+    ...declaredPorts(container),
+    ...probed.filter((port) => typeof port === 'number'),
+    ...pingedPorts(container),
+  ];
+}
+
+/** Those of its Services count for a container that shows no port itself. */
+function portsOf(container: ContainerSpec, servicePorts: readonly number[]): readonly number[] {
+  const own = ownPorts(container);
+  return own.length > 0 ? own : servicePorts;
+}
+
+/** A container with Sentinel's port and no data port runs a Sentinel, whatever its script is called. */
+export function hasSentinelPort(
+  container: ContainerSpec,
+  servicePorts: readonly number[] = [],
+): boolean {
+  const declared = declaredPorts(container);
+  const ports = declared.length > 0 ? declared : portsOf(container, servicePorts);
+  const isOther = imageProgram(container) !== 'redis' && runsOtherProgram(container);
+  return ports.includes(sentinelPort) && !ports.includes(redisPort) && !isOther;
+}
+
+/** Whether port, command or image shows a Sentinel. */
+export function namesSentinel(container: ContainerSpec): boolean {
+  return (
+    hasSentinelPort(container) ||
+    sentinelCommand.test(commandLineOf(container)) ||
+    (/^(redis|valkey)-sentinel$/.test(imageProgram(container)) && !runsClient(container))
+  );
+}
+
+/** Whether command or image shows a data server, or the container's name with its port. */
+export function namesServer(container: ContainerSpec): boolean {
+  const commandLine = commandLineOf(container);
+  if (sentinelCommand.test(commandLine) || hasSentinelPort(container)) return false;
+  if (serverCommand.test(commandLine)) return true;
+  if (/^(redis|valkey|keydb)$/.test(imageProgram(container))) return !runsClient(container);
+  return (
+    /^(redis|valkey)(-server)?$/.test(String(container.name)) && listensAsServer(container) !== null
+  );
+}
+
+/**
+ * The port at which a container seems to serve Redis's clients, by its ports, its probes or the
+ * target ports of its pod's Services; null when it does not. A proxy of an unknown name looks the
+ * same, so this decides only where nothing is named as a server.
+ */
+export function listensAsServer(
+  container: ContainerSpec,
+  servicePorts: readonly number[] = [],
+): number | null {
+  if (runsOtherProgram(container) || namesSentinel(container)) return null;
+  const declares = declaredPorts(container).includes(redisPort);
+  // A start script may use the client before it starts a server that we do not know.
+  if (runsClient(container) && !declares) return null;
+  // An app may list the port that it connects to. A server speaks no HTTP.
+  const isProbedByHttp = probesOf(container).some(({ httpGet }) => {
+    const { port } = asMap(httpGet);
+    return typeof port === 'string' || declaredPorts(container).includes(Number(port));
+  });
+  if (isProbedByHttp) return null;
+  if (portsOf(container, servicePorts).includes(redisPort)) return redisPort;
+  const named = asList(container.ports)
+    .map(asMap)
+    .find(({ name }) => /^(tcp-)?(redis|valkey)$/.test(String(name)));
+  return named ? Number(named.containerPort) : (pingedPorts(container)[0] ?? null);
+}
+
+/** The container of a pod that listens as a server. Its own ports and probes go before a Service. */
+export function listeningContainer<T extends ContainerSpec>(
+  containers: readonly T[],
+  servicePorts: readonly number[] = [],
+): T | undefined {
+  const own = containers.find((one) => listensAsServer(one) !== null);
+  // The Service may lead to a proxy or a Sentinel in the same pod.
+  const free = servicePorts.filter((port) => !containers.flatMap(ownPorts).includes(port));
+  const served = containers.filter((one) => listensAsServer(one, free) !== null);
+  const isCalledSo = (one: T) =>
+    [...wordsIn(one.name), ...imageWords(one)].some((word) => /^(redis|valkey)$/.test(word));
+  return own ?? served.find(isCalledSo) ?? (containers.length === 1 ? served[0] : undefined);
+}

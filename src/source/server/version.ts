@@ -1,0 +1,103 @@
+/** The version of a server, as far as the name of its image tells it. */
+import { parseImageName } from '../../kube/image-name.ts';
+import type { Server } from './server.ts';
+
+/** A major and a minor version. */
+export type Release = readonly [major: number, minor: number];
+
+export interface ImageVersion {
+  readonly family: 'redis' | 'valkey';
+  /** `Redis 7.4`, as the tag has it. */
+  readonly name: string;
+  /** The oldest release that the tag ever stood for. */
+  readonly oldest: Release;
+  /** The oldest release that a pull can give now. */
+  readonly pulled: Release;
+  /** The newest release that the tag can stand for; infinite while the tag still moves. */
+  readonly newest: Release;
+}
+
+/** The last minor version of each series of Redis that has ended. */
+const lastMinors: Readonly<Record<number, number>> = { 3: 2, 4: 0, 5: 0, 6: 2, 7: 4 };
+/** A lower number in a tag is the version of somebody's own image. */
+const firstMajors = { redis: 3, valkey: 7 } as const;
+
+/** Null for an image of another name, and for a tag that is no version of the server. */
+export function imageVersionOf({ container }: Server): ImageVersion | null {
+  const { name, tag, digest } = parseImageName(String(container.spec.image));
+  const product = /(?:^|\/)(redis|valkey)(?:-cluster|-sentinel)?$/.exec(name)?.[1];
+  if (product === undefined) return null;
+  const family = product === 'redis' ? 'redis' : 'valkey';
+  const title = family === 'redis' ? 'Redis' : 'Valkey';
+  const open = Number.POSITIVE_INFINITY;
+  if (digest === null && /^(latest|alpine[\d.]*|bookworm|trixie)$/.test(tag ?? 'latest')) {
+    const oldest = [firstMajors[family], 0] as const;
+    return { family, name: title, oldest, pulled: [8, 0], newest: [open, open] };
+  }
+  const [, majorText, minorText] =
+    /^v?(\d{1,2})(?:\.(\d+)(?:\.\d+)?)?(?:-|$)/.exec(tag ?? '') ?? [];
+  const major = Number(majorText);
+  if (!(major >= firstMajors[family])) return null;
+  if (minorText !== undefined) {
+    const exact = [major, Number(minorText)] as const;
+    const named = `${title} ${exact.join('.')}`;
+    return { family, name: named, oldest: exact, pulled: exact, newest: exact };
+  }
+  const last = family === 'redis' ? lastMinors[major] : undefined;
+  return {
+    family,
+    name: `${title} ${major}`,
+    oldest: [major, 0],
+    pulled: [major, digest === null ? (last ?? 0) : 0],
+    newest: [major, last ?? open],
+  };
+}
+
+export function isAtLeast([major, minor]: Release, [sinceMajor, sinceMinor]: Release): boolean {
+  return major === sinceMajor ? minor >= sinceMinor : major > sinceMajor;
+}
+
+/** Whether the server surely has what this release of Redis brought. Valkey began as Redis 7.2. */
+export function hasRelease(server: Server, release: Release): boolean {
+  const version = imageVersionOf(server);
+  if (version === null) return false;
+  return isAtLeast(version.family === 'valkey' ? [7, 2] : version.pulled, release);
+}
+
+/** Valkey left the numbers from 12 to 79 to Redis, and reads none of those. */
+const [lastSharedFormat, valkeyFormat] = [11, 80];
+
+/** RDB_VERSION of rdb.h, newest first, with the release that introduced it. */
+const rdbFormats: Readonly<
+  Record<ImageVersion['family'], readonly (readonly [Release, number])[]>
+> = {
+  redis: [
+    [[8, 8], 14],
+    [[8, 6], 13],
+    [[7, 4], 12],
+    [[7, 2], 11],
+    [[7, 0], 10],
+    [[5, 0], 9],
+    [[4, 0], 8],
+    [[3, 2], 7],
+    [[3, 0], 6],
+  ],
+  valkey: [
+    [[9, 0], valkeyFormat],
+    [[7, 0], lastSharedFormat],
+  ],
+};
+/** What a later release reads is not known. */
+const firstUnknown = { redis: [8, 9], valkey: [9, 2] } as const;
+
+function rdbFormatOf(family: ImageVersion['family'], release: Release): number {
+  return rdbFormats[family].find(([since]) => isAtLeast(release, since))?.[1] ?? 0;
+}
+
+/** Whether `reader` surely refuses the RDB format that `writer` saves and sends to its replicas. */
+export function refusesDataOf(reader: ImageVersion, writer: ImageVersion): boolean {
+  if (isAtLeast(reader.newest, firstUnknown[reader.family])) return false;
+  const written = rdbFormatOf(writer.family, writer.oldest);
+  const isForeign = reader.family !== writer.family && written > lastSharedFormat;
+  return isForeign || written > rdbFormatOf(reader.family, reader.newest);
+}

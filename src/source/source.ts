@@ -1,0 +1,143 @@
+import type { Capabilities } from '../kube/client/capabilities.ts';
+import { isLaterHook, skippedHookRemark } from '../kube/helm/chart-hooks.ts';
+import { namespaceOf } from '../kube/labels.ts';
+import { eachOnce } from '../kube/manifest-text.ts';
+import { shippedManifests, shippedNodeTimeoutMs } from '../kube/shipped.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { Plan } from '../model/plan.ts';
+import { withoutDefinitions } from './helm/definitions.ts';
+import { renderPlanChart } from './helm/render-plan-chart.ts';
+import { passwordOf } from './login/password.ts';
+import type { RenderedChart } from './render/chart.ts';
+import { crlfWarnings } from './render/crlf-scripts.ts';
+import type { ProgramSearch } from './render/kustomize-program.ts';
+import { loadManifests, readManifests } from './render/manifests.ts';
+import { keptBeside, type Surroundings, selectForPlan } from './select/plan-selection.ts';
+
+/** Where the objects go if neither the plan nor the manifests name a namespace. */
+export interface Where extends Surroundings {
+  readonly namespace: string;
+  /** `allow` when the run owns the whole cluster, `refuse` on the user's cluster. */
+  readonly clusterScoped: 'allow' | 'refuse';
+  /** The objects that already run there, if the plan is about an existing set-up. */
+  readonly existing?: readonly KubeObject[];
+  /** The operators that the plan's steps installed in other namespaces. */
+  readonly operators?: readonly KubeObject[];
+  /** What charts are told about the cluster; left out when the plan has none. */
+  readonly capabilities?: Capabilities;
+  /** The plan's chart, if it is rendered already. */
+  readonly chart?: RenderedChart | undefined;
+  /** The same for the chart of the upgrade. */
+  readonly nextChart?: RenderedChart;
+  /** The manifests that were read already, by their paths: standard input can be read only once. */
+  readonly read?: ReadonlyMap<string, Manifests>;
+}
+
+interface Manifests {
+  readonly objects: readonly KubeObject[];
+  readonly remarks: readonly string[];
+}
+
+/** The set-up's chart, with all the manifests beside it, also those that were left out. */
+export interface SetupChart extends RenderedChart {
+  readonly beside: Manifests & { readonly paths: string | null };
+}
+
+export interface Source extends Manifests {
+  readonly chart?: SetupChart;
+  /** What `--only-redis` dropped. Nobody has validated these. */
+  readonly leftOut?: readonly KubeObject[];
+}
+
+/** The objects under test, from files, a chart or the cluster. */
+export async function objectsOf(
+  plan: Plan,
+  where: Where,
+  search: Partial<ProgramSearch>,
+): Promise<Source> {
+  const { setup } = plan;
+  if (where.existing !== undefined) return { objects: where.existing, remarks: [] };
+  if (setup.chart !== null || setup.manifests !== null) return usersObjects(plan, where, search);
+  const objects = await shippedManifests(setup.topology ?? 'cluster', {
+    nodeTimeoutMs: setup.nodeTimeoutMs ?? shippedNodeTimeoutMs,
+    user: setup.authUser ?? null,
+    storageClass: setup.storageClass ?? null,
+    // With --auth secret:… the password comes from the manifests' own Secret.
+    password: setup.auth?.kind === 'env' ? passwordOf(setup.auth, [], process.env) : null,
+  });
+  return { objects, remarks: [] };
+}
+
+async function usersObjects(
+  plan: Plan,
+  where: Where,
+  search: Partial<ProgramSearch>,
+): Promise<Source> {
+  const { setup, provider } = plan;
+  const { capabilities } = where;
+  const { manifests: paths, chart: path, onlyRedis = false } = setup;
+  const files =
+    paths === null
+      ? { objects: [], remarks: [] }
+      : (where.read?.get(paths) ??
+        (await manifestsOf(
+          paths,
+          { ...search, kubeVersion: capabilities?.kubeVersion },
+          onlyRedis,
+        )));
+  const context = { beside: files.objects, isNext: where.previous !== undefined };
+  const render = async (namespace: string): Promise<RenderedChart | null> =>
+    path === null
+      ? null
+      : renderPlanChart(plan, { ...setup, path, namespace, capabilities }, context, search);
+  const chartNamespace = async (): Promise<string> => {
+    const named = new Set(files.objects.flatMap(({ metadata }) => metadata.namespace ?? []));
+    // Only the manifests that are kept have a say, and that takes a first rendering to find out.
+    const deciding =
+      onlyRedis && named.size > 1
+        ? keptBeside(plan, files.objects, await render(where.namespace))
+        : files.objects;
+    return namespaceOf(deciding) ?? where.namespace;
+  };
+  const whole =
+    path === null
+      ? null
+      : (where.chart ?? (await render(provider.namespace ?? (await chartNamespace()))));
+  const {
+    beside,
+    chart: selected,
+    ...selection
+  } = onlyRedis
+    ? selectForPlan(plan, files.objects, whole, where)
+    : { beside: files.objects, chart: whole, remarks: [] };
+  const chart =
+    selected && where.clusterScoped === 'refuse'
+      ? withoutDefinitions(selected, { capabilities, context: provider.allowContext })
+      : selected;
+  const objects = eachOnce([...beside, ...(chart?.objects ?? [])]);
+  const remarks = [...(chart?.remarks ?? []), ...files.remarks, ...selection.remarks];
+  return {
+    ...selection,
+    objects,
+    remarks: [...remarks, ...crlfWarnings(objects)],
+    ...(chart && { chart: { ...chart, beside: { ...files, paths } } }),
+  };
+}
+
+/**
+ * The user's manifests, without the hooks that `helm template` prints but no installation runs.
+ * @param isPartial only some of them will be used, and the caller checks those
+ */
+export async function manifestsOf(
+  paths: string,
+  search: Partial<ProgramSearch>,
+  isPartial = false,
+): Promise<Manifests> {
+  const all = await (isPartial
+    ? readManifests(paths, search, 'lenient')
+    : loadManifests(paths, search));
+  return {
+    objects: all.filter((object) => !isLaterHook(object)),
+    remarks: all.filter(isLaterHook).map(skippedHookRemark),
+  };
+}

@@ -1,0 +1,101 @@
+/** What the source says of Secrets whose values it does not hold in the clear. */
+import { asList, asMap, isMap, type JsonMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { secretEntries } from '../login/secret.ts';
+
+export interface DeclaredSecret {
+  readonly name: string;
+  /** The object that declares it. */
+  readonly source: KubeObject;
+  /** For messages: `ExternalSecret redis`. */
+  readonly called: string;
+  /** Its keys, each with its value where that is plain text. */
+  readonly entries: ReadonlyMap<string, string | null>;
+  /** Whether it may have more keys, which only the secret store knows. */
+  readonly isOpen: boolean;
+}
+
+/** A generator may have read an encrypted file, and then the Secret has no `sops` of its own. */
+const sopsCiphertext = 'ENC[AES256_GCM,';
+
+export function isEncryptedSecret(object: KubeObject): boolean {
+  if (object.kind !== 'Secret') return false;
+  const values = [...Object.values(asMap(object.data)), ...secretEntries(object).values()];
+  return isMap(object.sops) || values.some((value) => String(value).includes(sopsCiphertext));
+}
+
+export function declaredSecrets(objects: readonly KubeObject[]): readonly DeclaredSecret[] {
+  return objects.flatMap((source) => {
+    const found = declarationIn(source);
+    return found ? { source, called: `${source.kind} ${source.metadata.name}`, ...found } : [];
+  });
+}
+
+type Declaration = Omit<DeclaredSecret, 'source' | 'called'> & { readonly called?: string };
+
+function declarationIn(object: KubeObject): Declaration | null {
+  const { name } = object.metadata;
+  const spec = asMap(object.spec);
+  if (isEncryptedSecret(object)) {
+    return { name, called: 'a SOPS file', entries: sopsEntries(object), isOpen: false };
+  }
+  switch (object.kind) {
+    case 'ExternalSecret':
+      return externalSecret(name, spec);
+    case 'SealedSecret': {
+      const sealed = unknownValues(Object.keys(asMap(spec.encryptedData)));
+      const entries = new Map([...sealed, ...templated(asMap(spec.template).data)]);
+      // The deprecated `data` seals the whole Secret with its keys.
+      return { name, entries, isOpen: spec.data !== undefined };
+    }
+    case 'Certificate': {
+      if (typeof spec.secretName !== 'string') return null;
+      const entries = new Map(unknownValues(['tls.crt', 'tls.key', 'ca.crt']));
+      return { name: spec.secretName, entries, isOpen: true };
+    }
+    default:
+      return null;
+  }
+}
+
+/** A template replaces the fetched keys unless its mergePolicy is Merge (external-secrets.io). */
+function externalSecret(name: string, spec: JsonMap): Declaration {
+  const target = asMap(spec.target);
+  const template = asMap(target.template);
+  const rendered = templated(template.data);
+  const hasOtherTemplates = asList(template.templateFrom).length > 0;
+  const keepsFetched =
+    template.mergePolicy === 'Merge' || (rendered.length === 0 && !hasOtherTemplates);
+  // The older kubernetes-external-secrets calls the key `name`.
+  const fetched = asList(spec.data).map((one) => String(asMap(one).secretKey ?? asMap(one).name));
+  return {
+    name: String(target.name || name),
+    entries: new Map([...(keepsFetched ? unknownValues(fetched) : []), ...rendered]),
+    isOpen:
+      hasOtherTemplates ||
+      target.creationPolicy === 'Merge' ||
+      (keepsFetched && asList(spec.dataFrom).length > 0),
+  };
+}
+
+type Entry = readonly [string, string | null];
+
+function unknownValues(keys: readonly string[]): readonly Entry[] {
+  return keys.map((key) => [key, null]);
+}
+
+function templated(data: unknown): readonly Entry[] {
+  return Object.entries(asMap(data)).map(([key, text]) => [
+    key,
+    typeof text === 'string' && !/\{\{|<%/.test(text) ? text : null,
+  ]);
+}
+
+/** SOPS may be told to leave some values as they are. */
+function sopsEntries(secret: KubeObject): ReadonlyMap<string, string | null> {
+  const isEncrypted = (key: string, text: string): boolean =>
+    [text, asMap(secret.data)[key]].some((value) => String(value).includes(sopsCiphertext));
+  return new Map(
+    [...secretEntries(secret)].map(([key, text]) => [key, isEncrypted(key, text) ? null : text]),
+  );
+}

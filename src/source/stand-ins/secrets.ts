@@ -1,0 +1,236 @@
+/** Stand-ins for the Secrets that production gets from outside the source. */
+import { objectError, objectName } from '../../kube/manifest-source.ts';
+import type { UsageError } from '../../model/errors.ts';
+import { asList } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { SetupPlan } from '../../model/plan.ts';
+import type { StandIn } from '../../model/report.ts';
+import { closestName } from '../../model/text/suggestion.ts';
+import { shellWord } from '../../report/replay.ts';
+import { secretEntries } from '../login/secret.ts';
+import { secretReferences } from '../login/secret-references.ts';
+import { mayWrite, rulesOf } from '../select/accounts.ts';
+import { hasWord, podTexts } from '../select/pod-texts.ts';
+import { indexSource, isBatch, podSpecOf, textsIn } from '../select/source-index.ts';
+import { makersOf } from '../select/supporting-workloads.ts';
+import { type DeclaredSecret, declaredSecrets } from './declared-secrets.ts';
+import type { StandInPassword } from './password.ts';
+import { type SecretUse, secretUses } from './secret-uses.ts';
+
+export interface SecretStandIn extends StandIn {
+  readonly secret: KubeObject;
+}
+
+export interface SecretsInput {
+  readonly setup: SetupPlan;
+  /** What is deployed of the source, without encrypted Secrets. */
+  readonly objects: readonly KubeObject[];
+  readonly leftOut: readonly KubeObject[];
+  /** The workloads of the servers and the Sentinels. */
+  readonly servers: readonly KubeObject[];
+  /** The objects of the plan's steps. */
+  readonly ofSteps: readonly KubeObject[];
+  /** For the set-up to upgrade to: the Secrets that the first one has, and its stand-ins. */
+  readonly previous: {
+    readonly secrets: readonly KubeObject[];
+    readonly standIns: readonly SecretStandIn[];
+  };
+  /** Asked only when a stand-in needs it. */
+  password(): StandInPassword;
+}
+
+/** @throws UsageError for content that is no password, and for a key or a name that is wrong */
+export function secretStandIns(input: SecretsInput): readonly SecretStandIn[] {
+  const { setup, objects, leftOut, ofSteps, previous } = input;
+  const deployed = [...ofSteps, ...objects];
+  const present = new Set([
+    ...deployed.filter(({ kind }) => kind === 'Secret').map(({ metadata }) => metadata.name),
+    ...declaredSecrets(deployed).map(({ name }) => name),
+  ]);
+  const readers = objects.filter((object) => declaredSecrets([object]).length === 0);
+  const uses = readers.flatMap((reader) => secretUses(deployed, reader));
+  const missing = uses.filter(({ name }) => !present.has(name));
+  const declared = declaredSecrets(leftOut);
+  const mayBeMade = setup.steps?.some(({ command }) => command !== undefined) ?? false;
+  const made = [...Map.groupBy(missing, ({ name }) => name)].flatMap(([name, itsUses]) => {
+    const [{ reader }] = itsUses as [SecretUse];
+    const sources = declared.filter((one) => one.name === name && areNear(one.source, reader));
+    const isOfFirst = previous.secrets.some(({ metadata }) => metadata.name === name);
+    if (sources.length === 0 && (isOfFirst || hasMaker(objects, reader, name))) return [];
+    const found = standInFor(input, name, itsUses, sources);
+    if (!(found instanceof Error)) return found ?? [];
+    // A step's command may create the real one.
+    if (mayBeMade && sources.length === 0) return [];
+    throw found;
+  });
+  // The old pods need theirs until the rollout has replaced them.
+  const inherited = previous.standIns.filter(
+    ({ name }) => !present.has(name) && !made.some((one) => one.name === name),
+  );
+  return [...made, ...inherited];
+}
+
+function areNear({ metadata: one }: KubeObject, { metadata: other }: KubeObject): boolean {
+  return !one.namespace || !other.namespace || one.namespace === other.namespace;
+}
+
+/** Whether a program that is deployed creates the Secret; a stand-in would hide its failure. */
+function hasMaker(objects: readonly KubeObject[], reader: KubeObject, name: string): boolean {
+  const index = indexSource(objects, () => null);
+  if (makersOf(index, reader, { kind: 'Secret', name }).length > 0) return true;
+  return index.workloads.some((workload) => {
+    const hasInit = asList(podSpecOf(workload).initContainers).length > 0;
+    if (!(hasInit || isBatch(workload)) || !mayWrite(index, workload, ['secrets'])) return false;
+    return (
+      rulesOf(index, workload).some(({ resourceNames }) => textsIn(resourceNames).includes(name)) ||
+      hasWord(podTexts(index, workload).script, name) ||
+      (hasInit && secretReferences(workload).some((one) => one.name === name))
+    );
+  });
+}
+
+/** Null when nothing needs the Secret; an error when no stand-in can do. */
+function standInFor(
+  input: SecretsInput,
+  name: string,
+  allUses: readonly SecretUse[],
+  sources: readonly DeclaredSecret[],
+): SecretStandIn | UsageError | null {
+  const { setup, servers, previous } = input;
+  const declared = new Map(sources.flatMap(({ entries }) => [...entries]));
+  const isOpen = sources.length === 0 || sources.some((source) => source.isOpen);
+  const origin = [...new Set(sources.map(({ called }) => called))].join(' and ');
+  const flagged = [setup.auth, setup.sentinelAuth].flatMap((source) =>
+    source?.kind === 'secret' && source.name === name && (isOpen || declared.has(source.key))
+      ? source.key
+      : [],
+  );
+  const uses = allUses.filter(({ optional }) => !optional || origin !== '' || flagged.length > 0);
+  const [first] = uses;
+  if (first === undefined) return null;
+  for (const { reader, path, keys } of uses.filter((use) => !use.isWhole && !use.optional)) {
+    const key = keys.find((one) => !isOpen && !declared.has(one));
+    if (key === undefined) continue;
+    throw objectError(
+      reader,
+      path,
+      `needs key ${key} of Secret ${name}, which comes from ${origin} with only ${[...declared.keys()].join(', ') || 'no keys'}; correct the key in one of them`,
+    );
+  }
+  const keysOf = (use: SecretUse): readonly string[] => [
+    ...use.keys.filter((key) => isOpen || declared.has(key)),
+    ...(use.isWhole ? declared.keys() : []),
+  ];
+  const wanted = [...new Set([...uses.flatMap(keysOf), ...flagged])];
+  const meant = origin === '' ? misspelt(input, name, wanted) : null;
+  if (meant !== null) {
+    return objectError(
+      first.reader,
+      first.path,
+      `needs Secret ${name}, which nothing creates, while nothing reads Secret ${meant}; correct the name, or if both are meant, ${howToSupply(setup, first, wanted)}`,
+    );
+  }
+  const from = origin === '' ? 'which the source does not create' : `which comes from ${origin}`;
+  if (wanted.length === 0) {
+    if (uses.every(({ optional }) => optional)) return null;
+    return objectError(
+      first.reader,
+      first.path,
+      `needs Secret ${name}, ${from}, and the manifests do not show its keys; if it holds only the password, name its key with --auth secret:${name}/KEY, or else ${howToSupply(setup, first, ['KEY'])}`,
+    );
+  }
+  const before = [...previous.standIns.map(({ secret }) => secret), ...previous.secrets].find(
+    ({ metadata }) => metadata.name === name,
+  );
+  const known = new Map([
+    ...(before ? secretEntries(before) : []),
+    ...[...declared].flatMap(([key, value]) =>
+      value !== null && wanted.includes(key) ? [[key, value] as const] : [],
+    ),
+  ]);
+  const usesOf = (key: string) => uses.filter((use) => keysOf(use).includes(key));
+  const passwords = wanted.filter(
+    (key) =>
+      typeof declared.get(key) !== 'string' &&
+      (flagged.includes(key) || usesOf(key).some((use) => use.isPassword(key))),
+  );
+  const others = wanted.filter((key) => !known.has(key) && !passwords.includes(key));
+  // A Secret for the whole application has keys that no server looks at.
+  const needs = (use: SecretUse, key: string): boolean =>
+    keysOf(use).includes(key) &&
+    (use.keys.includes(key) || use.reads(key) || !servers.includes(use.reader));
+  const lacking = others.filter((key) => uses.some((use) => needs(use, key)));
+  const needy = uses.find((use) => lacking.some((key) => needs(use, key)));
+  if (needy !== undefined) {
+    return objectError(
+      needy.reader,
+      needy.path,
+      `needs ${keysText(lacking)} of Secret ${name}, ${from}, and only a password gets a stand-in; ${howToSupply(setup, needy, wanted)}`,
+    );
+  }
+  const password = passwords.length > 0 ? input.password() : null;
+  const values = new Map([...known, ...passwords.map((key) => [key, password?.value] as const)]);
+  const { namespace } = first.reader.metadata;
+  const parts = [
+    password ? `has ${password.called} in ${keysText(passwords)}` : 'has only its plain values',
+    ...(others.length > 0 ? [`lacks ${keysText(others)}`] : []),
+  ];
+  return {
+    kind: 'secret',
+    name,
+    text: `Secret ${name}, ${from}, ${parts.join(' and ')}`,
+    secret: {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name, ...(namespace && { namespace }) },
+      stringData: Object.fromEntries(values),
+    },
+  };
+}
+
+function keysText(keys: readonly string[]): string {
+  return `${keys.length === 1 ? 'key' : 'keys'} ${keys.join(', ')}`;
+}
+
+/** A Secret of the source with nearly this name and these keys, which nothing refers to. */
+function misspelt(
+  { objects, leftOut }: SecretsInput,
+  name: string,
+  keys: readonly string[],
+): string | null {
+  const all = [...objects, ...leftOut];
+  const candidates = [
+    ...declaredSecrets(all),
+    ...all
+      .filter(({ kind }) => kind === 'Secret')
+      .map((source) => ({ name: source.metadata.name, source, entries: secretEntries(source) })),
+  ].filter((one) => one.name !== name && closestName(name, [one.name]) !== null);
+  const found = candidates.find(
+    (one) =>
+      (keys.every((key) => one.entries.has(key)) || ('isOpen' in one && one.isOpen)) &&
+      !all.some(
+        (object) =>
+          objectName(object) !== objectName(one.source) && textsIn(object.spec).includes(one.name),
+      ),
+  );
+  return found?.name ?? null;
+}
+
+/** A flag replaces the plan's manifests, so all are named again. */
+function howToSupply(
+  { manifests }: SetupPlan,
+  { name, reader }: SecretUse,
+  keys: readonly string[],
+): string {
+  const { namespace } = reader.metadata;
+  const file = `${name}.test-secret.yaml`;
+  const command = [
+    ...['kubectl', 'create', 'secret', 'generic', name],
+    ...(namespace ? [`--namespace=${namespace}`] : []),
+    ...keys.map((key) => `--from-file=${key}`),
+    ...['--dry-run=client', '--output=yaml'],
+  ];
+  const flags = [...(manifests?.split('\n') ?? []), file].flatMap((path) => ['--manifests', path]);
+  const words = (list: readonly string[]): string => list.map(shellWord).join(' ');
+  return `put test values in files named after the keys, run \`${words(command)} > ${shellWord(file)}\`, and pass \`${words(flags)}\``;
+}

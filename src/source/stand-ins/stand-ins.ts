@@ -1,0 +1,96 @@
+/** Stand-ins for what production supplies and the source lacks. Touches nothing. */
+
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isShipped, type Plan } from '../../model/plan.ts';
+import { isUsersCluster } from '../../model/provider-traits.ts';
+import type { StandIn } from '../../model/report.ts';
+import { serverWorkloads } from '../parts/workloads.ts';
+import type { Setup } from '../setup.ts';
+import { isEncryptedSecret } from './declared-secrets.ts';
+import { nodeLabelsFor, withLabelAliases } from './node-labels.ts';
+import { givenPassword, randomPassword, type StandInPassword } from './password.ts';
+import { type SecretStandIn, secretStandIns } from './secrets.ts';
+import { withStorageStandIns } from './storage.ts';
+
+/** A source's objects with the stand-ins among them. */
+export interface Completed {
+  readonly objects: readonly KubeObject[];
+  readonly secrets: readonly SecretStandIn[];
+  readonly classes: readonly StandIn[];
+  password(): StandInPassword;
+}
+
+/** Nothing is made up on the user's cluster, where the real things may exist. */
+function hasStandIns({ setup, provider }: Plan): boolean {
+  return setup.onlyRedis === true && !isUsersCluster(provider.name) && !isShipped(setup);
+}
+
+/**
+ * @param before the objects of the plan's steps, or the set-up from which this one is an upgrade
+ * @returns null for a plan without stand-ins
+ * @throws UsageError for missing content that no stand-in can replace
+ */
+export function withStandIns(
+  plan: Plan,
+  runId: string,
+  source: {
+    readonly objects: readonly KubeObject[];
+    readonly leftOut?: readonly KubeObject[] | undefined;
+  },
+  before: { readonly ofSteps?: readonly KubeObject[]; readonly first?: Completed | null } = {},
+): Completed | null {
+  if (!hasStandIns(plan)) return null;
+  const { setup } = plan;
+  const { ofSteps = [], first } = before;
+  const plain = source.objects.filter((object) => !isEncryptedSecret(object));
+  const storage = withStorageStandIns(plain.map(withLabelAliases), ofSteps);
+  const { objects } = storage;
+  const { redis, sentinels } = serverWorkloads(objects, setup.selector, [], setup);
+  const password = (): StandInPassword =>
+    givenPassword(setup, [...ofSteps, ...objects], redis) ??
+    first?.password() ??
+    randomPassword(runId);
+  const standIns = first?.secrets ?? [];
+  const secrets = secretStandIns({
+    setup,
+    objects,
+    leftOut: [...(source.leftOut ?? []), ...source.objects.filter(isEncryptedSecret)],
+    servers: [...redis, ...sentinels],
+    ofSteps,
+    previous: {
+      standIns,
+      secrets: (first?.objects ?? []).filter(
+        (object) => object.kind === 'Secret' && !standIns.some(({ secret }) => secret === object),
+      ),
+    },
+    password,
+  });
+  return {
+    objects: [...secrets.map(({ secret }) => secret), ...objects],
+    secrets,
+    classes: storage.standIns,
+    password,
+  };
+}
+
+/**
+ * The fields of a set-up that describe the stand-ins of one source, or of both sides of an upgrade.
+ * @throws UsageError when the required node labels take more nodes than the plan has
+ */
+export function standInFields(
+  { provider }: Plan,
+  sides: readonly (Completed | null)[],
+): Pick<Setup, 'standIns' | 'nodeLabels'> {
+  const completed = sides.filter((side) => side !== null);
+  const labels = nodeLabelsFor(
+    completed.flatMap(({ objects }) => objects),
+    provider,
+  );
+  const all = completed.flatMap(({ secrets, classes }) => [...secrets, ...classes]);
+  const byText = new Map([...all, ...labels.standIns].map((one) => [one.text, one]));
+  const standIns = [...byText.values()].map(({ kind, name, text }) => ({ kind, name, text }));
+  return {
+    ...(standIns.length > 0 && { standIns }),
+    ...(labels.standIns.length > 0 && { nodeLabels: labels.nodeLabels }),
+  };
+}

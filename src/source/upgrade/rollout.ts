@@ -1,0 +1,228 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Rollout } from '../../fault/fault.ts';
+import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
+import { hookEvents } from '../../kube/helm/chart-hooks.ts';
+import { UsageError } from '../../model/errors.ts';
+import { changesReplicaCount, type Resize } from '../../model/event/fault.ts';
+import { asMap, isMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { partLabel } from '../parts/part.ts';
+import { portsOf } from '../parts/redis-service.ts';
+import { sentinelContainer } from '../parts/server-container.ts';
+import type { SetupChart } from '../source.ts';
+
+/** A rollout with what the report says about it. */
+export interface DescribedRollout extends Rollout {
+  /** What differs, one line each. They name objects and never values, which may be secret. */
+  readonly changes: readonly string[];
+  /** The workloads that are restarted although their pod template is the same. */
+  readonly restarted: readonly string[];
+  /** The workloads that keep their old configuration, because they never roll by themselves. */
+  readonly notRestarted?: readonly string[];
+  /** The objects that Helm deletes, by `nameOf`. */
+  readonly deleted?: readonly string[];
+  /** The new chart; left out for manifests. */
+  readonly chart?: SetupChart;
+}
+
+/** What a pod can read of a ConfigMap or Secret. */
+const contentFields = ['data', 'binaryData', 'stringData'];
+
+/**
+ * Compares two set-ups whose pods are labelled with their part, and decides which workloads roll.
+ * @param ofHelm the release's objects by `nameOf`, if Helm upgrades it
+ * @throws UsageError when the servers' pods would not be replaced by a rolling update
+ */
+export function rolloutBetween(
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+  ofHelm: readonly string[] | null = null,
+): DescribedRollout {
+  const old = new Map(before.map((object) => [nameOf(object), object]));
+  const dropped = before.filter((object) => !after.some((next) => nameOf(next) === nameOf(object)));
+  const droppedServer = dropped.find(isServerWorkload);
+  if (droppedServer) {
+    throw new UsageError(
+      `fault upgrade rolls workloads in place, and the new set-up has no ${nameOf(droppedServer)} that runs a server; a move to another workload needs a data migration`,
+    );
+  }
+  // Helm does not repeat the hooks of an installation, and a Job's template cannot be changed.
+  const objects = after.filter((object) => {
+    if (!isHook(object)) return true;
+    if (ofHelm === null) return !old.has(nameOf(object));
+    return hookEvents(object).some((event) => event.endsWith('-upgrade'));
+  });
+  const isKept = (object: KubeObject) =>
+    isHook(object) ||
+    valueAt(object, ['metadata', 'annotations', 'helm.sh/resource-policy']) === 'keep';
+  const deleted = dropped
+    .filter((object) => !isKept(object))
+    .map(nameOf)
+    .filter((name) => ofHelm?.includes(name));
+  const differs = (object: KubeObject, path: readonly string[] = []) =>
+    !isDeepStrictEqual(valueAt(old.get(nameOf(object)), path), valueAt(object, path));
+  const changed = objects.filter((object) => differs(object));
+  const kept = objects.filter((object) => isServerWorkload(object) && old.has(nameOf(object)));
+  const updated = kept.filter((workload) => differs(workload, ['spec', 'template']));
+  // A chart's labels change with every version, and no pod reads those.
+  const changedContent = [
+    ...changed
+      .filter((object) => contentFields.some((field) => differs(object, [field])))
+      .map(nameOf),
+    ...deleted,
+  ];
+  const reconfigured = objects.filter(
+    (object) =>
+      old.has(nameOf(object)) &&
+      !differs(object, ['spec', 'template']) &&
+      readsAny(object, changedContent),
+  );
+  const resize = resizeOf(old, objects.filter(isServerWorkload));
+  const reconfiguredServers = reconfigured.filter(isServerWorkload);
+  // Without any of these, a restart still shows whether the servers start in the new set-up.
+  const affectsServers =
+    updated.length > 0 || reconfiguredServers.length > 0 || changesReplicaCount(resize);
+  const restarted = affectsServers ? reconfiguredServers : kept.filter(holdsData);
+  const rolled = [...updated, ...restarted];
+  for (const workload of rolled) {
+    const why =
+      holdsData(workload) || workload.kind === 'StatefulSet' ? rolloutObstacle(workload) : null;
+    if (why !== null) throw new UsageError(`fault upgrade ${why}`);
+  }
+  const others = objects.filter((object) => isOtherWorkload(object) && old.has(nameOf(object)));
+  const rolledOthers = others.filter(
+    (workload) =>
+      rollsByItself(workload) &&
+      (reconfigured.includes(workload) || differs(workload, ['spec', 'template'])),
+  );
+  const restartedOthers = rolledOthers.filter((workload) => reconfigured.includes(workload));
+  const notRestarted = others
+    .filter((workload) => reconfigured.includes(workload) && !rollsByItself(workload))
+    .map(nameOf);
+  const changes = [
+    ...changed.map((object) => changeText(old.get(nameOf(object)), object)),
+    ...dropped
+      .map(nameOf)
+      .map(
+        (name) =>
+          `${name} is not in the new set-up, and is ${deleted.includes(name) ? 'deleted' : 'left in place'}`,
+      ),
+    ...notRestarted.map(
+      (name) =>
+        `${name} reads a changed ConfigMap or Secret but is not restarted, because it is paused or its update strategy leaves that to you`,
+    ),
+  ];
+  return {
+    objects,
+    rolled,
+    rolledOthers,
+    resize,
+    changes,
+    restarted: [...restarted, ...restartedOthers].map(nameOf),
+    notRestarted,
+    deleted,
+  };
+}
+
+/** The objects after a rollout. Those that it drops stay, unless Helm deletes them. */
+export function objectsAfter(
+  before: readonly KubeObject[],
+  { objects, deleted = [] }: Pick<DescribedRollout, 'objects' | 'deleted'>,
+): readonly KubeObject[] {
+  const replaced = new Set([...objects.map(nameOf), ...deleted]);
+  return [...before.filter((object) => !replaced.has(nameOf(object))), ...objects];
+}
+
+export function nameOf({ kind, metadata }: KubeObject): string {
+  return `${kind} ${metadata.name}`;
+}
+
+function partOfWorkload(object: KubeObject): unknown {
+  return valueAt(object, ['spec', 'template', 'metadata', 'labels', partLabel]);
+}
+
+function holdsData(object: KubeObject): boolean {
+  return partOfWorkload(object) === 'redis';
+}
+
+function isServerWorkload(object: KubeObject): boolean {
+  return holdsData(object) || partOfWorkload(object) === 'sentinel';
+}
+
+function isOtherWorkload(object: KubeObject): boolean {
+  const hasPods =
+    /^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind) && replicasOf(object) > 0;
+  return hasPods && !isServerWorkload(object) && !isHook(object);
+}
+
+function rollsByItself({ spec }: KubeObject): boolean {
+  const { type, rollingUpdate } = asMap(asMap(spec).updateStrategy);
+  return asMap(spec).paused !== true && type !== 'OnDelete' && !asMap(rollingUpdate).partition;
+}
+
+function isHook(object: KubeObject): boolean {
+  return hookEvents(object).length > 0;
+}
+
+export function replicasOf(workload: KubeObject): number {
+  return Number(asMap(workload.spec).replicas ?? 1);
+}
+
+function changeText(old: KubeObject | undefined, next: KubeObject): string {
+  if (!old) return `${nameOf(next)} is new`;
+  const closed = portsOf(old).filter(({ port }) => portsOf(next).every((one) => one.port !== port));
+  if (closed.length > 0) {
+    return `${nameOf(next)} changes and no longer lists port ${closed.map(({ port }) => port).join(', ')}; running clients, ours too, keep the port that they started with`;
+  }
+  const [from, to] = [replicasOf(old), replicasOf(next)];
+  return `${nameOf(next)} changes${from === to ? '' : `, from ${from} to ${to} replicas`}`;
+}
+
+/** Whether the workload's pods mount one of these ConfigMaps or Secrets, or read variables from it. */
+function readsAny(workload: KubeObject, names: readonly string[]): boolean {
+  const read = new Set(configurationIn(asMap(workload.spec).template));
+  return names.some((name) => read.has(name));
+}
+
+function configurationIn(value: unknown): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap(configurationIn);
+  if (!isMap(value)) return [];
+  return Object.entries(value).flatMap(([field, inner]) => {
+    const source = /^(configMap|secret)(Ref|KeyRef)?$/.exec(field)?.[1];
+    if (source === undefined) return configurationIn(inner);
+    const { name, secretName } = asMap(inner);
+    return `${source === 'secret' ? 'Secret' : 'ConfigMap'} ${secretName ?? name}`;
+  });
+}
+
+function resizeOf(old: ReadonlyMap<string, KubeObject>, workloads: readonly KubeObject[]): Resize {
+  const resized = workloads.map((workload) => {
+    const was = old.get(nameOf(workload));
+    if (workload.kind !== 'StatefulSet' && (!was || replicasOf(was) !== replicasOf(workload))) {
+      throw new UsageError(
+        `fault upgrade follows the replica count of StatefulSets only, and that of ${nameOf(workload)} changes`,
+      );
+    }
+    const [from, to] = [was ? podNames(was) : [], podNames(workload)];
+    const added = to.filter((name) => !from.includes(name));
+    const hasSentinel = sentinelContainer(asMap(workload.spec).template as KubeObject) !== null;
+    return {
+      addedServers: holdsData(workload) ? added : [],
+      addedSentinels: hasSentinel ? added : [],
+      removed: from.filter((name) => !to.includes(name)),
+    };
+  });
+  return {
+    addedServers: resized.flatMap(({ addedServers }) => addedServers),
+    addedSentinels: resized.flatMap(({ addedSentinels }) => addedSentinels),
+    removed: resized.flatMap(({ removed }) => removed),
+  };
+}
+
+function podNames(workload: KubeObject): readonly string[] {
+  const start = Number(valueAt(workload, ['spec', 'ordinals', 'start']) ?? 0);
+  return Array.from(
+    { length: replicasOf(workload) },
+    (_, index) => `${workload.metadata.name}-${start + index}`,
+  );
+}

@@ -1,0 +1,47 @@
+import { withoutReplaced } from '../../kube/helm/chart-values.ts';
+import type { Plan } from '../../model/plan.ts';
+import { isReleaseFile } from '../../model/release-file.ts';
+import { releaseName } from '../render/chart.ts';
+
+/** Whether the plan names a set-up to roll out. */
+export function hasUpgrade({ faults }: Plan): boolean {
+  const { toManifests, toChart, toChartVersion, toValues, toSet } = faults;
+  return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet) !== undefined;
+}
+
+/**
+ * The plan that would install the new set-up, in the same namespace and as the same release.
+ * @param installed the name of the first release, which a GitOps file may have declared
+ */
+export function upgradedPlan(plan: Plan, namespace: string, installed?: string): Plan {
+  const { setup, faults } = plan;
+  const { repo, chartVersion, setString = [], setFile = [], ...rest } = setup;
+  const { toSet = [] } = faults;
+  // Of a chart with manifests beside it, the part that the upgrade does not name stays.
+  const hasBoth = setup.chart !== null && setup.manifests !== null;
+  const chart =
+    hasBoth || faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;
+  const version = faults.toChartVersion ?? (chart === setup.chart ? chartVersion : undefined);
+  const isInRepo =
+    repo !== undefined &&
+    (isReleaseFile(chart) ? isReleaseFile(setup.chart) : /^\w[\w.-]*(?<!\.tgz)$/.test(chart ?? ''));
+  const release =
+    installed ?? setup.releaseName ?? (setup.chart === null ? null : releaseName(setup.chart));
+  return {
+    ...plan,
+    provider: { ...plan.provider, namespace },
+    setup: {
+      ...rest,
+      manifests: faults.toManifests ?? (hasBoth ? setup.manifests : null),
+      chart,
+      ...(isInRepo && { repo }),
+      ...(version !== undefined && { chartVersion: version }),
+      values: faults.toValues ?? setup.values,
+      set: [...(setup.set ?? []), ...toSet],
+      // Helm reads these after --set, so they would win.
+      setString: withoutReplaced(setString, toSet),
+      setFile: withoutReplaced(setFile, toSet),
+      ...(release !== null && { releaseName: release }),
+    },
+  };
+}

@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import { evaluate } from '../checker/evaluate.ts';
+import { describeError, InfrastructureError, UsageError } from '../model/errors.ts';
+import type { Report } from '../model/report.ts';
+import { changedEvidence } from './evidence-files.ts';
+import { migrateReport } from './migrate.ts';
+import { openDigests } from './stored-digests.ts';
+import { withStoredDisk } from './stored-disk.ts';
+import { readEvidence } from './stored-evidence.ts';
+
+const remarkPrefixes = { changed: 'the evidence was changed: ', disk: 'nodes/: ' };
+
+/** What `judgeAgain` found wrong with the stored files. */
+export function evidenceRemarks({ reasons }: Report): readonly string[] {
+  const prefixes = Object.values(remarkPrefixes);
+  return reasons.filter((reason) => prefixes.some((prefix) => reason.startsWith(prefix)));
+}
+
+/**
+ * The report with everything that follows from the evidence computed again. `stored` is report.json
+ * as it was written, which is what the digests cover.
+ * @throws UsageError when the evidence cannot be read or judged
+ */
+export function judgeAgain(reportDir: string, stored: Report): Report {
+  try {
+    const report = migrateReport(stored);
+    const digests = stored.evidence ?? [];
+    const written = new Set(digests.map(({ file }) => file));
+    using current = openDigests([...written].map((file) => join(reportDir, file)));
+    // From then on the other cores are idle.
+    const evidence = readEvidence(reportDir, stored, current.start);
+    const { events, mismatches } = withStoredDisk(reportDir, evidence.events, written);
+    const { findings, ...decided } = evaluate({ ...evidence, events });
+    const changes =
+      digests.length > 0
+        ? changedEvidence(reportDir, { ...stored, evidence: digests }, current.of)
+        : ['report.json has no digests, so changes cannot be detected'];
+    const remarks = [
+      ...changes.map((line) => `${remarkPrefixes.changed}${line}`),
+      ...mismatches.map((line) => `${remarkPrefixes.disk}${line}`),
+    ];
+    return { ...report, ...decided, checks: findings, reasons: [...decided.reasons, ...remarks] };
+  } catch (cause) {
+    if (cause instanceof UsageError || cause instanceof InfrastructureError) throw cause;
+    throw new UsageError(`cannot judge ${reportDir}: ${describeError(cause)}`, { cause });
+  }
+}

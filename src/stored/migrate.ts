@@ -1,0 +1,153 @@
+import type { RunEvent } from '../model/event.ts';
+import type { Plan } from '../model/plan.ts';
+import type { FailoverStatistics, Report } from '../model/report.ts';
+import { type CheckId, checkIds } from '../model/verdict/finding.ts';
+
+/**
+ * Brings what earlier releases stored into today's shape, in memory; the files stay as they are.
+ * Releases share version numbers and write `schemaVersion: 1`, so the fields of report.json tell
+ * them apart:
+ * - aa341914 has no `plan.faults.awayMs`;
+ * - 11f00d1b has no `tool.checks`;
+ * - 0e00f318 has no `operations.longestSurvivingGap`, although it had load.
+ *
+ * Missing events never make a report count as old, so evidence that lost lines stays inconclusive.
+ */
+
+const checksOfAa341914: readonly CheckId[] = [
+  'topology-formed',
+  'fault-landed',
+  'load-sufficient',
+  'promotion',
+  'ip-rewrite',
+  'identity-kept',
+  'topology-converged',
+  'slots-covered',
+  'replication-restored',
+  'one-owner',
+  'counter-continuity',
+  'no-duplicates',
+  'linearizable',
+  'outage-within-budget',
+  'data-kept',
+  'auth-enforced',
+];
+
+const checksOf11f00d1b: readonly CheckId[] = [
+  ...checksOfAa341914,
+  'single-master',
+  'sentinels-agree',
+  'no-ghosts',
+  'endpoint-follows-master',
+  'metrics',
+  'expected-failure',
+];
+
+function isAa341914({ plan, tool }: Report): boolean {
+  return tool?.checks === undefined && plan.faults?.awayMs === undefined;
+}
+
+/** Whether one of those releases wrote it, so that its verdict and figures may differ from today's. */
+export function isOfEarlierRelease({ tool, operations }: Report): boolean {
+  const hadLoad = operations.longestOutageMs !== null;
+  return tool.checks === undefined || (hadLoad && operations.longestSurvivingGap === undefined);
+}
+
+/** A stored report.json in today's shape, with the checks that its version lacked. */
+export function migrateReport(stored: Report): Report {
+  const isFirst = isAa341914(stored);
+  const known = stored.tool?.checks ?? (isFirst ? checksOfAa341914 : checksOf11f00d1b);
+  const notApplicable = checkIds.filter((id) => !known.includes(id));
+  const report = notApplicable.length > 0 ? { ...stored, notApplicable } : stored;
+  if (!isFirst) return report;
+  const none = { count: 0, of: 0 };
+  return {
+    ...report,
+    plan: migratePlan(stored.plan),
+    statistics: stored.statistics && migrateStatistics(stored.statistics),
+    // Not stored then; judging the evidence again fills them in.
+    trials: stored.trials ?? { failovers: 0, red: none, lossy: none, outagesMs: [] },
+  };
+}
+
+function migratePlan(plan: Plan): Plan {
+  const { setup, faults, load } = plan;
+  return {
+    ...plan,
+    setup: { ...setup, values: [setup?.values ?? []].flat() },
+    // A held victim was released as soon as its replica was promoted.
+    faults: { ...faults, awayMs: 0 },
+    load: { ...load, port: null, path: null, key: null },
+  };
+}
+
+/** Every failover that landed counted as decided. */
+function migrateStatistics(statistics: FailoverStatistics): FailoverStatistics {
+  const { failovers: of, red, lossy } = statistics;
+  return { ...statistics, red: { ...red, of }, lossy: { ...lossy, of } };
+}
+
+/** The events of a stored report in today's shape. `stored` is report.json as it was written. */
+export function migrateEvents(stored: Report, events: readonly RunEvent[]): readonly RunEvent[] {
+  return isAa341914(stored) ? withHeartbeats(events.map(withExclusiveApp)) : events;
+}
+
+/** aa341914 did not measure others' traffic: it took the load for the only client of a user's app. */
+function withExclusiveApp(event: RunEvent): RunEvent {
+  return event.kind === 'app' && !event.own ? { ...event, exclusive: true } : event;
+}
+
+/**
+ * aa341914 recorded changes only: a pod's state and a server's view held until the next one, except
+ * within a `blind` event. Today's checker wants that confirmed every second. So the changes are
+ * numbered, and confirmed at each host sample and at the end of each blind period.
+ */
+function withHeartbeats(events: readonly RunEvent[]): readonly RunEvent[] {
+  const blind = events.filter((event) => event.kind === 'blind');
+  const podTurns = new Map<string, number>();
+  const viewTurns = new Map<string, number>();
+  const listed = new Set<string>();
+  const observed = new Set<string>();
+  const nextTurn = (turns: Map<string, number>, uid: string) => {
+    const turn = (turns.get(uid) ?? 0) + 1;
+    turns.set(uid, turn);
+    return turn;
+  };
+  const heartbeats = (atUs: number): readonly RunEvent[] => {
+    const seenUs = blind.find(({ fromUs, toUs }) => fromUs < atUs && atUs < toUs)?.fromUs ?? atUs;
+    const pods = [...listed].map((uid) => ({ uid, turn: podTurns.get(uid) ?? 0 }));
+    const looks = [...observed].map((uid) => ({
+      uid,
+      turn: viewTurns.get(uid) ?? 0,
+      agoUs: atUs - seenUs,
+    }));
+    return [
+      { kind: 'listed', atUs, pods },
+      { kind: 'looks', atUs, looks },
+    ];
+  };
+  return events
+    .toSorted((a, b) => a.atUs - b.atUs)
+    .flatMap((event): readonly RunEvent[] => {
+      switch (event.kind) {
+        case 'pod':
+          if (event.part === 'redis') listed.add(event.pod.uid);
+          return [{ ...event, turn: nextTurn(podTurns, event.pod.uid) }];
+        case 'view':
+          observed.add(event.view.uid);
+          return [{ ...event, turn: nextTurn(viewTurns, event.view.uid) }];
+        case 'pod-gone':
+          listed.delete(event.uid);
+          observed.delete(event.uid);
+          return [event];
+        case 'target-gone':
+          observed.delete(event.uid);
+          return [event];
+        case 'host':
+        case 'blind':
+          return [event, ...heartbeats(event.atUs)];
+        default:
+          return [event];
+      }
+    });
+}

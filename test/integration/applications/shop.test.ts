@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
+import { readReport, redChecks, runTool } from '../../support/run-tool.ts';
+import { openShop, runGit, tutorialArguments, tutorialText } from '../../support/tutorial.ts';
+
+test("the tutorial's sample fails with the output and the patch that the tutorial shows", async () => {
+  using shop = openShop();
+  const init = await runTool(shop, tutorialArguments('redis-k8s-chaos init'));
+  expect(init.exitCode, init.stderr).toBe(0);
+
+  const { exitCode, stdout, stderr } = await runForVerdict(shop, [
+    ...tutorialArguments('redis-k8s-chaos run'),
+    // Naming the manifests keeps a repeat on a busy machine from setting --node-timeout.
+    ...['--manifests', 'deploy', '--provider', 'embedded', '--form', 'tool'],
+    ...['--rate', '40', '--data', '0', '--away', '1s', '--green-within', '20s'],
+  ]);
+  expect(exitCode, stderr + stdout).toBe(1);
+  const { report, file } = readReport(shop.reportDir);
+  expect(redChecks(report)).toEqual(['ip-rewrite']);
+  for (const line of tutorialText('text').trimEnd().split('\n')) expect(stdout).toContain(line);
+  expect(file('fix.patch')).toContain(tutorialText('diff'));
+  runGit(shop, 'git apply');
+});

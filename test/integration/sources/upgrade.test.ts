@@ -1,0 +1,51 @@
+import { spawnSync } from 'node:child_process';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { programsFrom } from '../../support/docker-programs.ts';
+import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
+import { openWorkspace, readReport, redChecks } from '../../support/run-tool.ts';
+
+test('switching appendonly on in a rollout loses the data', async () => {
+  using workspace = openWorkspace();
+  const before = join(import.meta.dirname, '../../fixtures/upgrade/standalone.yaml');
+  const next = join(workspace.dir, 'next.yaml');
+  writeFileSync(next, readFileSync(before, 'utf8').replace('appendonly no', 'appendonly yes'));
+  const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
+    ...['run', '--provider', 'embedded', '--rate', '60', '--fault', 'upgrade'],
+    ...['--manifests', before, '--to-manifests', next],
+  ]);
+  const output = stderr + stdout;
+  expect(exitCode, output).toBe(1);
+  expect(redChecks(readReport(workspace.reportDir).report).join(), output).toContain('data-kept');
+  expect(output).toContain('whose pod template did not change');
+});
+
+test('image-upgrade rolls a cluster from Redis 7 to Redis 8 without losing a write', async ({
+  skip,
+}) => {
+  const images = ['redis:7.0', 'redis:8.0'];
+  const inspected = spawnSync('docker', ['image', 'inspect', ...images], { stdio: 'ignore' });
+  skip(inspected.status !== 0, `needs the local images ${images.join(' and ')}`);
+  using workspace = openWorkspace();
+  chmodSync(workspace.dir, 0o755); // the pods run as another user
+  const [from, to] = images.map((image, at) => programsFrom(image, join(workspace.dir, `${at}`)));
+  const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
+    ...['run', '--provider', 'embedded', '--rate', '40', '--node-timeout', '2s', '--data', '1Mi'],
+    ...['--image', `redis:8.0=${from}`, '--fault', 'image-upgrade', '--to-image', `${from}=${to}`],
+  ]);
+  expect(exitCode, stderr + stdout).toBe(0);
+  const { report, events } = readReport(workspace.reportDir);
+  expect(report.operations.lost).toBe(0);
+  expect(report.faults).toHaveLength(6);
+  const views = events.flatMap((event) => (event.kind === 'view' ? event.view : []));
+  for (const { target } of report.faults) {
+    const versions = views.flatMap(({ pod, server }) =>
+      pod === target.pod && server ? server.version : [],
+    );
+    expect([...new Set(versions)], target.pod).toEqual([
+      expect.stringMatching(/^7\.0\./),
+      expect.stringMatching(/^8\.0\./),
+    ]);
+  }
+});

@@ -1,0 +1,124 @@
+import { describe, expect, test } from 'vitest';
+import { object, service, workload } from '../cli/searched-repository.ts';
+import { chart, repository } from './init-repository.ts';
+
+const store = (container = '', pod = '') =>
+  workload('store', `image: redis:8.0\n${container}`, pod) + service('store');
+const planFor = (manifests: string) => repository({ 'k8s/all.yaml': manifests }).written();
+
+test('the plan leaves out the application, and the output says so', async () => {
+  const { plan, status, output } = await planFor(store() + workload('shop', 'image: shop/web:1'));
+  expect(status).toBe('accepted');
+  expect(plan).toEqual({
+    apiVersion: expect.any(String),
+    setup: { manifests: ['k8s'], onlyRedis: true },
+  });
+  expect(output).toContain('leaves out StatefulSet shop');
+});
+
+describe('a ConfigMap that Redis mounts', () => {
+  const redis = store(
+    'volumeMounts: [{name: c, mountPath: /etc/redis}]',
+    'volumes: [{name: c, configMap: {name: settings}}]',
+  );
+
+  test('is added from another folder', async () => {
+    const { setup, status } = await repository({
+      'k8s/redis/store.yaml': redis,
+      'k8s/config/settings.yaml': object('ConfigMap', 'settings', 'data: {redis.conf: ""}'),
+    }).written();
+    expect(status).toBe('accepted');
+    expect(setup.manifests).toContainEqual(expect.stringContaining('k8s/config'));
+  });
+
+  test('is named when nothing creates it, and the plan is still written', async () => {
+    const { status, output, next } = await planFor(redis);
+    expect(status).toBe('refused');
+    expect(output).toMatch(/Incomplete: .*\n.*ConfigMap settings/);
+    expect(next[0]).toContain('Supply what is named above');
+  });
+});
+
+describe('nodes and zones', () => {
+  const pods = 'labelSelector: {matchLabels: {app: store}}';
+  const term = `{topologyKey: kubernetes.io/hostname, ${pods}}`;
+  const apart = (rule: string) => `affinity: {podAntiAffinity: {${rule}}}`;
+  const required = apart(`requiredDuringSchedulingIgnoredDuringExecution: [${term}]`);
+  const preferred = apart(
+    `preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, podAffinityTerm: ${term}}]`,
+  );
+  const spread = `topologySpreadConstraints: [{topologyKey: topology.kubernetes.io/zone, maxSkew: 1, minDomains: 3, whenUnsatisfiable: DoNotSchedule, ${pods}}]`;
+
+  test.each([
+    ['a worker for each pod', required, { nodes: 4 }],
+    ['a zone for each pod', spread, { nodes: 4, zones: 3 }],
+    ['none for a preference', preferred, undefined],
+  ])('%s', async (_, rule, provider) => {
+    const three = store('', rule).replace('spec:\n', 'spec:\n  replicas: 3\n');
+    const { plan, status } = await planFor(three);
+    expect(status).toBe('accepted');
+    expect(plan.provider).toEqual(provider);
+  });
+});
+
+describe('loss: any', () => {
+  const withArguments = (args: string) => planFor(store(`args: [redis-server, ${args}]`));
+
+  test('is written for an evident cache, with the reason', async () => {
+    const { planText } = await withArguments('--maxmemory-policy, allkeys-lru, --save, ""');
+    expect(planText).toMatch(/# This is a cache \(maxmemory-policy allkeys-lru.*\n *loss: any\n/);
+  });
+
+  test.each([
+    ['default snapshots', '--maxmemory-policy, allkeys-lru'],
+    ['snapshots', '--maxmemory-policy, allkeys-lru, --save, "60 1"'],
+    ['an append-only file', '--maxmemory-policy, allkeys-lru, --save, "", --appendonly, "yes"'],
+    ['keys that are never evicted', '--maxmemory-policy, volatile-lru, --save, ""'],
+    ['no eviction', '--save, ""'],
+    ['a file that we cannot see', '/etc/own.conf, --maxmemory-policy, allkeys-lru, --save, ""'],
+  ])('is not written with %s', async (_, args) => {
+    expect((await withArguments(args)).planText).not.toContain('loss');
+  });
+});
+
+describe('a chart', () => {
+  const files = {
+    'shop/Chart.yaml': chart('shop', 'dependencies: [{name: redis, condition: cache.enabled}]'),
+    'shop/values.yaml': 'cache: {enabled: false}\ndatabase: {url: ""}',
+  };
+  const best = { chart: 'shop', set: ['cache.enabled=true'], onlyRedis: true };
+  const failing = (message: string) => `echo "Error: ${message}" >&2; exit 1`;
+
+  test.each([
+    ['Helm', {}, 'helm is not on PATH'],
+    [
+      'the network',
+      {
+        helm: `#!/bin/sh
+case $1 in
+  template) ${failing('found in Chart.yaml, but missing in charts/ directory: redis')};;
+  dependency) ${failing('dial tcp: lookup charts.invalid: no such host')};;
+esac`,
+      },
+      'no such host',
+    ],
+  ])('gets its best plan without %s, and the output says what is not checked', async (_, programs, reason) => {
+    const { setup, status, output } = await repository(files, programs).written();
+    expect([setup, status]).toEqual([best, 'unchecked']);
+    expect(output).toMatch(new RegExp(`Not checked: .*\\n.*${reason}`));
+  });
+
+  test('gets a marked placeholder for a value that only the application requires', async () => {
+    const helm = `#!/bin/sh
+case "$*" in
+  *database.url=*) printf '%s' '${store()}';;
+  *) ${failing('execution error at (shop/templates/app.yaml:3:4): database.url is required')};;
+esac`;
+    const { status, planText } = await repository(
+      { ...files, 'shop/charts/redis/Chart.yaml': chart('redis') },
+      { helm },
+    ).written();
+    expect(status).toBe('accepted');
+    expect(planText).toMatch(/# Placeholders.*\n *setString:\n *- database\.url=placeholder/);
+  });
+});

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import type { WorkloadResult } from '../../../../src/model/application/workload.ts';
+import { workloadSection } from '../../../../src/report/html/workload-section.ts';
+import { workloadLines, workloadsMarkdown } from '../../../../src/report/tables/workload-table.ts';
+
+const workloads: WorkloadResult[] = [
+  {
+    name: 'Job/seed',
+    verdict: null,
+    reason: 'not running',
+    exits: 0,
+    notReadyMs: null,
+    job: 'complete',
+  },
+  { name: 'Deployment/worker', verdict: 'fail', reason: 'a | <b>', exits: 3, notReadyMs: 49_000 },
+];
+
+test('lists the failed workload first, and the state of a Job that is not judged', () => {
+  const [, first, second] = workloadLines(workloads);
+  expect(first).toMatch(/Deployment\/worker +fail +3 +49\.0s/);
+  expect(second).toMatch(/Job\/seed +not judged .*complete; not running/);
+});
+
+test('text stays text in the summary and the page', () => {
+  expect(workloadsMarkdown(workloads)).not.toContain('a | <b>');
+  expect(workloadSection({ workloads }).markup).toContain('a | &lt;b&gt;');
+});
+
+test('says nothing without workloads', () => {
+  expect([workloadLines(), workloadsMarkdown(), workloadSection({}).markup]).toEqual([[], '', '']);
+});

@@ -1,0 +1,172 @@
+import { existsSync } from 'node:fs';
+import { chmod, readdir, readFile, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Renderer } from '../../../../src/init/search/renderer.ts';
+import { findOnPath } from '../../../../src/platform/find-on-path.ts';
+import { runOrThrow } from '../../../../src/platform/process.ts';
+import { rendersCharts } from '../../../../src/source/render/kustomize-tree.ts';
+import { loadManifests } from '../../../../src/source/render/manifests.ts';
+import { configMap, folderOf } from '../../kube/manifest-files.ts';
+
+/**
+ * Goal: building a kustomization runs none of its programs and leaves nothing in its folder.
+ * Method: the real kustomize and helm, and a program that would leave a marker file.
+ */
+const has = async (name: string) => (await findOnPath(name, process.env)) !== null;
+const hasPrograms = (await has('helm')) && ((await has('kustomize')) || (await has('kubectl')));
+if (!hasPrograms) console.log('skipped: helm, and kustomize or kubectl, are not on PATH');
+
+const chartIn = (folder: string) => ({
+  [`${folder}/Chart.yaml`]: 'apiVersion: v2\nname: cache\nversion: 1.0.0\n',
+  [`${folder}/values.yaml`]: '{}\n',
+  [`${folder}/templates/map.yaml`]: configMap(
+    'cache',
+    'data: {kube: "{{ .Capabilities.KubeVersion }}"}\n',
+  ),
+});
+
+async function repository(
+  kustomization: (folder: string) => string,
+  files: Record<string, string> = {},
+  program = 'mark',
+) {
+  const folder = await folderOf({ ...files, [program]: '' });
+  await writeFile(join(folder, 'kustomization.yaml'), kustomization(folder));
+  await writeFile(join(folder, program), `#!/bin/sh\ntouch '${folder}/ran'\n`);
+  await chmod(join(folder, program), 0o755);
+  return { folder, hasRun: () => existsSync(join(folder, 'ran')) };
+}
+
+/** A chart repository on loopback with the chart `cache`. */
+async function chartRepository(): Promise<string> {
+  const folder = await folderOf(chartIn('cache'));
+  const { signal } = new AbortController();
+  await runOrThrow('helm', ['package', join(folder, 'cache'), '-d', folder], {
+    timeoutMs: 60_000,
+    signal,
+  });
+  const archive = await readFile(join(folder, 'cache-1.0.0.tgz'));
+  const entry = { apiVersion: 'v2', name: 'cache', version: '1.0.0', urls: ['cache-1.0.0.tgz'] };
+  const index = JSON.stringify({ apiVersion: 'v1', entries: { cache: [entry], alias: [entry] } });
+  const server = createServer(({ url }, response) =>
+    response.end(url?.endsWith('.tgz') ? archive : index),
+  );
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+describe.skipIf(!hasPrograms)('a kustomization', () => {
+  it.each([
+    'exec: {path: ./mark}',
+    'container: {image: localhost/mark}',
+  ])('runs no function: %s', async (how) => {
+    const { folder, hasRun } = await repository(() => 'generators: [plugin.yaml]\n', {
+      'plugin.yaml': `apiVersion: example.com/v1\nkind: Mark\nmetadata:\n  name: mark\n  annotations: {config.kubernetes.io/function: '${how}'}\n`,
+    });
+    await expect(loadManifests(folder)).rejects.toThrow('external plugins disabled');
+    expect(hasRun()).toBe(false);
+  });
+
+  it.each(['mark', 'mark:1'])('cannot name a release after the post-renderer %s', async (name) => {
+    const { folder, hasRun } = await repository(
+      (here) => `helmCharts: [{name: cache, releaseName: "--post-renderer=${here}/${name}"}]\n`,
+      chartIn('charts/cache'),
+      name,
+    );
+    await expect(loadManifests(folder)).rejects.toThrow(/may not pass --post-renderer|releaseName/);
+    expect(hasRun()).toBe(false);
+  });
+
+  it('gets a base from git, but cannot give git a program as its ref', async () => {
+    const base = await folderOf({
+      'kustomization.yaml': 'resources: [map.yaml]\n',
+      'map.yaml': configMap('cache'),
+    });
+    const { signal } = new AbortController();
+    const git = ['-C', base, '-c', 'user.name=a', '-c', 'user.email=a@example.com'];
+    for (const args of ['init -b main', 'add .', 'commit --no-gpg-sign -m base']) {
+      await runOrThrow('git', [...git, ...args.split(' ')], { timeoutMs: 60_000, signal });
+    }
+    const at = (ref: string) => `resources: ["file://${base}?ref=${ref}"]\n`;
+    expect(await loadManifests((await repository(() => at('main'))).folder)).toHaveLength(1);
+
+    const { folder, hasRun } = await repository((here) => at(`--upload-pack=${here}/mark`));
+    await expect(loadManifests(folder)).rejects.toThrow('--upload-pack');
+    expect(await new Renderer(folder, process.env, signal).kustomization('.')).toBeNull();
+    expect(hasRun()).toBe(false);
+  });
+
+  it('cannot name a second values file after a comma', async () => {
+    const folder = await folderOf({
+      'kustomization.yaml': 'helmCharts: [{name: cache, additionalValuesFiles: ["a,b"]}]\n',
+      'a,b': '{}\n',
+      ...chartIn('charts/cache'),
+    });
+    await expect(loadManifests(folder)).rejects.toThrow('may not pass the values file');
+  });
+
+  it('keeps no chart that unpacks under another name', async () => {
+    const folder = await folderOf({
+      'kustomization.yaml': `helmCharts: [{name: alias, repo: "${await chartRepository()}"}]\n`,
+    });
+    await expect(loadManifests(folder)).rejects.toThrow('alias/values.yaml');
+    expect(await readdir(folder)).toEqual(['kustomization.yaml']);
+  });
+
+  it('cannot bring its own Helm plugins', async () => {
+    const { folder, hasRun } = await repository(
+      (here) =>
+        `helmGlobals: {configHome: ${here}/helm}\nhelmCharts: [{name: cache, repo: "mark://charts"}]\n`,
+      {
+        'helm/.data/plugins/mark/plugin.yaml':
+          'name: mark\nversion: 1.0.0\ndownloaders: [{command: mark, protocols: [mark]}]\n',
+      },
+      'helm/.data/plugins/mark/mark',
+    );
+    await expect(loadManifests(folder)).rejects.toThrow('protocol handler');
+    expect(hasRun()).toBe(false);
+  });
+
+  it('keeps no chart that was downloaded for it, and every one that it had', async () => {
+    const repo = await chartRepository();
+    const chart = `{name: cache, repo: "${repo}", version: 1.0.0, releaseName: a, namespace: b, includeCRDs: true}`;
+    const folder = await folderOf({ 'kustomization.yaml': `helmCharts: [${chart}]\n` });
+    const builds = await Promise.all([loadManifests(folder), loadManifests(folder)]);
+    expect(builds.flat().map(({ metadata }) => metadata.name)).toEqual(['cache', 'cache']);
+    expect(await readdir(folder)).toEqual(['kustomization.yaml']);
+
+    const vendored = await folderOf({
+      'kustomization.yaml': `helmCharts: [${chart}]\n`,
+      ...chartIn('charts/other'),
+    });
+    await loadManifests(vendored);
+    expect(await readdir(join(vendored, 'charts'))).toEqual(['other']);
+  });
+
+  it.each([
+    ['{name: cache}', 'v1.33.1'],
+    ['{name: cache, kubeVersion: 1.29.0}', 'v1.29.0'],
+  ])('renders the chart %s for Kubernetes %s', async (chart, kube) => {
+    const folder = await folderOf({
+      'kustomization.yaml': `helmCharts: [${chart}]\n`,
+      ...chartIn('charts/cache'),
+    });
+    expect(await loadManifests(folder, { kubeVersion: 'v1.33.1' })).toMatchObject([
+      { data: { kube } },
+    ]);
+  });
+});
+
+it('the charts of a base count as those of its overlay', async () => {
+  const folder = await folderOf({
+    'base/kustomization.yaml': 'helmCharts: [{name: cache}]\n',
+    'overlay/kustomization.yaml': 'resources: [../base]\n',
+    'loop/kustomization.yaml': 'resources: [../loop]\n',
+  });
+  expect(await rendersCharts(`-\n${join(folder, 'overlay', 'kustomization.yaml')}`)).toBe(true);
+  expect(await rendersCharts(join(folder, 'loop'))).toBe(false);
+});

@@ -1,0 +1,170 @@
+import { describe, expect, test } from 'vitest';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
+import { serverWorkloads } from '../../../../src/source/parts/workloads.ts';
+import { serversOf } from '../../../../src/source/server/server.ts';
+import {
+  refuseOnlyDragonfly,
+  refuseUnsupported,
+  unsupportedRemarks,
+  unsupportedServers,
+} from '../../../../src/source/server/unsupported.ts';
+
+/** Goal: the static model and a run take the same containers for servers. */
+const workload = (name: string, ...containers: readonly object[]): KubeObject =>
+  ({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name },
+    spec: {
+      template: {
+        metadata: { labels: { app: name } },
+        spec: {
+          containers: containers.map((one) => ({ name: 'main', image: 'acme/base:1', ...one })),
+        },
+      },
+    },
+  }) as KubeObject;
+
+const service = (app: string, port: object = { port: 6379 }): KubeObject =>
+  ({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: app },
+    spec: { selector: { app }, ports: [port] },
+  }) as KubeObject;
+
+const ports = [{ containerPort: 6379 }];
+const probe = (...command: string[]) => ({ readinessProbe: { exec: { command } } });
+
+/** `WORKLOAD/CONTAINER` of each server, after checking that both agree. */
+function recognised(objects: readonly KubeObject[], kind: 'data' | 'sentinel' = 'data'): string[] {
+  const model = serversOf(objects)
+    .filter((server) => server.kind === kind)
+    .map(({ workload, container }) => `${workload.metadata.name}/${container.name}`);
+  const run = serverWorkloads(objects, null);
+  const keys = [...(kind === 'data' ? run.redisPorts : run.sentinelPorts).keys()];
+  expect(keys.filter((key) => key.includes('/'))).toEqual(model);
+  return model;
+}
+
+describe("a server in a vendor's image", () => {
+  test.each([
+    ['an image named after it', { image: 'acme/valkey-hardened:2' }],
+    ['an image with a version in its name', { image: 'registry.example:5000/el9/redis-7' }],
+    ['its port', { ports }],
+    ['a port named after it', { ports: [{ name: 'redis', containerPort: 7000 }] }],
+    ['a TCP probe', { livenessProbe: { tcpSocket: { port: 6379 } } }],
+    ['a probe with the client', probe('sh', '-c', 'valkey-cli -h localhost ping')],
+    ['its port, with a command that we do not know', { command: ['start-store'], ports }],
+  ])('is recognised by %s, and its settings are hidden', (_, container) => {
+    const objects = [workload('kv', container)];
+    expect(recognised(objects)).toEqual(['kv/main']);
+    expect(serversOf(objects)[0]?.settings.isOpaque).toBe(true);
+  });
+
+  test('is recognised by the target port of its Service', () => {
+    const kv = workload('kv', {});
+    expect(recognised([kv, service('kv')])).toEqual(['kv/main']);
+    expect(recognised([kv, service('kv', { port: 6379, targetPort: 8080 })])).toEqual([]);
+    expect(recognised([kv, service('other')])).toEqual([]);
+  });
+
+  test('is the container of its name where a Service leads to a pod with several', () => {
+    const kv = workload('kv', { name: 'logs' }, { name: 'redis' });
+    expect(recognised([kv, service('kv')])).toEqual(['kv/redis']);
+  });
+
+  test('has the port that its probe uses', () => {
+    const objects = [workload('kv', probe('redis-cli', '-p', '7001', 'ping'))];
+    expect(serverWorkloads(objects, null).redisPorts.get('kv/main')).toBe(7001);
+  });
+
+  test('needs its name as well next to a known server, where a port alone shows a proxy', () => {
+    const known = workload('known', { image: 'redis:8' });
+    expect(recognised([known, workload('kv', { ports })])).toEqual(['known/main']);
+    expect(recognised([known, workload('kv', { name: 'redis', ports })])).toContain('kv/redis');
+  });
+
+  test("is a Sentinel on Sentinel's port", () => {
+    const objects = [workload('watch', {}), service('watch', { port: 26_379 })];
+    expect(recognised(objects, 'sentinel')).toEqual(['watch/main']);
+    expect(recognised(objects)).toEqual([]);
+  });
+});
+
+describe('no server, even with the name, the port and a Service', () => {
+  test.each([
+    'acme/redis_exporter:1',
+    'redis/redisinsight:2',
+    'acme/redis-commander',
+    'haproxy:3',
+    'envoyproxy/envoy:v1',
+    'acme/redis-cluster-proxy',
+    'acme/twemproxy',
+    'acme/redis-operator:1',
+    'acme/redis-tools',
+  ])('%s', (image) => {
+    const objects = [workload('redis', { name: 'redis', image, ports }), service('redis')];
+    expect(recognised(objects)).toEqual([]);
+  });
+
+  test.each([
+    ['an app that probes another host', probe('redis-cli', '-h', 'store', 'ping')],
+    ['an app named after Redis', { image: 'acme/redis-demo', ports: [{ containerPort: 80 }] }],
+    [
+      'a web app that lists the port',
+      { ports: [{ containerPort: 80 }, ...ports], livenessProbe: { httpGet: { port: 80 } } },
+    ],
+    ["a client in a vendor's image", { image: 'acme/redis-fips', args: ['redis-cli', 'monitor'] }],
+    ['an idle pod', { image: 'redis:8', command: ['sh', '-c', 'while true; do sleep 30; done'] }],
+  ])('%s', (_, container) => {
+    expect(recognised([workload('app', container)])).toEqual([]);
+  });
+
+  test("a proxy on Sentinel's port is no Sentinel", () => {
+    const proxy = workload('front', { image: 'haproxy:3', ports: [{ containerPort: 26_379 }] });
+    expect(recognised([proxy], 'sentinel')).toEqual([]);
+  });
+});
+
+describe('Dragonfly and KeyDB', () => {
+  const resource = (apiVersion: string, kind: string) =>
+    ({ apiVersion, kind, metadata: { name: 'kv' } }) as KubeObject;
+
+  test.each([
+    [
+      'Dragonfly',
+      workload('kv', { name: 'redis', image: 'ghcr.io/dragonflydb/dragonfly:v1', ports }),
+    ],
+    ['Dragonfly', resource('dragonflydb.io/v1alpha1', 'Dragonfly')],
+    ['KeyDB', resource('keydb.example.org/v1', 'Keydb')],
+  ])('%s is named as not supported', (product, object) => {
+    expect(recognised([object])).toEqual([]);
+    expect(() => refuseUnsupported([object])).toThrow(`${product} is not supported`);
+  });
+
+  test("an operator's Dragonfly is refused unless a Redis is asked for too", () => {
+    const dragonfly = resource('dragonflydb.io/v1alpha1', 'Dragonfly');
+    expect(() => refuseOnlyDragonfly([dragonfly])).toThrow('Dragonfly is not supported');
+    expect(() =>
+      refuseOnlyDragonfly([dragonfly, resource('example.org/v1', 'Redis')]),
+    ).not.toThrow();
+  });
+
+  test('a KeyDB image is still taken for a server, with a remark', () => {
+    const objects = [workload('kv', { image: 'eqalpha/keydb:6' })];
+    expect(recognised(objects)).toEqual(['kv/main']);
+    expect(unsupportedRemarks(objects, objects)).toEqual([
+      'Deployment kv runs KeyDB, which is not supported; it is judged as if it were Redis',
+    ]);
+  });
+
+  test.each([
+    'redis:8',
+    'dragonflydb/operator:v1',
+    'dragonflyoss/dragonfly',
+    'acme/keydb-operator',
+  ])('%s is neither', (image) => {
+    expect(unsupportedServers([workload('kv', { image })])).toEqual([]);
+  });
+});

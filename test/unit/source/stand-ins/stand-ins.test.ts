@@ -1,0 +1,201 @@
+import { describe, expect, test } from 'vitest';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
+import type { Plan } from '../../../../src/model/plan.ts';
+import { secretEntries } from '../../../../src/source/login/secret.ts';
+import { requireConfigMaps } from '../../../../src/source/login/secret-references.ts';
+import { nodeLabelsFor } from '../../../../src/source/stand-ins/node-labels.ts';
+import { standInFields, withStandIns } from '../../../../src/source/stand-ins/stand-ins.ts';
+
+function object(apiVersion: string, kind: string, name: string, rest: object = {}): KubeObject {
+  return { apiVersion, kind, metadata: { name }, ...rest };
+}
+
+function workload(name: string, container: object, pod: object = {}, spec: object = {}) {
+  const containers = [{ name, image: name === 'shop' ? 'shop:1' : 'redis:8.0', ...container }];
+  const template = { metadata: { labels: { app: name } }, spec: { containers, ...pod } };
+  return object('apps/v1', 'StatefulSet', name, { spec: { template, ...spec } });
+}
+
+const reading = (name: string, key: string, variable = 'REDIS_PASSWORD') => ({
+  env: [{ name: variable, valueFrom: { secretKeyRef: { name, key } } }],
+});
+const server = workload('kv', reading('login', 'password'));
+const external = (name: string, spec: object) =>
+  object('external-secrets.io/v1', 'ExternalSecret', name, { spec });
+const fetching = (key: string) => ({ data: [{ secretKey: key }] });
+
+function planOf(provider = 'kind', setup: object = {}): Plan {
+  const source = { manifests: 'k8s', chart: null, selector: null, auth: null, onlyRedis: true };
+  return { provider: { name: provider, nodes: 1 }, setup: { ...source, ...setup } } as Plan;
+}
+
+function complete(objects: KubeObject[], leftOut: KubeObject[] = [], plan = planOf()) {
+  return withStandIns(plan, 'r1', { objects, leftOut });
+}
+
+function valuesOf(completed: ReturnType<typeof complete>): Record<string, string> {
+  return Object.fromEntries(
+    (completed?.secrets ?? []).flatMap(({ name, secret }) =>
+      [...secretEntries(secret)].map(([key, value]) => [`${name}/${key}`, value]),
+    ),
+  );
+}
+
+const random = expect.stringMatching(/^[\da-f]{32}$/);
+
+describe('a Secret from outside', () => {
+  test('gets one password for servers, apps and resources, which no line shows', () => {
+    const resource = object('example.com/v1', 'RedisSentinel', 'watch', {
+      spec: { redisSecret: { name: 'third', key: 'word' } },
+    });
+    const completed = complete([server, workload('shop', reading('app', 'pw')), resource]);
+    const values = valuesOf(completed);
+    const password = values['login/password'];
+    expect(password).toEqual(random);
+    expect(values).toEqual({
+      'login/password': password,
+      'app/pw': password,
+      'third/word': password,
+    });
+    expect(JSON.stringify(standInFields(planOf(), [completed]))).not.toContain(password);
+  });
+
+  test('is the same when prepared again and after an upgrade, and differs between runs', () => {
+    const first = complete([server]);
+    const source = { objects: [server] };
+    expect(valuesOf(complete([server]))).toEqual(valuesOf(first));
+    expect(valuesOf(withStandIns(planOf(), 'r1', source, { first }))).toEqual(valuesOf(first));
+    expect(valuesOf(withStandIns(planOf(), 'r2', source))).not.toEqual(valuesOf(first));
+  });
+
+  test('of a client holds the password that the servers have', () => {
+    const login = object('v1', 'Secret', 'login', { stringData: { password: 'declared' } });
+    const app = workload('shop', reading('app', 'pw'));
+    expect(valuesOf(complete([login, server, app]))).toEqual({ 'app/pw': 'declared' });
+  });
+
+  test('never holds the ciphertext of SOPS', () => {
+    const stringData = { password: 'ENC[AES256_GCM,data:AAAA,type:str]' };
+    const completed = complete([object('v1', 'Secret', 'login', { stringData }), server]);
+    expect(valuesOf(completed)).toEqual({ 'login/password': random });
+    expect(JSON.stringify(completed?.objects)).not.toContain('ENC[');
+  });
+
+  test('is not made up on kubeconfig or without --only-redis', () => {
+    expect(complete([server], [], planOf('kubeconfig'))).toBeNull();
+    expect(complete([server], [], planOf('kind', { onlyRedis: false }))).toBeNull();
+  });
+
+  test('is refused for a key that its source lacks', () => {
+    expect(() => complete([server], [external('login', fetching('pass'))])).toThrow(
+      /needs key password of Secret login, which comes from ExternalSecret login with only pass;/,
+    );
+    for (const spec of [fetching('password'), { dataFrom: [{}] }]) {
+      expect(valuesOf(complete([server], [external('login', spec)]))).toEqual({
+        'login/password': random,
+      });
+    }
+  });
+
+  test('does not fill a key that a Secret of the manifests lacks', () => {
+    const login = object('v1', 'Secret', 'login', { stringData: { other: 'x' } });
+    expect(valuesOf(complete([login, server]))).toEqual({});
+  });
+
+  test('does not hide a misspelt name', () => {
+    expect(() => complete([server], [external('logni', fetching('password'))])).toThrow(
+      /nothing reads Secret logni/,
+    );
+  });
+
+  test.each(['tls.crt', 'users.acl', 'auth-user'])('is refused for %s', (key) => {
+    const mounting = workload(
+      'kv',
+      { volumeMounts: [{ name: 'v', mountPath: '/v' }] },
+      { volumes: [{ name: 'v', secret: { secretName: 'files', items: [{ key, path: key }] } }] },
+    );
+    expect(() => complete([mounting])).toThrow(`needs key ${key} of Secret files`);
+    expect(() => complete([mounting])).toThrow(
+      '--manifests k8s --manifests files.test-secret.yaml',
+    );
+  });
+
+  test('that is read through envFrom has the keys that the command shows, or asks for --auth', () => {
+    const envFrom = [{ secretRef: { name: 'login' } }];
+    const shown = workload('kv', { envFrom, args: ['--requirepass', '$(WORD)'] });
+    expect(valuesOf(complete([shown]))).toEqual({ 'login/WORD': random });
+    const hidden = workload('kv', { envFrom });
+    expect(() => complete([hidden])).toThrow('--auth secret:login/KEY');
+    const plan = planOf('kind', { auth: { kind: 'secret', name: 'login', key: 'X' } });
+    expect(valuesOf(complete([hidden], [], plan))).toEqual({ 'login/X': random });
+  });
+
+  test('is left to an init container that may create it', () => {
+    const making = workload('kv', reading('login', 'password'), {
+      initContainers: [{ name: 'make', image: 'maker' }],
+    });
+    const binding = object('rbac.authorization.k8s.io/v1', 'RoleBinding', 'make', {
+      roleRef: { kind: 'ClusterRole', name: 'edit' },
+      subjects: [{ kind: 'ServiceAccount', name: 'default' }],
+    });
+    expect(valuesOf(complete([making, binding]))).toEqual({});
+    expect(valuesOf(complete([making]))).toEqual({ 'login/password': random });
+  });
+});
+
+test('only a StorageClass that nothing provides gets a stand-in', () => {
+  const volumeClaimTemplates = [{ spec: { storageClassName: 'nfs' } }];
+  const claiming = workload('kv', {}, {}, { volumeClaimTemplates });
+  const volume = object('v1', 'PersistentVolume', 'one', { spec: { storageClassName: 'nfs' } });
+  expect(complete([claiming])?.classes).toMatchObject([{ kind: 'storage-class', name: 'nfs' }]);
+  expect(complete([claiming, volume])?.classes).toEqual([]);
+});
+
+describe('node labels', () => {
+  const on = (name: string, nodeSelector: object) => workload(name, {}, { nodeSelector });
+  const labels = (objects: KubeObject[], nodes: number) =>
+    nodeLabelsFor(complete(objects)?.objects ?? [], { nodes }).nodeLabels;
+
+  test('that exclude each other go on different workers, or ask for more', () => {
+    const objects = [on('a', { pool: 'a' }), on('b', { pool: 'b' }), on('c', { disk: 'ssd' })];
+    expect(labels(objects, 3)).toEqual([
+      { pool: 'a', disk: 'ssd' },
+      { pool: 'b', disk: 'ssd' },
+    ]);
+    expect(() => labels(objects, 1)).toThrow('pass --nodes 3');
+  });
+
+  test('keep a pod that is tied to a host on one worker, whose own name stays', () => {
+    const tied = on('a', { 'kubernetes.io/hostname': 'big', 'kubernetes.io/os': 'linux' });
+    expect(labels([tied], 3)).toEqual([{ 'stand-in.kubernetes.io/hostname': 'big' }, {}]);
+  });
+
+  test('meet every operator of a required affinity', () => {
+    const matchExpressions = [
+      { key: 'pool', operator: 'In', values: ['a', 'b'] },
+      { key: 'pool', operator: 'NotIn', values: ['a'] },
+      { key: 'cores', operator: 'Gt', values: ['4'] },
+      { key: 'fast', operator: 'Exists' },
+      { key: 'spot', operator: 'DoesNotExist' },
+    ];
+    const required = { nodeSelectorTerms: [{ matchExpressions }] };
+    const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };
+    expect(labels([workload('a', {}, { affinity })], 1)).toEqual([
+      { pool: 'b', cores: '5', fast: 'true' },
+    ]);
+  });
+});
+
+test('a required ConfigMap is refused unless something may create it', () => {
+  const needing = (optional: boolean) =>
+    workload('kv', { envFrom: [{ configMapRef: { name: 'conf', optional } }] });
+  const check =
+    (objects: KubeObject[], mayExist = false) =>
+    () =>
+      requireConfigMaps(objects, { steps: undefined, mayExist });
+  expect(check([needing(false)])).toThrow(/StatefulSet kv: needs ConfigMap conf/);
+  expect(check([needing(false), object('v1', 'ConfigMap', 'conf')])).not.toThrow();
+  expect(check([needing(true)])).not.toThrow();
+  expect(check([needing(false)], true)).not.toThrow();
+  expect(check([needing(false), object('example.com/v1', 'Bundle', 'conf')])).not.toThrow();
+});
