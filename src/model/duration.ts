@@ -35,6 +35,11 @@ export interface Span {
   readonly toUs: number;
 }
 
+/** How long a span lasts. A missing span lasts 0 ms. */
+export function lengthMs(span: Span | null): number {
+  return span === null ? 0 : (span.toUs - span.fromUs) / 1000;
+}
+
 /** `20.140 s`: a moment of the run, which can be found in events.ndjson by its `atUs`. */
 export function momentText(us: number): string {
   return `${(us / 1e6).toFixed(3)} s`;

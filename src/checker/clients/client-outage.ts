@@ -1,4 +1,4 @@
-import { formatMs, type Span } from '../../model/duration.ts';
+import { formatMs, lengthMs, type Span } from '../../model/duration.ts';
 import type { ClientFaultResult } from '../../model/report.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { stalledUs } from '../../rules/host-stall.ts';
@@ -54,12 +54,12 @@ export function clientOutage(
   // With the load cut to this span, an outage that has not ended counts up to its end.
   const run = { ...client, load: watched };
   const gaps = longestGaps(run, watched.fromUs, watched.toUs);
-  const gap = gaps.reduce((most, one) => (lengthMs(one) > lengthMs(most) ? one : most));
+  const gap = gaps.reduce((most, one) => (roundedMs(one) > roundedMs(most) ? one : most));
   const redis = redisOutage(reference, account, watched);
   const moments = victims[0]?.moments;
   const figures = {
     budgetMs: moments ? budgetOf(run, fault, moments) : null,
-    outageMs: lengthMs(gap),
+    outageMs: roundedMs(gap),
     redisOutageMs: redis.worstMs,
     recovered: restartUs(client, fault) === undefined && openGaps(run).length === 0,
     healthyShardsStalled: healthyShardsStalled(run, account, gaps, redis.healthyMs),
@@ -139,13 +139,13 @@ function redisOutage(reference: RunIndex, { fault, victims }: FaultAccount, span
     stalledUs(reference.generators?.stalls ?? [], span.fromUs, span.toUs) > 0;
   if (!isOwnApp(reference) || reference.load === null || hasHoles) {
     const outages = victims.map(({ moments: { lastAckUs, firstAckUs } }) =>
-      lastAckUs === null ? 0 : lengthMs({ fromUs: lastAckUs, toUs: firstAckUs ?? span.toUs }),
+      lastAckUs === null ? 0 : roundedMs({ fromUs: lastAckUs, toUs: firstAckUs ?? span.toUs }),
     );
     const worstMs = Math.max(0, ...outages);
     return { worstMs, healthyMs: worstMs };
   }
   const gaps = longestGaps({ ...reference, load: span }, span.fromUs, span.toUs);
-  const longestMs = (some: readonly Gap[]) => Math.max(0, ...some.map(lengthMs));
+  const longestMs = (some: readonly Gap[]) => Math.max(0, ...some.map(roundedMs));
   return {
     worstMs: longestMs(gaps),
     healthyMs: longestMs(ofHealthyShards(gaps, victimKeys(reference, fault))),
@@ -166,7 +166,7 @@ function healthyShardsStalled(
   const healthy = ofHealthyShards(gaps, hit);
   if (hit.length === 0 || healthy.length === 0) return null;
   const allowedMs = redisMs + briefMs + everyMs(run);
-  return healthy.some((gap) => lengthMs(gap) - stalledMs(run, gap.fromUs, gap.toUs) > allowedMs);
+  return healthy.some((gap) => roundedMs(gap) - stalledMs(run, gap.fromUs, gap.toUs) > allowedMs);
 }
 
 /**
@@ -198,6 +198,6 @@ function everyMs({ keys, plan }: RunIndex): number {
   return (1000 * keys.length) / plan.load.rate;
 }
 
-function lengthMs({ fromUs, toUs }: Span): number {
-  return Math.round((toUs - fromUs) / 1000);
+function roundedMs(span: Span): number {
+  return Math.round(lengthMs(span));
 }

@@ -1,4 +1,4 @@
-import type { Span } from '../../model/duration.ts';
+import { lengthMs, type Span } from '../../model/duration.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { HostDependency } from '../../model/verdict/host-dependency.ts';
 import { clears, reasonOf } from '../excuses.ts';
@@ -44,8 +44,6 @@ interface Stall {
   readonly neededMs: number;
   readonly text: string;
 }
-
-const lengthMs = ({ fromUs, toUs }: Span): number => (toUs - fromUs) / 1000;
 
 function stallOf(run: HostEvidence, dependency: HostDependency): Stall | null {
   const within = ({ fromUs, toUs }: Span, neededMs: number, name?: string): Stall => {

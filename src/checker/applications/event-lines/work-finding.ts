@@ -2,9 +2,7 @@ import { lineEvents } from '../../../model/application/event-lines/protocol.ts';
 import type { LineRole } from '../../../model/application/event-lines/symptoms.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { withClientStalls } from '../../availability/outage/client-stalls.ts';
-import { unknownTimeout } from '../../availability/promotion.ts';
-import type { RunIndex } from '../../run-index.ts';
+import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
 import { workloadLostPower } from '../powered-off.ts';
 import { rescuedByRelease } from '../rescued.ts';
 import { idlePods } from './idle-pods.ts';
@@ -52,8 +50,12 @@ export function findingOf(evidence: LineEvidence, watch: Watch, outcome: WorkOut
     };
   }
   if (proven) {
-    const stalls = withClientStalls(run, account.fault, span);
-    const missingEvidence = workloadLostPower(run, account.fault, name) ?? guessedBudget(run);
+    const { dependency, guessedBudget } = holdAgainstBudget(run, account.fault, {
+      span,
+      gaps: [proven],
+      budgetMs: allowance.budgetMs,
+    });
+    const missingEvidence = workloadLostPower(run, account.fault, name) ?? guessedBudget;
     const outage = { fromUs: pause.fromUs, recoveredUs: pause.toUs };
     const afterRelease =
       !pause.isOpen && redis.silent !== null && rescuedByRelease(run, account, outage) !== null;
@@ -64,7 +66,7 @@ export function findingOf(evidence: LineEvidence, watch: Watch, outcome: WorkOut
       observed: `${text} (budget ${budget}${allowance.kind === 'whole' ? '' : ' once Redis is back'})${ending ? `; it ${ending}` : ''}`,
       headline: ending ? `${still}, and ${ending}` : still,
       symptoms: [{ kind: 'work-stood-still', workload: name, role, afterRelease }],
-      dependsOnHost: [{ kind: 'outage', gaps: [proven], budgetMs: allowance.budgetMs, stalls }],
+      dependsOnHost: [dependency],
       ...(missingEvidence !== null && { missingEvidence }),
     };
   }
@@ -75,11 +77,6 @@ export function findingOf(evidence: LineEvidence, watch: Watch, outcome: WorkOut
     risks: idlePods(evidence, outcome, watch),
     ...(isOver && role !== 'producer' && { note: `${still}${waitText(evidence, outcome)}` }),
   };
-}
-
-function guessedBudget(run: RunIndex): string | null {
-  if (run.timingKnown || run.plan.assert.outageBudgetMs !== null) return null;
-  return `${unknownTimeout(run)}; set the budget with --outage-budget`;
 }
 
 /** How much of the pause it had something to do, as the end of a sentence. */

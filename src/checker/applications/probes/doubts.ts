@@ -1,7 +1,7 @@
 /** Why a probe that is not proven to have failed is no pass either. */
 
 import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
-import type { Span } from '../../../model/duration.ts';
+import { lengthMs, type Span } from '../../../model/duration.ts';
 import type { CheckId, Doubt } from '../../../model/verdict/finding.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { weighed } from '../../guards/evidence-steps.ts';
@@ -10,7 +10,7 @@ import type { RunIndex } from '../../run-index.ts';
 import { rescuedByRelease } from '../rescued.ts';
 import { type Outcome, wasRefused } from './failures.ts';
 import { counted, type Measured, type Unmeasured } from './measure.ts';
-import { hasHung, lengthMs, longest, type ProbeOutage } from './outages.ts';
+import { hasHung, longest, type ProbeOutage } from './outages.ts';
 import { baselineText, boundsText, nameOf, relapseText, sideBySide } from './texts.ts';
 import { errorOfTry, isFailure, isOk, isRateLimited, tryLessOften, wasTried } from './tries.ts';
 

@@ -1,14 +1,14 @@
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
+import { lengthMs } from '../../../model/duration.ts';
 import { quotesRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
-import { withClientStalls } from '../../availability/outage/client-stalls.ts';
-import { unknownTimeout } from '../../availability/promotion.ts';
+import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
 import { responsiveSpans } from '../../clients/responsive.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { counted, type Measured } from './measure.ts';
-import { lengthMs, type ProbeOutage } from './outages.ts';
+import type { ProbeOutage } from './outages.ts';
 import { baselineText, budgetText, nameOf, redisText, relapseText, sideBySide } from './texts.ts';
 import { errorOfTry, isFailure, isRateLimited, tryLessOften } from './tries.ts';
 
@@ -41,24 +41,25 @@ export function overBudget(run: RunIndex, measured: Measured): Outcome | null {
     recovered === 'at-release' ? ', and recovered only when the silent master was released' : '';
   const gaps = over.flatMap(({ proven }) => counted(proven, allowance) ?? []);
   const { fault } = account;
-  const stalls = withClientStalls({ ...run, responsive: responsiveSpans(run, run) }, fault, {
-    fromUs: fault.beginUs,
-    toUs: fault.endUs,
+  const withResponsive = { ...run, responsive: responsiveSpans(run, run) };
+  const { dependency, guessedBudget } = holdAgainstBudget(withResponsive, fault, {
+    span: { fromUs: fault.beginUs, toUs: fault.endUs },
+    gaps,
+    budgetMs,
+    hasOwnBudget: probe.outageBudgetMs !== null,
   });
   const isRefused = over.some(({ failures }) => failures.slice(-1).some(wasRefused));
-  const isGuessed =
-    !run.timingKnown && probe.outageBudgetMs === null && run.plan.assert.outageBudgetMs === null;
-  const missingEvidence = isGuessed
-    ? `${unknownTimeout(run)}; set the budget with --outage-budget`
-    : baseline.successes < leastSuccesses && !worst.recovered
+  const missingEvidence =
+    guessedBudget ??
+    (baseline.successes < leastSuccesses && !worst.recovered
       ? 'it succeeded only once before the fault, so it may fail whenever it is repeated'
-      : null;
+      : null);
   return {
     verdict: 'fail',
     headline,
     observed: `${headline}${rescue} (${budgetText(measured)})${errorText(measured, worst)}`,
     symptoms: [symptom(measured, recovered, errorOf(measured, worst))],
-    dependsOnHost: isRefused ? [] : [{ kind: 'outage', gaps, budgetMs, stalls }],
+    dependsOnHost: isRefused ? [] : [dependency],
     ...(missingEvidence !== null && { missingEvidence }),
   };
 }

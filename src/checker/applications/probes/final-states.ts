@@ -1,4 +1,4 @@
-import { formatMs } from '../../../model/duration.ts';
+import { formatMs, lengthMs } from '../../../model/duration.ts';
 import type { FinalState } from '../../../model/verdict/subject.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { concurrentFaults, type RunIndex } from '../../run-index.ts';
@@ -6,7 +6,6 @@ import { probeLostPower } from '../powered-off.ts';
 import { allowedGapMs, isNewPod } from './doubts.ts';
 import { lastingFailures, overBudget } from './failures.ts';
 import { isMeasured, type Measured, measureEnd } from './measure.ts';
-import { lengthMs } from './outages.ts';
 import { errorOfTry, isFailure, isOk } from './tries.ts';
 
 type State = Omit<FinalState, 'subject'>;

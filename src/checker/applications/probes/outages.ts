@@ -1,5 +1,5 @@
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
-import type { Span } from '../../../model/duration.ts';
+import { lengthMs, type Span } from '../../../model/duration.ts';
 import { type Baseline, isFailure, isOk, wasTried } from './tries.ts';
 
 /** The time between two successes of a probe. Tries show only bounds of the outage in it. */
@@ -28,10 +28,6 @@ export interface Pace extends Pick<Baseline, 'usualUs' | 'slowestUs'> {
 const lateUs = 1_000_000;
 /** A success that takes this much longer than any before the fault has waited for something, µs. */
 const hungUs = 1_000_000;
-
-export function lengthMs(span: Span | null): number {
-  return span === null ? 0 : (span.toUs - span.fromUs) / 1000;
-}
 
 export function longest<T>(items: readonly T[], spanOf: (item: T) => Span | null): T | undefined {
   return items.reduce<T | undefined>(

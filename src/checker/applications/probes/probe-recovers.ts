@@ -1,5 +1,5 @@
 import { maxProbedPods } from '../../../model/application/probes/probe.ts';
-import { formatMs, momentText } from '../../../model/duration.ts';
+import { formatMs, lengthMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { shortened } from '../../evidence.ts';
 import { weighed } from '../../guards/evidence-steps.ts';
@@ -15,7 +15,7 @@ import {
   type ProbeEvidence,
   type ProbeMeasures,
 } from './measure.ts';
-import { lengthMs, longest } from './outages.ts';
+import { longest } from './outages.ts';
 import { boundsText, budgetText, nameOf, redisText, relapseText } from './texts.ts';
 import { isOk } from './tries.ts';
 

@@ -1,9 +1,10 @@
 import { probeTargetText } from '../../../model/application/probes/probe.ts';
+import { lengthMs } from '../../../model/duration.ts';
 import type { TypeOf } from '../../../model/schema/nodes.ts';
 import type { probeResult } from '../../../model/schema/probe-results.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { isMeasured, type Measured, measureProbe, type ProbeEvidence } from './measure.ts';
-import { lengthMs, longest } from './outages.ts';
+import { longest } from './outages.ts';
 import { triesOf } from './tries.ts';
 
 export type ProbeResult = TypeOf<typeof probeResult>;

@@ -1,6 +1,6 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import type { ProbePlan } from '../../../model/application/probes/probe.ts';
-import type { Span } from '../../../model/duration.ts';
+import { lengthMs, type Span } from '../../../model/duration.ts';
 import { applicationBudgetMs } from '../../../rules/application-budget.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { longestGaps, outageSpan } from '../../availability/outage/longest-gaps.ts';
@@ -9,7 +9,6 @@ import { victimDowntimeOf } from '../../availability/outage/victim-downtime.ts';
 import { predictionOf } from '../../availability/promotion.ts';
 import { applies } from '../../expectations.ts';
 import { concurrentFaults, during, isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
-import { lengthMs } from './outages.ts';
 
 /** What Redis itself did in a fault, by the observer's own writes. */
 export interface RedisOutage {

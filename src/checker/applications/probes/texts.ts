@@ -1,8 +1,8 @@
 /** The phrases that findings about probes share. */
 
-import { formatMs } from '../../../model/duration.ts';
+import { formatMs, lengthMs } from '../../../model/duration.ts';
 import type { Measured } from './measure.ts';
-import { lengthMs, type ProbeOutage } from './outages.ts';
+import type { ProbeOutage } from './outages.ts';
 import type { Relapses } from './relapses.ts';
 
 export function nameOf({ probe, pod }: Pick<Measured, 'probe' | 'pod'>): string {

@@ -1,4 +1,4 @@
-import { formatMs, type Span } from '../../../model/duration.ts';
+import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
 import { isRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Doubt, Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
@@ -10,9 +10,8 @@ import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { electionsText } from '../elections.ts';
-import { unknownTimeout } from '../promotion.ts';
+import { holdAgainstBudget } from './against-budget.ts';
 import { budgetOf } from './budget.ts';
-import { withClientStalls } from './client-stalls.ts';
 import { admittedPartOfGap, errorsInGap } from './gap-errors.ts';
 import { type Gap, longestGaps, outageSpan, refusedBy, unaffectedKeys } from './longest-gaps.ts';
 import { servedAgain } from './served-again.ts';
@@ -174,7 +173,8 @@ function overBudget(outage: Outage): Finding {
   const lines = gaps.filter((gap) => lengthMs(gap) > budgetMs).map((gap) => gapText(run, gap));
   const answers = errorsInGap(run, worst);
   const longest = `${gapText(run, worst)}${answers === '' ? '' : ` (answers: ${answers})`}`;
-  const stalls = withClientStalls(run, fault, outage.span);
+  const { dependency, guessedBudget } = holdAgainstBudget(run, fault, outage);
+  const { stalls } = dependency;
   const excessMs = (gap: Span) =>
     unexplainedOutageMs({ stalls, timing: run.timing }, gap, budgetMs) -
     budgetMs -
@@ -194,8 +194,8 @@ function overBudget(outage: Outage): Finding {
     ...finding(outage, 'fail', `longest: ${longest}`, lines),
     headline: `A write outage of ${formatMs(lengthMs(worst))} exceeded the budget of ${formatMs(budgetMs)}`,
     ...(symptom ? { symptoms: [symptom] } : {}),
-    dependsOnHost: [{ kind: 'outage', gaps, budgetMs, stalls }],
-    ...unmeasuredBecause(outage, excessMs),
+    dependsOnHost: [dependency],
+    ...unmeasuredBecause(outage, excessMs, guessedBudget),
   };
 }
 
@@ -203,6 +203,7 @@ function overBudget(outage: Outage): Finding {
 function unmeasuredBecause(
   { run, gaps, worst }: Outage,
   excessMs: (gap: Span) => number,
+  guessedBudget: string | null,
 ): Lack | null {
   if (isNumbered(run.events) && run.historyIncomplete !== null)
     return lack('unobserved', run.historyIncomplete);
@@ -221,9 +222,7 @@ function unmeasuredBecause(
   if (gaps.every((gap) => excessMs({ ...gap, ...admittedPartOfGap(run, gap) }) <= 0)) {
     return lack('ambiguous', 'requests were rate-limited; run again with a lower --rate');
   }
-  return run.plan.assert.outageBudgetMs === null && !run.timingKnown
-    ? lack('unobserved', `${unknownTimeout(run)}; set the budget with --outage-budget`)
-    : null;
+  return guessedBudget === null ? null : lack('unobserved', guessedBudget);
 }
 
 /** Requests that come more often than this measure an outage well enough, ms. */
@@ -261,8 +260,4 @@ function gapText(run: RunIndex, gap: Gap): string {
   const where = gap.key === null ? `at ${loadEntryText(run)}` : `of ${gap.key}`;
   const from = (gap.fromUs / 1e6).toFixed(1);
   return `${formatMs(lengthMs(gap))} ${where} from ${from} s on`;
-}
-
-function lengthMs({ fromUs, toUs }: Span): number {
-  return (toUs - fromUs) / 1000;
 }

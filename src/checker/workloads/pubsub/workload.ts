@@ -1,8 +1,9 @@
-import { formatMs } from '../../../model/duration.ts';
+import { formatMs, lengthMs } from '../../../model/duration.ts';
 import { notHeard } from '../../../model/operation.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
+import { isBudgetKnown, setBudgetAdvice } from '../../availability/outage/against-budget.ts';
 import { budgetOf } from '../../availability/outage/budget.ts';
 import { servedAgainMs } from '../../availability/outage/served-again.ts';
 import { shortened } from '../../evidence.ts';
@@ -115,9 +116,7 @@ function subscribersFinding(run: RunIndex, fault: IndexedFault): Finding {
   } as const;
   const late = silences.find((silence) => excessMs(silence) > 0);
   if (late) {
-    const isBudgetKnown = run.plan.assert.outageBudgetMs !== null || run.timingKnown;
-    const missingEvidence =
-      run.historyIncomplete ?? (isBudgetKnown ? null : 'set the budget with --outage-budget');
+    const missingEvidence = run.historyIncomplete ?? (isBudgetKnown(run) ? null : setBudgetAdvice);
     const period = { fromUs: late.fromUs, toUs: late.toUs };
     return {
       ...finding,
@@ -141,8 +140,6 @@ function subscribersFinding(run: RunIndex, fault: IndexedFault): Finding {
     ...(run.historyIncomplete === null ? {} : { missingEvidence: run.historyIncomplete }),
   };
 }
-
-const lengthMs = ({ fromUs, toUs }: Silence) => (toUs - fromUs) / 1000;
 
 function silenceText(silence: Silence): string {
   return `nothing was heard on ${silence.channel} for ${formatMs(lengthMs(silence))}, and Redis accepted messages for ${formatMs(silence.deafUs / 1000)} of that`;

@@ -1,12 +1,11 @@
-import { formatMs, type Span } from '../../../model/duration.ts';
+import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
+import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
 import { budgetOf } from '../../availability/outage/budget.ts';
-import { withClientStalls } from '../../availability/outage/client-stalls.ts';
 import { type Gap, outageSpan } from '../../availability/outage/longest-gaps.ts';
 import { servedAgainMs } from '../../availability/outage/served-again.ts';
-import { unknownTimeout } from '../../availability/promotion.ts';
 import { momentsOf } from '../../availability/timeline.ts';
 import { shortened } from '../../evidence.ts';
 import { applies } from '../../expectations.ts';
@@ -86,17 +85,17 @@ export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: De
   const [longest] = pauses;
   if (!longest) return finding('inconclusive', 'no key was under load');
   if (late[0]) {
-    const isGuess =
-      budgetMs !== null && run.plan.assert.outageBudgetMs === null && !run.timingKnown;
-    const missingEvidence = isGuess
-      ? `${unknownTimeout(run)}; set the budget with --outage-budget`
-      : null;
-    const stalls = withClientStalls(run, fault, span);
+    const { dependency, guessedBudget } = holdAgainstBudget(run, fault, {
+      span,
+      gaps: late,
+      budgetMs: budgetMs ?? fedLimitMs,
+      hasOwnBudget: budgetMs === null,
+    });
     return {
       ...finding('fail', pauseText(late[0]), late),
       symptoms: [{ kind: 'consumer-stopped', consumer: 'group' }],
-      dependsOnHost: [{ kind: 'outage', gaps: late, budgetMs: budgetMs ?? fedLimitMs, stalls }],
-      ...(missingEvidence !== null && { missingEvidence }),
+      dependsOnHost: [dependency],
+      ...(guessedBudget !== null && { missingEvidence: guessedBudget }),
     };
   }
   if (hole) return finding('inconclusive', deliveries.incomplete ?? '');
@@ -164,8 +163,4 @@ function consumerBudgetMs(run: RunIndex, fault: IndexedFault): number | null {
 function pauseText(pause: Pause): string {
   const { key, fromUs, fedMs } = pause;
   return `no job of ${key} was processed for ${formatMs(lengthMs(pause))} from ${(fromUs / 1e6).toFixed(1)} s on; jobs were added for ${formatMs(fedMs)} of that`;
-}
-
-export function lengthMs({ fromUs, toUs }: Span): number {
-  return (toUs - fromUs) / 1000;
 }

@@ -1,3 +1,4 @@
+import { lengthMs } from '../../../model/duration.ts';
 import type { OperationTotals } from '../../../model/report.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { latenciesOf } from '../../availability/latencies.ts';
@@ -9,7 +10,7 @@ import type { Analysis, Workload } from '../../load-analysis.ts';
 import { faultOfOperation, type RunIndex } from '../../run-index.ts';
 import { type Deliveries, deliveriesOf } from './deliveries.ts';
 import { jobLosses, processedFinding, type Queue, queueOf } from './processed.ts';
-import { decidingPause, lengthMs, pausesOf, resumeFinding } from './resume.ts';
+import { decidingPause, pausesOf, resumeFinding } from './resume.ts';
 
 /** Jobs on Redis Streams. A stream has an entry for each job, so it is its own ledger. */
 export const queue: Workload = {
