@@ -13,47 +13,28 @@ import type { EventLineResults } from '../model/schema/event-line-results.ts';
 import { checkIds, type Finding } from '../model/verdict/finding.ts';
 import type { CheckVerdict, Verdict } from '../model/verdict/verdict.ts';
 import type { Warning } from '../model/verdict/warning.ts';
-import { judgeLines } from './applications/event-lines/judge-lines.ts';
-import { finalStates, judgeApplications } from './applications/judge-applications.ts';
+import { finalStates } from './applications/judge-applications.ts';
 import { type ProbeResult, probeResults } from './applications/probes/probe-results.ts';
 import { workloadResults } from './applications/workloads/results.ts';
 import { failoverStatistics } from './availability/failover-statistics.ts';
 import { failoverTrials } from './availability/failover-trials.ts';
-import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
+import type { FaultAccount } from './availability/fault-account.ts';
 import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
 import { withCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
 import { diagnosisFor } from './causes/service/diagnosis.ts';
-import { judgeClient } from './clients/judge-client.ts';
 import { compose } from './compose.ts';
-import { withAllowedLoss } from './data/allowed-loss.ts';
-import { dataKeptFinding } from './data/data-kept.ts';
-import { withDataSet } from './data/data-set.ts';
-import { lossWindow, stallWindows } from './data/loss-window.ts';
-import { oneOwnerFinding } from './data/one-owner.ts';
-import { withUserKeys } from './data/user-keys.ts';
 import { withDiagnostics } from './diagnostics/describe.ts';
+import { finalFindings, finalInput } from './families.ts';
 import { withGeneratorTotals } from './generators.ts';
-import { loadWithoutFault } from './guards/load.ts';
 import { withHeadline } from './headline.ts';
 import { indexEvidence } from './index-evidence.ts';
 import type { Analysis } from './load-analysis.ts';
-import { phaseUs } from './phases.ts';
 import { embeddedGaps } from './profile/embedded-gaps.ts';
 import { type Projection, project } from './profile/projection.ts';
 import { responsibleFault } from './responsible-fault.ts';
-import {
-  type ClientEvidence,
-  type Evidence,
-  isExisting,
-  ofKind,
-  type RunIndex,
-} from './run-index.ts';
-import { assertOnlyFindings } from './structure/assert-only.ts';
-import { authFinding } from './structure/auth.ts';
-import { formedFinding } from './structure/formed.ts';
-import { metricsFinding } from './structure/metrics.ts';
+import { type ClientEvidence, type Evidence, ofKind, type RunIndex } from './run-index.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
 import { leftovers, runVerdict } from './verdict/run-verdict.ts';
 import { decide } from './verdict/steps.ts';
@@ -119,45 +100,9 @@ export function evaluate(evidence: Evidence): Evaluation {
  * that the run never got to is left out; one that lacks evidence after a fault is inconclusive.
  */
 export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvidence): Evaluation {
-  const formed = formedFinding(run);
-  const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
-  const dataKept = injected.length > 0 ? dataKeptFinding(run) : null;
-  const perFault = faultAccounts(run, analysis, dataKept);
-  const windows = perFault.flatMap(({ fault, victims }) =>
-    victims.flatMap((victim) => lossWindow(run, fault, victim) ?? []),
-  );
-  const allWindows = [...windows, ...stallWindows(run)];
-  const workload = analysis.check(allWindows, dataKept);
-  const ofData = dataKept
-    ? [
-        oneOwnerFinding(run),
-        ...workload.findings,
-        withAllowedLoss(withDataSet(withUserKeys(dataKept, run), run, allWindows), run),
-      ]
-    : [];
-  const reference = { run, perFault, windows: allWindows, dataKept, findings: ofData };
-  const judged = clients.map((client) => judgeClient(reference, client));
-  const ofLines = eventLines && injected.length > 0 ? judgeLines(run, perFault, eventLines) : null;
-  const existing = isExisting(run);
-  const wasObserved = existing
-    ? phaseUs(run.events, 'window', 'begin') !== null
-    : formed?.verdict === 'pass';
-  const standing = run.faults.length === 0 && wasObserved ? assertOnlyFindings(run) : [];
-  const auth = authFinding(run);
-  const metrics = run.faults.length > 0 ? metricsFinding(run) : null;
-  const noLoad = loadWithoutFault(run);
-  const observed = [
-    ...(formed ? [formed] : []),
-    ...(noLoad ? [noLoad] : []),
-    ...perFault.flatMap((account) => account.findings),
-    ...standing,
-    ...ofData,
-    ...(auth && (run.faults.length > 0 || existing) ? [auth] : []),
-    ...(metrics ? [metrics] : []),
-    ...(injected.length > 0 ? judged.flatMap(({ finding }) => finding ?? []) : []),
-    ...(injected.length > 0 ? judgeApplications({ run, perFault }, ofLines?.findings) : []),
-  ].filter(({ id }) => !run.notApplicable.includes(id));
-  const after = decide(observed, {
+  const input = finalInput(run, analysis, clients, eventLines);
+  const { perFault, load, clients: judged, lines } = input;
+  const after = decide(finalFindings(input), {
     run,
     perFault,
     faultOf: responsibleFault(run, perFault, analysis.rollbacks),
@@ -175,20 +120,20 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const superseded = all.filter(({ decidedBy }) => decidedBy !== undefined);
   const totals = analysis.totals();
   // Without a ledger the totals may show a loss, but not which writes it took.
-  const knowsLosses = workload.knowsAllLosses(weighed) && workload.lost.length >= totals.lost;
+  const knowsLosses = load.knowsAllLosses(weighed) && load.lost.length >= totals.lost;
   const { records, totals: gaps } = survivingGaps(
     run,
     perFault.flatMap(({ victims }) =>
       victims.map(({ record }) => asAttempt(run, superseded, record)),
     ),
-    knowsLosses ? workload.lost : null,
+    knowsLosses ? load.lost : null,
   );
   // A failure that the plan asks for still counts as a failed failover.
   // A client library's failure does not.
   const ofRedis = after['earlier-damage'].filter(({ client }) => client === undefined);
   const trials = failoverTrials(
     run,
-    workload,
+    load,
     ofRedis,
     records.filter(({ untimed }) => !untimed),
     analysis.rollbacks,
@@ -198,6 +143,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const projection = project(run);
   const untested = embeddedGaps(run);
   const left = leftovers(run);
+  const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
   const leftOut = leftOutFailovers(run);
   return {
     findings,
@@ -215,7 +161,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     ...(judged.length > 0 && { clients: judged.map(({ result }) => result) }),
     ...(workloads.length > 0 && { workloads }),
     ...(probes.length > 0 && { probes }),
-    ...(ofLines && { eventLines: ofLines.results }),
+    ...(lines && { eventLines: lines.results }),
     ...(projection && { projection }),
     ...(untested.length > 0 && { untested }),
     ...(leftOut !== null && { leftOut }),

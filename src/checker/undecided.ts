@@ -5,9 +5,10 @@ import { firstAttemptOf, numberOf } from '../model/fault-step.ts';
 import type { CheckId } from '../model/verdict/finding.ts';
 import { hostStalls, stalledUs } from '../rules/host-stall.ts';
 import { topologyOf } from '../topology/catalogue.ts';
-import { finalStates, judgeApplications } from './applications/judge-applications.ts';
+import { finalStates } from './applications/judge-applications.ts';
 import { isOk, triesOf } from './applications/probes/tries.ts';
 import { faultAccounts } from './availability/fault-account.ts';
+import { liveFindings } from './families.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
 import { responsibleFault } from './responsible-fault.ts';
@@ -31,16 +32,13 @@ export function undecidedFaults(evidence: Evidence): readonly UndecidedFault[] {
   const run = asIfEnded(evidence);
   const rollbacks = new Set<IndexedFault>();
   const perFault = faultAccounts(run, { rollbacks, wasWiped: () => false }, null);
-  const { repeat: findings } = applyVerdictSteps(
-    [...perFault.flatMap((account) => account.findings), ...judgeApplications({ run, perFault })],
-    {
-      run,
-      perFault,
-      faultOf: responsibleFault(run, perFault, rollbacks),
-      lossyFaultIds: [],
-      finalStates: finalStates({ run, perFault }),
-    },
-  );
+  const { repeat: findings } = applyVerdictSteps(liveFindings({ run, perFault }), {
+    run,
+    perFault,
+    faultOf: responsibleFault(run, perFault, rollbacks),
+    lossyFaultIds: [],
+    finalStates: finalStates({ run, perFault }),
+  });
   if (findings.some(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed)) return [];
   // What came before an irreversible fault was done to a set-up that no longer exists.
   const since = perFault.findLastIndex(({ fault }) => traitsOf(fault.name).irreversible) + 1;

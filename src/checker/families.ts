@@ -1,0 +1,142 @@
+import type { EventLines } from '../model/application/event-lines/event-lines.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import { judgeLines } from './applications/event-lines/judge-lines.ts';
+import { judgeApplications } from './applications/judge-applications.ts';
+import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
+import { type JudgedClient, judgeClient } from './clients/judge-client.ts';
+import { withAllowedLoss } from './data/allowed-loss.ts';
+import { dataKeptFinding } from './data/data-kept.ts';
+import { withDataSet } from './data/data-set.ts';
+import { lossWindow, stallWindows } from './data/loss-window.ts';
+import { oneOwnerFinding } from './data/one-owner.ts';
+import { withUserKeys } from './data/user-keys.ts';
+import { loadWithoutFault } from './guards/load.ts';
+import type { Analysis } from './load-analysis.ts';
+import { phaseUs } from './phases.ts';
+import { type ClientEvidence, isExisting, type RunIndex } from './run-index.ts';
+import { assertOnlyFindings } from './structure/assert-only.ts';
+import { authFinding } from './structure/auth.ts';
+import { formedFinding } from './structure/formed.ts';
+import { metricsFinding } from './structure/metrics.ts';
+
+/** What the checks can read while the load still runs. */
+interface LiveInput {
+  readonly run: RunIndex;
+  readonly perFault: readonly FaultAccount[];
+  /** The event lines are judged only after the run has ended. */
+  readonly lines?: ReturnType<typeof judgeLines> | null;
+}
+
+/** Adds the results that several families, or a family and the report's figures, share. */
+interface FinalInput extends LiveInput {
+  readonly load: ReturnType<Analysis['check']>;
+  readonly dataFindings: readonly Finding[];
+  readonly clients: readonly JudgedClient[];
+}
+
+type Checks<Input> = (input: Input) => readonly Finding[] | Finding | null;
+
+/** A `live` family is also judged under load, to find the faults that are worth repeating. */
+type CheckFamily = {
+  /** Whether a run that has ended got as far as these checks. */
+  readonly wasReached: (run: RunIndex) => boolean;
+} & (
+  | { readonly live: true; readonly check: Checks<LiveInput> }
+  | { readonly live: false; readonly check: Checks<FinalInput> }
+);
+
+const always = (): boolean => true;
+
+/** Every check belongs to one family. The verdict steps get the findings in this order. */
+const families: Readonly<Record<string, CheckFamily>> = {
+  formed: { live: false, wasReached: always, check: ({ run }) => formedFinding(run) },
+  loadWithoutFault: { live: false, wasReached: always, check: ({ run }) => loadWithoutFault(run) },
+  faults: {
+    live: true,
+    wasReached: always,
+    check: ({ perFault }) => perFault.flatMap(({ findings }) => findings),
+  },
+  assertOnly: {
+    live: false,
+    wasReached: (run) => !hasFaults(run) && wasObserved(run),
+    check: ({ run }) => assertOnlyFindings(run),
+  },
+  data: { live: false, wasReached: hasInjected, check: ({ dataFindings }) => dataFindings },
+  auth: {
+    live: false,
+    wasReached: (run) => hasFaults(run) || isExisting(run),
+    check: ({ run }) => authFinding(run),
+  },
+  metrics: { live: false, wasReached: hasFaults, check: ({ run }) => metricsFinding(run) },
+  clients: {
+    live: false,
+    wasReached: hasInjected,
+    check: ({ clients }) => clients.flatMap(({ finding }) => finding ?? []),
+  },
+  applications: {
+    live: true,
+    wasReached: hasInjected,
+    check: ({ run, perFault, lines }) => judgeApplications({ run, perFault }, lines?.findings),
+  },
+};
+
+/** The findings of a run that has ended, before the verdict steps. */
+export function finalFindings(input: FinalInput): readonly Finding[] {
+  return Object.values(families)
+    .filter(({ wasReached }) => wasReached(input.run))
+    .flatMap(({ check }) => check(input) ?? [])
+    .filter(({ id }) => !input.run.notApplicable.includes(id));
+}
+
+/** The findings of a run that is still under load, before the verdict steps. */
+export function liveFindings(input: LiveInput): readonly Finding[] {
+  return Object.values(families)
+    .filter((family) => family.live)
+    .flatMap(({ check }) => check(input) ?? []);
+}
+
+/** Computes the shared results once, each after those that it depends on. */
+export function finalInput(
+  run: RunIndex,
+  analysis: Analysis,
+  clients: readonly ClientEvidence[],
+  eventLines: EventLines | undefined,
+): FinalInput {
+  const dataKept = hasInjected(run) ? dataKeptFinding(run) : null;
+  const perFault = faultAccounts(run, analysis, dataKept);
+  const ofFaults = perFault.flatMap(({ fault, victims }) =>
+    victims.flatMap((victim) => lossWindow(run, fault, victim) ?? []),
+  );
+  const windows = [...ofFaults, ...stallWindows(run)];
+  const load = analysis.check(windows, dataKept);
+  const dataFindings = dataKept
+    ? [
+        oneOwnerFinding(run),
+        ...load.findings,
+        withAllowedLoss(withDataSet(withUserKeys(dataKept, run), run, windows), run),
+      ]
+    : [];
+  const reference = { run, perFault, windows, dataKept, findings: dataFindings };
+  return {
+    run,
+    perFault,
+    load,
+    dataFindings,
+    clients: clients.map((client) => judgeClient(reference, client)),
+    lines: eventLines && hasInjected(run) ? judgeLines(run, perFault, eventLines) : null,
+  };
+}
+
+function hasFaults(run: RunIndex): boolean {
+  return run.faults.length > 0;
+}
+
+function hasInjected(run: RunIndex): boolean {
+  return run.faults.some(({ injectedUs }) => injectedUs !== null);
+}
+
+function wasObserved(run: RunIndex): boolean {
+  return isExisting(run)
+    ? phaseUs(run.events, 'window', 'begin') !== null
+    : formedFinding(run)?.verdict === 'pass';
+}
