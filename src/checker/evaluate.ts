@@ -110,8 +110,8 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     finalStates: finalStates({ run, perFault }, eventLines),
   });
   // A failure that the evidence supports has a cause, whatever the plan then makes of it.
-  const weighed = after['missing-evidence'];
-  const causes = explained(run, weighed, perFault, analysis.rollbacks);
+  const supported = after['missing-evidence'];
+  const causes = explained(run, supported, perFault, analysis.rollbacks);
   // The sort is stable, so the faults of one check stay in order.
   const all = after['expected-failure']
     .map((finding, index) => forReport(withHeadline(run, { ...causes[index], ...finding })))
@@ -120,7 +120,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const superseded = all.filter(({ decidedBy }) => decidedBy !== undefined);
   const totals = analysis.totals();
   // Without a ledger the totals may show a loss, but not which writes it took.
-  const knowsLosses = load.knowsAllLosses(weighed) && load.lost.length >= totals.lost;
+  const knowsLosses = load.knowsAllLosses(supported) && load.lost.length >= totals.lost;
   const { records, totals: gaps } = survivingGaps(
     run,
     perFault.flatMap(({ victims }) =>
@@ -148,7 +148,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   return {
     findings,
     ...(superseded.length > 0 && { superseded }),
-    warnings: withSettingWarnings(run, findings, warningsOf(run, weighed)),
+    warnings: withSettingWarnings(run, findings, warningsOf(run, supported)),
     ...runVerdict(run, findings, new Set(injected.map(({ id }) => firstAttemptOf(id))).size),
     faults: records.map((record) => ({
       ...record,

@@ -11,7 +11,7 @@ import { lossWindow, stallWindows } from './data/loss-window.ts';
 import { oneOwnerFinding } from './data/one-owner.ts';
 import { withUserKeys } from './data/user-keys.ts';
 import { loadWithoutFault } from './guards/load.ts';
-import type { Analysis } from './load-analysis.ts';
+import type { Analysis, LoadResult } from './load-analysis.ts';
 import { phaseUs } from './phases.ts';
 import { type ClientEvidence, isExisting, type RunIndex } from './run-index.ts';
 import { assertOnlyFindings } from './structure/assert-only.ts';
@@ -29,7 +29,7 @@ interface LiveInput {
 
 /** Adds the results that several families, or a family and the report's figures, share. */
 interface FinalInput extends LiveInput {
-  readonly load: ReturnType<Analysis['check']>;
+  readonly load: LoadResult;
   readonly dataFindings: readonly Finding[];
   readonly clients: readonly JudgedClient[];
 }

@@ -7,8 +7,8 @@ import type { IndexedFault, RunIndex } from './run-index.ts';
 
 export type WorkloadName = 'ledger-counter' | 'http-counter' | 'queue' | 'bullmq';
 
-/** The pure half of a workload: how its history is judged. The live half is workload/driver.ts. */
-export interface Workload {
+/** The pure half of a load: how its history is judged. The live half is workload/driver.ts. */
+export interface LoadChecker {
   readonly name: WorkloadName;
   /** Whether the app logs each operation id in Redis, so that every write can be accounted for. */
   readonly keepsLedger: boolean;
@@ -18,7 +18,7 @@ export interface Workload {
   analyse(run: RunIndex): Analysis;
 }
 
-/** What the faults did to the workload's data. Availability needs no more than this. */
+/** What the faults did to the load's data. Availability needs no more than this. */
 export interface DataEffects {
   /** The faults after which acknowledged data was rolled back. */
   readonly rollbacks: ReadonlySet<IndexedFault>;
@@ -27,7 +27,7 @@ export interface DataEffects {
 }
 
 export interface Analysis extends DataEffects {
-  /** The keys from which the page draws counterexamples; empty for a workload without counters. */
+  /** The keys from which the page draws counterexamples; empty for a load without counters. */
   readonly accounts: readonly KeyAccount[];
   totals(): OperationTotals;
   /** With a queue: what its consumers did in one fault, as far as that was observed. */
@@ -36,11 +36,11 @@ export interface Analysis extends DataEffects {
    * @param windows the periods in which a fault may lose acknowledged writes
    * @param dataKept the finding about the canaries; null when no fault was injected
    */
-  check(windows: readonly LossWindow[], dataKept: Finding | null): WorkloadResult;
+  check(windows: readonly LossWindow[], dataKept: Finding | null): LoadResult;
 }
 
-/** The workload's findings, and the operations behind them so that each can be tied to a fault. */
-export interface WorkloadResult {
+/** The load's findings, and the operations behind them so that each can be tied to a fault. */
+export interface LoadResult {
   readonly findings: readonly Finding[];
   /** The acknowledged operations that are known to be lost, within a loss window or not. */
   readonly lost: readonly OpIndex[];

@@ -9,7 +9,7 @@ import { connectedWorkloads } from '../../rules/workloads/connected.ts';
 import { lostPower } from '../lost-power.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { supportingWorkloads } from './connections/reconnections.ts';
-import { frontsOfProbe } from './probes/fronts.ts';
+import { workloadsServingProbe } from './probes/serving-workloads.ts';
 
 /**
  * Why a probe's outage decides nothing; null when the fault spared its pods and those of every
@@ -26,7 +26,7 @@ export function probeLostPower(
     ...declared.filter(({ names }) => names !== null).map(({ name }) => name),
     ...connectedWorkloads(run.events, fault.id),
   ].filter((name) => !supporting.has(name));
-  const pods = runningPods(fault, [...frontsOfProbe(fault, target), ...users]);
+  const pods = runningPods(fault, [...workloadsServingProbe(fault, target), ...users]);
   return reasonOf(poweredOff(run, fault, pods));
 }
 

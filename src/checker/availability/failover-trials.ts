@@ -4,12 +4,12 @@ import { areTogether } from '../../model/fault-step.ts';
 import type { FailoverTrials } from '../../model/report.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { OpIndex } from '../history.ts';
-import type { WorkloadResult } from '../load-analysis.ts';
+import type { LoadResult } from '../load-analysis.ts';
 import { faultOfOperation, type IndexedFault, type RunIndex } from '../run-index.ts';
 import { longestGaps, outageSpan } from './outage/longest-gaps.ts';
 import { stageSamples } from './stages.ts';
 
-type Attribution = Omit<WorkloadResult, 'findings'>;
+type Attribution = Omit<LoadResult, 'findings'>;
 
 /**
  * For each check, how many failovers of the run put it to the test and how many it failed. The unit

@@ -5,7 +5,10 @@ import type { CountedError, Diagnosis } from '../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Violation } from '../../model/verdict/violation.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
-import { type StandStill, standStillOf } from '../applications/connections/stand-still.ts';
+import {
+  type StalledWorkload,
+  stalledWorkloadOf,
+} from '../applications/connections/stalled-workload.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import {
   type AppDisruption,
@@ -62,7 +65,7 @@ export interface CauseContext extends FixContext {
   readonly killedLoading: KilledWhileLoading | null;
   readonly app: AppDisruption | null;
   /** What the connections of the user's workloads say about this outage. */
-  readonly standStill?: StandStill | null;
+  readonly stalledWorkload?: StalledWorkload | null;
   /** A server rejected a connection because of `maxclients` during the fault's span. */
   readonly atMaxClients: boolean;
   /** A server that the fault did not hit reported `cluster_state:fail`. */
@@ -147,7 +150,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     killed: fault && killedAfterGrace(run, fault),
     killedLoading: fault && killedWhileLoading(run, fault),
     app: fault && appDisruption(run, fault),
-    standStill: account ? standStillOf(run, account, finding) : null,
+    stalledWorkload: account ? stalledWorkloadOf(run, account, finding) : null,
     atMaxClients:
       (fault !== null && reachedMaxClients(run, fault)) || namesMaxClients(finding, diagnosis),
     clusterDown: fault !== null && wasClusterDown(run, fault),

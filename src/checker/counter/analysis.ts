@@ -5,7 +5,7 @@ import { latenciesOf } from '../availability/latencies.ts';
 import { longestOutageMs } from '../availability/outage/longest-gaps.ts';
 import { cacheOf } from '../data/evictions.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
-import type { Analysis, DataEffects, WorkloadResult } from '../load-analysis.ts';
+import type { Analysis, DataEffects, LoadResult } from '../load-analysis.ts';
 import { faultOfOperation, type IndexedFault, type RunIndex } from '../run-index.ts';
 import { accountsOf, type KeyAccount } from './accounting.ts';
 import { type Losses, lossesOf } from './losses.ts';
@@ -26,7 +26,7 @@ export interface CounterRules {
   isExclusive(run: RunIndex, key: string): boolean;
 }
 
-/** The Workload port's analysis for any workload that increments counters. */
+/** The analysis of any load that increments counters. */
 export function analyseCounters(
   run: RunIndex,
   rules: CounterRules,
@@ -74,7 +74,7 @@ export function attributionOf(
   run: RunIndex,
   accounts: readonly KeyAccount[],
   { allowed, forbidden }: Losses,
-): Omit<WorkloadResult, 'findings'> {
+): Omit<LoadResult, 'findings'> {
   const witnesses = (check: CheckId): readonly OpIndex[] => {
     if (check === 'no-duplicates') return accounts.flatMap(({ duplicate }) => duplicate);
     if (check !== 'counter-continuity' && check !== 'linearizable') return [];

@@ -5,7 +5,7 @@ import type { Fix, Place } from '../../model/verdict/fix.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { podUidOf } from '../../topology/state.ts';
 import { supportingWorkloads } from '../applications/connections/reconnections.ts';
-import { frontsOfProbe } from '../applications/probes/fronts.ts';
+import { workloadsServingProbe } from '../applications/probes/serving-workloads.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
 import type { Advice, Variant } from './advice.ts';
@@ -59,7 +59,7 @@ export function fixContext(
       .flatMap(({ workloads }) => workloads)
       .filter(({ workload }) => !supporting.has(workload)),
     probedWorkloads: (run.plan.probes ?? []).flatMap(({ target }) =>
-      fault ? frontsOfProbe(fault, target) : [],
+      fault ? workloadsServingProbe(fault, target) : [],
     ),
   };
 }

@@ -22,12 +22,12 @@ const guards: readonly CheckId[] = ['fault-landed', 'load-sufficient'];
  * Marks each undecided finding that another attempt at the same fault has decided. That attempt must
  * have done the same, with enough evidence, and passed the check for the subjects in doubt. A
  * failure is never marked.
- * @param weighed the findings of the run's own load, which has the guards
+ * @param ofOwnLoad the findings of the run's own load, which has the guards
  */
 export function withRepeats(
   findings: readonly Finding[],
   { run, perFault, hasEnded }: Attempts,
-  weighed: readonly Finding[] = findings,
+  ofOwnLoad: readonly Finding[] = findings,
 ): readonly Finding[] {
   const series = Map.groupBy(perFault, ({ fault }) => firstAttemptOf(fault.id));
   if (series.size === perFault.length) return findings;
@@ -40,7 +40,7 @@ export function withRepeats(
       return (
         passes.length > 0 &&
         isSameTest(own.fault, fault) &&
-        guards.every((id) => passesOf(weighed, fault, { id }).length > 0) &&
+        guards.every((id) => passesOf(ofOwnLoad, fault, { id }).length > 0) &&
         clears('repeat', reasonOf(finding), {
           inDoubt: finding.subjects ?? [],
           passed: passes.flatMap(({ subjects = [] }) => subjects),

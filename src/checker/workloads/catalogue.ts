@@ -1,6 +1,6 @@
 import type { Plan } from '../../model/plan.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
-import type { Workload } from '../load-analysis.ts';
+import type { LoadChecker } from '../load-analysis.ts';
 import { isOwnApp, ofKind, type RunIndex } from '../run-index.ts';
 import { httpCounter, ignoringLedger } from './http-counter/workload.ts';
 import { ledgerDoubt } from './ledger-counter/followed.ts';
@@ -12,14 +12,14 @@ import { bullmq, queue } from './queue/workload.ts';
 export function workloadFor(
   app: { readonly own: boolean },
   { load }: Pick<Plan, 'load'>,
-): Workload {
+): LoadChecker {
   if (load.workload === 'queue') return queue;
   if (load.workload === 'bullmq') return bullmq;
   return app.own ? ledgerCounter : httpCounter;
 }
 
 /** The workload that produced a run's evidence. */
-export function workloadOf(run: RunIndex): Workload {
+export function workloadOf(run: RunIndex): LoadChecker {
   if (run.plan.load.workload === 'pubsub') return pubsubOver(ledgerCounter);
   if (hasJobs(run.plan.load.workload) || ofKind(run.events, 'ledger').length === 0) {
     return workloadFor({ own: isOwnApp(run) }, run.plan);

@@ -7,7 +7,7 @@ export interface PendingFault {
   readonly injectedUs: number;
   /** Only work that began after this moment shows a recovery. */
   readonly sinceUs: number;
-  /** For whatever has no budget of its own (rules/application-budget.ts). */
+  /** This budget applies to whatever has none of its own (rules/application-budget.ts). */
   readonly budgetMs: number;
   /** Added to every budget, a probe's own too, for host stalls and a margin. It may be infinite. */
   readonly graceMs: number;

@@ -10,10 +10,10 @@ import { responsiveSpans } from '../../clients/responsive.ts';
 import { type RunIndex, worldAt } from '../../run-index.ts';
 import { leastJobs, peersOf } from './idle-pods.ts';
 import { type LineEvidence, lineEvidence } from './line-evidence.ts';
-import { type Activity, activitiesOf, progressOf, usualPause } from './stand-stills.ts';
+import { type Activity, activitiesOf, progressOf, usualPause } from './progress-gaps.ts';
 import { findingOf, idleText } from './work-finding.ts';
-import { canEnd, type Watch, type WorkOutcome, workOutcome } from './work-outcome.ts';
-import { wasRemoved, watchesOf, withoutWaitForWorker } from './work-resumes.ts';
+import { canEnd, type FaultWindow, type WorkOutcome, workOutcome } from './work-outcome.ts';
+import { faultWindowsOf, wasRemoved, withoutWaitForWorker } from './work-resumes.ts';
 
 type State = Omit<FinalState, 'subject'>;
 
@@ -28,24 +28,25 @@ export function finalWorkerStates(
   if (!eventLines) return [];
   const responsive = responsiveSpans(run, run);
   const evidence = { ...lineEvidence(run, perFault, eventLines), run: { ...run, responsive } };
-  const watch = wholeWatch(evidence);
-  if (!watch) return [];
-  const pods = [...worldAt(run.events, watch.span.toUs).pods.values()].map(({ pod }) => pod);
+  const faultWindow = wholeWindow(evidence);
+  if (!faultWindow) return [];
+  const pods = [...worldAt(run.events, faultWindow.span.toUs).pods.values()].map(({ pod }) => pod);
   const live = Map.groupBy(pods.filter(isLive), workloadNameOf);
   const activities = activitiesOf(evidence).filter(
     ({ name, progress }) =>
-      (progress.atUs[0] ?? Infinity) < watch.span.fromUs &&
+      (progress.atUs[0] ?? Infinity) < faultWindow.span.fromUs &&
       (live.has(name) || !canEnd(name)) &&
-      !wasRemoved(run, watch.account.fault, name),
+      !wasRemoved(run, faultWindow.account.fault, name),
   );
   const outcomes = activities
-    .flatMap((one) => workOutcome(evidence, one, watch, ({ isOpen }) => isOpen) ?? [])
-    .map((outcome, _, all) => withoutWaitForWorker(evidence, watch, outcome, all));
+    .flatMap((one) => workOutcome(evidence, one, faultWindow, ({ isOpen }) => isOpen) ?? [])
+    .map((outcome, _, all) => withoutWaitForWorker(evidence, faultWindow, outcome, all));
   const states = activities.map((activity): FinalState => {
     const outcome = outcomes.find((one) => one.activity === activity);
-    const state = stateOf(evidence, watch, activity, outcome);
+    const state = stateOf(evidence, faultWindow, activity, outcome);
     const silent =
-      state.state === 'works' && silentPod(evidence, watch, activity, live.get(activity.name));
+      state.state === 'works' &&
+      silentPod(evidence, faultWindow, activity, live.get(activity.name));
     return { subject: { kind: 'worker', name: activity.name }, ...(silent || state) };
   });
   return [...Map.groupBy(states, ({ subject }) => subject.name).values()].flatMap((ofRoles) =>
@@ -58,9 +59,9 @@ function isLive({ terminating, phase }: PodState): boolean {
 }
 
 /** From the first fault to the last read, with the budget of the last fault. */
-function wholeWatch(evidence: LineEvidence): Watch | null {
-  const watches = watchesOf(evidence);
-  const [first, last] = [watches[0], watches.at(-1)];
+function wholeWindow(evidence: LineEvidence): FaultWindow | null {
+  const faultWindows = faultWindowsOf(evidence);
+  const [first, last] = [faultWindows[0], faultWindows.at(-1)];
   if (!first || !last) return null;
   return {
     ...last,
@@ -71,7 +72,7 @@ function wholeWatch(evidence: LineEvidence): Watch | null {
 
 function stateOf(
   evidence: LineEvidence,
-  watch: Watch,
+  faultWindow: FaultWindow,
   { role, progress, usual, waiting }: Activity,
   outcome: WorkOutcome | undefined,
 ): State {
@@ -85,12 +86,12 @@ function stateOf(
       missingEvidence,
       symptoms = [],
       dependsOnHost = [],
-    } = findingOf(evidence, watch, outcome);
+    } = findingOf(evidence, faultWindow, outcome);
     return missingEvidence
       ? unknown(missingEvidence)
       : { state: 'fails', text, symptoms, dependsOnHost };
   }
-  const tail = { fromUs: progress.atUs.at(-1) ?? 0, toUs: watch.span.toUs };
+  const tail = { fromUs: progress.atUs.at(-1) ?? 0, toUs: faultWindow.span.toUs };
   const stillUs = tail.toUs - (waiting(progress.atUs.length, tail).sinceUs ?? tail.toUs);
   if (stillUs > 2 * usual.longestUs + budgetSlackMs * 1000) {
     return unknown(
@@ -103,7 +104,7 @@ function stateOf(
 /** The work of its peers says nothing about a pod that worked before the first fault and stopped. */
 function silentPod(
   evidence: LineEvidence,
-  watch: Watch,
+  faultWindow: FaultWindow,
   activity: Activity,
   live: readonly PodState[] | undefined,
 ): State | null {
@@ -115,14 +116,16 @@ function silentPod(
     const atUs = Float64Array.from(own, (line) => index.lines.atUs[line] ?? 0);
     const [firstUs = 0, lastUs = 0] = [atUs[0], atUs.at(-1)];
     const isReplaced = live?.every(({ name }) => name !== pod);
-    if (firstUs >= watch.span.fromUs || isReplaced) return [];
+    if (firstUs >= faultWindow.span.fromUs || isReplaced) return [];
     const byOthers = peers.reduce((sum, peer) => {
       const times = index.linesOf(peer, progressOf[role]).atUs;
       return sum + times.length - firstFrom(times, lastUs, true);
     }, 0);
-    const allowedUs = watch.allowance.budgetMs * 1000 + 2 * usualPause(run, atUs).longestUs;
-    const hasStopped = watch.span.toUs - lastUs > allowedUs && byOthers >= leastJobs * byPod.size;
-    if ((lastUs > watch.backUs && !hasStopped) || isStandby(evidence, watch, pod)) return [];
+    const allowedUs = faultWindow.allowance.budgetMs * 1000 + 2 * usualPause(run, atUs).longestUs;
+    const hasStopped =
+      faultWindow.span.toUs - lastUs > allowedUs && byOthers >= leastJobs * byPod.size;
+    if ((lastUs > faultWindow.backUs && !hasStopped) || isStandby(evidence, faultWindow, pod))
+      return [];
     return [`${pod} after ${momentText(lastUs)}`];
   });
   if (silent.length === 0) return null;
@@ -131,11 +134,11 @@ function silentPod(
 }
 
 /** Whether another pod has kept this pod's lock since the recovery, so that it rightly does nothing. */
-function isStandby({ index, holds }: LineEvidence, watch: Watch, pod: string): boolean {
+function isStandby({ index, holds }: LineEvidence, faultWindow: FaultWindow, pod: string): boolean {
   const { lines } = index;
   const own = holds.line.findLast((line) => podOf(lines, line) === pod);
   if (own === undefined) return false;
-  const sinceUs = watch.account.recovery.recoveredUs ?? watch.backUs;
+  const sinceUs = faultWindow.account.recovery.recoveredUs ?? faultWindow.backUs;
   const ofLock = [...holds.line.keys()].filter(
     (hold) => lines.id[holds.line[hold] ?? 0] === lines.id[own],
   );

@@ -4,7 +4,7 @@ import type { Risk } from '../../../model/verdict/warning.ts';
 import { firstFrom } from '../../ascending.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { isFlawDuring } from './line-index.ts';
-import type { Watch, WorkOutcome } from './work-outcome.ts';
+import type { FaultWindow, WorkOutcome } from './work-outcome.ts';
 
 /** With fewer jobs than this, a pod may have got none by chance. */
 export const leastJobs = 10;
@@ -22,7 +22,7 @@ export function peersOf({ workersOf }: LineEvidence['jobs'], worker: number): Re
 export function idlePods(
   { index, jobs }: LineEvidence,
   { activity }: WorkOutcome,
-  { span, allowance, account }: Watch,
+  { span, allowance, account }: FaultWindow,
 ): readonly Risk[] {
   if (activity.role !== 'worker') return [];
   const { lines } = index;

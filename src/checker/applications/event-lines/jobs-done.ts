@@ -18,7 +18,7 @@ import {
   sourceText,
   workloadOfLine,
 } from './line-index.ts';
-import { usualPause } from './stand-stills.ts';
+import { usualPause } from './progress-gaps.ts';
 import { printersOf, workerSubjects } from './subjects.ts';
 
 const maxShown = 10;
@@ -35,7 +35,7 @@ interface Undone {
 }
 
 /** Why a job that is not done decides nothing. */
-interface Doubt extends Pick<Finding, 'unanswered' | 'starved' | 'doubt'> {
+interface JobDoubt extends Pick<Finding, 'unanswered' | 'starved' | 'doubt'> {
   readonly text: string;
 }
 
@@ -65,7 +65,7 @@ export function jobsDone(
   };
   const suspectIds = new Set<string | undefined>();
   const unservedProducers = new Set<number>();
-  let doubt: Doubt | null = null;
+  let doubt: JobDoubt | null = null;
   let reusedId: number | null = null;
   for (let id = 0; id < lines.idCount; id++) {
     const line = jobs.enqueuedLine[id] ?? -1;
@@ -211,7 +211,7 @@ function howOf({ index, jobs }: LineEvidence, line: number): How {
   return [...newest].every((newestUs) => newestUs > atUs) ? 'passed-over' : 'waiting';
 }
 
-function doubts(evidence: LineEvidence): (job: Undone) => Doubt | null {
+function doubts(evidence: LineEvidence): (job: Undone) => JobDoubt | null {
   const { run, index, jobs, outages } = evidence;
   const { lines, workloads, endUs } = index;
   const flaws = flawsHiding(index, 'started', 'done');

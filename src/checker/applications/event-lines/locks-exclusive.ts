@@ -28,7 +28,7 @@ interface Overlap {
 }
 
 /** Why an overlap decides nothing. */
-interface Doubt {
+interface OverlapDoubt {
   readonly doubt: 'stall' | 'unobserved';
   readonly text: string;
 }
@@ -45,7 +45,7 @@ export function locksExclusive({
   const sourceOf = (hold: number): number => lines.source[holds.line[hold] ?? 0] ?? 0;
   const flaws = flawsHiding(index, 'acquired', 'released');
   const stalls = stallWindows(run);
-  const doubtAbout = ({ earlier, later }: Overlap): Doubt | undefined => {
+  const doubtAbout = ({ earlier, later }: Overlap): OverlapDoubt | undefined => {
     const pair = [sourceOf(earlier), sourceOf(later)] as const;
     const errorUs = errorBetween(lines, ...pair);
     if (errorUs === null) return { doubt: 'unobserved', text: unmeasured };
@@ -61,7 +61,7 @@ export function locksExclusive({
     return stall && { doubt: 'stall', text: stall.text };
   };
   const shown: Overlap[] = [];
-  const doubted: (Overlap & Doubt)[] = [];
+  const doubted: (Overlap & OverlapDoubt)[] = [];
   const overlapping = new Set<string | undefined>();
   let overlaps = 0;
   let isContradiction = false;

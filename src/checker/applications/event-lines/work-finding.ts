@@ -8,7 +8,7 @@ import { rescuedByRelease } from '../rescued.ts';
 import { idlePods } from './idle-pods.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { sourceText } from './line-index.ts';
-import { lengthUs, type Watch, type WorkOutcome } from './work-outcome.ts';
+import { type FaultWindow, lengthUs, type WorkOutcome } from './work-outcome.ts';
 
 export const idleText: Readonly<Record<LineRole, string>> = {
   worker: 'did no job',
@@ -17,9 +17,13 @@ export const idleText: Readonly<Record<LineRole, string>> = {
 };
 
 /** What `work-resumes` says of one workload in one role and fault. */
-export function findingOf(evidence: LineEvidence, watch: Watch, outcome: WorkOutcome): Finding {
+export function findingOf(
+  evidence: LineEvidence,
+  faultWindow: FaultWindow,
+  outcome: WorkOutcome,
+): Finding {
   const { run } = evidence;
-  const { account, allowance, redis, span } = watch;
+  const { account, allowance, redis, span } = faultWindow;
   const { activity, pause, proven, doubt, unanswered } = outcome;
   const { name, role } = activity;
   const budget = formatMs(allowance.budgetMs);
@@ -74,7 +78,7 @@ export function findingOf(evidence: LineEvidence, watch: Watch, outcome: WorkOut
   return {
     ...finding,
     verdict: 'pass',
-    risks: idlePods(evidence, outcome, watch),
+    risks: idlePods(evidence, outcome, faultWindow),
     ...(isOver && role !== 'producer' && { note: `${still}${waitText(evidence, outcome)}` }),
   };
 }

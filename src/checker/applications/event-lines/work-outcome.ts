@@ -8,11 +8,11 @@ import type { Allowance, RedisOutage } from '../probes/redis-outage.ts';
 import { rescuedByRelease } from '../rescued.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { flawsHiding, isFlawDuring, notReadToTheEnd, workloadOfLine } from './line-index.ts';
-import { type Activity, progressOf, type StandStill, standStills } from './stand-stills.ts';
+import { type Activity, type ProgressGap, progressGaps, progressOf } from './progress-gaps.ts';
 import type { Waiting } from './waiting.ts';
 
 /** One fault as the workloads are judged in it. */
-export interface Watch {
+export interface FaultWindow {
   readonly account: FaultAccount;
   readonly redis: RedisOutage;
   readonly allowance: Allowance;
@@ -22,8 +22,8 @@ export interface Watch {
   readonly backUs: number;
 }
 
-/** A stand-still, from when it counts. */
-export interface Pause extends StandStill {
+/** The part of a gap in progress that counts. */
+export interface Pause extends ProgressGap {
   readonly waiting: Waiting;
 }
 
@@ -51,17 +51,17 @@ const slackUs = budgetSlackMs * 1000;
 export function workOutcome(
   evidence: LineEvidence,
   activity: Activity,
-  watch: Watch,
-  isJudged: (still: StandStill) => boolean = () => true,
+  faultWindow: FaultWindow,
+  isJudged: (still: ProgressGap) => boolean = () => true,
 ): WorkOutcome | null {
-  const { span, backUs, allowance, redis } = watch;
+  const { span, backUs, allowance, redis } = faultWindow;
   const { progress, role, usual, usualBusy, errorUs } = activity;
   const lastUs = progress.atUs[firstFrom(progress.atUs, span.fromUs) - 1];
   if (lastUs === undefined) return null;
   const resumed = (progress.atUs[firstFrom(progress.atUs, backUs, true)] ?? Infinity) <= span.toUs;
-  const pauses = standStills(progress, span, Math.min(slackUs, allowance.budgetMs * 1000))
+  const pauses = progressGaps(progress, span, Math.min(slackUs, allowance.budgetMs * 1000))
     .filter(isJudged)
-    .map((still) => pauseOf(activity, watch, still))
+    .map((still) => pauseOf(activity, faultWindow, still))
     .filter((pause) => !(pause.isOpen && resumed && mayFinish(activity)))
     .sort((a, b) => lengthUs(b) - lengthUs(a));
   const [longest = { ...span, toUs: span.fromUs, next: 0, isOpen: false, waiting: idle }] = pauses;
@@ -90,7 +90,7 @@ export function workOutcome(
       part.toUs - fromUs > budgetUs + marginUs && busyUs > Math.min(slackUs, budgetUs) + marginUs
     );
   };
-  const { recoveredUs } = watch.account.recovery;
+  const { recoveredUs } = faultWindow.account.recovery;
   const late = pauses.filter((pause) => isLate(pause, pause, usualBusy.medianUs));
   const judged = late.map((pause): WorkOutcome => {
     if (pause === stuck) return undecided(pause, 'it already stood still before the fault');
@@ -124,7 +124,7 @@ export function workOutcome(
   if (redis.writableUs === null && !resumed) {
     return undecided(longest, 'Redis itself took no writes at the end', true);
   }
-  if (!resumed && !wasSpared(evidence, activity, watch, longest)) {
+  if (!resumed && !wasSpared(evidence, activity, faultWindow, longest)) {
     return unobserved(longest, 'it was not seen to work again', longest.waiting.sinceUs === null);
   }
   // A pause that is over the budget passes only because no job is known to have waited.
@@ -139,13 +139,13 @@ export function workOutcome(
   if (evidence.index.lines.end === null && span.toUs >= evidence.index.endUs) {
     return unobserved(longest, notReadToTheEnd);
   }
-  const { releaseUs } = watch.account.fault;
+  const { releaseUs } = faultWindow.account.fault;
   for (const pause of pauses) {
     // A release ends no pause in which there was nothing to do yet, and none that is usual.
     if (pause.isOpen || (pause.waiting.sinceUs ?? Infinity) > (releaseUs ?? 0)) continue;
     if (lengthUs(pause) <= usualBusy.longestUs + errorUs) continue;
     const outage = { fromUs: pause.fromUs, recoveredUs: pause.toUs };
-    const rescued = rescuedByRelease(evidence.run, watch.account, outage);
+    const rescued = rescuedByRelease(evidence.run, faultWindow.account, outage);
     if (rescued !== null) return undecided(longest, rescued);
   }
   return { activity, verdict: 'pass', pause: longest, resumed };
@@ -157,7 +157,7 @@ const idle: Waiting = { sinceUs: null };
  * Time in which a worker had nothing to do counts only through the outage of Redis, when nothing
  * could be enqueued either.
  */
-function pauseOf(activity: Activity, { span, backUs }: Watch, still: StandStill): Pause {
+function pauseOf(activity: Activity, { span, backUs }: FaultWindow, still: ProgressGap): Pause {
   const waiting = activity.waiting(still.next, still);
   if (activity.role !== 'worker') return { ...still, waiting };
   const sinceUs = waiting.sinceUs ?? still.toUs;
@@ -194,7 +194,7 @@ function hadFinished({ run }: LineEvidence, activity: Activity, lastUs: number):
 function wasSpared(
   { index, jobs, holds }: LineEvidence,
   { role, workload }: Activity,
-  { backUs, span }: Watch,
+  { backUs, span }: FaultWindow,
   { waiting }: Pause,
 ): boolean {
   if (waiting.sinceUs !== null && span.toUs - waiting.sinceUs > slackUs) return false;

@@ -10,10 +10,10 @@ import { weighed } from '../../guards/evidence-steps.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { allowanceOf } from '../probes/redis-outage.ts';
 import type { LineEvidence } from './line-evidence.ts';
-import { activitiesOf } from './stand-stills.ts';
+import { activitiesOf } from './progress-gaps.ts';
 import { workerSubjects } from './subjects.ts';
 import { busyUs, findingOf } from './work-finding.ts';
-import { lengthUs, type Watch, type WorkOutcome, workOutcome } from './work-outcome.ts';
+import { type FaultWindow, lengthUs, type WorkOutcome, workOutcome } from './work-outcome.ts';
 
 const rank = { fail: 0, inconclusive: 1, pass: 2 } as const;
 
@@ -24,14 +24,14 @@ export function workResumes(evidence: LineEvidence): {
 } {
   const activities = activitiesOf(evidence);
   const run = { ...evidence.run, responsive: responsiveSpans(evidence.run, evidence.run) };
-  const perFault = watchesOf(evidence).map((watch) => {
-    const outcomes = activities.flatMap((one) => workOutcome(evidence, one, watch) ?? []);
+  const perFault = faultWindowsOf(evidence).map((faultWindow) => {
+    const outcomes = activities.flatMap((one) => workOutcome(evidence, one, faultWindow) ?? []);
     const judged = outcomes
-      .filter(({ activity }) => !wasRemoved(run, watch.account.fault, activity.name))
-      .map((outcome) => withoutWaitForWorker(evidence, watch, outcome, outcomes))
-      .map((outcome, _, all) => withoutIdlePass(evidence, watch, outcome, all))
+      .filter(({ activity }) => !wasRemoved(run, faultWindow.account.fault, activity.name))
+      .map((outcome) => withoutWaitForWorker(evidence, faultWindow, outcome, outcomes))
+      .map((outcome, _, all) => withoutIdlePass(evidence, faultWindow, outcome, all))
       .map((outcome) => {
-        const finding = findingOf({ ...evidence, run }, watch, outcome);
+        const finding = findingOf({ ...evidence, run }, faultWindow, outcome);
         const standing = weighed(run, finding);
         return { outcome, finding, verdict: standing.verdict, order: doubtRank(standing) };
       })
@@ -48,12 +48,15 @@ export function workResumes(evidence: LineEvidence): {
       .map(({ outcome }) => outcome.activity);
     const resumed = activities.filter(
       ({ progress: { atUs } }) =>
-        (atUs[firstFrom(atUs, watch.backUs, true)] ?? Infinity) <= watch.span.toUs,
+        (atUs[firstFrom(atUs, faultWindow.backUs, true)] ?? Infinity) <= faultWindow.span.toUs,
     );
     const subjects = workerSubjects((open.length > 0 ? open : resumed).map(({ name }) => name));
     return {
-      findings: combined(evidence, watch, findings).map((finding) => ({ subjects, ...finding })),
-      results: judged.map(({ outcome, verdict }) => resultOf(watch, outcome, verdict)),
+      findings: combined(evidence, faultWindow, findings).map((finding) => ({
+        subjects,
+        ...finding,
+      })),
+      results: judged.map(({ outcome, verdict }) => resultOf(faultWindow, outcome, verdict)),
     };
   });
   return {
@@ -67,7 +70,12 @@ function doubtRank({ starved, unanswered }: Finding): number {
   return unanswered ? 2 : starved ? 1 : 0;
 }
 
-export function watchesOf({ run, perFault, outages, index }: LineEvidence): readonly Watch[] {
+export function faultWindowsOf({
+  run,
+  perFault,
+  outages,
+  index,
+}: LineEvidence): readonly FaultWindow[] {
   return perFault.flatMap((account, at) => {
     const { fault } = account;
     const redis = outages[at];
@@ -97,7 +105,7 @@ export function wasRemoved(run: RunIndex, fault: IndexedFault, name: string): bo
 /** One finding for the fault: that of the worst workload, with a line for each of the others. */
 function combined(
   { index }: LineEvidence,
-  { account, span }: Watch,
+  { account, span }: FaultWindow,
   findings: readonly Finding[],
 ): readonly Finding[] {
   const [worst, ...others] = findings;
@@ -133,7 +141,7 @@ function combined(
  */
 export function withoutWaitForWorker(
   { index, jobs }: LineEvidence,
-  { allowance }: Watch,
+  { allowance }: FaultWindow,
   outcome: WorkOutcome,
   all: readonly WorkOutcome[],
 ): WorkOutcome {
@@ -156,7 +164,7 @@ export function withoutWaitForWorker(
 /** A worker that got no job because its producer stood still may have been stuck just the same. */
 function withoutIdlePass(
   { jobs }: LineEvidence,
-  { allowance }: Watch,
+  { allowance }: FaultWindow,
   outcome: WorkOutcome,
   all: readonly WorkOutcome[],
 ): WorkOutcome {
@@ -175,7 +183,7 @@ function withoutIdlePass(
 }
 
 function resultOf(
-  { account, redis, allowance }: Watch,
+  { account, redis, allowance }: FaultWindow,
   outcome: WorkOutcome,
   verdict: Finding['verdict'],
 ): WorkResult {

@@ -170,7 +170,7 @@ function hasChanged({ baseline: { redirects } }: Measured, one: ProbeTry): boole
 /** Whether a try showed that Redis was away. One that only waited through a stall does not. */
 export function hasNoticed(run: RunIndex, measured: Measured): boolean {
   const { tries, baseline, account, redis } = measured;
-  const untilUs = (redis.calmUs ?? Infinity) + measured.periodMs * 1000;
+  const untilUs = (redis.faultOverUs ?? Infinity) + measured.periodMs * 1000;
   return tries
     .filter(({ startUs, endUs }) => endUs > account.fault.beginUs && startUs <= untilUs)
     .some(

@@ -213,12 +213,12 @@ function measure(
     longest(failed, ({ proven }) => proven) ?? longest(outages, ({ between }) => between);
   if (!worst)
     return { probe, account, pod, because: 'was not tried during the fault', failures: [] };
-  const { calmUs } = redis;
+  const { faultOverUs } = redis;
   const firstUs = failed[0]?.proven?.fromUs ?? fault.beginUs;
   const budgetUs = allowance.budgetMs * 1000;
   const dueUs = Math.max(firstUs, allowance.fromUs) + budgetUs;
   const calm = later.filter(
-    ({ startUs }) => calmUs !== null && startUs >= Math.max(calmUs, allowance.fromUs),
+    ({ startUs }) => faultOverUs !== null && startUs >= Math.max(faultOverUs, allowance.fromUs),
   );
   const lastFailure = later.findLast(isFailure);
   return {

@@ -18,7 +18,7 @@ export interface RedisOutage {
   /** From when on every shard took writes; null when one did not at the end. */
   readonly writableUs: number | null;
   /** From when on the fault explains no failed try; null when that time never came. */
-  readonly calmUs: number | null;
+  readonly faultOverUs: number | null;
   /** From a promotion to the release of a master that stayed silent until then. */
   readonly silent: Span | null;
 }
@@ -72,7 +72,7 @@ export function redisOutageOf(
     spans,
     longestMs: Math.min(longestMs(spans), loadOutageMs(run, fault)),
     writableUs,
-    calmUs: writableUs === null || overUs === null ? null : Math.max(writableUs, overUs),
+    faultOverUs: writableUs === null || overUs === null ? null : Math.max(writableUs, overUs),
     silent: traitsOf(fault.name).ends === 'exit' ? null : away,
   };
 }

@@ -2,10 +2,10 @@ import type { FinalState } from '../../../model/verdict/subject.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { spanAt } from '../../guards/coverage.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
-import { awaitsRestart, coursesOf, isDown, isJob } from './course.ts';
 import { stalledIn, unfinishedText, withoutProof } from './outcomes.ts';
 import { type ScopedWorkload, workloadsInRun } from './scope.ts';
 import { symptomOf } from './survives.ts';
+import { awaitsRestart, isDown, isJob, timelinesOf } from './timeline.ts';
 
 type State = Omit<FinalState, 'subject'>;
 
@@ -21,7 +21,7 @@ export function finalWorkloadStates(
   if (recoveredUs === null) return [];
   const states = new Map<string, State | null>(unrecorded(run).map((name) => [name, unseen]));
   for (const workload of workloadsInRun(run.events, run.plan.setup.existing === true)) {
-    states.set(workload.course.name, stateOf(run, workload, recoveredUs));
+    states.set(workload.timeline.name, stateOf(run, workload, recoveredUs));
   }
   return [...states].flatMap(([name, state]) =>
     state ? { subject: { kind: 'workload', name }, ...state } : [],
@@ -32,14 +32,14 @@ export function finalWorkloadStates(
 function unrecorded({ events }: RunIndex): readonly string[] {
   const names = ofKind(events, 'workloads-watched').flatMap(({ working = [] }) => working);
   if (names.length === 0 || ofKind(events, 'workloads').length === 0) return names;
-  const courses = coursesOf(events, { fromUs: 0, toUs: Infinity });
-  return names.filter((name) => !courses.some((course) => course.name === name));
+  const timelines = timelinesOf(events, { fromUs: 0, toUs: Infinity });
+  return names.filter((name) => !timelines.some((timeline) => timeline.name === name));
 }
 
 function stateOf(run: RunIndex, workload: ScopedWorkload, recoveredUs: number): State | null {
-  const { course } = workload;
-  if (isJob(course)) {
-    const hasEnded = course.job !== null && course.job.state !== 'running';
+  const { timeline } = workload;
+  if (isJob(timeline)) {
+    const hasEnded = timeline.job !== null && timeline.job.state !== 'running';
     return hasEnded ? null : { state: 'unknown', text: unfinishedText };
   }
   const faultId = ofKind(run.events, 'workloads').findLast((one) =>
@@ -49,12 +49,12 @@ function stateOf(run: RunIndex, workload: ScopedWorkload, recoveredUs: number): 
   const last = waits.findLast((one) => one.faultId === faultId);
   if (last === undefined || spanAt(run.coverage?.pods ?? [], last.atUs)) return unseen;
   const waitedForProof = last.working !== undefined;
-  if (isDown(course) && awaitsRestart(course, recoveredUs)) {
+  if (isDown(timeline) && awaitsRestart(timeline, recoveredUs)) {
     const text = 'was still in the back-off of Kubernetes when the run ended; raise --green-within';
     return waitedForProof ? { state: 'unknown', text } : null;
   }
   const healthy = { fromUs: recoveredUs, toUs: run.endUs };
-  const outcome = withoutProof(course, last, healthy);
+  const outcome = withoutProof(timeline, last, healthy);
   if (outcome === null) {
     const isOver = ofKind(run.events, 'phase').some(({ name }) => name === 'drain');
     return waitedForProof && isOver && !last.final
@@ -68,7 +68,7 @@ function stateOf(run: RunIndex, workload: ScopedWorkload, recoveredUs: number): 
     dependsOnHost: stalledIn(healthy),
   });
   if (outcome.verdict === 'fail') return failure('crashing', outcome.text);
-  const downUs = isDown(course) ? (course.down.at(-1)?.fromUs ?? Infinity) : Infinity;
+  const downUs = isDown(timeline) ? (timeline.down.at(-1)?.fromUs ?? Infinity) : Infinity;
   if (waits.some(({ deadlineUs, atUs }) => downUs <= deadlineUs && deadlineUs <= atUs)) {
     return failure('not-ready', 'missed its deadline, and was still down at the end of the run');
   }

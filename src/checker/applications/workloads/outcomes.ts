@@ -8,9 +8,8 @@ import { spanAt } from '../../guards/coverage.ts';
 import { weighed } from '../../guards/evidence-steps.ts';
 import { stalledDuring } from '../../guards/host-stalls.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
+import { type ScopedWorkload, workloadsInFault } from './scope.ts';
 import {
-  type Course,
-  coursesOf,
   crashedAgain,
   exitText,
   isDown,
@@ -18,8 +17,9 @@ import {
   isUnproven,
   missedDeadline,
   serves,
-} from './course.ts';
-import { type ScopedWorkload, workloadsInFault } from './scope.ts';
+  timelinesOf,
+  type WorkloadTimeline,
+} from './timeline.ts';
 
 /** What one workload did in one fault. */
 export interface WorkloadOutcome extends ScopedWorkload, Outcome {}
@@ -58,11 +58,11 @@ export function workloadOutcomes(run: RunIndex, account: FaultAccount): readonly
   const ofRedis = findings.find(({ id }) => id === 'outage-within-budget');
   const outage = ofRedis && weighed(run, ofRedis);
   return scoped.map((workload) => {
-    const { course, exemption } = workload;
+    const { timeline, exemption } = workload;
     if (exemption !== null) return { ...workload, verdict: null, text: exemption };
     if (recoveredUs === null) return { ...workload, verdict: null, text: 'Redis did not recover' };
-    const outcome = outcomeOf(course, { run, account, recoveredUs, waits, outage });
-    return { ...workload, ...afterStalls(run, unlessUnrelated(run, course, outcome)) };
+    const outcome = outcomeOf(timeline, { run, account, recoveredUs, waits, outage });
+    return { ...workload, ...afterStalls(run, unlessUnrelated(run, timeline, outcome)) };
   });
 }
 
@@ -82,14 +82,18 @@ function afterStalls(run: RunIndex, outcome: Outcome): Outcome {
 }
 
 /** A Job may share a Secret with Redis, and fail for a reason of its own. */
-function unlessUnrelated({ events }: RunIndex, course: Course, outcome: Outcome): Outcome {
-  if (outcome.verdict !== 'fail' || !isJob(course)) return outcome;
+function unlessUnrelated(
+  { events }: RunIndex,
+  timeline: WorkloadTimeline,
+  outcome: Outcome,
+): Outcome {
+  if (outcome.verdict !== 'fail' || !isJob(timeline)) return outcome;
   const wasConnected = [
     ...ofKind(events, 'connections-before').flatMap(({ servers }) => servers),
     ...ofKind(events, 'connections-after').map(({ server }) => server),
-  ].some(({ workloads }) => workloads.some(({ workload }) => workload === course.name));
+  ].some(({ workloads }) => workloads.some(({ workload }) => workload === timeline.name));
   const hasError = ofKind(events, 'workload-log').some(
-    ({ pod, lines }) => course.exits.some((exit) => exit.pod === pod) && lines.some(isRedisError),
+    ({ pod, lines }) => timeline.exits.some((exit) => exit.pod === pod) && lines.some(isRedisError),
   );
   if (wasConnected || hasError) return outcome;
   const why =
@@ -101,15 +105,15 @@ function unobserved(text: string): Outcome {
   return { verdict: 'inconclusive', text, doubt: 'unobserved' };
 }
 
-function outcomeOf(course: Course, setting: Setting): Outcome {
+function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
   const { run, account, waits, recoveredUs } = setting;
-  if (course.job?.state === 'failed') return ofFailedJob(course, course.job, setting);
-  if (course.job?.state === 'suspended') return { verdict: null, text: 'it was suspended' };
+  if (timeline.job?.state === 'failed') return ofFailedJob(timeline, timeline.job, setting);
+  if (timeline.job?.state === 'suspended') return { verdict: null, text: 'it was suspended' };
   const unknown = (why: string): Outcome => unobserved(`was not observed: ${why}`);
-  const missed = waits.find((wait) => missedDeadline(course, wait));
+  const missed = waits.find((wait) => missedDeadline(timeline, wait));
   const watched = missed ?? waits.at(-1);
   if (watched === undefined) return unknown('the run ended before it had waited for it');
-  if (isJob(course) && watched.failure !== undefined) return unknown(watched.failure);
+  if (isJob(timeline) && watched.failure !== undefined) return unknown(watched.failure);
   const unlistedUs = [account.fault.beginUs, watched.atUs].find((us) =>
     spanAt(run.coverage?.pods ?? [], us),
   );
@@ -121,39 +125,39 @@ function outcomeOf(course: Course, setting: Setting): Outcome {
     );
     return isStall ? { ...outcome, doubt: 'stall' } : outcome;
   }
-  if (missed) return ofDowntime(course, missed, setting);
-  if (isJob(course)) return ofJob(course, setting);
+  if (missed) return ofDowntime(timeline, missed, setting);
+  if (isJob(timeline)) return ofJob(timeline, setting);
   return (
-    withoutProof(course, watched, { fromUs: recoveredUs, toUs: account.fault.endUs }) ?? {
+    withoutProof(timeline, watched, { fromUs: recoveredUs, toUs: account.fault.endUs }) ?? {
       verdict: 'pass',
-      text: passText(course),
+      text: passText(timeline),
     }
   );
 }
 
 /**
  * What keeps a workload that is no Job from passing; null when it was shown to work.
- * @param healthy from the recovery of Redis to the end of the course
+ * @param healthy from the recovery of Redis to the end of the timeline
  */
 export function withoutProof(
-  course: Course,
+  timeline: WorkloadTimeline,
   { working, atUs }: EventOf<'workloads-watched'>,
   healthy: Span,
 ): Outcome | null {
-  const exit = course.exits.at(-1);
-  const isLooping = crashedAgain(course, healthy.fromUs);
-  if (isDown(course)) {
+  const exit = timeline.exits.at(-1);
+  const isLooping = crashedAgain(timeline, healthy.fromUs);
+  if (isDown(timeline)) {
     if (!exit || !isLooping) return unobserved('was down when the run stopped watching it');
-    const text = `kept crashing after Redis had recovered: ${exitText(exit)}, the last of ${course.exits.length} exits`;
+    const text = `kept crashing after Redis had recovered: ${exitText(exit)}, the last of ${timeline.exits.length} exits`;
     return { verdict: 'fail', text, how: 'crashing', dependsOnHost: stalledIn(healthy) };
   }
   // A release that did not wait for the proof is asked for it only where a restart did not help.
-  if ((working !== undefined || isLooping) && isUnproven(course, Math.max(atUs, healthy.toUs))) {
+  if ((working !== undefined || isLooping) && isUnproven(timeline, Math.max(atUs, healthy.toUs))) {
     return unobserved(
-      `was restarted, and had not clearly outlived its longest crashed run (${formatMs(course.longestCrashedUs / 1000)}) when the run stopped watching it; raise --green-within`,
+      `was restarted, and had not clearly outlived its longest crashed run (${formatMs(timeline.longestCrashedUs / 1000)}) when the run stopped watching it; raise --green-within`,
     );
   }
-  if (working === undefined || working.includes(course.name)) return null;
+  if (working === undefined || working.includes(timeline.name)) return null;
   return unobserved(
     'was not shown to stay ready before the run stopped waiting; if its readiness probe takes minutes to give up, raise --green-within',
   );
@@ -167,10 +171,10 @@ export const unfinishedText =
   'had not finished when the run ended, so it may still fail; raise --green-within or shorten the Job, and make it a Deployment if it never ends';
 
 /** A test suite reports its failures only at its end, which may come after later faults. */
-function ofJob(course: Course, { run, account }: Setting): Outcome {
-  const toEnd = coursesOf(run.events, { fromUs: account.fault.beginUs, toUs: Infinity });
-  const state = toEnd.find(({ name }) => name === course.name)?.job?.state;
-  if (state === 'complete') return { verdict: 'pass', text: passText(course) };
+function ofJob(timeline: WorkloadTimeline, { run, account }: Setting): Outcome {
+  const toEnd = timelinesOf(run.events, { fromUs: account.fault.beginUs, toUs: Infinity });
+  const state = toEnd.find(({ name }) => name === timeline.name)?.job?.state;
+  if (state === 'complete') return { verdict: 'pass', text: passText(timeline) };
   if (state !== 'failed') return unobserved(unfinishedText);
   return {
     verdict: 'inconclusive',
@@ -179,9 +183,13 @@ function ofJob(course: Course, { run, account }: Setting): Outcome {
   };
 }
 
-function ofFailedJob(course: Course, job: NonNullable<Course['job']>, setting: Setting): Outcome {
+function ofFailedJob(
+  timeline: WorkloadTimeline,
+  job: NonNullable<WorkloadTimeline['job']>,
+  setting: Setting,
+): Outcome {
   const { account } = setting;
-  const exit = course.exits.at(-1);
+  const exit = timeline.exits.at(-1);
   const endUs = exit?.atUs ?? job.atUs;
   const after = formatMs((endUs - account.fault.beginUs) / 1000);
   const details = [job.reason, exit && exitText(exit)].filter(Boolean).join(': ');
@@ -195,7 +203,7 @@ function ofFailedJob(course: Course, job: NonNullable<Course['job']>, setting: S
 }
 
 function ofDowntime(
-  course: Course,
+  timeline: WorkloadTimeline,
   watched: EventOf<'workloads-watched'>,
   setting: Setting,
 ): Outcome {
@@ -203,26 +211,26 @@ function ofDowntime(
   const period = { fromUs: recoveredUs, toUs: watched.deadlineUs };
   if (period.toUs <= period.fromUs) return { verdict: null, text: 'Redis recovered too late' };
   const down = `was still down ${formatMs((period.toUs - recoveredUs) / 1000)} after Redis had recovered`;
-  const dependsOnHost = hasErrorReply(setting.run, course, recoveredUs) ? [] : stalledIn(period);
+  const dependsOnHost = hasErrorReply(setting.run, timeline, recoveredUs) ? [] : stalledIn(period);
   const failure = (how: WorkloadSymptom['how'], why: string): Outcome => ({
     verdict: 'fail',
     text: `${down}: ${why}`,
     how,
     dependsOnHost,
   });
-  const exits = course.exits.filter(({ atUs }) => atUs <= watched.atUs);
+  const exits = timeline.exits.filter(({ atUs }) => atUs <= watched.atUs);
   const exit = exits.at(-1);
-  const pods = podsAt(setting.run, course, watched.deadlineUs).filter((pod) => !serves(pod));
+  const pods = podsAt(setting.run, timeline, watched.deadlineUs).filter((pod) => !serves(pod));
   const unready = pods.find(({ containers }) =>
     containers.every(({ state, exitCode }) => state === 'running' || exitCode === 0),
   );
-  if (exit === undefined || (unready && !isJob(course) && exit.atUs < recoveredUs)) {
+  if (exit === undefined || (unready && !isJob(timeline) && exit.atUs < recoveredUs)) {
     return failure('not-ready', `${(unready ?? pods[0])?.name ?? 'a pod'} was not ready`);
   }
   const how = `${exitText(exit)}${exits.length > 1 ? `, the last of ${exits.length} exits` : ''}`;
   if (exit.atUs >= recoveredUs) return failure('crashing', `${how}, when Redis was healthy again`);
   const isFinal =
-    !isJob(course) && pods.length > 0 && pods.every(({ phase }) => phase === 'Failed');
+    !isJob(timeline) && pods.length > 0 && pods.every(({ phase }) => phase === 'Failed');
   const why = isFinal ? 'its restartPolicy is Never' : 'the back-off of Kubernetes was not over';
   const waiting = failure(isFinal ? 'crashing' : 'back-off', `${how}, and ${why}`);
   if (outage !== undefined || isFinal) return unlessRedisWasLate(waiting, setting);
@@ -231,14 +239,22 @@ function ofDowntime(
 }
 
 /** No stall explains an error that Redis answered after it had recovered. */
-function hasErrorReply({ events }: RunIndex, { exits }: Course, recoveredUs: number): boolean {
+function hasErrorReply(
+  { events }: RunIndex,
+  { exits }: WorkloadTimeline,
+  recoveredUs: number,
+): boolean {
   const exit = exits.findLast(({ startedUs }) => startedUs >= recoveredUs);
   return ofKind(events, 'workload-log').some(
     ({ pod, atUs, lines }) => pod === exit?.pod && atUs >= exit.atUs && lines.some(isErrorReply),
   );
 }
 
-function podsAt({ events }: RunIndex, { pods }: Course, atUs: number): Course['pods'] {
+function podsAt(
+  { events }: RunIndex,
+  { pods }: WorkloadTimeline,
+  atUs: number,
+): WorkloadTimeline['pods'] {
   const states = ofKind(events, 'pod');
   return pods.flatMap(
     ({ uid }) => states.findLast((one) => one.pod.uid === uid && one.atUs <= atUs)?.pod ?? [],
@@ -258,9 +274,9 @@ function unlessRedisWasLate(failure: Outcome, { outage }: Setting): Outcome {
   };
 }
 
-function passText(course: Course): string {
-  const { exits, down } = course;
+function passText(timeline: WorkloadTimeline): string {
+  const { exits, down } = timeline;
   const exited = exits.length === 0 ? '' : `exited ${quantity(exits.length, 'time')} and `;
-  if (isJob(course)) return `${exited}completed`;
+  if (isJob(timeline)) return `${exited}completed`;
   return exited || down.length > 0 ? `${exited}was ready again` : 'stayed ready';
 }

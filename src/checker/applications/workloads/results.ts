@@ -2,9 +2,9 @@ import type { WorkloadResult } from '../../../model/application/workload.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { connectionOf } from '../connections/rows.ts';
 import type { ApplicationEvidence } from '../judge-applications.ts';
-import { isJob } from './course.ts';
 import { type WorkloadOutcome, workloadOutcomes } from './outcomes.ts';
 import { severities } from './survives.ts';
+import { isJob } from './timeline.ts';
 
 interface InFault extends WorkloadOutcome {
   readonly faultId: string;
@@ -23,12 +23,14 @@ export function workloadResults(
     const { id: faultId, endUs } = account.fault;
     const finding = findings.find((one) => one.id === 'app-survives' && one.faultId === faultId);
     return workloadOutcomes(run, account).map((outcome): InFault => {
-      const lengths = outcome.course.down.map(({ fromUs, toUs }) => Math.min(toUs, endUs) - fromUs);
+      const lengths = outcome.timeline.down.map(
+        ({ fromUs, toUs }) => Math.min(toUs, endUs) - fromUs,
+      );
       const longestDownMs = Math.round(Math.max(0, ...lengths) / 1000);
       return { ...outcome, ...afterSteps(outcome, finding), faultId, longestDownMs };
     });
   });
-  const byName = Map.groupBy(outcomes, ({ course }) => course.name);
+  const byName = Map.groupBy(outcomes, ({ timeline }) => timeline.name);
   return [...byName]
     .flatMap(([name, all]) => rowOf(name, all, perFault.length > 1) ?? [])
     .map((row) => ({ ...row, ...connectionOf(run, row.name) }))
@@ -52,17 +54,17 @@ function rowOf(name: string, all: readonly InFault[], namesFault: boolean): Work
   const [worst] = all.toSorted(
     (a, b) =>
       severities.indexOf(a.verdict) - severities.indexOf(b.verdict) ||
-      b.course.exits.length - a.course.exits.length ||
+      b.timeline.exits.length - a.timeline.exits.length ||
       b.longestDownMs - a.longestDownMs,
   );
   if (worst === undefined) return null;
-  const job = all.at(-1)?.course.job?.state;
-  const isEventful = worst.course.exits.length > 0 || worst.longestDownMs > 0;
+  const job = all.at(-1)?.timeline.job?.state;
+  const isEventful = worst.timeline.exits.length > 0 || worst.longestDownMs > 0;
   return {
     name,
     verdict: worst.verdict,
     reason: namesFault && isEventful ? `${worst.faultId}: ${worst.text}` : worst.text,
-    exits: all.reduce((sum, { course }) => sum + course.exits.length, 0),
+    exits: all.reduce((sum, { timeline }) => sum + timeline.exits.length, 0),
     notReadyMs: isJob({ name }) ? null : Math.max(...all.map((one) => one.longestDownMs)),
     ...(job && { job }),
   };

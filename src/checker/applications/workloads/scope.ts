@@ -7,10 +7,10 @@ import type { PodState } from '../../../model/kube/pod.ts';
 import { connectedWorkloads } from '../../../rules/workloads/connected.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import { type EventOf, ofKind } from '../../run-index.ts';
-import { type Course, coursesOf, isJob } from './course.ts';
+import { isJob, timelinesOf, type WorkloadTimeline } from './timeline.ts';
 
 export interface ScopedWorkload {
-  readonly course: Course;
+  readonly timeline: WorkloadTimeline;
   readonly declared: DeclaredWorkload | undefined;
   /** Why it is not judged in this fault; null when it is. */
   readonly exemption: string | null;
@@ -43,44 +43,48 @@ export function workloadsInFault(
   const isUpgrade = faults.some(({ name }) => findFault(name).rollsTo === 'to-setup');
 
   const displacementOf = (
-    course: Course,
+    timeline: WorkloadTimeline,
     declared: DeclaredWorkload | undefined,
   ): string | null => {
     if (isUpgrade && declared?.upgraded) return 'the upgrade replaces or removes it';
-    if (course.podsBefore.some(({ uid }) => targets.has(uid))) return 'the fault aimed at it';
-    return course.podsBefore.some(lostNode) ? 'the fault hit its node' : null;
+    if (timeline.podsBefore.some(({ uid }) => targets.has(uid))) return 'the fault aimed at it';
+    return timeline.podsBefore.some(lostNode) ? 'the fault hit its node' : null;
   };
-  const exemptionOf = (course: Course, declared: DeclaredWorkload | undefined): string | null => {
+  const exemptionOf = (
+    timeline: WorkloadTimeline,
+    declared: DeclaredWorkload | undefined,
+  ): string | null => {
     if (isExisting) return 'for information only with --existing';
     if (declared === undefined) return 'it is not in the manifests';
-    if (declared.names === null && !connected.has(course.name)) {
+    if (declared.names === null && !connected.has(timeline.name)) {
       return 'it was not seen connected to this Redis, and names neither its Service nor its Secret';
     }
-    const displacement = displacementOf(course, declared);
+    const displacement = displacementOf(timeline, declared);
     if (displacement !== null) return displacement;
-    if (course.servingBefore === 0) {
-      return `it was not ${isJob(course) ? 'running' : 'ready'} at the fault`;
+    if (timeline.servingBefore === 0) {
+      return `it was not ${isJob(timeline) ? 'running' : 'ready'} at the fault`;
     }
     const hasCrashed =
-      course.exitBefore !== null && course.exitBefore.atUs >= calmSinceUs(events, course, fromUs);
+      timeline.exitBefore !== null &&
+      timeline.exitBefore.atUs >= calmSinceUs(events, timeline, fromUs);
     return hasCrashed ? 'it was already exiting before the fault' : null;
   };
 
-  return coursesOf(events, { fromUs, toUs: untilUs }).flatMap((course) => {
-    const cronJob = course.job?.cronJob;
-    const name = cronJob === undefined ? course.name : `CronJob/${cronJob}`;
+  return timelinesOf(events, { fromUs, toUs: untilUs }).flatMap((timeline) => {
+    const cronJob = timeline.job?.cronJob;
+    const name = cronJob === undefined ? timeline.name : `CronJob/${cronJob}`;
     const declared = recorded.workloads.find((one) => one.name === name);
-    const isListed = isExisting ? connected.has(course.name) : !declared?.supportsRedis;
+    const isListed = isExisting ? connected.has(timeline.name) : !declared?.supportsRedis;
     // A CronJob makes many Jobs that no fault concerns.
-    if (!isListed || (cronJob !== undefined && course.servingBefore === 0)) return [];
-    if (declared === undefined && !isExisting && !connected.has(course.name)) return [];
-    const isDisplaced = displacementOf(course, declared) !== null;
-    return { course, declared, exemption: exemptionOf(course, declared), isDisplaced };
+    if (!isListed || (cronJob !== undefined && timeline.servingBefore === 0)) return [];
+    if (declared === undefined && !isExisting && !connected.has(timeline.name)) return [];
+    const isDisplaced = displacementOf(timeline, declared) !== null;
+    return { timeline, declared, exemption: exemptionOf(timeline, declared), isDisplaced };
   });
 }
 
 /**
- * The workloads that must work at the end of the run. Each course reaches from the first fault that
+ * The workloads that must work at the end of the run. Each timeline reaches from the first fault that
  * judged the workload to the last event, so what one fault broke is not the next one's baseline.
  */
 export function workloadsInRun(
@@ -93,21 +97,25 @@ export function workloadsInRun(
     const untilUs = recorded[at + 1]?.atUs ?? Infinity;
     const toEnd = workloadsInFault(events, { faultId, untilUs: Infinity, isExisting });
     for (const workload of workloadsInFault(events, { faultId, untilUs, isExisting })) {
-      const { name } = workload.course;
+      const { name } = workload.timeline;
       if (workload.isDisplaced) found.delete(name);
       if (workload.exemption !== null || found.has(name)) continue;
-      const { course } = toEnd.find((one) => one.course.name === name) ?? workload;
-      found.set(name, { ...workload, course });
+      const { timeline } = toEnd.find((one) => one.timeline.name === name) ?? workload;
+      found.set(name, { ...workload, timeline });
     }
   }
   return [...found.values()];
 }
 
 /** Since when Redis has served undisturbed, so that an exit is the workload's own trouble. */
-function calmSinceUs(events: readonly RunEvent[], course: Course, faultUs: number): number {
+function calmSinceUs(
+  events: readonly RunEvent[],
+  timeline: WorkloadTimeline,
+  faultUs: number,
+): number {
   const earlier = ofKind(events, 'workloads-watched').filter(({ atUs }) => atUs < faultUs);
   const last = earlier.at(-1);
-  const watched = last?.working?.includes(course.name)
+  const watched = last?.working?.includes(timeline.name)
     ? last
     : earlier.find(({ faultId }) => faultId === last?.faultId);
   const load = ofKind(events, 'phase').find(({ name }) => name === 'load-before');

@@ -5,8 +5,8 @@ import type { FaultAccount } from '../../availability/fault-account.ts';
 import { appDisruption } from '../../availability/terminations.ts';
 import { shortened } from '../../evidence.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
-import { exitText } from './course.ts';
 import { type WorkloadOutcome, workloadOutcomes } from './outcomes.ts';
+import { exitText } from './timeline.ts';
 
 /** `app-survives`, once for each fault in which a workload is judged. */
 export function survivesFindings({
@@ -27,10 +27,10 @@ function findingOf(run: RunIndex, account: FaultAccount): Finding | null {
     .toSorted((a, b) => severities.indexOf(a.verdict) - severities.indexOf(b.verdict));
   const [worst] = judged;
   if (!worst?.verdict) return null;
-  const line = ({ course, text }: WorkloadOutcome): string => `${course.name} ${text}`;
+  const line = ({ timeline, text }: WorkloadOutcome): string => `${timeline.name} ${text}`;
   const failed = judged.filter(({ verdict }) => verdict === 'fail');
   const [first = '', ...others] = judged.map(line);
-  const likewise = failed.slice(1).map(({ course }) => course.name);
+  const likewise = failed.slice(1).map(({ timeline }) => timeline.name);
   const observed =
     worst.verdict === 'pass' && others.length > 0
       ? `${judged.length} workloads survived`
@@ -48,9 +48,9 @@ function findingOf(run: RunIndex, account: FaultAccount): Finding | null {
     faultId: account.fault.id,
     symptoms: failed.flatMap(symptomOf),
     risks: restartRisks(run, account, judged),
-    subjects: (open.length > 0 ? open : judged).map(({ course }) => ({
+    subjects: (open.length > 0 ? open : judged).map(({ timeline }) => ({
       kind: 'workload',
-      name: course.name,
+      name: timeline.name,
     })),
     ...(worst.verdict === 'inconclusive' && { doubt }),
     ...(worst.verdict === 'inconclusive' && doubt === 'stall' && { starved: true }),
@@ -58,21 +58,21 @@ function findingOf(run: RunIndex, account: FaultAccount): Finding | null {
 }
 
 export function symptomOf({
-  course,
+  timeline,
   declared,
   how,
-}: Pick<WorkloadOutcome, 'course' | 'declared' | 'how'>): readonly WorkloadSymptom[] {
+}: Pick<WorkloadOutcome, 'timeline' | 'declared' | 'how'>): readonly WorkloadSymptom[] {
   if (how === undefined) return [];
   const place = declared?.place;
-  return [{ kind: 'workload-down', how, workload: course.name, ...(place && { place }) }];
+  return [{ kind: 'workload-down', how, workload: timeline.name, ...(place && { place }) }];
 }
 
 function lastLines(
   { events }: RunIndex,
   { fault }: FaultAccount,
-  { course, verdict }: WorkloadOutcome,
+  { timeline, verdict }: WorkloadOutcome,
 ): readonly string[] {
-  const exit = course.exits.at(-1);
+  const exit = timeline.exits.at(-1);
   const log = ofKind(events, 'workload-log').findLast(
     ({ faultId, pod, container }) =>
       faultId === fault.id && pod === exit?.pod && container === exit.container,
@@ -85,13 +85,13 @@ function restartRisks(
   { fault }: FaultAccount,
   outcomes: readonly WorkloadOutcome[],
 ): readonly Risk[] {
-  return outcomes.flatMap(({ course, verdict }): readonly Risk[] => {
-    const exit = course.exits.at(-1);
+  return outcomes.flatMap(({ timeline, verdict }): readonly Risk[] => {
+    const exit = timeline.exits.at(-1);
     if (verdict !== 'pass' || exit === undefined) return [];
     // The app under load has a warning of its own.
     const app = appDisruption(run, fault);
-    if (app?.kind === 'restarted' && course.exits.some(({ pod }) => pod === app.pod)) return [];
-    const message = `${course.name} had to be restarted after a fault: ${exitText(exit)}. Kubernetes waits longer before each restart, so a longer outage may stop it for minutes`;
+    if (app?.kind === 'restarted' && timeline.exits.some(({ pod }) => pod === app.pod)) return [];
+    const message = `${timeline.name} had to be restarted after a fault: ${exitText(exit)}. Kubernetes waits longer before each restart, so a longer outage may stop it for minutes`;
     return [{ id: 'workload-restarted', message }];
   });
 }

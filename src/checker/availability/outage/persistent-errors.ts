@@ -95,12 +95,12 @@ export function withPersistentErrors(
 }
 
 /** Errors that last through this much time without a stall do not come from an earlier one, µs. */
-const calmUs = 5_000_000;
+const leastCalmUs = 5_000_000;
 
 function isCalm(run: RunIndex, period: Span): boolean {
   const { fromUs, toUs } = period;
   return (
-    toUs - fromUs >= calmUs &&
+    toUs - fromUs >= leastCalmUs &&
     stalledMs(run, fromUs, toUs) === 0 &&
     !isUnderCpuPressure(run, period)
   );

@@ -1,6 +1,6 @@
 import type { Diagnosis } from '../../../model/verdict/diagnosis.ts';
 import type { CheckId, Finding } from '../../../model/verdict/finding.ts';
-import { frontsOfProbe } from '../../applications/probes/fronts.ts';
+import { workloadsServingProbe } from '../../applications/probes/serving-workloads.ts';
 import type { RunIndex } from '../../run-index.ts';
 import type { CauseContext } from '../context.ts';
 
@@ -20,14 +20,18 @@ const applicationChecks: readonly CheckId[] = [
 export function diagnosisFor(
   { plan }: Pick<RunIndex, 'plan'>,
   finding: Finding,
-  { diagnosis, fault, standStill }: Pick<CauseContext, 'diagnosis' | 'fault' | 'standStill'>,
+  {
+    diagnosis,
+    fault,
+    stalledWorkload,
+  }: Pick<CauseContext, 'diagnosis' | 'fault' | 'stalledWorkload'>,
 ): Diagnosis {
   if (!applicationChecks.includes(finding.id)) return diagnosis;
   const target = plan.probes?.find(({ name }) => name === finding.probe)?.target;
   const subjects = [
     ...(finding.symptoms ?? []).flatMap((one) => ('workload' in one && one.workload) || []),
-    ...(target && fault ? frontsOfProbe(fault, target) : []),
-    ...(standStill?.workload ? [standStill.workload] : []),
+    ...(target && fault ? workloadsServingProbe(fault, target) : []),
+    ...(stalledWorkload?.workload ? [stalledWorkload.workload] : []),
   ].map((name) => name.slice(name.indexOf('/') + 1));
   const exits = diagnosis.exits.filter(
     ({ part, workload, runsAgain }) =>

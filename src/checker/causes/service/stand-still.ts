@@ -24,17 +24,17 @@ function nextStep({ libraryUsers = [], probedWorkloads = [], findings }: CauseCo
 }
 
 /** For an app that already asks the Sentinels, in place of the advice to do so. */
-export function withDiscovery({ standStill }: CauseContext): Advice | null {
-  return standStill?.asksSentinels
+export function withDiscovery({ stalledWorkload }: CauseContext): Advice | null {
+  return stalledWorkload?.asksSentinels
     ? { ...timeoutAdvice("the app's client", 'it already asks the Sentinels'), at: inApp }
     : null;
 }
 
 /** A sentence for a cause that names no workload, where several may have stood still. */
 export function undecidedText(context: CauseContext): string {
-  const { standStill } = context;
-  return standStill?.where === 'undecided'
-    ? `. The connections do not single out a workload (${standStill.text}); ${nextStep(context)}`
+  const { stalledWorkload } = context;
+  return stalledWorkload?.where === 'undecided'
+    ? `. The connections do not single out a workload (${stalledWorkload.text}); ${nextStep(context)}`
     : '';
 }
 
@@ -46,18 +46,18 @@ export const standStillCauses = [
     evidence:
       'Redis was writable in time, and one workload alone had not reached the new master while the outage lasted',
     explanation: 'One workload was not connected to the new master while the outage lasted',
-    matches: (_, { standStill, check }) =>
+    matches: (_, { stalledWorkload, check }) =>
       // The causes of the app's own outage say more about the workload in front.
-      (standStill?.where === 'behind' ||
-        (standStill?.where === 'front' && check === 'probe-recovers')) &&
-      `It is ${standStill.workload} (${standStill.text})`,
+      (stalledWorkload?.where === 'behind' ||
+        (stalledWorkload?.where === 'front' && check === 'probe-recovers')) &&
+      `It is ${stalledWorkload.workload} (${stalledWorkload.text})`,
     fix: {
       ...timeoutAdvice("that workload's Redis client", checkDiscovery),
       at: ['other-workload'],
     },
-    narrow: ({ standStill }, fix) => {
-      if (!standStill?.workload) return null;
-      const { workload, asksSentinels } = standStill;
+    narrow: ({ stalledWorkload }, fix) => {
+      if (!stalledWorkload?.workload) return null;
+      const { workload, asksSentinels } = stalledWorkload;
       const summary = asksSentinels
         ? `${workload} already asks the Sentinels. ${timeoutAdvice('its Redis client').summary}`
         : timeoutAdvice(`the Redis client of ${workload}`, checkDiscovery).summary;
@@ -71,12 +71,12 @@ export const standStillCauses = [
       'Redis was writable in time, a workload other than the app used the old master, and the connections single out none',
     explanation:
       'Redis was writable in time, but the connections do not show whether the app or another workload stood still',
-    matches: (_, { standStill, frequentErrors }) => {
-      if (standStill?.where !== 'undecided') return false;
+    matches: (_, { stalledWorkload, frequentErrors }) => {
+      if (stalledWorkload?.where !== 'undecided') return false;
       const errors = frequentErrors.map(({ name }) => name).join(' and ');
       return errors === ''
-        ? standStill.text
-        : `${standStill.text}; the servers often answered ${errors}`;
+        ? stalledWorkload.text
+        : `${stalledWorkload.text}; the servers often answered ${errors}`;
     },
     fix: { summary: `Run again: ${whatDecides}`, snippet: null, at: [] },
     narrow: (context, fix) => {

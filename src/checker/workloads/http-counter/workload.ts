@@ -5,7 +5,7 @@ import { analyseCounters, type CounterRules } from '../../counter/analysis.ts';
 import { duplicatesResult } from '../../counter/anomaly.ts';
 import { openLedgers } from '../../counter/ledgers.ts';
 import { allowsAnyLoss } from '../../data/allowed-loss.ts';
-import type { Workload } from '../../load-analysis.ts';
+import type { LoadChecker } from '../../load-analysis.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { storageOf } from '../../structure/storage.ts';
 import { boundsProblems } from './bounds.ts';
@@ -30,7 +30,7 @@ export const boundsRules: CounterRules = {
 };
 
 /** The best-effort counter: a user's page shows a number, and the checks can only use bounds. */
-export const httpCounter: Workload = {
+export const httpCounter: LoadChecker = {
   name: 'http-counter',
   keepsLedger: false,
   mayBeShared: (run, key) => (externalRequestBound(run, key)?.max ?? 0) > 0,
@@ -38,7 +38,7 @@ export const httpCounter: Workload = {
 };
 
 /** The same for an app whose ledger cannot be trusted, for this reason. */
-export function ignoringLedger(doubt: string): Workload {
+export function ignoringLedger(doubt: string): LoadChecker {
   const line = `judged by bounds, without the app's ledger: ${doubt}`;
   const rules: CounterRules = {
     ...boundsRules,

@@ -10,7 +10,7 @@ import {
 import type { Losses } from '../../counter/losses.ts';
 import { checkCounter } from '../../counter/model/linearizable.ts';
 import { describe } from '../../history.ts';
-import type { Workload } from '../../load-analysis.ts';
+import type { LoadChecker } from '../../load-analysis.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { mostSevere } from '../../structure/storage.ts';
 import { continuityFinding, ledgerGaps, lostSymptom, unreadLedgers } from './continuity.ts';
@@ -26,7 +26,7 @@ export const ledgerRules: CounterRules = {
 };
 
 /** The exact counter: the app appends each operation's id to a ledger with the increment. */
-export const ledgerCounter: Workload = {
+export const ledgerCounter: LoadChecker = {
   name: 'ledger-counter',
   keepsLedger: true,
   mayBeShared: () => false,

@@ -11,14 +11,14 @@ import { applies } from '../../expectations.ts';
 import { clockSlackUs, isUnreported } from '../../generators.ts';
 import { withGeneratorStalls } from '../../guards/generator-stalls.ts';
 import { isAcknowledged } from '../../history.ts';
-import type { Workload } from '../../load-analysis.ts';
+import type { LoadChecker } from '../../load-analysis.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../run-index.ts';
 
 /**
  * Pub/sub on top of a counter: the app publishes each operation's id with its increment, and
  * acknowledges it once its subscriber has heard it. The counter's checks apply unchanged.
  */
-export function pubsubOver(counter: Workload): Workload {
+export function pubsubOver(counter: LoadChecker): LoadChecker {
   return {
     ...counter,
     analyse(run) {

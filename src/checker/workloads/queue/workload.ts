@@ -6,14 +6,14 @@ import { longestOutageMs } from '../../availability/outage/longest-gaps.ts';
 import { accountsOf } from '../../counter/accounting.ts';
 import { effectsOf } from '../../counter/analysis.ts';
 import { withGeneratorStalls } from '../../guards/generator-stalls.ts';
-import type { Analysis, Workload } from '../../load-analysis.ts';
+import type { Analysis, LoadChecker } from '../../load-analysis.ts';
 import { faultOfOperation, type RunIndex } from '../../run-index.ts';
 import { type Deliveries, deliveriesOf } from './deliveries.ts';
 import { jobLosses, processedFinding, type Queue, queueOf } from './processed.ts';
 import { decidingPause, pausesOf, resumeFinding } from './resume.ts';
 
 /** Jobs on Redis Streams. A stream has an entry for each job, so it is its own ledger. */
-export const queue: Workload = {
+export const queue: LoadChecker = {
   name: 'queue',
   keepsLedger: true,
   mayBeShared: () => false,
@@ -21,7 +21,7 @@ export const queue: Workload = {
 };
 
 /** BullMQ's stream of events is the ledger. */
-export const bullmq: Workload = {
+export const bullmq: LoadChecker = {
   ...queue,
   name: 'bullmq',
   analyse: (run) => analyse(run, { note: tunedBullmq }),

@@ -34,7 +34,7 @@ export class LogFollower {
   readonly #context: FollowContext;
   readonly #sink: LineSink;
   readonly #followed = new Map<string, Followed>();
-  /** Those of which the pod is not gone. */
+  /** The followed containers whose pod still exists. */
   readonly #present = new Set<Followed>();
 
   constructor(context: FollowContext, sink: LineSink) {

@@ -16,7 +16,7 @@ export interface StoreContext extends Pick<RunContext, 'redact' | 'onWriteFailur
   readonly folder: Pick<RunContext['folder'], 'path'>;
 }
 
-/** Of one kind and workload; the others become one. */
+/** At most this many flaws are stored per kind and workload; further ones are merged. */
 const maxFlaws = 10;
 
 /** Writes the file of event lines, without secrets. The first line or flaw creates it. */

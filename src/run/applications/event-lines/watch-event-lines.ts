@@ -26,7 +26,7 @@ const tickMs = 100;
 const firstJobMs = 30_000;
 /** How long a run waits for logs in which it has seen no event line. */
 const lookMs = 2000;
-/** For the last jobs, where no budget is given or predicted. */
+/** The last jobs get this long where no budget is given or predicted. */
 const defaultBudgetMs = 10_000;
 /** How long the last read is repeated while it fails. */
 const lastReadMs = 5000;

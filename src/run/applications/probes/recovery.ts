@@ -9,9 +9,9 @@ type Tried = Pick<TryLoop, 'tries' | 'triesByPod'>;
 /** One success proves little: only some of an app's connections may be stuck. */
 const steadyTries = 3;
 const triesAfterRelapse = 5;
-/** Of a slow probe, two successes in a row are enough when they took this long. */
+/** A slow probe needs only two successes in a row if they took this long. */
 const steadyUs = 10_000_000;
-/** For finding a pod and killing a command. */
+/** Finding a pod and killing a command may take this long. */
 const marginUs = 3_000_000;
 
 const isOk = ({ outcome }: ProbeTry): boolean => outcome === 'ok';

@@ -53,7 +53,7 @@ export type LoopContext = Pick<RunContext, 'clock' | 'signal' | 'redact'> & {
 
 const batchUs = 1_000_000;
 const maxOutputLength = 400;
-/** Of tries in a row with one outcome, so many have a detail of their own. */
+/** At most this many consecutive tries with the same outcome keep their own detail. */
 const maxDetails = 20;
 const maxLocationLength = 200;
 

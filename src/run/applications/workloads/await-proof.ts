@@ -1,11 +1,11 @@
 /** The rule by which the run stops waiting for the user's workloads. */
 import {
-  type Course,
   isDown,
   isJob,
   isUnproven,
   missedDeadline,
-} from '../../../checker/applications/workloads/course.ts';
+  type WorkloadTimeline,
+} from '../../../checker/applications/workloads/timeline.ts';
 import { readinessProvenMs } from '../../../rules/liveness.ts';
 import type { RunContext } from '../../context.ts';
 import { stallExtension } from '../../watch/stall-aware-wait.ts';
@@ -25,7 +25,7 @@ interface Wait {
   readonly jobsMs?: number;
   /** Brings the evidence up to date, and returns why the Jobs could not be listed. */
   readonly look: () => Promise<string | null>;
-  readonly courses: () => readonly Course[];
+  readonly timelines: () => readonly WorkloadTimeline[];
   /** The workloads that have had their time already. */
   readonly overdue: ReadonlySet<string>;
 }
@@ -36,7 +36,10 @@ const requestTimeoutMs = 5000;
 const maxProofUs = 300_000_000;
 
 /** Waits until each workload was shown to work or has missed its deadline, and returns the latter. */
-export async function awaitProof(context: WorkloadContext, wait: Wait): Promise<readonly Course[]> {
+export async function awaitProof(
+  context: WorkloadContext,
+  wait: Wait,
+): Promise<readonly WorkloadTimeline[]> {
   const { recorder, clock, signal, progress } = context;
   const { faultId, recoveredUs, waitMs, jobsMs, overdue } = wait;
   const startUs = recorder.nowUs();
@@ -44,24 +47,24 @@ export async function awaitProof(context: WorkloadContext, wait: Wait): Promise<
   let deadlineUs = startUs + waitMs * 1000;
   for (;;) {
     const failure = await wait.look();
-    const isProbed = wait.courses().every(isJob)
+    const isProbed = wait.timelines().every(isJob)
       ? () => false
       : await readinessProof(context, recoveredUs ?? startUs, startUs, stalledMs());
     const atUs = recorder.nowUs();
     if (atUs - deadlineUs < everyMs * 2000) deadlineUs = startUs + (waitMs + stalledMs()) * 1000;
-    const works = (course: Course): boolean =>
-      !isDown(course) && !isUnproven(course, atUs) && (isJob(course) || isProbed(course));
-    const courses = wait.courses();
-    const missed = courses.filter((course) => missedDeadline(course, { deadlineUs, atUs }));
-    const awaited = courses.filter((course) => {
-      if (course.job !== null && course.job.state !== 'running') return false;
-      if (missed.includes(course) || overdue.has(course.name)) return false;
-      if (isDown(course)) return atUs < deadlineUs;
-      if (!works(course)) return atUs < deadlineUs + maxProofUs;
-      return isJob(course) && atUs < startUs + (jobsMs ?? 0) * 1000;
+    const works = (timeline: WorkloadTimeline): boolean =>
+      !isDown(timeline) && !isUnproven(timeline, atUs) && (isJob(timeline) || isProbed(timeline));
+    const timelines = wait.timelines();
+    const missed = timelines.filter((timeline) => missedDeadline(timeline, { deadlineUs, atUs }));
+    const awaited = timelines.filter((timeline) => {
+      if (timeline.job !== null && timeline.job.state !== 'running') return false;
+      if (missed.includes(timeline) || overdue.has(timeline.name)) return false;
+      if (isDown(timeline)) return atUs < deadlineUs;
+      if (!works(timeline)) return atUs < deadlineUs + maxProofUs;
+      return isJob(timeline) && atUs < startUs + (jobsMs ?? 0) * 1000;
     });
     if (awaited.length === 0 || recoveredUs === null) {
-      const working = namesOf(courses.filter(works));
+      const working = namesOf(timelines.filter(works));
       recorder.record({
         kind: 'workloads-watched',
         faultId,
@@ -77,8 +80,8 @@ export async function awaitProof(context: WorkloadContext, wait: Wait): Promise<
   }
 }
 
-function namesOf(courses: readonly Course[]): readonly string[] {
-  return [...new Set(courses.map(({ name }) => name))];
+function namesOf(timelines: readonly WorkloadTimeline[]): readonly string[] {
+  return [...new Set(timelines.map(({ name }) => name))];
 }
 
 /** Tells whether the readiness probes of a workload's ready pods have passed since the recovery. */
@@ -87,7 +90,7 @@ async function readinessProof(
   recoveredUs: number,
   startUs: number,
   stalledMs: number,
-): Promise<(course: Course) => boolean> {
+): Promise<(timeline: WorkloadTimeline) => boolean> {
   const askedMs = clock.wallMs();
   const zeroMs = askedMs - recorder.nowUs() / 1000;
   const list = (kind: 'Pod' | 'Event') =>
@@ -106,7 +109,7 @@ async function readinessProof(
     // A kubelet that stalled has reported no failures meanwhile.
     return askedMs - stalledMs >= provenMs;
   };
-  return (course) => course.pods.every(({ ready, uid }) => !ready || isProven(uid));
+  return (timeline) => timeline.pods.every(({ ready, uid }) => !ready || isProven(uid));
 }
 
 export function withTimeout(signal: AbortSignal): AbortSignal {

@@ -1,9 +1,9 @@
-import { awaitsRestart, type Exit } from '../../../checker/applications/workloads/course.ts';
 import {
   type ScopedWorkload,
   workloadsInFault,
   workloadsInRun,
 } from '../../../checker/applications/workloads/scope.ts';
+import { awaitsRestart, type Exit } from '../../../checker/applications/workloads/timeline.ts';
 import { describeError } from '../../../model/errors.ts';
 import { exitLines, withoutColours } from '../../../rules/log-lines.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
@@ -70,7 +70,7 @@ export function followWorkloads(
   const look = async (): Promise<string | null> => {
     const failure = await pollJobs();
     const id = faultId;
-    const exits = judged().flatMap(({ course }) => course.exits.slice(-1));
+    const exits = judged().flatMap(({ timeline }) => timeline.exits.slice(-1));
     for (const exit of exits) {
       const key = `${exit.pod}/${exit.container} ${exit.atUs}`;
       if (id === null || logged.has(key)) continue;
@@ -109,12 +109,12 @@ export function followWorkloads(
         waitMs,
         look,
         overdue,
-        courses: () => judged().map(({ course }) => course),
+        timelines: () => judged().map(({ timeline }) => timeline),
         ...(isLastWait && { jobsMs: fault.deadlineMs }),
       },
     );
-    for (const course of missed) {
-      if (!awaitsRestart(course, recoveredUs ?? 0)) overdue.add(course.name);
+    for (const timeline of missed) {
+      if (!awaitsRestart(timeline, recoveredUs ?? 0)) overdue.add(timeline.name);
     }
   };
 

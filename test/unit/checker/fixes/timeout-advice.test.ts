@@ -28,7 +28,11 @@ describe('advice on timeouts', () => {
 });
 
 it('advises a probe only for a workload that has none', () => {
-  const known = { standStill: { where: 'undecided' }, findings: [], libraryUsers: [chat, mail] };
+  const known = {
+    stalledWorkload: { where: 'undecided' },
+    findings: [],
+    libraryUsers: [chat, mail],
+  };
   const text = (...probedWorkloads: string[]) =>
     undecidedText({ ...known, probedWorkloads } as unknown as CauseContext);
   expect(text(chat.workload)).toContain('a --probe or event lines for Deployment/mail would');

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { coursesOf } from '../../../../src/checker/applications/workloads/course.ts';
+import { timelinesOf } from '../../../../src/checker/applications/workloads/timeline.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Clock } from '../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
@@ -113,7 +113,7 @@ test('beside an existing set-up, only the pods that are connected to it are reco
   );
   expect(JSON.stringify(events)).not.toContain('unrelated');
   expect(after.at(-1)?.server.workloads).toMatchObject([{ workload: 'Pod/worker' }]);
-  expect(coursesOf(events, { fromUs: 20e6, toUs: 40e6 })).toMatchObject([
+  expect(timelinesOf(events, { fromUs: 20e6, toUs: 40e6 })).toMatchObject([
     { name: 'Pod/worker', down: [{ fromUs: 22e6, toUs: 30e6 }] },
   ]);
 });

@@ -15,7 +15,7 @@ export interface Exit {
   readonly reason: string | null;
 }
 
-export interface Course {
+export interface WorkloadTimeline {
   /** `KIND/NAME`. */
   readonly name: string;
   readonly podsBefore: readonly PodState[];
@@ -47,12 +47,15 @@ interface Replay {
   longestCrashedUs: number;
   /** It needs at most this long from its start until it uses Redis, µs. */
   bootUs: number;
-  jobBefore: Course['jobBefore'];
-  job: Course['job'];
+  jobBefore: WorkloadTimeline['jobBefore'];
+  job: WorkloadTimeline['job'];
 }
 
-/** The course of every workload that is not Redis, from the fault at `fromUs` until `toUs`. */
-export function coursesOf(events: readonly RunEvent[], { fromUs, toUs }: Span): readonly Course[] {
+/** The timeline of every workload that is not Redis, from the fault at `fromUs` until `toUs`. */
+export function timelinesOf(
+  events: readonly RunEvent[],
+  { fromUs, toUs }: Span,
+): readonly WorkloadTimeline[] {
   const replays = new Map<string, Replay>();
   const byUid = new Map<string, Replay>();
   const replayOf = (name: string): Replay => {
@@ -124,7 +127,7 @@ function livePodsOf({ pods }: Replay): readonly PodState[] {
   return [...pods.values()].filter(({ terminating }) => !terminating);
 }
 
-export function isJob({ name }: Pick<Course, 'name'>): boolean {
+export function isJob({ name }: Pick<WorkloadTimeline, 'name'>): boolean {
   return name.startsWith('Job/');
 }
 
@@ -149,7 +152,7 @@ function trackConnected(replay: Replay | undefined, atUs: number): void {
   replay.bootUs = Math.min(replay.bootUs, atUs - Math.min(...replay.startedUs.values()));
 }
 
-/** Of a run's time before a fault only its boot counts, or every fault would need a longer proof. */
+/** Before a fault only a container's boot time counts, or every fault would need a longer proof. */
 function trackCrash(
   replay: Replay,
   { startedUs, atUs }: Exit,
@@ -217,7 +220,7 @@ function exitsOf(replay: Replay, pod: PodState, atUs: number): readonly Exit[] {
   });
 }
 
-export function isDown({ down }: Course): boolean {
+export function isDown({ down }: WorkloadTimeline): boolean {
   return down.at(-1)?.toUs === Number.POSITIVE_INFINITY;
 }
 
@@ -227,15 +230,15 @@ const steadyUs = 5_000_000;
 const bootSpread = 1.25;
 
 /** Whether it serves, but has not yet clearly outlived its longest crashed run. */
-export function isUnproven(course: Course, nowUs: number): boolean {
-  const { exits, pods, startedUs, longestCrashedUs } = course;
+export function isUnproven(timeline: WorkloadTimeline, nowUs: number): boolean {
+  const { exits, pods, startedUs, longestCrashedUs } = timeline;
   const lastExit = exits.at(-1);
-  if (!lastExit || isDown(course) || course.job?.state === 'complete') return false;
+  if (!lastExit || isDown(timeline) || timeline.job?.state === 'complete') return false;
   const starts = pods.flatMap(({ name }) =>
     exits.flatMap(({ container }) => startedUs.get(`${name}/${container}`) ?? []),
   );
   // A Job's proof is its completion.
-  const crashedUs = isJob(course) || starts.length === 0 ? 0 : longestCrashedUs;
+  const crashedUs = isJob(timeline) || starts.length === 0 ? 0 : longestCrashedUs;
   return nowUs - Math.max(lastExit.atUs, ...starts) < crashedUs * bootSpread + steadyUs;
 }
 
@@ -244,7 +247,7 @@ export function isUnproven(course: Course, nowUs: number): boolean {
  * deadline is left to the next wait.
  */
 export function missedDeadline(
-  { down, exits }: Course,
+  { down, exits }: WorkloadTimeline,
   { deadlineUs, atUs }: { readonly deadlineUs: number; readonly atUs: number },
 ): boolean {
   const troubleUs = Math.min(down[0]?.fromUs ?? Infinity, exits[0]?.atUs ?? Infinity);
@@ -253,14 +256,17 @@ export function missedDeadline(
 }
 
 /** Whether a container that was restarted since the last fault exited after Redis had recovered. */
-export function crashedAgain({ exits, lastFaultUs }: Course, recoveredUs: number): boolean {
+export function crashedAgain(
+  { exits, lastFaultUs }: WorkloadTimeline,
+  recoveredUs: number,
+): boolean {
   const last = exits.at(-1);
   if (last === undefined || last.atUs < recoveredUs || last.startedUs < lastFaultUs) return false;
   return exits.filter((one) => one.pod === last.pod && one.container === last.container).length > 1;
 }
 
 /** Whether it has had no chance to work since Redis recovered, because it was not started again. */
-export function awaitsRestart({ exits, pods }: Course, recoveredUs: number): boolean {
+export function awaitsRestart({ exits, pods }: WorkloadTimeline, recoveredUs: number): boolean {
   const waits = ({ phase, containers }: PodState): boolean =>
     phase !== 'Failed' && containers.some((one) => timesEnded(one) > one.restarts);
   return exits.every(({ atUs }) => atUs < recoveredUs) && pods.some(waits);

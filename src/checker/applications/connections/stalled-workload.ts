@@ -3,8 +3,8 @@ import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { type IndexedFault, isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
-import { frontsOfProbe, workloadsBehind } from '../probes/fronts.ts';
 import { redisOutageOf } from '../probes/redis-outage.ts';
+import { workloadsBehind, workloadsServingProbe } from '../probes/serving-workloads.ts';
 import {
   connectionsBefore,
   type Reconnection,
@@ -13,7 +13,7 @@ import {
 } from './reconnections.ts';
 
 /** Which workload stood still in an outage of the user's app or of a probe, by their connections. */
-export interface StandStill {
+export interface StalledWorkload {
   /**
    * `behind`: one workload other than that in front. `front`: the one that takes the requests.
    * `undecided`: several use Redis, and none stands out. `alone`: only the one in front does.
@@ -31,19 +31,19 @@ export interface StandStill {
 const slackUs = 2_500_000;
 
 /** Null unless Redis was writable in time and a workload's connections were followed to a new master. */
-export function standStillOf(
+export function stalledWorkloadOf(
   run: RunIndex,
   account: FaultAccount,
   finding: Finding,
-): StandStill | null {
+): StalledWorkload | null {
   const { fault } = account;
   const before = connectionsBefore(run, fault);
   const outage = finding.dependsOnHost?.find((one) => one.kind === 'outage');
   const gap = outage?.gaps[0];
   if (!before || !outage || !gap) return null;
-  const fronts = frontsOf(run, fault, finding);
+  const serving = servingWorkloads(run, fault, finding);
   const redis = redisOutageOf(run, account);
-  if (fronts === null || redis.writableUs === null || redis.longestMs > outage.budgetMs)
+  if (serving === null || redis.writableUs === null || redis.longestMs > outage.budgetMs)
     return null;
   const supporting = supportingWorkloads(run);
   const all = reconnectionsOf(run, fault).filter(
@@ -67,7 +67,7 @@ export function standStillOf(
   };
   const seen = [...new Set(all.map(({ workload, text }) => `${workload}: ${text}`))];
   const text = `Redis took no writes for ${formatMs(redis.longestMs)}; ${listed(seen)}`;
-  const named = (where: StandStill['where'], workload: string): StandStill => ({
+  const named = (where: StalledWorkload['where'], workload: string): StalledWorkload => ({
     where,
     workload,
     asksSentinels: hasSentinel(workload),
@@ -75,14 +75,14 @@ export function standStillOf(
   });
 
   const [only] = late.size === 1 ? late : [];
-  if (only !== undefined && fronts.includes(only)) return named('front', only);
-  if (only !== undefined && fronts.length > 0 && fronts.every(isFrontCleared)) {
+  if (only !== undefined && serving.includes(only)) return named('front', only);
+  if (only !== undefined && serving.length > 0 && serving.every(isFrontCleared)) {
     return named('behind', only);
   }
   return {
-    where: all.every(({ workload }) => fronts.includes(workload)) ? 'alone' : 'undecided',
+    where: all.every(({ workload }) => serving.includes(workload)) ? 'alone' : 'undecided',
     workload: null,
-    asksSentinels: fronts.length > 0 && fronts.every(hasSentinel),
+    asksSentinels: serving.length > 0 && serving.every(hasSentinel),
     text,
   };
 }
@@ -101,7 +101,11 @@ function listed(lines: readonly string[]): string {
 }
 
 /** The workloads that take the requests or tries; null when the finding is about our own app. */
-function frontsOf(run: RunIndex, fault: IndexedFault, finding: Finding): readonly string[] | null {
+function servingWorkloads(
+  run: RunIndex,
+  fault: IndexedFault,
+  finding: Finding,
+): readonly string[] | null {
   if (finding.id === 'outage-within-budget') {
     const service = ofKind(run.events, 'app').at(-1)?.service ?? '';
     return isOwnApp(run) ? null : workloadsBehind(fault, service);
@@ -109,5 +113,5 @@ function frontsOf(run: RunIndex, fault: IndexedFault, finding: Finding): readonl
   const symptom = finding.symptoms?.find((one) => one.kind === 'probe-outage');
   const target = run.plan.probes?.find(({ name }) => name === symptom?.probe)?.target;
   if (target === undefined || symptom?.recovered === 'with-redis') return null;
-  return frontsOfProbe(fault, target);
+  return workloadsServingProbe(fault, target);
 }

@@ -36,7 +36,7 @@ interface UsualPause {
 }
 
 /** A time between two lines of progress, or after the last one. */
-export interface StandStill extends Span {
+export interface ProgressGap extends Span {
   /** The place in `progress` of the line that ends it. */
   readonly next: number;
   /** It had not ended at `toUs`. */
@@ -96,11 +96,15 @@ function errorOf({ index }: LineEvidence, workload: number): number | null {
 }
 
 /**
- * The stand-stills that reach into a period and last longer than `leastUs`, and its longest one in
+ * The gaps that reach into a period and last longer than `leastUs`, and its longest one in
  * any case. The last one is cut off at the period's end.
  */
-export function standStills({ atUs }: Series, span: Span, leastUs: number): readonly StandStill[] {
-  const found: StandStill[] = [];
+export function progressGaps(
+  { atUs }: Series,
+  span: Span,
+  leastUs: number,
+): readonly ProgressGap[] {
+  const found: ProgressGap[] = [];
   let longestUs = -1;
   for (let next = Math.max(1, firstFrom(atUs, span.fromUs)); next <= atUs.length; next++) {
     const [fromUs = 0, endUs = Infinity] = [atUs[next - 1], atUs[next]];

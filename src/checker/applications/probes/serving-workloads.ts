@@ -14,7 +14,7 @@ export function workloadsBehind({ before }: Before, service: string): readonly s
 }
 
 /** The workloads that take a probe's tries; none for an image, which runs in a pod of ours. */
-export function frontsOfProbe(fault: Before, target: ProbeTarget): readonly string[] {
+export function workloadsServingProbe(fault: Before, target: ProbeTarget): readonly string[] {
   // A URL may add the namespace and the cluster's domain.
   if (target.kind === 'url') return workloadsBehind(fault, target.service.split('.')[0] ?? '');
   if (target.kind === 'image') return [];
