@@ -31,43 +31,45 @@ import { failover } from './server/failover.ts';
 import { maxmemory } from './server/maxmemory.ts';
 import { reshard } from './server/reshard.ts';
 
-const faults: readonly Fault[] = [
-  masterDelete,
-  replicaDelete,
-  proxyDelete,
-  shardDelete,
-  allDelete,
-  podZero,
-  twoMasters,
-  deleteWithClaim,
-  rollingRestart,
-  imageUpgrade,
+/** A name without an entry does not compile. The help lists the faults in this order. */
+const catalogue: Readonly<Record<FaultName, Fault>> = {
+  'master-delete': masterDelete,
+  'replica-delete': replicaDelete,
+  'proxy-delete': proxyDelete,
+  'shard-delete': shardDelete,
+  'all-delete': allDelete,
+  'pod-zero': podZero,
+  'two-masters': twoMasters,
+  'delete-with-claim': deleteWithClaim,
+  'rolling-restart': rollingRestart,
+  'image-upgrade': imageUpgrade,
   upgrade,
-  processKill,
-  containerRestart,
-  processPause,
+  'process-kill': processKill,
+  'container-restart': containerRestart,
+  'process-pause': processPause,
   stall,
   blackhole,
   partition,
-  partitionReset,
-  busPartition,
-  nodeStop,
-  nodeDrain,
-  zoneOutage,
+  'partition-reset': partitionReset,
+  'bus-partition': busPartition,
+  'node-stop': nodeStop,
+  'node-drain': nodeDrain,
+  'zone-outage': zoneOutage,
   loss,
   dns,
   maxmemory,
   reshard,
   failover,
   scale,
-  operatorAway,
+  'operator-away': operatorAway,
   noop,
-];
+  none: { ...noop, name: 'none', aims: 'any' },
+};
 
-const none: Fault = { ...noop, name: 'none', aims: 'any' };
+const faults: readonly Fault[] = Object.values(catalogue).filter(({ name }) => name !== 'none');
 
 export function findFault(name: FaultName): Fault {
-  return faults.find((fault) => fault.name === name) ?? none;
+  return catalogue[name];
 }
 
 /** What the checker may know of a fault. */

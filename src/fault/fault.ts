@@ -167,11 +167,11 @@ export interface FaultTraits {
   /** A control run: nothing is injected. */
   readonly harmless?: true;
   /**
-   * Whether a replica must take over while the fault lasts. Left out: yes, when a master is held.
+   * Whether a replica must take over while the fault lasts. `when-held`: yes, if a master is held.
    * `free`: the hold does not keep the victims down, so a takeover may happen or not. `none`: the
    * victims stay masters. `commanded`: the fault is the takeover, so nothing has to be detected.
    */
-  readonly takeover?: 'free' | 'none' | 'commanded';
+  readonly takeover: 'when-held' | 'free' | 'none' | 'commanded';
   /**
    * Nobody hears from anything in the victim's pod, although it runs. Its release wakes connections
    * that a lost machine would never answer, so the hold outlasts the outage budget.
@@ -182,10 +182,10 @@ export interface FaultTraits {
   /** Slots change their owner although no replica is promoted. */
   readonly movesSlots?: true;
   /**
-   * The victims refuse writes for as long as the fault lasts, so their outage is counted from its
-   * end.
+   * Whether the victims refuse writes for as long as the fault lasts. Their outage is then counted
+   * from its end.
    */
-  readonly refusesWrites?: true;
+  readonly refusesWrites: boolean;
   /** It fills the master's memory, so an eviction policy removes keys. */
   readonly fillsMemory?: true;
   /** It evicts pods, which a disruption budget may refuse. */
@@ -254,6 +254,9 @@ export interface Fault extends FaultTraits {
   inject(injection: Injection): Promise<readonly Hold[]>;
   /** How long the release of one hold may take, ms; left out: twenty seconds. */
   readonly releasesWithinMs?: number;
-  /** How long the fault stays active when it is not held, ms; left out where it is over at once. */
-  lastsMs?(timing: Timing): number;
+  /**
+   * How long the fault stays active with `--hold none`. It is null for a fault that is over at once,
+   * such as a delete. If such a fault is held, no new pod may take its victim's name.
+   */
+  readonly lastsMs: ((timing: Timing) => number) | null;
 }

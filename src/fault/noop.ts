@@ -8,10 +8,13 @@ export const noop: Fault = {
   class: 'one-pod',
   ends: 'never',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   harmless: true,
   shownBy: 'uid-gone',
   aims: 'itself',
   needs: () => [],
   choose: () => [],
   inject: async () => [],
+  lastsMs: null,
 };

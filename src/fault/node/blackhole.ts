@@ -16,6 +16,8 @@ export const blackhole: Fault = {
   class: 'one-pod',
   ends: 'never',
   losses: 'silenced',
+  takeover: 'when-held',
+  refusesWrites: false,
   silencesPod: true,
   shownBy: 'silent',
   overlaps: 'held',

@@ -21,6 +21,8 @@ export const busPartition: Fault = {
   class: 'one-pod',
   ends: 'never',
   losses: 'cut-off',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'cut-off',
   overlaps: 'held',
   needs: () => ['node-access'],

@@ -15,6 +15,8 @@ export const containerRestart: Fault = {
   class: 'one-pod',
   ends: 'exit',
   losses: 'sudden-death',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'all-restarted',
   needs: () => ['process-signal'],
   aims: 'either',
@@ -38,4 +40,5 @@ export const containerRestart: Fault = {
     }
     return [];
   },
+  lastsMs: null,
 };

@@ -21,6 +21,7 @@ export const dns: Fault = {
   ends: 'never',
   losses: 'none',
   takeover: 'none',
+  refusesWrites: false,
   shownBy: 'cut-off',
   needs: () => ['node-access'],
   aims: 'itself',

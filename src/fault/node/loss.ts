@@ -18,6 +18,7 @@ export const loss: Fault = {
   ends: 'never',
   losses: 'paused',
   takeover: 'none',
+  refusesWrites: false,
   shownBy: 'cut-off',
   overlaps: 'held',
   needs: () => ['node-access'],

@@ -26,6 +26,7 @@ export const nodeDrain: Fault = {
   ends: 'exit',
   losses: 'none',
   takeover: 'free',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   needs: () => ['node-access'],
   takesNode: true,
@@ -49,6 +50,7 @@ export const nodeDrain: Fault = {
     }
     return holds;
   },
+  lastsMs: null,
 };
 
 /** @returns why the pod stayed, when its disruption budget never let it go; otherwise null */

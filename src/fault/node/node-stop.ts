@@ -18,6 +18,8 @@ export const nodeStop: Fault = {
   class: 'one-pod',
   ends: 'power',
   losses: 'power',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'power-loss',
   needs: () => ['node-power'],
   takesNode: true,
@@ -27,6 +29,7 @@ export const nodeStop: Fault = {
     const nodes = injection.targets.slice(0, 1).map(injection.nodeOf);
     return powerOff(injection, nodes, `node ${nodes.join()}`);
   },
+  lastsMs: null,
 };
 
 /** Powers off the nodes together. Without a hold they boot again at once. */

@@ -14,6 +14,8 @@ export const partition: Fault = {
   class: 'one-pod',
   ends: 'never',
   losses: 'cut-off',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'cut-off',
   overlaps: 'held',
   needs: () => ['node-access'],

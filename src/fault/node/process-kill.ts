@@ -14,6 +14,8 @@ export const processKill: Fault = {
   class: 'one-pod',
   ends: 'exit',
   losses: 'sudden-death',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'new-run-id',
   overlaps: 'brief',
   needs: () => ['process-signal'],
@@ -29,4 +31,5 @@ export const processKill: Fault = {
     }
     return [];
   },
+  lastsMs: null,
 };

@@ -16,6 +16,8 @@ export const processPause: Fault = {
   class: 'one-pod',
   ends: 'never',
   losses: 'paused',
+  takeover: 'when-held',
+  refusesWrites: false,
   endsWithRestart: true,
   shownBy: 'stopped',
   overlaps: 'held',

@@ -15,9 +15,12 @@ export const allDelete: Fault = {
   class: 'all',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   aims: 'itself',
   needs: deleteNeeds,
   choose: (choice) => everyServer(choice, 'all-delete'),
   inject: deletePods,
+  lastsMs: null,
 };

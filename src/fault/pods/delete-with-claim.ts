@@ -16,6 +16,8 @@ export const deleteWithClaim: Fault = {
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   takesClaim: true,
   byDesign: [
     'ip-rewrite',
@@ -45,6 +47,7 @@ export const deleteWithClaim: Fault = {
     }
     return deletePods(injection);
   },
+  lastsMs: null,
 };
 
 interface PodSpec {

@@ -13,9 +13,12 @@ export const masterDelete: Fault = {
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   overlaps: 'held',
   needs: deleteNeeds,
   choose: (choice) => [aimedMaster(choice, 'master-delete')],
   inject: deletePods,
+  lastsMs: null,
 };

@@ -22,6 +22,8 @@ export const operatorAway: Fault = {
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   needs: () => ['workload-scale'],
   unmetRequirement: ({ operators, workloads }) => unmetRequirement(operators, workloads),

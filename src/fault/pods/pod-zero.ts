@@ -16,6 +16,8 @@ export const podZero: Fault = {
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   aims: 'itself',
   needs: deleteNeeds,
@@ -31,4 +33,5 @@ export const podZero: Fault = {
     );
   },
   inject: deletePods,
+  lastsMs: null,
 };

@@ -15,6 +15,8 @@ export const proxyDelete: Fault = {
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   overlaps: 'brief',
   needs: () => [],
@@ -27,6 +29,7 @@ export const proxyDelete: Fault = {
     }
     return [];
   },
+  lastsMs: null,
 };
 
 /** One of the pods behind the proxy's Service, drawn by the seed. */

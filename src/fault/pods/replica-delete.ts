@@ -13,10 +13,13 @@ export const replicaDelete: Fault = {
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   overlaps: 'held',
   needs: deleteNeeds,
   aims: 'replica',
   choose: (choice) => [aimedReplica(choice, 'replica-delete')],
   inject: deletePods,
+  lastsMs: null,
 };

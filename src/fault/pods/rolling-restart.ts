@@ -33,6 +33,8 @@ export const rollingRestart: Fault = {
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   aims: 'itself',
   changesWorkloads: true,
@@ -48,6 +50,7 @@ export const rollingRestart: Fault = {
     );
     return [];
   },
+  lastsMs: null,
 };
 
 /** Why a new pod template would not replace all pods; null when it would. */

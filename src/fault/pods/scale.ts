@@ -23,6 +23,7 @@ export const scale: Fault = {
   ends: 'never',
   losses: 'none',
   takeover: 'none',
+  refusesWrites: false,
   // Sentinels remember every replica and Sentinel until SENTINEL RESET (Redis documentation,
   // "Removing Sentinels").
   byDesign: ['no-ghosts'],

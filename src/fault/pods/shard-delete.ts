@@ -14,6 +14,8 @@ export const shardDelete: Fault = {
   class: 'shard',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   needs: deleteNeeds,
   choose(choice) {
@@ -21,4 +23,5 @@ export const shardDelete: Fault = {
     return [master, ...replicasOf(choice, master)];
   },
   inject: deletePods,
+  lastsMs: null,
 };

@@ -15,6 +15,8 @@ export const twoMasters: Fault = {
   class: 'majority',
   ends: 'exit',
   losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
   shownBy: 'uid-gone',
   needs: deleteNeeds,
   only: 'cluster',
@@ -31,4 +33,5 @@ export const twoMasters: Fault = {
     return [first, second];
   },
   inject: deletePods,
+  lastsMs: null,
 };

@@ -28,6 +28,7 @@ export const failover: Fault = {
   ends: 'never',
   losses: 'commanded',
   takeover: 'commanded',
+  refusesWrites: false,
   shownBy: 'new-master',
   needs: () => [],
   only: 'failover-capable',
@@ -41,6 +42,7 @@ export const failover: Fault = {
     for (const master of injection.targets) await command(injection, master);
     return [];
   },
+  lastsMs: null,
 };
 
 /** Who gets the command: a replica in a cluster, and otherwise a Sentinel of the master. */

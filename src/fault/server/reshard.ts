@@ -25,6 +25,7 @@ export const reshard: Fault = {
   ends: 'never',
   losses: 'none',
   takeover: 'none',
+  refusesWrites: false,
   movesSlots: true,
   shownBy: 'its-hold',
   // If the run is killed half-way, the slot stays split between two servers.

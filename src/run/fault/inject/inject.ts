@@ -66,7 +66,7 @@ export async function injectFault(
   const holds = await injectAndRecordUpgrade(context, fault, injection);
   // A fault that lasts only for a moment is not held.
   const held =
-    holds.length > 0 && fault.takeover === undefined && !(step.hold === 'none' && fault.lastsMs);
+    holds.length > 0 && fault.takeover === 'when-held' && !(step.hold === 'none' && fault.lastsMs);
   recordFault(context, aimed, 'injected', `done${held ? ', held' : ''}`, { held });
   const before = { promoted: false, released: false };
   const doneUs = recorder.nowUs();

@@ -62,7 +62,7 @@ async function landing(
     signal.throwIfAborted();
     return { landed: false, detail: error instanceof Error ? error.message : String(error) };
   });
-  const kept = held && injected.fault.lastsMs === undefined; // other faults do not delete the pod
+  const kept = held && injected.fault.lastsMs === null; // other faults do not delete the pod
   const successor = kept && seen.landed ? await successorWithin(context, target) : null;
   return successor === null
     ? seen
