@@ -48,6 +48,21 @@ export interface RunContext {
   readonly keyCleanup?: KeyCleanup;
   /** The requests so far, in the order in which they ended. */
   readonly history: Pick<HistoryBuilder, 'add' | 'size' | 'soFar'>;
+  readonly state: RunState;
+}
+
+/** Key names by database number. */
+export type KeySample = ReadonlyMap<string, readonly string[]>;
+
+/** What one step leaves for a later one, apart from evidence. Copies of a context share it. */
+interface RunState {
+  /**
+   * How much longer the latest fault may still be watched. A fault is judged until the next one
+   * begins or the audit ends, so several waits draw on this. It is 0 for one that did not recover.
+   */
+  extensionLeftMs: number;
+  /** The sampled keys by fault and shard. Key names are sensitive, so they stay in memory. */
+  readonly keySamples: Map<string, KeySample>;
 }
 
 /** How the run's own attempt to delete its keys by name went. */

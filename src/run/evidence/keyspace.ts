@@ -4,12 +4,10 @@ import { hasJobs } from '../../model/schema/workloads.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { parseInfo } from '../../redis/info.ts';
 import { streamKey } from '../../redis/queue-keys.ts';
-import type { TopologyContext } from '../context.ts';
+import type { KeySample, TopologyContext } from '../context.ts';
 
 type Observer = Pick<TopologyContext['observer'], 'ask' | 'askAll'>;
 type Counts = Omit<KeyspaceEvent, 'kind' | 'stage' | 'faultId' | 'shard' | 'pod' | 'master'>;
-/** Key names by database number. */
-type Sample = ReadonlyMap<string, readonly string[]>;
 
 const keysPerDatabase = 500;
 const maxDatabases = 16;
@@ -32,9 +30,6 @@ const ownWrites: ReadonlySet<string> = new Set([
   'xgroup|create',
 ]);
 
-/** Each run's samples by fault and shard. Key names are sensitive, so they stay in memory. */
-const samples = new WeakMap<TopologyContext['recorder'], Map<string, Sample>>();
-
 /**
  * Records every data server's key count, memory and evictions. Before a fault it samples keys
  * without a TTL on each master; after the fault it counts how many of them are missing.
@@ -46,8 +41,7 @@ export async function recordKeyspaces(
 ): Promise<void> {
   const { topology, recorder, observer, signal } = context;
   const shards = topology.shards(recorder.world);
-  const kept = samples.get(recorder) ?? new Map<string, Sample>();
-  samples.set(recorder, kept);
+  const kept = context.state.keySamples;
   const filled = recorder.events.find((event) => event.kind === 'data-filled');
   const ownKeys = (filled?.keys ?? 0) / Math.max(1, shards.length);
   // A shipped set-up's load has the key `hits`, whose queue lacks the run's prefix.
@@ -151,7 +145,7 @@ export async function sampleKeys(
   databases: readonly string[],
   ownKeys = 0,
   ownPrefixes: readonly string[] = [],
-): Promise<Sample> {
+): Promise<KeySample> {
   const isOwn = (key: string) => ownKey.test(key) || ownPrefixes.some((one) => key.startsWith(one));
   const sample = new Map<string, readonly string[]>();
   for (const database of databases.slice(0, maxDatabases)) {
@@ -184,7 +178,7 @@ export async function sampleKeys(
 export async function readSample(
   observer: Observer,
   address: string,
-  sample: Sample,
+  sample: KeySample,
 ): Promise<NonNullable<KeyspaceEvent['sample']>> {
   const databases: Record<string, SampleCounts> = {};
   for (const [database, keys] of sample) {

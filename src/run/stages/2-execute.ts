@@ -89,6 +89,7 @@ export async function executeRun(
       provider,
       onSetupChange,
       keyCleanup,
+      state: { extensionLeftMs: 0, keySamples: new Map() },
       ...services,
     };
     try {

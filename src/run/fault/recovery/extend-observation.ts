@@ -13,18 +13,11 @@ import type { Load } from '../../load/recorded-load.ts';
 import { topologyNow } from '../../setup/start/detect-topology.ts';
 import { timingOf } from '../../watch/fault-timing.ts';
 import { stalePolls } from '../../watch/fresh-polls.ts';
-import type { Recorder } from '../../watch/recorder.ts';
 
 type CountedLoad = Pick<Load, 'acknowledged' | 'acknowledgedSince'>;
 
 /** Each look replays the evidence, on the event loop that also sends the load. */
 const lookEveryMs = 1000;
-
-/**
- * How much longer each run's latest fault may still be watched, ms. A fault is judged until the next
- * one begins or the audit ends, so several waits draw on this. It is 0 for one that did not recover.
- */
-const remainingMs = new WeakMap<Recorder, number>();
 
 /**
  * After a fault's stability window, goes on watching under load while the checker lacks a clean
@@ -34,18 +27,18 @@ export async function extendObservation(
   context: TopologyContext,
   load: CountedLoad,
 ): Promise<void> {
-  remainingMs.set(context.recorder, maxExtensionMs + timingOf(context).stableMs);
+  context.state.extensionLeftMs = maxExtensionMs + timingOf(context).stableMs;
   await extendWindow(context, load);
 }
 
 /** The same for what has happened since, within what is left of the bound. */
 export async function extendWindow(context: TopologyContext, load?: CountedLoad): Promise<void> {
-  const limitMs = remainingMs.get(context.recorder) ?? 0;
+  const limitMs = context.state.extensionLeftMs;
   if (limitMs <= 0) return;
   const waitedMs = await waitWhile(context, 'extending the observation', limitMs, () =>
     observationShortfall(indexSoFar(context), load ? runningLoad(load) : null),
   );
-  remainingMs.set(context.recorder, limitMs - waitedMs);
+  context.state.extensionLeftMs = limitMs - waitedMs;
 }
 
 /**
@@ -62,7 +55,7 @@ export async function awaitBaseline(context: TopologyContext, load: CountedLoad)
   );
   // A silence of the observer has interrupted the last fault's window too.
   if (waitedMs > 0) await extendWindow(context, load);
-  remainingMs.delete(context.recorder);
+  context.state.extensionLeftMs = 0;
 }
 
 const maxWarmUpMs = 20_000;

@@ -28,6 +28,7 @@ function replayFrom(startMs: number, options: ScriptOptions = {}) {
   const notes: EventBody[] = [];
   const context = {
     plan: script.plan,
+    state: { extensionLeftMs: 0 },
     topology: topologyOf('cluster'),
     setup: { topology: 'cluster', redisPorts: new Map([['redis', 6379]]) },
     signal: new AbortController().signal,
