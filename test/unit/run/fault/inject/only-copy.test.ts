@@ -13,7 +13,7 @@ import {
 } from '../../../../../src/run/fault/inject/only-copy.ts';
 import { topologyOf } from '../../../../../src/topology/catalogue.ts';
 import type { WorldState } from '../../../../../src/topology/state.ts';
-import { saying, silenced, viewOf, well } from '../../../topology/cluster-world.ts';
+import { changed, saying, silenced, viewOf, well } from '../../../topology/cluster-world.ts';
 import { podOf, sentinelView, unreachable, worldOf } from '../../../topology/replication-world.ts';
 
 const planOf = (values: PlanValues = {}) =>
@@ -107,6 +107,20 @@ const servers = topologyOf('cluster').targets(well);
 const indexOf = (role: string) => Number(servers.find((one) => one.role === role)?.uid.slice(-1));
 const masters = servers.filter(({ role }) => role === 'master');
 const noFailover = saying(indexOf('slave'), { flags: ['myself', 'slave', 'nofailover'] });
+/** The third master has no slots, so it has no vote. */
+const twoVoters = [0, 1, 2, 3, 4, 5].reduce(
+  (world, index) =>
+    changed(
+      index,
+      ({ nodes }) => ({
+        nodes: nodes.map((node) =>
+          node.id === masters[2]?.nodeId ? { ...node, slots: [] } : node,
+        ),
+      }),
+      world,
+    ),
+  well,
+);
 
 describe('deleting a master of an existing set-up', () => {
   test.each<[string, Given]>([
@@ -142,6 +156,7 @@ describe('deleting a master of an existing set-up', () => {
     ['eligible for promotion', { world: withLinkDown(withPriorityZero(1), 2) }],
     ['eligible for promotion', { topology: 'cluster', world: noFailover }],
     ['only 1 of 3 masters', { topology: 'cluster', world: silenced(indexOf('master')) }],
+    ['only 1 of 2 masters', { topology: 'cluster', world: twoVoters }],
     ['2 votes', { world: withoutSentinels(1) }],
     ['all that answer run in redis-0', { world: withoutSentinels(1, 2) }],
     ['no Sentinel that watches it answers', { world: withoutSentinels(0, 1, 2) }],
