@@ -276,7 +276,7 @@ export function probes(): Codec<readonly GivenProbe[]> {
     patternProperties: { '/': { type: 'string' } },
   };
   return {
-    expected: 'a probe',
+    expected: 'a URL or KIND/NAME: COMMAND (in a plan file, a list of these or of maps)',
     schema: { type: 'array', items: { anyOf: [text().schema, map] } },
     fromYaml: read,
     fromText: (value) => (linesOf(value).length > 0 ? read(linesOf(value)) : undefined),
