@@ -58,7 +58,7 @@ async function landing(
   } as unknown as TopologyContext;
   const injected = {
     id: 'f1',
-    fault: { name: 'any', shownBy: runIdAt ? 'new-run-id' : 'uid-gone' },
+    fault: { name: 'any', lastsMs: null, shownBy: runIdAt ? 'new-run-id' : 'uid-gone' },
     step: { hold: held ? 'auto' : 'none' },
     targets: [target],
     held,
