@@ -1,4 +1,5 @@
 /** Finds the secrets in a user's command by their position. */
+
 import type { ProbeCommand } from '../model/application/probes/probe.ts';
 import {
   hideUrlSecrets,
@@ -6,10 +7,12 @@ import {
   redactionMark,
   urlPattern,
 } from '../model/text/hidden-values.ts';
+import { cautiousPasswordWord } from '../model/text/password-names.ts';
 import { valuesByPattern } from '../model/text/secret-patterns.ts';
 import type { Redact } from './redact.ts';
 
-const secretName = String.raw`(?:[\w.-]{0,64}(?:passw(?:or)?d|passphrase|secret|token|(?:api|access|secret)[_-]?key|[_-](?:pass|pwd|auth))|pass|pwd|auth)`;
+/** A short word does not count as the end of a longer one, as in `--bypass`. */
+const secretName = String.raw`(?:[\w.-]{0,64}${cautiousPasswordWord}(?<![a-z](?:pass|pwd|auth)))`;
 const redisCli = String.raw`\b(?:redis|valkey)-(?:cli|benchmark)\b[^\n|;&]{0,500}?`;
 /** A variable or a command's output reveals nothing, and an option is not the value of another. */
 const word = String.raw`(?!"?[$\x60]|--)((?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'";&|)])(?:\\.|[^\s'";&|)])*)`;

@@ -7,6 +7,7 @@ import {
   redactionMark,
   urlPattern,
 } from '../model/text/hidden-values.ts';
+import { cautiousPasswordWord } from '../model/text/password-names.ts';
 import { escaped } from '../model/text/secret-patterns.ts';
 import { commandSecrets, hideCommandSecrets, urlPassword } from './command-secrets.ts';
 import type { Redact } from './redact.ts';
@@ -58,7 +59,8 @@ function isNamedAfterSecret({ name, target }: ProbePlan, redact: Redact): boolea
 const minPartLength = 8;
 /** These describe the request, and their values are all over any log. */
 const describingHeaders = /^(accept(-\w+)?|content-(type|encoding|language)|host|user-agent)$/i;
-const secretParameter = /pass|pwd|secret|token|api.?key|signature/i;
+/** The short values of `auth=1` and `author=me` must not be hidden all over a log. */
+const secretParameter = new RegExp(`(?!auth)${cautiousPasswordWord}`, 'i');
 
 /**
  * The values to redact wherever they appear. An app may log or echo a part alone, such as the token

@@ -1,4 +1,5 @@
 import { redactionMark } from '../model/text/hidden-values.ts';
+import { surePasswordWord } from '../model/text/password-names.ts';
 import { escaped } from '../model/text/secret-patterns.ts';
 
 /** A password that cannot be hidden wherever it appears, such as `redis`. */
@@ -8,7 +9,7 @@ export interface WeakPassword {
   readonly after: readonly string[];
 }
 
-const tellingName = String.raw`[\w.-]{0,64}(?:pass(?:word|wd)?|pwd|[_r]auth)|-a|auth-pass[\s"',-]{1,80}[\w.-]+`;
+const tellingName = String.raw`[\w.-]{0,64}(?:${surePasswordWord}|[_r]auth)|-a|auth-pass[\s"',-]{1,80}[\w.-]+`;
 /** Between a name and its value: in a line, in a list, in a `|` block or in an entry of `env`. */
 const separator = String.raw`["']?(?:[ \t]*[:=,](?:[ \t]*\|-?\n)?\s*|[ \t]+|\n\s*- |:-|,?\s*"?value"?: ?)["']?`;
 

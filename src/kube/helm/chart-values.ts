@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { UsageError } from '../../model/errors.ts';
 import type { JsonMap } from '../../model/json-value.ts';
+import { cautiousPasswordWord, surePasswordWord } from '../../model/text/password-names.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 
 /** A chart's values, as Helm's flags of the same names take them. */
@@ -17,12 +18,15 @@ export interface ChartValues {
 
 /** One `KEY=VALUE` of Helm's `--set`. A comma ends it, unless it is escaped or in a `{list}`. */
 export const assignmentPattern = /((?:\\.|[^\\,=])+)=((?:\\.|\{[^{}]*\}|[^,])*)|(?:\\.|[^,])+/gs;
-const secretKey =
-  /passw|passphrase|(pass|pwd|auth)$|secret|token|credential|(api|private|access)[_-]?key/i;
+/** A short word counts only at the end: `auth.username` is no secret. */
+const secretKey = new RegExp(`${cautiousPasswordWord}($|(?<!pass|pwd?|auth))`, 'i');
 /** Keys such as `auth.existingSecret` and `passwordFile` only say where a secret is. */
 const referenceKey = /(^|\.)existing[^.]*$|(name|ref|file|path)$/i;
 /** Keys that hold the secret itself, unlike `tokenSeconds` or `existingSecretPasswordKey`. */
-const passwordKey = /(passwords?|passwd|passphrase|pass|pwd|token)(\[\d+\])?$/i;
+const passwordKey = new RegExp(
+  String.raw`(${surePasswordWord}|passwords|passphrase|token)(\[\d+\])?$`,
+  'i',
+);
 
 export function suggestsSecret(key: string): boolean {
   return secretKey.test(key) && !referenceKey.test(key);

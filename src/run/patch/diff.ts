@@ -1,4 +1,5 @@
 import { isMap, isPair, isScalar, isSeq, type Node, visit } from 'yaml';
+import { cautiousPasswordWord } from '../../model/text/password-names.ts';
 import type { Redact } from '../../redact/redact.ts';
 import { changedRange, rangeOf, rootsOf } from './yaml-edit.ts';
 
@@ -71,8 +72,8 @@ function diffLines([first = '', ...later]: readonly string[], redact: Redact): r
   return lines;
 }
 
-const secretName = /pass|pwd|secret|token|credential|auth|[_-]key$/i;
-const secretOption = /^-(a|-[\w-]*(pass|password|auth|token|secret))$/;
+const secretName = new RegExp(`${cautiousPasswordWord}|[_-]key$`, 'i');
+const secretOption = new RegExp(String.raw`^-(a|-[\w-]*${cautiousPasswordWord})$`);
 const secretAssignment = /(token|secret|_key)["']?\s*[=:][ \t]*["']?[^\s"'${[]/i;
 
 function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {

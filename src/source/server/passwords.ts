@@ -3,6 +3,7 @@
 import { objectName } from '../../kube/manifest-source.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { surePasswordWord } from '../../model/text/password-names.ts';
 import { type Container, containersIn, type Lookup } from './pod.ts';
 import { lookupIn } from './server.ts';
 import { withoutComments } from './texts.ts';
@@ -35,8 +36,11 @@ const inText: readonly RegExp[] = [
 ];
 const assignment = new RegExp(String.raw`(?:^|[\s;])([A-Za-z_]\w*)=${word}`, 'g');
 const reference = /^\$(?:\((\w+)\)|\{(\w+)(?::?[-=]([^}]*))?\}|(\w+))$/;
-/** Not `ALLOW_EMPTY_PASSWORD` or `REDIS_PASSWORD_FILE`. */
-const passwordName = /(?<!(empty|use|no|by)[-_]?)(pass(word|wd)?|[-_]pwd?|auth)$/i;
+/** Not `ALLOW_EMPTY_PASSWORD`, `REDIS_PASSWORD_FILE` or the shell's `PWD`. */
+const passwordName = new RegExp(
+  `(?<!(empty|use|no|by)[-_]?)(${surePasswordWord}|auth)(?<!^(old)?pwd)$`,
+  'i',
+);
 const isSwitch = /^(yes|no|true|false|on|off|enabled|disabled|required|optional)$/i;
 
 /** Those in the workloads' commands, probes and variables, and in the ConfigMaps that they use. */

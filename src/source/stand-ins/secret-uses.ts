@@ -1,8 +1,10 @@
 /** Which keys of which Secrets an object reads, and which of them hold a password. */
+
 import { posix } from 'node:path';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { surePasswordWord } from '../../model/text/password-names.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { aclUsers } from '../login/candidates.ts';
 import { contentOf } from '../select/pod-texts.ts';
@@ -24,7 +26,9 @@ export interface SecretUse {
   reads(key: string): boolean;
 }
 
-const passwordWord = /^(\w*pass(word|wd)?|pwd?|(master|primary|redis)?auth|secret|token)$/;
+const passwordWord = new RegExp(
+  String.raw`^(\w*${surePasswordWord}|pw|(master|primary|redis)?auth|secret|token)$`,
+);
 /** The passphrase of a private key has to fit that key. */
 const otherContentWord = /^(tls|ssl|key|keystore|truststore|cert|jks|p12)$/;
 /** The last word of a name says what it holds: `AUTH_USER` is a user. */
