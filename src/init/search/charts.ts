@@ -24,7 +24,8 @@ interface Dependency {
 const { basename, dirname, join } = posix;
 /** Ends the walk through charts that depend on each other. */
 const maxDepth = 4;
-const serverProgram = /\b(redis|valkey)-(server|sentinel)(?=[\s"',\]])(?!["']? +(-v|--version))/;
+const serverProgram =
+  /\b(redis|valkey|redis-stack)-(server|sentinel)(?=[\s"',\]])(?!["']? +(-v|--version))/;
 
 /** The charts of a repository, read as text. */
 export class Charts {

@@ -2,12 +2,12 @@ import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asList, asMap, changeAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { likelyNumber } from '../server/likely.ts';
+import { isScriptedClient, type Recognised, recognise, startsOf } from '../server/recognise.ts';
 import { type Server, serverIn } from '../server/server.ts';
 import { servicePortsIn } from '../server/service-ports.ts';
-import { commandOf, containersOf, isScript, namedFiles } from '../server/texts.ts';
+import { containersOf } from '../server/texts.ts';
 import {
   redisContainer,
-  redisPort,
   selectedContainer,
   sentinelContainer,
   sentinelPort,
@@ -21,70 +21,30 @@ export interface DeclaredServer {
   readonly isComputed?: true;
 }
 
-/** Matches a line that starts a server (directly or by `exec`), not one that mentions it. */
-const startsServer =
-  /^(?!\s*#)(?=.*(?:^\s*|\bexec\s+|[;&|]\s*|\/)(?:redis|valkey|keydb|redis-stack)-server\b)(?!.*sentinel).*$/m;
-/** The same for a Sentinel: its own program, or a server with `--sentinel`. */
-const startsSentinel =
-  /^(?!\s*#)(?=.*(?:^\s*|\bexec\s+|[;&|]\s*|\/)(?:redis|valkey)-(?:sentinel\b|server\b.*--sentinel\b)).*$/m;
+/** The answers are kept, because each workload is asked about many times and a trace takes long. */
+const answers = new WeakMap<readonly KubeObject[], Map<KubeObject, readonly Recognised[]>>();
 
-/** The containers of a workload that start a server through a mounted script. */
-export function scriptedServers(
-  objects: readonly KubeObject[],
-  workload: KubeObject,
-): ReadonlySet<string> {
-  return scripted(objects, workload, 'data');
-}
-
-/** The containers of a workload that start this kind of server through a mounted script. */
-function scripted(
+/** The names of a workload's containers that run this kind of server. */
+export function serverContainers(
   objects: readonly KubeObject[],
   workload: KubeObject,
   kind: Server['kind'],
 ): ReadonlySet<string> {
-  const found = containersOf(objects, workload).filter((container, _, pod) => {
-    const scripts = namedFiles(container, pod).filter(({ text }) => isScript(text));
-    const [server, sentinel] = [startsServer, startsSentinel].map((line) =>
-      scripts.some(({ text }) => line.test(text)),
-    );
-    const isData = server && !(sentinel && isCalledSentinel(container.spec));
-    return kind === 'data' ? isData : sentinel && !isData;
-  });
-  return new Set(found.map(({ name }) => name));
+  const known = answers.get(objects) ?? new Map<KubeObject, readonly Recognised[]>();
+  const found =
+    known.get(workload) ??
+    recognise(startsOf(containersOf(objects, workload)), servicePortsOf(objects, workload));
+  answers.set(objects, known.set(workload, found));
+  return new Set(found.filter((one) => one.kind === kind).map(({ container }) => container.name));
 }
 
-/**
- * Where one script starts either, as its environment says (the `run.sh` of Kubernetes' own old
- * example), the container's name and ports tell which.
- */
-function isCalledSentinel({ name, ports }: Readonly<Record<string, unknown>>): boolean {
-  const declared = asList(ports).map((port) => Number(asMap(port).containerPort));
-  if (declared.includes(redisPort)) return false;
-  return declared.includes(sentinelPort) || /sentinel/.test(String(name));
-}
-
-/** Signs that a script may start a server without naming a known one. */
-const mayServe = /-server\b|entrypoint|\$@|\$\*|\brun\.sh\b/;
-
-/**
- * Whether a workload with a server's image is only a client: an app or a watcher that is a shell
- * script around `redis-cli`.
- */
+/** Whether a workload, even one with a server's image, only runs scripts around `redis-cli`. */
 export function scriptedClient(objects: readonly KubeObject[], workload: KubeObject): boolean {
   const containers = containersOf(objects, workload);
   return (
     containers.length > 0 &&
-    containers.every((container) => {
-      const files = namedFiles(container, containers).map(({ text }) => text);
-      const serves =
-        asList(container.spec.ports).some((port) =>
-          [redisPort, sentinelPort].includes(Number(asMap(port).containerPort)),
-        ) ||
-        [commandOf(container), ...files].some(
-          (text) => mayServe.test(text) || startsSentinel.test(text),
-        );
-      return !serves && files.some((text) => /\b(redis|valkey)-cli\b/.test(text));
-    })
+    containers.every((one) => isScriptedClient(one, containers)) &&
+    serverContainers(objects, workload, 'sentinel').size === 0
   );
 }
 
@@ -118,10 +78,13 @@ export function declaredServer(
   workload: KubeObject,
   selected: boolean,
 ): DeclaredServer | null {
-  const sentinels = scripted(objects, workload, 'sentinel');
-  const pod = podWith(workload, (name) => !sentinels.has(name));
+  const servers = serverContainers(objects, workload, 'data');
+  const sentinels = serverContainers(objects, workload, 'sentinel');
+  const pod = podWith(workload, (name) =>
+    servers.size > 0 ? servers.has(name) : !sentinels.has(name),
+  );
   const found =
-    redisContainer(pod, scriptedServers(objects, workload), servicePortsOf(objects, workload)) ??
+    redisContainer(pod, servers, servicePortsOf(objects, workload)) ??
     (selected ? selectedContainer(pod) : null);
   return found && withConfiguredPort(objects, workload, found, 'data');
 }
@@ -141,10 +104,10 @@ export function declaredSentinel(
   objects: readonly KubeObject[],
   workload: KubeObject,
 ): DeclaredServer | null {
-  const [name] = scripted(objects, workload, 'sentinel');
+  const [name] = serverContainers(objects, workload, 'sentinel');
   const found =
     sentinelContainer(
-      podWith(workload, () => true),
+      podWith(workload, (one) => one === name),
       servicePortsOf(objects, workload),
     ) ?? (name === undefined ? null : { name, port: sentinelPort });
   return found && withConfiguredPort(objects, workload, found, 'sentinel');

@@ -1,9 +1,8 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { scriptedServers } from './declared-servers.ts';
+import { serverContainers } from './declared-servers.ts';
 import { mentions, textOf } from './mentions.ts';
-import { maySelect, podOf } from './redis-service.ts';
-import { runsServer } from './server-container.ts';
+import { maySelect } from './redis-service.ts';
 
 /** The workloads with a data server that are not among `servers`. */
 export function neighboursOf(
@@ -14,7 +13,7 @@ export function neighboursOf(
     (object) =>
       podTemplatePath(object) !== null &&
       !servers.includes(object) &&
-      (runsServer(podOf(object)) || scriptedServers(objects, object).size > 0),
+      serverContainers(objects, object, 'data').size > 0,
   );
 }
 

@@ -26,17 +26,17 @@ interface ContainerSpec {
 /**
  * The container of a pod that runs the Redis server, with its declared port; null when none does.
  * Image and program decide, or else ports, probes and Services, because a server that crashes cannot
- * be asked. `scripted` are the containers whose mounted script starts a server.
+ * be asked. `recognised` are the containers in which the manifests show a server.
  */
 export function redisContainer(
   pod: KubeObject,
-  scripted: ReadonlySet<string> = new Set(),
+  recognised: ReadonlySet<string> = new Set(),
   servicePorts: readonly number[] = [],
 ): { readonly name: string; readonly port: number } | null {
   const containers = containersOf(pod);
   const declares = (container: ContainerSpec) =>
     container.ports?.some((port) => port.containerPort === redisPort) ?? false;
-  const named = containers.filter((one) => namesServer(one) || scripted.has(one.name));
+  const named = containers.filter((one) => namesServer(one) || recognised.has(one.name));
   const found = named.find(declares) ?? named[0] ?? listeningContainer(containers, servicePorts);
   return found ? { name: found.name, port: portOf(found) } : null;
 }

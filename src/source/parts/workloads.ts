@@ -8,12 +8,11 @@ import {
   declaredServer,
   declaredServerIn,
   scriptedClient,
-  scriptedServers,
+  serverContainers,
   servicePortsOf,
 } from './declared-servers.ts';
 import { servesNeighbours } from './neighbours.ts';
 import { parseSelector, partOf, type ServerChoice } from './part.ts';
-import { runsServer } from './server-container.ts';
 
 /** The workloads under test, from the manifests. */
 export interface ServerWorkloads {
@@ -112,7 +111,7 @@ function foundServer(
   if (!selected && scriptedClient(objects, object)) return null;
   const isRedis =
     partOf(pod, selector, servicePortsOf(objects, object)) === 'redis' ||
-    (!selected && scriptedServers(objects, object).size > 0);
+    (!selected && serverContainers(objects, object, 'data').size > 0);
   if (!isRedis) return null;
   // A selector may match the Sentinels' pods too.
   const isDeclared = declaredServer(objects, object, false) !== null;
@@ -126,10 +125,9 @@ function foundServer(
  * is no server.
  */
 function choiceOf(objects: readonly KubeObject[]): ServerChoice {
-  const isNamed = objects.some((object) => {
-    const pod = podOf(object);
-    return pod !== null && (runsServer(pod) || scriptedServers(objects, object).size > 0);
-  });
+  const isNamed = objects.some(
+    (object) => podOf(object) !== null && serverContainers(objects, object, 'data').size > 0,
+  );
   return isNamed ? 'named' : null;
 }
 

@@ -2,20 +2,25 @@ import { posix } from 'node:path';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type Container, containersIn, type Lookup } from './pod.ts';
+import {
+  launchesIn,
+  plainImage,
+  type Recognised,
+  recognise,
+  type ServerKind,
+  type Start,
+  startsOf,
+  startsSentinel,
+  usesClient,
+} from './recognise.ts';
 import { servicePortsIn } from './service-ports.ts';
 import { type Setting, type Settings, settingsOf } from './settings.ts';
-import {
-  hasSentinelPort,
-  listeningContainer,
-  listensAsServer,
-  namesSentinel,
-  namesServer,
-} from './signs.ts';
-import { type Step, serverProgram, type Trace, traceHandler, traceStart } from './trace.ts';
+import { imageWords, listeningContainer, runsOtherProgram } from './signs.ts';
+import { type Step, type Trace, traceHandler } from './trace.ts';
 
 /** A Redis server or a Sentinel, as far as the manifests describe it. */
 export interface Server {
-  readonly kind: 'data' | 'sentinel';
+  readonly kind: ServerKind;
   readonly workload: KubeObject;
   /** The number of its pods; null for a DaemonSet. */
   readonly replicas: number | null;
@@ -35,8 +40,6 @@ export interface Server {
   setting(name: string): Setting;
 }
 
-/** Images whose entry point only starts the server, in /data. */
-const plainImage = /^(docker\.io\/)?(redis|valkey\/valkey)(:|@|$)|(^|\/)library\/redis(:|@|$)/;
 const serverKinds = [
   'StatefulSet',
   'Deployment',
@@ -78,30 +81,49 @@ export function serversOf(
     .map((workload) => {
       const containers = containersIn(workload, lookup(workload));
       const ports = servicePortsOf(workload);
-      return { workload, containers, ports, named: serversIn(workload, containers, ports) };
+      const starts = startsOf(containers);
+      return { workload, containers, ports, starts, found: recognise(starts, ports) };
     });
-  const hasData = ({ named }: (typeof pods)[number]) => named.some(({ kind }) => kind === 'data');
+  const sureKinds = new Set(
+    pods.flatMap(({ found }) => found.flatMap(({ kind, isGuess }) => (isGuess ? [] : kind))),
+  );
+  // Next to a sure server, a guess is more likely a tool that borrows the image.
+  const kept = pods.map((pod) => ({
+    ...pod,
+    found: pod.found.filter(
+      (one) => !one.isGuess || (!sureKinds.has(one.kind) && mayHideServer(one, pod.containers)),
+    ),
+  }));
+  const hasData = ({ found }: (typeof pods)[number]) => found.some(({ kind }) => kind === 'data');
   // Next to a named server, a pod that only has its port is a proxy.
-  const isAnyNamed = pods.some(hasData);
-  return pods.flatMap((pod) => {
-    const { workload, containers, ports, named } = pod;
+  const isAnyNamed = kept.some(hasData);
+  return kept.flatMap((pod) => {
+    const { workload, containers, ports, starts, found } = pod;
+    const named = modelsOf(workload, starts, found);
     const specs = containers
       .filter((one) => !one.isInit && !named.some(({ container }) => container === one))
       .map(({ spec }) => spec);
     const name =
       selected.get(workload) ?? (isAnyNamed ? undefined : listeningContainer(specs, ports)?.name);
     if (name === undefined || hasData(pod)) return named;
-    const known = { name: String(name), kind: 'data', isVendors: true } as const;
-    return [...serversIn(workload, containers, ports, known), ...named];
+    return [...knownIn(workload, starts, { name: String(name), kind: 'data' }), ...named];
   });
+}
+
+/** Whether a server's image runs a script that the manifests lack, with no sign of a client. */
+function mayHideServer({ container, trace }: Start, pod: readonly Container[]): boolean {
+  return (
+    !trace.isComplete &&
+    imageWords(container.spec).some((word) => /^(redis|valkey|keydb)$/.test(word)) &&
+    !runsOtherProgram(container.spec) &&
+    !usesClient(container, pod)
+  );
 }
 
 /** A container that the caller has reason to take for a server. */
 interface Known {
   readonly name: string;
   readonly kind: Server['kind'];
-  /** Its image may start the server in any way. */
-  readonly isVendors?: true;
 }
 
 /** The server in a known container. Its image is assumed to start it as the official one does. */
@@ -110,36 +132,30 @@ export function serverIn(
   containers: readonly Container[],
   known: Known,
 ): Server | null {
-  return serversIn(workload, containers, [], known)[0] ?? null;
+  return knownIn(workload, startsOf(containers, known.name), known)[0] ?? null;
 }
 
-function serversIn(
+function knownIn(workload: KubeObject, starts: readonly Start[], { name, kind }: Known): Server[] {
+  const found = starts.flatMap((one) => (one.container.name === name ? { ...one, kind } : []));
+  return modelsOf(workload, starts, found);
+}
+
+/** The one command whose arguments give the server's settings; null when there is no such one. */
+function launchOf({ kind, trace }: Recognised): Step | null {
+  const [only, ...more] = launchesIn(trace);
+  // `redis-stack-server` is a script that adds settings of its own.
+  if (only === undefined || more.length > 0 || only.program === 'redis-stack-server') return null;
+  // What the trace shows may be the start of the other kind, beside one that it cannot see.
+  return startsSentinel(only) === (kind === 'sentinel') ? only : null;
+}
+
+function modelsOf(
   workload: KubeObject,
-  containers: readonly Container[],
-  servicePorts: readonly number[],
-  known?: Known,
+  starts: readonly Start[],
+  found: readonly Recognised[],
 ): Server[] {
-  const starts = containers.map((container) => ({
-    container,
-    trace: traceStart(
-      container,
-      entrypointOf(container, container.name === known?.name && !known.isVendors),
-    ),
-  }));
-  // Only in a pod with one container is it sure where a Service leads.
-  const ports = containers.filter(({ isInit }) => !isInit).length === 1 ? servicePorts : [];
-  const found = starts.flatMap(({ container, trace }) => {
-    const launches = launchesIn(trace);
-    if (known) {
-      // What the trace shows may be the start of the other kind, beside one that it cannot see.
-      const isOwn = launches.every((one) => startsSentinel(one) === (known.kind === 'sentinel'));
-      const server = { kind: known.kind, container, trace, launches: isOwn ? launches : [] };
-      return container.name === known.name ? server : [];
-    }
-    const kind = container.isInit ? null : kindOf(container, trace, launches, ports);
-    return kind === null ? [] : { kind, container, trace, launches };
-  });
   if (found.length === 0) return [];
+  const containers = starts.map(({ container }) => container);
   const hooks = containers.flatMap((container) =>
     ['postStart', 'preStop'].flatMap((hook) => traceHandler(container, 'lifecycle', hook) ?? []),
   );
@@ -150,8 +166,8 @@ function serversIn(
       return { container, trace: { ...trace, isComplete: trace.isComplete && isRead } };
     });
   const inPod = joined([...starts.map(({ trace }) => trace), ...hooks]);
-  return found.map(({ kind, container, trace, launches }) => {
-    const launch = launches.length === 1 ? (launches[0] ?? null) : null;
+  return found.map(({ kind, container, trace }) => {
+    const launch = launchOf({ kind, container, trace });
     const traces = [
       ...inits.filter((init) => sharesVolume(init.container, container)),
       { container, trace },
@@ -187,51 +203,6 @@ function sharesVolume(one: Container, other: Container): boolean {
   const names = ({ spec }: Container) =>
     asList(spec.volumeMounts).map((mount) => asMap(mount).name);
   return names(one).some((name) => names(other).includes(name));
-}
-
-/** What the image runs in place of a missing command, before the arguments. */
-function entrypointOf({ spec }: Container, isPlain: boolean): readonly string[] {
-  if (asList(spec.command).length > 0) return [];
-  if (!isPlain && !plainImage.test(String(spec.image))) return ['/entrypoint-of-the-image'];
-  const [first] = asList(spec.args).map(String);
-  return first === undefined || /^-|\.conf$/.test(first) ? ['redis-server'] : [];
-}
-
-/** The commands that start a server, and do not only ask it for its version or its options. */
-function launchesIn({ steps }: Trace): readonly Step[] {
-  const all = steps.filter(
-    ({ program, words }) =>
-      serverProgram.test(program) && !['--version', '-v'].includes(words[1] ?? ''),
-  );
-  const unpiped = all.filter(({ end }) => end !== '|');
-  return unpiped.length > 0 ? unpiped : all;
-}
-
-function startsSentinel({ program, words }: Step): boolean {
-  return program.endsWith('-sentinel') || words.includes('--sentinel');
-}
-
-function kindOf(
-  { spec }: Container,
-  trace: Trace,
-  launches: readonly Step[],
-  servicePorts: readonly number[],
-): Server['kind'] | null {
-  const sentinels = launches.filter(startsSentinel);
-  if (launches.length > 0 && sentinels.length === 0) return 'data';
-  if (launches.length > 0 && sentinels.length === launches.length) return 'sentinel';
-  if (launches.length > 0) {
-    const ports = asList(spec.ports).map((port) => asMap(port).containerPort);
-    return ports.includes(6379) ? 'data' : ports.includes(26_379) ? 'sentinel' : null;
-  }
-  // The image starts it, unless a command takes its place: that may be any script or client.
-  const isImagesOwn = !trace.isComplete && asList(spec.command).length === 0;
-  if (namesServer(spec)) {
-    return isImagesOwn || listensAsServer(spec, servicePorts) !== null ? 'data' : null;
-  }
-  return (isImagesOwn && namesSentinel(spec)) || hasSentinelPort(spec, servicePorts)
-    ? 'sentinel'
-    : null;
 }
 
 /** A setting's first word, or `fallback` where it has its default; null when that is not known. */

@@ -81,7 +81,7 @@ function runsClient(container: ContainerSpec): boolean {
 }
 
 /** Whether its image, program or name shows a client, exporter, UI, proxy or operator. */
-function runsOtherProgram(container: ContainerSpec): boolean {
+export function runsOtherProgram(container: ContainerSpec): boolean {
   const program = String(asList(container.command)[0] ?? '').replace(/.*\/|-cli$/gs, '');
   // A chart's name may come first in a container's: `oauth2-proxy-redis`.
   const words = [...imageWords(container), ...wordsIn(program), wordsIn(container.name).at(-1)];
@@ -92,7 +92,7 @@ function probesOf({ startupProbe, readinessProbe, livenessProbe }: ContainerSpec
   return [startupProbe, readinessProbe, livenessProbe].map(asMap);
 }
 
-function declaredPorts({ ports }: ContainerSpec): readonly number[] {
+export function declaredPorts({ ports }: ContainerSpec): readonly number[] {
   return asList(ports).map((port) => Number(asMap(port).containerPort));
 }
 

@@ -30,7 +30,7 @@ export interface Trace {
 
 const shells = /^(ba|da|a|z|k)?sh$/;
 const wrappers = /^(exec|env|nohup|tini|dumb-init|gosu|su-exec|setpriv|docker-entrypoint\.sh)$/;
-export const serverProgram = /^(redis|valkey|keydb)-(server|sentinel)$/;
+export const serverProgram = /^(redis|valkey|keydb)-(server|sentinel)$|^redis-stack-server$/;
 const systemFolder = /^(\/usr(\/local)?)?\/s?bin\/[^/.]+$/;
 const assignment = /^([A-Za-z_]\w*)(\+?)=(.*)$/s;
 /** Bounds the work for scripts that call themselves or each other. */
@@ -121,8 +121,10 @@ function trace(container: Container, argv: readonly string[], origins: readonly 
   let isComplete = argv.length > 0;
   let scripts = 0;
 
-  const isProgram = (word: string) =>
-    [shells, serverProgram].some((one) => one.test(baseName(word))) || fileAt(container, word);
+  const isProgram = (word: string, index: number, words: readonly string[]) =>
+    shells.test(baseName(word)) ||
+    fileAt(container, word) ||
+    (serverProgram.test(baseName(word)) && !isHost(word, words.slice(0, index)));
 
   function run(given: Omit<Step, 'program'>, scope: Scope | null): void {
     const isWrapped = wrappers.test(baseName(given.words[0] ?? ''));
@@ -232,6 +234,15 @@ function trace(container: Container, argv: readonly string[], origins: readonly 
   );
   const reached = withoutUncalled(steps);
   return { steps: reached, text: reached.map((step) => step.text).join('\n'), isComplete };
+}
+
+/** Whether a word is a client's argument, because a Service may be called `redis-server` too. */
+function isHost(word: string, before: readonly string[]): boolean {
+  return (
+    word.includes('://') ||
+    /^-(h|.*(host(name)?|addr(ess)?|server|redis|sentinel))$/.test(before.at(-1) ?? '') ||
+    before.some((one) => /^[^=]*(-cli|-benchmark|exporter)$/.test(one))
+  );
 }
 
 export function baseName(path: string): string {

@@ -168,3 +168,61 @@ describe('Dragonfly and KeyDB', () => {
     expect(unsupportedServers([workload('kv', { image })])).toEqual([]);
   });
 });
+
+describe('a mounted script, with a private image and an unusual port', () => {
+  const mount = { volumeMounts: [{ name: 'scripts', mountPath: '/scripts' }] };
+  function scripted(line: string, container: object = {}, ...sidecars: object[]): KubeObject[] {
+    const main = { command: ['sh', '/scripts/start.sh'], ports: [{ containerPort: 7000 }] };
+    const kv = workload('kv', { ...main, ...mount, ...container }, ...sidecars);
+    const volumes = [{ name: 'scripts', configMap: { name: 'scripts' } }];
+    Object.assign((kv.spec as { template: { spec: object } }).template.spec, { volumes });
+    const data = { 'start.sh': `#!/bin/sh\n${line}\n` };
+    return [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'scripts' }, data }, kv];
+  }
+
+  test.each<[string, object?]>([
+    ['exec redis-server --port 7000'],
+    ['exec gosu redis redis-server --port 7000'],
+    ['exec tini -- redis-server --port 7000'],
+    ['if true; then redis-server --port 7000; fi'],
+    ['exec redis-server /conf/with-sentinel.conf --port 7000'],
+    ['exec redis-stack-server --port 7000'],
+    ['exec redis-stack-server --port 7000', { image: 'redis/redis-stack-server:7.4.0-v3' }],
+    ['exec numactl -l /usr/bin/redis-server --port 7000'],
+    ['exec redis-server --port 7000', { command: ['sh', '-c', 'cp /scripts/start.sh /x; /x'] }],
+  ])('starts a server with %s', (line, container = {}) => {
+    const objects = scripted(line, container);
+    expect(recognised(objects)).toEqual(['kv/main']);
+    expect(recognised(objects, 'sentinel')).toEqual([]);
+    expect(serverWorkloads(objects, null).redisPorts.get('kv/main')).toBe(7000);
+  });
+
+  test('starts a Sentinel behind a wrapper', () => {
+    const objects = scripted('redis-cli -h kv ping\nexec gosu redis redis-sentinel /s.conf');
+    expect(recognised(objects, 'sentinel')).toEqual(['kv/main']);
+    expect(recognised(objects)).toEqual([]);
+  });
+
+  test.each([
+    'exec redis-cli -h redis-server ping',
+    'exec env A=1 redis-cli -h redis-stack-server ping',
+    'exec redis-cli -u redis://redis-server ping',
+    'exec redis_exporter --redis.addr redis-server',
+    'exec worker --host redis-server',
+    'redis-server --version',
+    'tail -f /logs/redis-server.log',
+    'unused() {\nredis-server\n}\nredis-cli ping',
+  ])('starts none with %s', (line) => {
+    expect(recognised(scripted(line))).toEqual([]);
+  });
+
+  test('makes no server of a sidecar that names it', () => {
+    const sidecar = { name: 'reload', image: 'redis:8', command: ['/watch', '/scripts/start.sh'] };
+    expect(recognised(scripted('exec redis-server', {}, sidecar))).toEqual(['kv/main']);
+  });
+
+  test('makes no server of a Job with the client', () => {
+    const [script, kv] = scripted('exec redis-cli -h redis-server ping', { image: 'redis:8' });
+    expect(recognised([script, { ...kv, kind: 'Job' }] as KubeObject[])).toEqual([]);
+  });
+});

@@ -1,0 +1,171 @@
+/** Decides which containers of a declared pod run a data server or a Sentinel, for every command. */
+
+import { asList } from '../../model/json-value.ts';
+import type { Container, MountedFile } from './pod.ts';
+import {
+  declaredPorts,
+  hasSentinelPort,
+  listensAsServer,
+  namesSentinel,
+  namesServer,
+  redisPort,
+  runsOtherProgram,
+  sentinelPort,
+} from './signs.ts';
+import { commandOf, isScript, namedFiles, withoutComments } from './texts.ts';
+import { type Step, serverProgram, type Trace, traceStart } from './trace.ts';
+
+export type ServerKind = 'data' | 'sentinel';
+
+/** A container and what it runs when it starts. */
+export interface Start {
+  readonly container: Container;
+  readonly trace: Trace;
+}
+
+export interface Recognised extends Start {
+  readonly kind: ServerKind;
+  /** Only a name suggests the server: the container's command may run anything. */
+  readonly isGuess?: true;
+}
+
+/** Images whose entry point only starts the server, in /data. */
+export const plainImage =
+  /^(docker\.io\/)?(redis|valkey\/valkey)(:|@|$)|(^|\/)library\/redis(:|@|$)/;
+/** Matches a command that starts a server or a Sentinel, and not a host or a file of that name. */
+const startCommand =
+  /(?:^[ \t]*|\bexec[ \t]+|[;&|][ \t]*|(?<!\/)\/)(?:redis|valkey|keydb|redis-stack)-(?:server|sentinel)(?![\w.:/-]|["']? +(?:-v|--version)\b).*/gm;
+/** Signs that a script may start a server without naming a known one. */
+const mayServe = /-server\b|entrypoint|\$@|\$\*|\brun\.sh\b/;
+const clientProgram = /\b(redis|valkey)-cli\b/;
+
+/** The image of the container named `plain` is assumed to start as the official one does. */
+export function startsOf(containers: readonly Container[], plain?: string): Start[] {
+  return containers.map((container) => ({
+    container,
+    trace: traceStart(container, entrypointOf(container, container.name === plain)),
+  }));
+}
+
+/** The servers among all the containers of one pod. */
+export function recognise(starts: readonly Start[], servicePorts: readonly number[]): Recognised[] {
+  const pod = starts.map(({ container }) => container);
+  const running = starts.filter(({ container }) => !container.isInit);
+  // Only in a pod with one container is it sure where a Service leads.
+  const ports = running.length === 1 ? servicePorts : [];
+  const found = running.flatMap((start): Recognised | [] => {
+    const kind = tracedKind(start) ?? declaredKind(start, ports, pod);
+    return kind === null ? [] : { ...start, kind };
+  });
+  // A sidecar often shares the server's image and scripts, so weaker signs add no second server.
+  const add = (one: Recognised) => {
+    if (!found.some(({ kind, container }) => kind === one.kind || container === one.container))
+      found.push(one);
+  };
+  for (const start of running) {
+    const kind = scriptedKind(start, pod);
+    if (kind !== null) add({ ...start, kind });
+  }
+  for (const start of running) {
+    const { spec } = start.container;
+    const kind = namesServer(spec) ? 'data' : namesSentinel(spec) ? 'sentinel' : null;
+    if (kind !== null && !isScriptedClient(start.container, pod))
+      add({ ...start, kind, isGuess: true });
+  }
+  return found;
+}
+
+/** What the image runs in place of a missing command, before the arguments. */
+function entrypointOf({ spec }: Container, isPlain: boolean): readonly string[] {
+  if (asList(spec.command).length > 0) return [];
+  if (!isPlain && !plainImage.test(String(spec.image))) return ['/entrypoint-of-the-image'];
+  const [first] = asList(spec.args).map(String);
+  return first === undefined || /^-|\.conf$/.test(first) ? ['redis-server'] : [];
+}
+
+/** The commands that start a server, and do not only ask it for its version or its options. */
+export function launchesIn({ steps }: Trace): readonly Step[] {
+  const all = steps.filter(
+    ({ program, words }) =>
+      serverProgram.test(program) && !['--version', '-v'].includes(words[1] ?? ''),
+  );
+  const unpiped = all.filter(({ end }) => end !== '|');
+  return unpiped.length > 0 ? unpiped : all;
+}
+
+export function startsSentinel({ program, words }: Step): boolean {
+  return program.endsWith('-sentinel') || words.includes('--sentinel');
+}
+
+/** The kind by the commands that the trace reaches. */
+function tracedKind({ container, trace }: Start): ServerKind | null {
+  return startedKind(container, launchesIn(trace).map(startsSentinel));
+}
+
+/** The kind by image, ports and probes. */
+function declaredKind(
+  start: Start,
+  ports: readonly number[],
+  pod: readonly Container[],
+): ServerKind | null {
+  const { spec } = start.container;
+  // The image starts it, unless a command takes its place: that may be any script or client.
+  const isImagesOwn = !start.trace.isComplete && asList(spec.command).length === 0;
+  if (namesServer(spec)) {
+    if (!isImagesOwn && listensAsServer(spec, ports) === null) return null;
+    return scriptedKind(start, pod) ?? 'data';
+  }
+  return (isImagesOwn && namesSentinel(spec)) || hasSentinelPort(spec, ports) ? 'sentinel' : null;
+}
+
+/** The kind by the text of scripts that the trace cannot follow, such as one that is copied first. */
+function scriptedKind({ container, trace }: Start, pod: readonly Container[]): ServerKind | null {
+  if (commandOf(container) === '' || runsOtherProgram(container.spec)) return null;
+  const isFollowed = ({ origin }: MountedFile) =>
+    trace.isComplete && trace.steps.some((step) => step.origin.path === origin.path);
+  const scripts = namedFiles(container, pod)
+    .filter((file) => !isFollowed(file) && isScript(file.text))
+    .map(({ text }) => withoutComments(text));
+  const commands = [trace.text, ...scripts].flatMap(
+    (text) => text.replaceAll('\\\n', ' ').match(startCommand) ?? [],
+  );
+  return startedKind(
+    container,
+    commands.map((one) => /^(exec)?\W*\w+-sentinel|--sentinel\b/.test(one)),
+  );
+}
+
+/**
+ * `areSentinels` has an entry for each command that starts a server. Where one script starts either
+ * kind, as its environment says, the container's ports and name tell which.
+ */
+function startedKind(
+  { name, spec }: Container,
+  areSentinels: readonly boolean[],
+): ServerKind | null {
+  if (areSentinels.length === 0) return null;
+  if (!areSentinels.includes(false)) return 'sentinel';
+  const ports = declaredPorts(spec);
+  if (ports.includes(redisPort)) return 'data';
+  // `--sentinel` may come from a variable that the manifests do not decide.
+  if (!areSentinels.includes(true))
+    return ports.length === 1 && ports[0] === sentinelPort ? 'sentinel' : 'data';
+  return namesSentinel(spec) || name.includes('sentinel') ? 'sentinel' : 'data';
+}
+
+/** Whether a container's command or scripts use `redis-cli`. */
+export function usesClient(container: Container, pod: readonly Container[]): boolean {
+  const files = namedFiles(container, pod).map(({ text }) => text);
+  return [commandOf(container), ...files].some((text) => clientProgram.test(text));
+}
+
+/** Whether a container is only a mounted script around `redis-cli`, such as an app or a watcher. */
+export function isScriptedClient(container: Container, pod: readonly Container[]): boolean {
+  const files = namedFiles(container, pod).map(({ text }) => text);
+  const serves =
+    declaredPorts(container.spec).some((port) => [redisPort, sentinelPort].includes(port)) ||
+    [commandOf(container), ...files].some(
+      (text) => mayServe.test(text) || withoutComments(text).search(startCommand) >= 0,
+    );
+  return !serves && files.some((text) => clientProgram.test(text));
+}
