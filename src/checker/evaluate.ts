@@ -31,6 +31,7 @@ import { withGeneratorTotals } from './generators.ts';
 import { withHeadline } from './headline.ts';
 import { indexEvidence } from './index-evidence.ts';
 import type { Analysis } from './load-analysis.ts';
+import { loadCheckerOf } from './loads/catalogue.ts';
 import { embeddedGaps } from './profile/embedded-gaps.ts';
 import { type Projection, project } from './profile/projection.ts';
 import { responsibleFault } from './responsible-fault.ts';
@@ -40,7 +41,6 @@ import { leftovers, runVerdict } from './verdict/run-verdict.ts';
 import { decide } from './verdict/steps.ts';
 import { withSettingWarnings } from './warnings/settings.ts';
 import { warningsOf } from './warnings/warnings.ts';
-import { workloadOf } from './workloads/catalogue.ts';
 
 /** Everything that a report says about a run, computed from its evidence alone. */
 export interface Evaluation {
@@ -87,7 +87,7 @@ export interface JoinedEvidence extends Analysis {
 export function joinEvidence(evidence: Evidence): JoinedEvidence {
   const run = indexEvidence(evidence);
   const { clients = [], eventLines } = evidence;
-  return { run, clients, ...(eventLines && { eventLines }), ...workloadOf(run).analyse(run) };
+  return { run, clients, ...(eventLines && { eventLines }), ...loadCheckerOf(run).analyse(run) };
 }
 
 /** Judges a run: plan, events and history in, findings out. */

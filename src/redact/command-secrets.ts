@@ -23,6 +23,8 @@ const positions: readonly RegExp[] = [
   String.raw`((?<![\w.?&-])${secretName}=)${word}`,
   String.raw`(${redisCli}[ \t](?:-a|auth(?:[ \t]+[\w.-]+(?=[ \t]+[^\s;&|<>]))?)[ \t]+)${word}`,
   String.raw`(\bcurl\b[^\n|;]{0,500}?[ \t](?:-[a-z]*u|--user)[ \t]+["']?[^\s:"']*:)${word}`,
+  // Other programs take USER:PASSWORD too. Two numbers are a user's and a group's id.
+  String.raw`([ \t](?:-u|--user|--auth)[ \t=]+["']?(?!\d+:\d+\b)[\w.@-]+:(?!//))${word}`,
   String.raw`(\b(?:authorization|cookie|x-${secretName}):[ \t]*(?:(?:bearer|basic|token) +)?)(?![\s$]|(?:bearer|basic|token) )([^"'\n]+)`,
   String.raw`("${secretName}":[ \t]*")(?!\$)([^"]+)`,
 ].map((source) => new RegExp(source, 'gi'));

@@ -5,6 +5,7 @@ import { type ClientEvidence, type Evidence, ofKind } from '../checker/run-index
 import { describeError, UsageError } from '../model/errors.ts';
 import { clientFiles } from '../model/event/client.ts';
 import type { RunEvent } from '../model/event.ts';
+import { faultNames } from '../model/fault.ts';
 import { historyFile } from '../model/operation.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
@@ -89,6 +90,9 @@ function asEvent(value: unknown): RunEvent {
   const line = value as RunEvent;
   if (typeof line?.kind !== 'string' || !Number.isFinite(line.atUs)) {
     throw new TypeError('it is not an event');
+  }
+  if (line.kind === 'fault' && !faultNames.includes(line.name)) {
+    throw new TypeError('it names a fault that this version does not know');
   }
   return line;
 }

@@ -136,7 +136,7 @@ const subfolders: Readonly<Record<string, readonly string[]>> = {
     'applications',
     'clients',
     'verdict',
-    'workloads',
+    'loads',
     'counter',
     'data',
     'availability',
@@ -160,7 +160,7 @@ const upward = [
   'run/watch/unpullable-images.ts > setup',
   'checker/applications/connections/rows.ts > warnings',
   'checker/availability/outage/surviving-gaps.ts > data',
-  'checker/data/one-owner.ts > workloads',
+  'checker/data/one-owner.ts > loads',
   'checker/diagnostics/server-log.ts > fixes',
   'checker/guards/failing-baseline.ts > availability',
   'checker/guards/load.ts > availability',
@@ -196,12 +196,12 @@ test('what is true of one topology only stays in its folder: the catalogue and t
 });
 
 test('only the catalogue imports the folder of a workload', () => {
-  const workloadOf = (file: string) => /^(workload|checker\/workloads)\/[^/]+\//.exec(file)?.[0];
+  const workloadOf = (file: string) => /^(workload|checker\/loads)\/[^/]+\//.exec(file)?.[0];
   const entering = own.filter(
     ({ from, to }) => workloadOf(to) && workloadOf(from) !== workloadOf(to),
   );
   expect([...new Set(entering.map(({ from }) => from))].sort()).toEqual([
-    'checker/workloads/catalogue.ts',
+    'checker/loads/catalogue.ts',
     'workload/drivers.ts',
     'workload/protocols.ts',
   ]);
@@ -210,8 +210,7 @@ test('only the catalogue imports the folder of a workload', () => {
 test('availability and structure import nothing about counters', () => {
   const wrong = own.filter(
     ({ from, to }) =>
-      /^checker\/(availability|structure)\//.test(from) &&
-      /^checker\/(counter\/|workloads\/)/.test(to),
+      /^checker\/(availability|structure)\//.test(from) && /^checker\/(counter\/|loads\/)/.test(to),
   );
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
 });

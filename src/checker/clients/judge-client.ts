@@ -15,6 +15,7 @@ import { withClaims } from '../expectations.ts';
 import { weighed } from '../guards/evidence-steps.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import { type OpIndex, outcomeCodes } from '../history.ts';
+import { loadCheckerOf } from '../loads/catalogue.ts';
 import { responsibleFault } from '../responsible-fault.ts';
 import {
   type ClientEvidence,
@@ -25,7 +26,6 @@ import {
 } from '../run-index.ts';
 import { withDoubts } from '../verdict/doubts.ts';
 import { withRepeats } from '../verdict/repeats.ts';
-import { workloadOf } from '../workloads/catalogue.ts';
 import { indexClient } from './client-index.ts';
 import { type ClientOutage, clientOutage } from './client-outage.ts';
 import {
@@ -60,7 +60,7 @@ export interface JudgedClient {
 export function judgeClient(reference: Reference, evidence: ClientEvidence): JudgedClient {
   const { id, name, version, preset, options, informational } = evidence.client;
   const run = indexClient(reference.run, evidence);
-  const analysis = workloadOf(run).analyse(run);
+  const analysis = loadCheckerOf(run).analyse(run);
   const checked = analysis.check(reference.windows, reference.dataKept);
   const outages = reference.perFault
     .filter(({ fault }) => fault.injectedUs !== null)

@@ -2,9 +2,9 @@ import { quantity } from '../../model/text/quantity.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import { shortened } from '../evidence.ts';
+import { loadCheckerOf } from '../loads/catalogue.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { mostSevere } from '../structure/storage.ts';
-import { workloadOf } from '../workloads/catalogue.ts';
 import { agreedText, nodeOf, type CanaryRead as Read, readText } from './canary-reads.ts';
 import { cacheOf } from './evictions.ts';
 import { readDuringStall } from './stalled-read.ts';
@@ -124,7 +124,7 @@ function silence(reads: readonly Read[]): Finding | null {
 function restlessness(run: RunIndex, byKey: ReadsByKey): Finding | null {
   const restless = [...byKey].filter(
     ([key, reads]) =>
-      isMoving(withoutEvicted(run, key, reads)) && !workloadOf(run).mayBeShared(run, key),
+      isMoving(withoutEvicted(run, key, reads)) && !loadCheckerOf(run).mayBeShared(run, key),
   );
   if (restless.length === 0) return null;
   const text = `${restless.map(([key]) => key).join(', ')} still grew while it was read`;

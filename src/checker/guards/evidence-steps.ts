@@ -52,7 +52,8 @@ function stallOf(run: HostEvidence, dependency: HostDependency): Stall | null {
   };
   switch (dependency.kind) {
     case 'deadline':
-      return within(dependency.period, dependency.slackMs);
+      // The stalls must exceed the slack, and they are measured in whole microseconds.
+      return within(dependency.period, dependency.slackMs + 0.0005);
     case 'share': {
       const { period, share, name } = dependency;
       return within(period, share * lengthMs(period), name);

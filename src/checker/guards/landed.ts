@@ -92,7 +92,7 @@ function earlySuccessors(run: RunIndex, fault: IndexedFault): string[] {
   const { injectedUs, releaseUs } = fault;
   if (injectedUs === null || releaseUs === null) return [];
   // The hold of such a fault keeps no pod down, so its victims may come back at once.
-  if (traitsOf(fault.name).takeover !== undefined) return [];
+  if (traitsOf(fault.name).takeover !== 'when-held') return [];
   const untilUs = Math.min(releaseUs, injectedUs + heldForMs * 1000);
   return ofKind(run.events, 'pod')
     .filter(({ atUs }) => atUs >= fault.beginUs && atUs < untilUs)

@@ -28,7 +28,7 @@ function isAbout({ id, subjects }: Finding, subject: Subject): boolean {
  * A finding for each subject that is not shown to work at the end, unless one says so already.
  * @param judged the other findings, after claims and repeats
  */
-export function finalFindings(
+export function unprovenFindings(
   states: readonly FinalState[],
   judged: readonly Finding[],
   faults: readonly Pick<IndexedFault, 'id'>[],

@@ -13,7 +13,7 @@ import { withHostStall, withMissingEvidence } from '../guards/evidence-steps.ts'
 import { requireCoverage } from '../guards/require-coverage.ts';
 import type { RunIndex } from '../run-index.ts';
 import { withDoubts } from './doubts.ts';
-import { finalFindings, hasEnded } from './final-proof.ts';
+import { hasEnded, unprovenFindings } from './final-proof.ts';
 import { withRepeats } from './repeats.ts';
 
 export interface StepContext {
@@ -66,7 +66,7 @@ export function decide(observed: readonly Finding[], context: StepContext): Afte
   const { run, finalStates } = context;
   const after = applyVerdictSteps(observed, context);
   const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
-  const unproven = finalFindings(finalStates, after.repeat, injected).filter(
+  const unproven = unprovenFindings(finalStates, after.repeat, injected).filter(
     ({ id }) => !run.notApplicable.includes(id),
   );
   return unproven.length === 0 ? after : applyVerdictSteps([...observed, ...unproven], context);

@@ -5,7 +5,7 @@ import type { Span } from '../duration.ts';
  * `host-stall` verdict step decides whether the host explains the failure.
  */
 export type HostDependency =
-  /** Explained by stalls of at least `slackMs` in total. */
+  /** Explained by stalls of more than `slackMs` in total. */
   | { readonly kind: 'deadline'; readonly period: Span; readonly slackMs: number }
   /** Explained by stalls for at least this share of the period, which the report calls `name`. */
   | { readonly kind: 'share'; readonly period: Span; readonly share: number; readonly name: string }

@@ -1,4 +1,4 @@
-import { workloadFor } from '../../checker/workloads/catalogue.ts';
+import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
 import { tunedOptions, unknownOptionText } from '../../model/client/catalogue.ts';
 import { clientModes } from '../../model/client/library.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -101,7 +101,7 @@ export function openLibraryClient(
       events: context.recorder.events,
       record: recordTo,
     };
-    const opened = await drivers[workloadFor({ own: true }, plan).name](
+    const opened = await drivers[loadCheckerFor({ own: true }, plan).name](
       {
         ...context,
         runId: `${runId}:${keyPart}`,

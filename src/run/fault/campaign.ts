@@ -1,8 +1,8 @@
 import { takeovers } from '../../checker/availability/takeovers.ts';
 import { stallWindows } from '../../checker/data/loss-window.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
+import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
 import { phaseUs } from '../../checker/phases.ts';
-import { workloadFor } from '../../checker/workloads/catalogue.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import { formatMs } from '../../model/duration.ts';
@@ -78,7 +78,7 @@ function end({ recorder, progress }: CampaignContext, text: string): void {
 function mayLoseWrites({ plan, setup }: CampaignContext): boolean {
   return (
     plan.assert.loss === 'any' ||
-    !workloadFor(setup.app, plan).keepsLedger ||
+    !loadCheckerFor(setup.app, plan).keepsLedger ||
     stepsOf(plan.faults).some(({ fault }) => traitsOf(fault).losses !== 'none')
   );
 }

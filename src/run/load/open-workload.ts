@@ -1,4 +1,4 @@
-import { workloadFor } from '../../checker/workloads/catalogue.ts';
+import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
 import type { Session } from '../../workload/driver.ts';
 import { drivers } from '../../workload/drivers.ts';
 import type { TopologyContext } from '../context.ts';
@@ -28,7 +28,7 @@ export async function openWorkload(
   const { app, objects, shipped, existing } = context.setup;
   const { own, service } = app;
   const restartApp = formedByUs ? () => restartApps(context, 'answered with errors') : null;
-  const open = drivers[workloadFor(app, context.plan).name];
+  const open = drivers[loadCheckerFor(app, context.plan).name];
   using route = await chooseLoadRoute(context);
   const routed = { ...context, provider: route };
   await recordErrorCounts(context);

@@ -144,7 +144,7 @@ const afterPromotionMs = 2000;
 /** For how much of a gap the run kept a fault in force whose release ended it; null when none did. */
 function heldMsOf(run: RunIndex, records: readonly FaultRecord[], gap: Gap): number | null {
   const spans = run.faults.flatMap(({ id, name, held, beginUs, releaseUs }) => {
-    if (!held && findFault(name).lastsMs === undefined) return [];
+    if (!held && findFault(name).lastsMs === null) return [];
     if (releaseUs === null || releaseUs > gap.toUs) return [];
     const releaseMs = releaseUs / 1000;
     const masters = records.filter((one) => one.id === id && masteredShard(one.target) !== null);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { behindTotals } from '../../../../src/checker/workloads/http-counter/continuity.ts';
+import { behindTotals } from '../../../../src/checker/loads/http-counter/continuity.ts';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { at, request, runIndexOf } from '../small-index.ts';
 import { pageIndex } from './page/page-index.ts';

@@ -1,14 +1,14 @@
 import type { KeyAccount } from '../../../../src/checker/counter/accounting.ts';
 import { analyseCounters } from '../../../../src/checker/counter/analysis.ts';
 import { type Losses, lossesOf } from '../../../../src/checker/counter/losses.ts';
+import { loadCheckerOf } from '../../../../src/checker/loads/catalogue.ts';
+import { boundsRules } from '../../../../src/checker/loads/http-counter/workload.ts';
+import { ledgerRules } from '../../../../src/checker/loads/ledger-counter/workload.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
-import { workloadOf } from '../../../../src/checker/workloads/catalogue.ts';
-import { boundsRules } from '../../../../src/checker/workloads/http-counter/workload.ts';
-import { ledgerRules } from '../../../../src/checker/workloads/ledger-counter/workload.ts';
 import type { CheckId } from '../../../../src/model/verdict/finding.ts';
 
 /** The checks of the counter workload that a run's evidence selects, on accounts that a test made. */
-const rulesOf = (run: RunIndex) => (workloadOf(run).keepsLedger ? ledgerRules : boundsRules);
+const rulesOf = (run: RunIndex) => (loadCheckerOf(run).keepsLedger ? ledgerRules : boundsRules);
 
 const checkOf =
   (id: CheckId) =>

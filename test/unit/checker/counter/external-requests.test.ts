@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import { oneOwnerFinding } from '../../../../src/checker/data/one-owner.ts';
-import { externalRequestBound } from '../../../../src/checker/workloads/http-counter/external-requests.ts';
+import { externalRequestBound } from '../../../../src/checker/loads/http-counter/external-requests.ts';
 import type { AppEvent } from '../../../../src/model/event/counter.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { probes } from '../../../../src/plan/codec/probes.ts';

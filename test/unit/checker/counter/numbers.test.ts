@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
+import { loadCheckerOf } from '../../../../src/checker/loads/catalogue.ts';
+import { boundsProblems } from '../../../../src/checker/loads/http-counter/bounds.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
-import { workloadOf } from '../../../../src/checker/workloads/catalogue.ts';
-import { boundsProblems } from '../../../../src/checker/workloads/http-counter/bounds.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { at, indexedFault, initial, lossWindowAt, request, runIndexOf } from '../small-index.ts';
@@ -371,7 +371,7 @@ describe('without a ledger', () => {
 
 test('whose app it is decides whether there is a ledger', () => {
   const uses = (pattern: string | null, ...bodies: EventBody[]) =>
-    workloadOf(
+    loadCheckerOf(
       runIndexOf(
         bodies.map((body) => at(0, body)),
         [],

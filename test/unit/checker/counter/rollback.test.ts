@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { isRolledBack } from '../../../../src/checker/workloads/http-counter/rollback.ts';
+import { isRolledBack } from '../../../../src/checker/loads/http-counter/rollback.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { at, initial, request, runIndexOf } from '../small-index.ts';
 import { visits } from './page/page-index.ts';

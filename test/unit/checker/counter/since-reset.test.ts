@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import { faultsCausingRollback } from '../../../../src/checker/counter/rollback-faults.ts';
-import { sinceReset } from '../../../../src/checker/workloads/http-counter/since-reset.ts';
+import { sinceReset } from '../../../../src/checker/loads/http-counter/since-reset.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { at, indexedFault, initial, lossWindowAt, request, runIndexOf } from '../small-index.ts';
 import { continuityFinding } from './checks.ts';

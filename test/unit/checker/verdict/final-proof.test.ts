@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { finalFindings, hasEnded } from '../../../../src/checker/verdict/final-proof.ts';
+import { hasEnded, unprovenFindings } from '../../../../src/checker/verdict/final-proof.ts';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import type { FinalState } from '../../../../src/model/verdict/subject.ts';
 
@@ -41,7 +41,7 @@ test.each<[string, FinalState['state'], Finding[], string[]]>([
   ['an excused failure', 'fails', [excused], []],
   ['an excused failure and a pass', 'fails', [excused, found('f2', 'pass')], ['fail']],
 ])('after %s, a subject whose final state is "%s"', (_, state, judged, verdicts) => {
-  expect(finalFindings(ending(state), judged, faults)).toMatchObject(
+  expect(unprovenFindings(ending(state), judged, faults)).toMatchObject(
     verdicts.map((verdict) => ({ verdict, faultId: 'f2', observed: 'probe cart was seen so' })),
   );
 });

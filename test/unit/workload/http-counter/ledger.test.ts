@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
-import { workloadOf } from '../../../../src/checker/workloads/catalogue.ts';
+import { loadCheckerOf } from '../../../../src/checker/loads/catalogue.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
@@ -96,7 +96,7 @@ describe("judging a user's app that keeps a ledger", () => {
       bodies.map((body, index) => at(index < 3 ? 0 : 9000, body)),
       operations,
     );
-    const analysis = workloadOf(run).analyse(run);
+    const analysis = loadCheckerOf(run).analyse(run);
     const { findings } = analysis.check(windows, { verdict: 'pass' } as Finding);
     const failed = findings.filter(({ verdict }) => verdict === 'fail').map(({ id }) => id);
     return { totals: analysis.totals(), findings, failed };

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
-import { externalRequestBound } from '../../../../../src/checker/workloads/http-counter/external-requests.ts';
-import { readsAfter } from '../../../../../src/checker/workloads/http-counter/linearizable.ts';
-import { mayBeResent } from '../../../../../src/checker/workloads/http-counter/resent.ts';
+import { externalRequestBound } from '../../../../../src/checker/loads/http-counter/external-requests.ts';
+import { readsAfter } from '../../../../../src/checker/loads/http-counter/linearizable.ts';
+import { mayBeResent } from '../../../../../src/checker/loads/http-counter/resent.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
 import { at, indexedFault, initial, request, runIndexOf } from '../../small-index.ts';

@@ -9,7 +9,7 @@ import { pubsubOver } from './pubsub/workload.ts';
 import { bullmq, queue } from './queue/workload.ts';
 
 /** The workload that drives an app. Whether a user's app keeps a ledger shows only in the evidence. */
-export function workloadFor(
+export function loadCheckerFor(
   app: { readonly own: boolean },
   { load }: Pick<Plan, 'load'>,
 ): LoadChecker {
@@ -19,10 +19,10 @@ export function workloadFor(
 }
 
 /** The workload that produced a run's evidence. */
-export function workloadOf(run: RunIndex): LoadChecker {
+export function loadCheckerOf(run: RunIndex): LoadChecker {
   if (run.plan.load.workload === 'pubsub') return pubsubOver(ledgerCounter);
   if (hasJobs(run.plan.load.workload) || ofKind(run.events, 'ledger').length === 0) {
-    return workloadFor({ own: isOwnApp(run) }, run.plan);
+    return loadCheckerFor({ own: isOwnApp(run) }, run.plan);
   }
   if (ofKind(run.events, 'app').at(-1)?.page === undefined) return ledgerCounter;
   const doubt = ledgerDoubt(run);
