@@ -36,6 +36,7 @@ test.for([
     'check redis://:Zq7xK2@redis',
     'check http://Zq7xK2@web',
     'curl -fu me:Zq7xK2 web',
+    'httpie -u me:Zq7xK2 web',
     'curl "web/a?b=1&token=Zq7xK2"',
     'curl -H "Authorization: Bearer Zq7xK2" web',
     `curl -d '{"token":"Zq7xK2"}' web`,

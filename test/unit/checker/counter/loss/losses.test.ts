@@ -42,6 +42,7 @@ describe('the window of loss', () => {
     const text = name === 'node-stop' ? alone : `${alone} and copied by no replica`;
     expect(windowOf({ name }, { stoppedUs: 20e6 })).toEqual({
       ...base,
+      ...(name !== 'node-stop' && { replicatingUntilUs: 20e6 }),
       fromUs: 19e6,
       toUs: 20e6,
       text,
