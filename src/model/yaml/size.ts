@@ -4,21 +4,24 @@ import { inputLimits } from '../input-limits.ts';
 /** The lexer's own markers, which are not part of the text. */
 export const markers: ReadonlySet<string> = new Set([CST.DOCUMENT, CST.FLOW_END, CST.SCALAR]);
 
-export const tooManyValues = `more than the limit of ${inputLimits.values} keys and values; split the file`;
+const moreValuesThan = (limit: number): string =>
+  `more than the limit of ${limit} keys and values; split the file`;
+export const tooManyValues = moreValuesThan(inputLimits.values);
 const tooManyTokens = `more than the limit of ${inputLimits.tokens} YAML tokens; split the file`;
 
 /** Where a text passes the limit on tokens or on values, found without building its tree. */
 export function firstExcess(
   text: string,
+  maxValues: number = inputLimits.values,
 ): { readonly offset: number; readonly message: string } | null {
-  if (text.length <= inputLimits.values) return null;
+  if (text.length <= maxValues) return null;
   const valuesBegunBy = valueCounter();
   let offset = 0;
   let tokens = 0;
   let values = 0;
   for (const lexeme of new Lexer().lex(text)) {
     values += valuesBegunBy(lexeme);
-    if (values > inputLimits.values) return { offset, message: tooManyValues };
+    if (values > maxValues) return { offset, message: moreValuesThan(maxValues) };
     if (markers.has(lexeme)) continue;
     if (++tokens > inputLimits.tokens) return { offset: 0, message: tooManyTokens };
     offset += lexeme.length;

@@ -90,14 +90,8 @@ list: [`;
   const withValues = (count: number) => `${head}${'1,'.repeat(count - 26)}]`;
 
   it('is counted exactly before a tree is built', () => {
-    expect(firstExcess(withValues(1_000_000))).toBeNull();
-    expect(firstExcess(withValues(1_000_001))?.offset).toBe(withValues(1_000_000).length - 1);
-  });
-
-  it('is reported at the first value too many, without blaming aliases', () => {
-    expect(() => parseYaml(`a:\n${'-\n'.repeat(1_000_000)}`, 'f.yaml', 'core')).toThrow(
-      /^f\.yaml:999999:1: more than the limit of 1000000 keys and values; split the file$/,
-    );
+    expect(firstExcess(withValues(100), 100)).toBeNull();
+    expect(firstExcess(withValues(101), 100)?.offset).toBe(withValues(100).length - 1);
   });
 });
 

@@ -249,8 +249,9 @@ beforeAll(() => {
 }, 120_000);
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
+// The bundle starts much faster than the source, and test/bundle shows that the two match.
 const cli = (...args: string[]) =>
-  spawnSync(process.execPath, [join(root, 'src/cli.ts'), ...args], {
+  spawnSync(process.execPath, [join(root, 'dist/cli.cjs'), ...args], {
     cwd: dir,
     encoding: 'utf8',
     env: {

@@ -10,7 +10,8 @@ import type { Report } from '../../../src/model/report.ts';
 import { clientsRun, scriptClient } from '../checker/clients/script-client.ts';
 
 const run = promisify(execFile);
-const cli = join(examplesFolder, '../src/cli.ts');
+// The bundle starts much faster than the source, and test/bundle shows that the two match.
+const cli = join(examplesFolder, '../dist/cli.cjs');
 const plans = examplePlans();
 
 test('each example has its defaults, and all but Sidekiq a cure', () => {
