@@ -3,13 +3,20 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { knownBadFolder } from '../../../scripts/known-bad/manifests.ts';
 import { programsFrom } from '../../support/docker-programs.ts';
 import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
-import { modeOfPlain, openWorkspace, readReport, redChecks } from '../../support/run-tool.ts';
+import {
+  finding,
+  modeOfPlain,
+  openWorkspace,
+  readReport,
+  redChecks,
+} from '../../support/run-tool.ts';
 
 /**
- * Goal: what passes on Redis passes on Valkey.
- * Method: the shipped set-up on the Valkey of this machine: the one on PATH, or
+ * Goal: what passes on Redis passes on Valkey, and what fails on Redis fails there too.
+ * Method: the shipped set-up and a known-bad one on the Valkey of this machine: the one on PATH, or
  * one taken out of a local image with its libraries. Skipped where there is neither.
  */
 const image = 'valkey/valkey:8.1';
@@ -47,5 +54,13 @@ describe.skipIf(server === null).concurrent('Valkey', () => {
     const [held, plain] = report.faults;
     if (!held || !plain) throw new Error(output);
     expect([held.mode, plain.mode]).toEqual(['promoted', modeOfPlain(plain)]);
+  });
+
+  test('fails a server that restarts without its data', async () => {
+    const manifests = join(knownBadFolder, 'standalone-no-persistence.yaml');
+    const { report, exitCode, output } = await run('--manifests', manifests, '--hold', 'none');
+    expect(report.environment.redis, output).toMatch(/^valkey /);
+    expect(finding(report, 'data-kept').verdict, output).toBe('fail');
+    expect(exitCode, output).toBe(1);
   });
 });
