@@ -1,9 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { slowUnit } from './scripts/test-slow-unit.ts';
+import { nightlyTag } from './scripts/test-tiers.ts';
 
 /**
- * One project for each kind of test; scripts/test-tiers.ts assigns them to the two tiers. No retries.
+ * One project for each kind of test; scripts/test-tiers.ts assigns them to the tiers. No retries.
  *
  * Files that run the product run in parallel, because a run mostly waits. A scheduler
  * (test/support/machine) admits each run, so a test's duration includes its time in the queue.
@@ -17,22 +19,6 @@ const expect = { poll: { timeout: 30_000 } };
 /** It uses both cores, which would starve the runs beside it. */
 const alone = ['test/integration/workload/open-loop-rate.test.ts'];
 
-/** Unit tests that sweep seeds or recordings, or wait for scripts: a third of the time of all. */
-const slowUnit = [
-  'action/change-step',
-  'checker/applications/recordings',
-  'checker/generators/seeded',
-  'checker/guards/less-evidence',
-  'checker/stored/edited-evidence',
-  'checker/stored/less-evidence-stored',
-  'cli/released-reports',
-  'kube/introduce-script',
-  'kube/saved-input',
-  'run/load/pod-load',
-  'run/patch/known-bad',
-  'stored/read-history',
-  'scripts/handover',
-].map((name) => `test/unit/${name}.test.ts`);
 const unit = {
   expect,
   // only catches hangs: a test's duration depends on the machine
@@ -47,12 +33,11 @@ const unit = {
   restoreMocks: true,
 };
 
-/** What `npm test` runs on real Redis and the embedded provider: the contract and four whole runs. */
-const smoke = [
-  'test/contract/embedded.test.ts',
-  'test/integration/{pod,redis}/*.test.ts',
-  'test/integration/{default-run,topologies/cluster-tls,faults/known-bad-smoke}.test.ts',
-];
+/** What `npm test` runs on real Redis: the tool's Redis client, and the default run. */
+const smoke = ['test/integration/redis/*.test.ts', 'test/integration/default-run.test.ts'];
+/** It packs and installs the package, which takes too long for `npm test`. */
+const pack = ['test/bundle/pack.test.ts'];
+const bundle = { expect, testTimeout: 300_000, sequence: { groupOrder: 1 } };
 const onEmbedded = {
   expect,
   globalSetup: [builtTool, scheduler],
@@ -69,7 +54,6 @@ const clusters = ['test/e2e/kind-provider.test.ts', 'test/contract/kind.test.ts'
 /** Long files start first, so that none runs alone at the end. Exclusive ones start last. */
 const long = [
   'known-bad',
-  'known-bad-smoke',
   'cases',
   'faults',
   'replication',
@@ -95,24 +79,18 @@ export default defineConfig({
   test: {
     // vitest reads this only at the top level, and silently ignores it in a project
     sequence: { sequencer: LongestFirst },
+    tags: [{ name: nightlyTag }],
     projects: [
       { test: { ...unit, name: 'unit', include: ['test/unit/**/*.test.ts'], exclude: slowUnit } },
       { test: { ...unit, name: 'unit-slow', include: slowUnit } },
-      {
-        test: {
-          name: 'bundle',
-          expect,
-          include: ['test/bundle/**/*.test.ts'],
-          testTimeout: 300_000,
-          sequence: { groupOrder: 1 },
-        },
-      },
+      { test: { ...bundle, name: 'bundle', include: ['test/bundle/*.test.ts'], exclude: pack } },
+      { test: { ...bundle, name: 'pack', include: pack } },
       { test: { ...onEmbedded, name: 'smoke', include: smoke, sequence: { groupOrder: 7 } } },
       {
         test: {
           ...onEmbedded,
           name: 'integration',
-          include: ['test/integration/**/*.test.ts'],
+          include: ['test/integration/**/*.test.ts', 'test/contract/embedded.test.ts'],
           exclude: [...smoke, ...alone],
           sequence: { groupOrder: 2 },
         },

@@ -1,11 +1,14 @@
 import type { Reporter, TestModule, TestSpecification } from 'vitest/node';
 import { clock } from './test-summary.ts';
 
-/** One line whenever a file of tests has ended: how many of how many, since when. */
+const everyMs = 15_000;
+
+/** Says how many test files have ended, at most once in `everyMs`. */
 export default class ProgressReporter implements Reporter {
   #files = 0;
   #ended = 0;
   #startMs = performance.now();
+  #printedMs = performance.now();
 
   onTestRunStart(specifications: readonly TestSpecification[]): void {
     this.#files = specifications.length;
@@ -15,6 +18,8 @@ export default class ProgressReporter implements Reporter {
 
   onTestModuleEnd(module: TestModule): void {
     this.#ended++;
+    if (performance.now() - this.#printedMs < everyMs) return;
+    this.#printedMs = performance.now();
     const since = clock((performance.now() - this.#startMs) / 1000);
     console.log(`[${this.#ended} of ${this.#files} files, ${since}] ${module.relativeModuleId}`);
   }

@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import type { PartName } from './test-tiers.ts';
+import { type Part, type PartName, selects } from './test-tiers.ts';
 
 export interface PartResult {
   readonly part: PartName;
@@ -36,6 +36,7 @@ export interface VitestSummary {
     readonly assertionResults: readonly {
       readonly fullName: string;
       readonly status: string;
+      readonly tags: readonly string[];
       readonly failureMessages: readonly string[] | null;
     }[];
   }[];
@@ -58,16 +59,21 @@ export function failuresOf({ testResults }: VitestSummary, root: string): string
 
 /**
  * The test files in which every test was skipped, which is what a file does when the machine lacks
- * something, without those that are `expected` to.
+ * something, without those that are `expected` to. A file with only another part's tests is not skipped.
  */
 export function skippedFiles(
   { testResults }: VitestSummary,
   root: string,
   expected: readonly string[],
+  part: Part,
 ): string[] {
   const ran = ({ status }: { readonly status: string }) => ['passed', 'failed'].includes(status);
   return testResults
     .filter(({ status, assertionResults }) => status !== 'failed' && !assertionResults.some(ran))
+    .filter(
+      ({ assertionResults: tests }) =>
+        tests.length === 0 || tests.some(({ tags }) => selects(part, tags)),
+    )
     .map(({ name }) => relative(root, name))
     .filter((file) => !expected.includes(file));
 }

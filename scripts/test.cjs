@@ -1,5 +1,5 @@
 'use strict';
-// `npm test` and `npm run test:full`: installs what is missing, then starts test.ts on Node 24.
+// Every tier of the tests: installs what is missing, then starts test.ts on Node 24.
 const { join } = require('node:path');
 const {
   ensureNodeModules,

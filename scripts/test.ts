@@ -1,5 +1,5 @@
 /**
- * `npm test` runs the quick tier and `npm run test:full` the rest (test-tiers.ts). Both take
+ * `npm test` runs the quick tier, `test:full` and `test:nightly` the rest (test-tiers.ts). All take
  * `[PART…] [--no-skip] [--may-skip FILE] [VITEST ARGS]`, for example `--shard 1/3`, and end with the
  * line `N passed, N failed`. A part that this machine cannot run is skipped with the reason. With
  * `--no-skip`, for CI, a skipped part or test file is a failure; `--may-skip FILE` exempts a file.
@@ -18,7 +18,7 @@ import {
   timeTable,
   type VitestSummary,
 } from './test-summary.ts';
-import { type PartName, parts, tiers } from './test-tiers.ts';
+import { type Part, type PartName, parts, tiers, vitestArguments } from './test-tiers.ts';
 
 const root = join(import.meta.dirname, '..');
 const { chosen, noSkip, maySkip, rest } = readArguments(process.argv.slice(2));
@@ -45,7 +45,8 @@ function checks(): Outcome {
   return { passed, failed: results.length - passed };
 }
 
-function vitest(projects: readonly string[]): Outcome {
+function vitest(part: Part): Outcome {
+  const { projects } = part;
   const dir = mkdtempSync(join(tmpdir(), 'rkc-test-'));
   const file = join(dir, 'vitest.json');
   const turnsFile = join(dir, 'turns');
@@ -55,9 +56,11 @@ function vitest(projects: readonly string[]): Outcome {
       [
         join(modulesOf('vitest'), 'vitest.mjs'),
         'run',
-        ...projects.flatMap((project) => ['--project', project]),
+        ...vitestArguments(part),
         '--passWithNoTests',
-        '--reporter=default',
+        '--reporter=minimal',
+        // Whole runs say why they are skipped or repeated, also when they pass.
+        ...(part.needs ? ['--silent=false'] : []),
         `--reporter=${join(root, 'scripts', 'progress-reporter.ts')}`,
         '--reporter=json',
         `--outputFile.json=${file}`,
@@ -73,7 +76,7 @@ function vitest(projects: readonly string[]): Outcome {
     const failures = failuresOf(summary, root);
     if (failures.length === 0 && unclean > 0)
       failures.push(`${projects.join(', ')}: an error outside of a test; its text is above`);
-    const skips = noSkip ? skippedFiles(summary, root, maySkip) : [];
+    const skips = noSkip ? skippedFiles(summary, root, maySkip, part) : [];
     failures.push(...skips.map((name) => `${name}: every test was skipped`));
     return { passed, failed: summary.numFailedTests + unclean + skips.length, failures, turns };
   } catch (error) {
@@ -140,20 +143,20 @@ function browserPackages(): ReturnType<typeof beginBrowser> {
 }
 
 /** Why this machine cannot run a part; null when it can. */
-async function missingFor(part: PartName): Promise<string | null> {
-  if (part === 'browser') return (await browserPackages()).missing;
-  if (part === 'smoke' || part === 'integration') {
+async function missingFor({ needs }: Part): Promise<string | null> {
+  if (needs === 'browser') return (await browserPackages()).missing;
+  if (needs === 'embedded') {
     const probed = await probeEmbedded(AbortSignal.timeout(30_000));
     return probed.ok ? null : `${probed.reason}; ${probed.remedy}`;
   }
-  if (part === 'e2e') {
+  if (needs === 'kind') {
     const missing = missingForKind();
     return missing === null ? null : `kind, act: ${missing}`;
   }
   return null;
 }
 
-/** Naming parts, of either tier, runs only those. Unknown arguments are vitest's. */
+/** Naming parts, of any tier, runs only those. Unknown arguments are vitest's. */
 function readArguments(args: readonly string[]) {
   const named = new Set<PartName>();
   const rest: string[] = [];
@@ -164,6 +167,7 @@ function readArguments(args: readonly string[]) {
     const arg = args[at] ?? '';
     if (Object.hasOwn(parts, arg)) named.add(arg as PartName);
     else if (arg === '--full') tier = tiers.full;
+    else if (arg === '--nightly') tier = tiers.nightly;
     else if (arg === '--no-skip') noSkip = true;
     else if (arg === '--may-skip') maySkip.push(args[++at] ?? '');
     else rest.push(arg);
@@ -180,7 +184,7 @@ const notes: string[] = [];
 for (const [index, part] of chosen.entries()) {
   // not beside the checks, which read this folder
   if (part !== 'checks' && chosen.includes('browser')) await browserPackages();
-  const missing = await missingFor(part);
+  const missing = await missingFor(parts[part]);
   if (missing !== null) {
     skipped.push(`skipped ${part}: ${missing}`);
     console.log(`== ${index + 1} of ${chosen.length}: ${part}: skipped: ${missing}`);

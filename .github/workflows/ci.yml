@@ -16,6 +16,7 @@ jobs:
         os: [ubuntu-24.04, ubuntu-26.04]
         command:
           - npm test --
+          - npm run test:full -- slow --shard 1/1
           - npm run test:full -- integration --shard 1/3
           - npm run test:full -- integration --shard 2/3
           - npm run test:full -- integration --shard 3/3

@@ -66,7 +66,7 @@ describe.skipIf(missing !== null)('act', () => {
     );
   });
 
-  test.skipIf(noImage !== null)('in a container, with kind', async () => {
+  test.skipIf(noImage !== null)('in a container, with kind', { tags: 'nightly' }, async () => {
     expectGreen(await act(runnerImage, { PROVIDER: 'kind', NODE_IMAGE: lab.nodeImage }));
   });
 });

@@ -230,7 +230,9 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     expect(evidence.join()).toContain('redis-0/sentinel');
   });
 
-  test('--hold none restarts in place; an internal app gets its load by port-forward, without a LoadBalancer', async () => {
+  test('--hold none restarts in place; an internal app gets its load by port-forward, without a LoadBalancer', {
+    tags: 'nightly',
+  }, async () => {
     using workspace = openWorkspace();
     const path = join(workspace.dir, 'internal.yaml');
     const text = await shippedTextWithApp('cluster');

@@ -21,7 +21,9 @@ faults: {failovers: 10, target: any-master, away: 300ms, jitter: 100ms}
 seed: ${seed}
 `;
 
-test.concurrent('ten held failovers of drawn masters, each with its own draw and verdict', async () => {
+test.concurrent('ten held failovers of drawn masters, each with its own draw and verdict', {
+  tags: 'nightly',
+}, async () => {
   using workspace = openWorkspace();
   const path = join(workspace.dir, 'plan.yaml');
   writeFileSync(path, plan);

@@ -281,7 +281,9 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
   });
 });
 
-test.concurrent('paused for longer than its kubelet waits: restarted before a failover is due', async () => {
+test.concurrent('paused for longer than its kubelet waits: restarted before a failover is due', {
+  tags: 'nightly',
+}, async () => {
   using workspace = openWorkspace();
   const path = join(workspace.dir, 'cluster.yaml');
   writeFileSync(path, withImpatientKubelet(clusterManifest('none', 10_000)));
@@ -337,6 +339,13 @@ describe.concurrent('more than stock Redis survives', () => {
       expect(run.report.checks.find((check) => check.id === id)?.verdict, id).toBe('pass');
     }
   });
+});
+
+test.concurrent('cluster-handover promotes a replica on a plain delete, and loses nothing', async () => {
+  const run = await strike('master-delete', '--topology', 'cluster-handover', '--hold', 'none');
+  expect(run.exitCode, run.output).toBe(0);
+  expect(run.report.faults[0]?.timeline.promotedMs, run.output).toEqual(expect.any(Number));
+  expect(run.report.operations.lost).toBe(0);
 });
 
 test.concurrent('a killed Sentinel: the others go on, and no write waits', async () => {
@@ -400,7 +409,9 @@ describe.concurrent('a worker for each pod, and nodes that are lost one after th
   });
 });
 
-test.concurrent('a zone of two workers: the tool paired across zones, so a replica takes over', async () => {
+test.concurrent('a zone of two workers: the tool paired across zones, so a replica takes over', {
+  tags: 'nightly',
+}, async () => {
   const run = await strike('zone-outage', '--zones', '3', '--nodes', '7');
   expect(redChecks(run.report), run.output).toEqual([]);
   expect(run.exitCode, run.output).toBe(0);

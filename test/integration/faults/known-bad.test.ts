@@ -13,11 +13,13 @@ describe.concurrent('the known-bad suite', () => {
     'sentinel-no-fence', // pauses a master and keeps a client connected to it
   ]);
 
-  // Their controls are the runs of default-run.test.ts and replication.test.ts.
+  // Their controls are the runs of default-run.test.ts, replication.test.ts and tutorials.test.ts.
   testFailing([
     'empty-dir', // reads nodes.conf from the pods
     'sentinel-labels-one-alone', // follows the master's Service
     'sentinel-exporter-without-password', // scrapes the exporters
+    'sentinel-ghosts', // counts the Sentinels that each one knows
+    'hit-counter-retries', // sends the load to the user's own app
   ]);
 
   /** The report of a control, which must have passed with its fault landed. */
@@ -37,9 +39,9 @@ describe.concurrent('the known-bad suite', () => {
     };
   };
 
-  test('a shard is deleted: its replica may be left behind, which is expected and not hidden', async ({
-    signal,
-  }) => {
+  test('a shard is deleted: its replica may be left behind, which is expected and not hidden', {
+    tags: 'nightly',
+  }, async ({ signal }) => {
     const { report, output, hit, failed } = await controlOf('shard', signal);
     expect(hit).toEqual(['redis-cluster-0 master', expect.stringMatching(/ slave$/)]);
     expect(

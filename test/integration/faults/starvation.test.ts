@@ -55,7 +55,10 @@ async function runOnce(flags: readonly string[], seed: string) {
   }
 }
 
-test.each(starvedSetUps)('$kind: $name', { timeout: 900_000 }, async ({ name, kind }) => {
+test.each(starvedSetUps)('$kind: $name', { tags: 'nightly', timeout: 900_000 }, async ({
+  name,
+  kind,
+}) => {
   const run = await runs.get(name);
   expect(acceptable(kind, run?.verdict ?? 'no run'), run?.told).toBe(true);
   // or this would be a test of a calm machine

@@ -110,11 +110,13 @@ describe.concurrent('set-ups from the field', () => {
     ['port-per-node', [], [held]],
     ['proxy-on-6379', [], [held]],
     ['app-two-ports', [], [plain]],
-  ])('%s %j passes', async (name, flags, steps) => {
+  ])('%s %j passes', { tags: 'nightly' }, async (name, flags, steps) => {
     await expectPass(fileOf(name), steps, ...flags);
   });
 
-  test('app-probes-count passes, and reports the external increments', async () => {
+  test('app-probes-count passes, and reports the external increments', {
+    tags: 'nightly',
+  }, async () => {
     const flags = ['--pattern', '(\\d+) page views'];
     const { reasons } = await expectPass(fileOf('app-probes-count'), [held], ...flags);
     expect(reasons.join('\n')).toContain('also incremented by others');
@@ -149,7 +151,7 @@ describe.concurrent('set-ups from the field', () => {
     ['port-per-node/named.yaml', []],
     ['port-per-node/unique.yaml', []],
     ['proxy-on-6379', ['--selector', 'app=redis-cluster']],
-  ])('the servers of %s %j are found', async (name, flags) => {
+  ])('the servers of %s %j are found', { tags: 'nightly' }, async (name, flags) => {
     await expectPass(fileOf(name), [], ...flags);
   });
 });

@@ -75,7 +75,9 @@ describe.concurrent('the plain one: a start script, no probes, an app of its own
 });
 
 describe.concurrent('the announced one: no script, formed by its last pod', () => {
-  test('passes when it forms itself, although nodes.conf on disk is stale', async () => {
+  test('passes when it forms itself, although nodes.conf on disk is stale', {
+    tags: 'nightly',
+  }, async () => {
     const judged = await judge('announced');
     expectPass(judged);
     // it brings no app: ours is deployed and accounts for each request
@@ -101,7 +103,9 @@ describe.concurrent('one that a Job forms, with Redis’s own image', () => {
     expect(judged.formedBy).not.toBe('tool');
   });
 
-  test('a Job that does something else: the tool forms, although there is a hook too', async () => {
+  test('a Job that does something else: the tool forms, although there is a hook too', {
+    tags: 'nightly',
+  }, async () => {
     const judged = await judge('job', [['redis-cli --cluster create $nodes', 'echo $nodes']]);
     expectPass(judged);
     expect(judged.formedBy).toBe('tool');

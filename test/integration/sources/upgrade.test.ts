@@ -21,9 +21,9 @@ test('switching appendonly on in a rollout loses the data', async () => {
   expect(output).toContain('whose pod template did not change');
 });
 
-test('image-upgrade rolls a cluster from Redis 7 to Redis 8 without losing a write', async ({
-  skip,
-}) => {
+test('image-upgrade rolls a cluster from Redis 7 to Redis 8 without losing a write', {
+  tags: 'nightly',
+}, async ({ skip }) => {
   const images = ['redis:7.0', 'redis:8.0'];
   const inspected = spawnSync('docker', ['image', 'inspect', ...images], { stdio: 'ignore' });
   skip(inspected.status !== 0, `needs the local images ${images.join(' and ')}`);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { failuresOf, skippedFiles, timeTable } from '../../../scripts/test-summary.ts';
+import { parts } from '../../../scripts/test-tiers.ts';
 
 test('each part has its time, and so have all together', () => {
   expect(
@@ -57,7 +58,12 @@ test('a file in which no test ran counts as skipped, unless that is expected', (
     name: `/repo/${name}`,
     status: 'passed',
     message: '',
-    assertionResults: statuses.map((status) => ({ fullName: 't', status, failureMessages: null })),
+    assertionResults: statuses.map((status) => ({
+      fullName: 't',
+      status,
+      tags: [],
+      failureMessages: null,
+    })),
   });
   const testResults = [
     file('kind.test.ts', 'skipped', 'skipped'),
@@ -65,5 +71,7 @@ test('a file in which no test ran counts as skipped, unless that is expected', (
     file('act.test.ts', 'skipped'),
   ];
   const summary = { numPassedTests: 1, numFailedTests: 0, success: true, testResults };
-  expect(skippedFiles(summary, '/repo', ['act.test.ts'])).toEqual(['kind.test.ts']);
+  expect(skippedFiles(summary, '/repo', ['act.test.ts'], parts.e2e)).toEqual(['kind.test.ts']);
+  // None of these tests is the nightly tier's to run.
+  expect(skippedFiles(summary, '/repo', [], parts['nightly-e2e'])).toEqual([]);
 });

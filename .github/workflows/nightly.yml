@@ -1,0 +1,53 @@
+# The whole runs that take too long for every commit. ci.yml runs all other tests.
+name: nightly
+on:
+  schedule:
+    - cron: '23 2 * * *'
+  workflow_dispatch:
+permissions: {}
+concurrency:
+  group: nightly
+  cancel-in-progress: false
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
+        with:
+          node-version: 24
+      - name: Install what the embedded provider needs
+        run: |
+          sudo apt-get update -qq
+          sudo apt-get install -y -qq --no-install-recommends redis-tools iproute2 nftables util-linux-extra busybox-static
+      - name: Let the pods read the checkout
+        run: chmod o+x "$HOME"
+      - name: Pull the two versions for the upgrade test
+        run: docker pull redis:7.0 && docker pull redis:8.0
+      - name: The tests, as root for the namespaces of the embedded provider
+        run: sudo env "PATH=$PATH" npm run test:nightly -- nightly-runs --no-skip
+  test-kind:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
+        with:
+          node-version: 24
+      - name: Pull the node image of the runner's kind
+        run: |
+          kind create cluster --name pull
+          image=$(docker inspect --format '{{.Config.Image}}' pull-control-plane)
+          kind delete cluster --name pull
+          echo "KIND_NODE_IMAGE=$image" >> "$GITHUB_ENV"
+      - name: The tests on kind; ci.yml runs the Action without act
+        run: npm run test:nightly -- nightly-e2e --no-skip --may-skip test/e2e/act.test.ts
