@@ -239,9 +239,11 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     writeFileSync(path, text.replace('type: LoadBalancer', 'type: ClusterIP'));
     const { report, exitCode, output } = await runIn(workspace, [
       ...['--manifests', path, '--form', 'tool', '--hold', 'none', '--rate', '100'],
+      ...['--probe', 'http://hit-counter-lb/healthz'],
     ]);
     expect(redChecks(report), output).toEqual([]);
     expect(exitCode, output).toBe(0);
+    expect(report.probes?.[0]?.pods).toHaveLength(2);
     expect(report.faults.map(({ mode }) => mode)).toEqual(report.faults.map(modeOfPlain));
     expect(report.faults[0]?.newIp).not.toBe(report.faults[0]?.oldIp);
     expect(report.operations.lost).toBe(0);
