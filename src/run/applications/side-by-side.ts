@@ -4,7 +4,7 @@ import type { RunContext } from '../context.ts';
 import type { ApplicationWatcher } from './watcher.ts';
 
 /** All watchers as one. It throws only when the run is aborted. */
-export interface Applications extends ApplicationWatcher {
+export interface Applications extends Omit<ApplicationWatcher, 'stop'> {
   /** False when there is nothing to watch, or every watcher has dropped out. */
   isWatching(): boolean;
 }
@@ -51,15 +51,20 @@ export function sideBySide(
     }
   });
   const active = (): Member[] => members.filter(({ out }) => !out.signal.aborted);
-  const each = async (step: (watcher: ApplicationWatcher) => Promise<void>): Promise<void> => {
+  const each = async (
+    step: (watcher: ApplicationWatcher) => Promise<void> | undefined,
+    takesPart = (_: Member): boolean => true,
+  ): Promise<void> => {
     await Promise.all(
-      active().map(async (member) => {
-        try {
-          await step(member.watcher);
-        } catch (error) {
-          dropOut(member, error);
-        }
-      }),
+      active()
+        .filter(takesPart)
+        .map(async (member) => {
+          try {
+            await step(member.watcher);
+          } catch (error) {
+            dropOut(member, error);
+          }
+        }),
     );
     signal.throwIfAborted();
   };
@@ -77,7 +82,14 @@ export function sideBySide(
         }
       }),
     afterFault: (fault) => each((watcher) => watcher.afterFault(fault)),
-    finish: () => each((watcher) => watcher.finish()),
+    async finish() {
+      // The probes come last, because they are judged until the load ends.
+      for (const step of ['finish', 'stop'] as const) {
+        const take = (watcher: ApplicationWatcher) => watcher[step]?.();
+        await each(take, ({ name }) => name !== 'probes');
+        await each(take, ({ name }) => name === 'probes');
+      }
+    },
     async [Symbol.asyncDispose]() {
       await Promise.all(
         members.map(async ({ name, watcher }) => {

@@ -36,8 +36,10 @@ export interface ApplicationWatcher extends AsyncDisposable {
   pending(fault: PendingFault): readonly string[];
   /** After the recovery, once nothing is pending: records what it saw of this fault. */
   afterFault(fault: HealedFault): Promise<void>;
-  /** After the last fault and before the final reads, while the load still runs. */
+  /** The final wait, after the last fault and while the load still runs. The watch goes on. */
   finish(): Promise<void>;
+  /** Ends the watch, once the final waits of all watchers are over. */
+  stop?(): Promise<void>;
 }
 
 /** Starts a watcher once Redis is healthy; null when the run has nothing for it to watch. */

@@ -28,6 +28,8 @@ const firstJobMs = 30_000;
 const lookMs = 2000;
 /** The last jobs get this long where no budget is given or predicted. */
 const defaultBudgetMs = 10_000;
+/** How much longer a run waits for jobs that may still be running. */
+const slowJobMs = 60_000;
 /** How long the last read is repeated while it fails. */
 const lastReadMs = 5000;
 
@@ -86,6 +88,7 @@ export function watchEventLines(context: LinesContext): ApplicationWatcher | nul
   let earlierHealedUs = -Infinity;
   /** The first question about the last fault. Later ones ask for newer work than a pod must show. */
   let lastFault: PendingFault | null = null;
+  let cutOffUs: number | null = null;
   let end: LinesEnd | null = null;
   let closed: Promise<void> | null = null;
   const close = async (): Promise<void> => {
@@ -131,15 +134,20 @@ export function watchEventLines(context: LinesContext): ApplicationWatcher | nul
           );
         }
       }
-      if (!store.isEmpty) {
-        const cutOffUs = recorder.nowUs();
-        await follower.readAll();
-        const hasIdlePod = () =>
-          work.hasIdlePod(
-            unfinished().map(({ name }) => name),
-            lastFault?.sinceUs ?? -Infinity,
-          );
-        await until(() => !work.hasOpenJobBefore(cutOffUs) && !hasIdlePod(), budgetMs);
+      if (store.isEmpty) return;
+      const nowUs = recorder.nowUs();
+      cutOffUs = nowUs;
+      await follower.readAll();
+      const hasIdlePod = () =>
+        work.hasIdlePod(
+          unfinished().map(({ name }) => name),
+          lastFault?.sinceUs ?? -Infinity,
+        );
+      await until(() => !work.hasOpenJobBefore(nowUs) && !hasIdlePod(), budgetMs);
+      await until(() => !work.hasRunningJobBefore(nowUs, recorder.nowUs()), slowJobMs);
+    },
+    async stop() {
+      if (cutOffUs !== null) {
         await clocks.measureNodes();
         const readUs = recorder.nowUs();
         await follower.readAll();

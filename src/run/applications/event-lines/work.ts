@@ -1,4 +1,5 @@
 import type { EventLine, LineEvent } from '../../../model/application/event-lines/protocol.ts';
+import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import type { PendingFault } from '../watcher.ts';
 
 /** When a workload printed one kind of event. */
@@ -27,6 +28,9 @@ export class Work {
   readonly #open = new Map<string, number>();
   /** A worker's log may be read before its producer's. */
   readonly #doneFirst = new Set<string>();
+  /** The jobs that are not done, with the times at which they were last started. */
+  readonly #started = new Map<string, number>();
+  #longestJobUs = 0;
 
   add(workload: string, pod: string, { event, id, leaseMs = 0 }: EventLine, atUs: number): void {
     const periods = this.#workloads.get(workload) ?? new Map<LineEvent, Period>();
@@ -38,6 +42,11 @@ export class Work {
     if (event === 'done') this.#lastDoneUs.set(pod, Math.max(atUs, this.#lastDoneUs.get(pod) ?? 0));
     if (event === 'enqueued' && !this.#doneFirst.delete(id)) this.#open.set(copied(id), atUs);
     if (event === 'done' && !this.#open.delete(id)) this.#doneFirst.add(copied(id));
+    if (event === 'started') this.#started.set(copied(id), atUs);
+    if (event === 'done') {
+      this.#longestJobUs = Math.max(this.#longestJobUs, atUs - (this.#started.get(id) ?? atUs));
+      this.#started.delete(id);
+    }
   }
 
   has(event: LineEvent): boolean {
@@ -61,6 +70,14 @@ export class Work {
   hasOpenJobBefore(cutOffUs: number): boolean {
     for (const atUs of this.#open.values()) if (atUs < cutOffUs) return true;
     return false;
+  }
+
+  /** Whether such a job has been started, and has not yet taken clearly longer than any other. */
+  hasRunningJobBefore(cutOffUs: number, nowUs: number): boolean {
+    const sinceUs = nowUs - this.#longestJobUs - budgetSlackMs * 1000;
+    return [...this.#started].some(
+      ([id, atUs]) => atUs > sinceUs && (this.#open.get(id) ?? Infinity) < cutOffUs,
+    );
   }
 
   /** The workloads that worked before the fault, and have neither worked again nor used up their budget. */

@@ -12,7 +12,7 @@ import { commandTries, readyPodsOf, workloadPods } from './try-command.ts';
 import { type LoopContext, startTryLoop, type Trier, type TryLoop } from './try-loop.ts';
 import { urlTries } from './try-url.ts';
 
-/** Tries the plan's probes from now until the last fault is over. */
+/** Tries the plan's probes from now until the final waits are over. */
 export function watchProbes(context: TopologyContext): ApplicationWatcher | null {
   const { probes = [] } = context.plan;
   if (probes.length === 0) return null;
@@ -186,8 +186,8 @@ export function watchTries(
     async finish() {
       // A probe that has just begun to fail gets the time to show whether that lasts.
       if (lastHealedUs !== null) await awaitRecovery(lastHealedUs);
-      await stop();
     },
+    stop,
     [Symbol.asyncDispose]: stop,
   };
 }

@@ -91,3 +91,19 @@ test('an interrupted run ends with its own reason', async () => {
   };
   await expect(watched('beforeFault', interrupt)).rejects.toThrow('interrupted');
 });
+
+test('no watcher stops before all final waits are over, and the probes stop last', async () => {
+  const ended: string[] = [];
+  const watchers = (['probes', 'event-lines'] as const).map((name) => {
+    const step = (what: string) => async () => {
+      if (name !== 'probes') await new Promise(setImmediate);
+      ended.push(`${what} ${name}`);
+    };
+    return {
+      name,
+      open: () => ({ finish: step('finish'), stop: step('stop') }) as ApplicationWatcher,
+    };
+  });
+  await sideBySide({ signal: new AbortController().signal } as RunContext, watchers).finish();
+  expect(ended).toEqual(['finish event-lines', 'finish probes', 'stop event-lines', 'stop probes']);
+});

@@ -170,7 +170,7 @@ export function printingPods({ compress = false } = {}) {
         await pass(100);
         recorder.record({ kind: 'fault', faultId: 'f1', targets: [] } as unknown as EventBody);
       },
-      finish: () => during(watcher.finish()),
+      finish: () => during(watcher.finish().then(watcher.stop)),
     };
   };
   return { context, path, pass, add, watch, read, unreachable, said, reads };

@@ -250,7 +250,7 @@ describe('the waits', () => {
     const web = add('web-0');
     web.print('enqueued b');
     await pass(100);
-    const finished = watcher.finish();
+    const finished = watcher.finish().then(watcher.stop);
     await pass(2000);
     web.print('enqueued c');
     worker.print('done b');
@@ -265,8 +265,22 @@ describe('the waits', () => {
     watcher.pending(fault);
     add('worker-1').print('done b');
     await pass(100);
-    const finished = watcher.finish();
+    const finished = watcher.finish().then(watcher.stop);
     await pass(2000);
+    worker.print('done c');
+    await pass(1000);
+    await finished;
+    expect(textsOf(read())).toContain('done c');
+  });
+
+  test('the end waits beyond the budget for a job that is as slow as an earlier one', async () => {
+    const { worker, watcher, pass, read } = await afterInjection();
+    worker.print('enqueued b', 'started b');
+    await pass(12_000);
+    worker.print('done b', 'enqueued c', 'started c');
+    await pass(100);
+    const finished = watcher.finish().then(watcher.stop);
+    await pass(12_000);
     worker.print('done c');
     await pass(1000);
     await finished;

@@ -41,7 +41,7 @@ function watching(
       },
     ],
   );
-  onTestFinished(() => watcher.finish());
+  onTestFinished(() => watcher.stop?.());
   const fault = { faultId: 'f1', injectedUs: 5e6, sinceUs: 5e6, budgetMs: 10_000, graceMs: 0 };
   /** The second in which a condition first holds. */
   const until = async (holds: () => boolean): Promise<number> => {
@@ -131,9 +131,26 @@ test('output is redacted, then cut; every try is recorded once, and an error of 
     return { ...failed, output: `hunter2${String(second).padStart(396, '.')}` };
   });
   await vi.advanceTimersByTimeAsync(50_500);
-  await watcher.finish();
+  await watcher.stop?.();
   expect(tries.map(({ startUs }) => startUs / 1e6)).toEqual([...Array(51).keys()]);
   expect(tries[0]?.detail).toMatch(/^exit code 1: …\*{4}\.+0$/);
   expect(tries.filter(({ detail }) => detail)).toHaveLength(21);
   expect(tries.at(-1)).toMatchObject({ outcome: 'untried', detail: 'no API' });
+});
+
+test.each([
+  ['not for a probe that works', 0, 20],
+  ['until a probe that has just failed works again', 24, 28],
+  ['15 s for one that keeps failing', Infinity, 37],
+])('the end waits %s, and the tries go on', async (_, backAt, end) => {
+  const { watcher, ends, released, tries } = watching((now) =>
+    now >= 19 && now < backAt ? failed : ok,
+  );
+  await released();
+  await ends(watcher.afterFault({ faultId: 'f1', injectedUs: 5e6, healedUs: 7e6, deadlineMs: 1 }));
+  await vi.advanceTimersByTimeAsync(20_500 - Date.now());
+  expect(await ends(watcher.finish())).toBe(end);
+  await vi.advanceTimersByTimeAsync(50_500 - Date.now());
+  await watcher.stop?.();
+  expect(tries.at(-1)?.startUs).toBe(50e6);
 });
