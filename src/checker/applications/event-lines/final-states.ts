@@ -8,8 +8,9 @@ import { firstFrom } from '../../ascending.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { responsiveSpans } from '../../clients/responsive.ts';
 import { type RunIndex, worldAt } from '../../run-index.ts';
-import { leastJobs, peersOf } from './idle-pods.ts';
+import { isLive, leastJobs, peersOf } from './idle-pods.ts';
 import { type LineEvidence, lineEvidence } from './line-evidence.ts';
+import { podOf } from './line-index.ts';
 import { type Activity, activitiesOf, progressOf, usualPause } from './progress-gaps.ts';
 import { findingOf, idleText } from './work-finding.ts';
 import { canEnd, type FaultWindow, type WorkOutcome, workOutcome } from './work-outcome.ts';
@@ -52,10 +53,6 @@ export function finalWorkerStates(
   return [...Map.groupBy(states, ({ subject }) => subject.name).values()].flatMap((ofRoles) =>
     ofRoles.sort((a, b) => rank[a.state] - rank[b.state]).slice(0, 1),
   );
-}
-
-function isLive({ terminating, phase }: PodState): boolean {
-  return !terminating && phase !== 'Succeeded' && phase !== 'Failed';
 }
 
 /** From the first fault to the last read, with the budget of the last fault. */
@@ -129,7 +126,7 @@ function silentPod(
     return [`${pod} after ${momentText(lastUs)}`];
   });
   if (silent.length === 0) return null;
-  const text = `${idleText[role]} in ${silent.join(', ')}, while other pods worked; if it is not stuck, give it more work or run fewer pods`;
+  const text = `${idleText[role]} in ${silent.join(', ')}, while other pods worked; if it is not stuck, give it more work or run fewer pods; if it is a standby, let the leader print acquired for its lock at each renewal`;
   return { state: 'unknown', text };
 }
 
@@ -148,8 +145,4 @@ function isStandby({ index, holds }: LineEvidence, faultWindow: FaultWindow, pod
     (holds.toUs[last] ?? 0) >= (lines.end?.cutOffUs ?? index.endUs) &&
     ofLock.filter((hold) => (holds.fromUs[hold] ?? 0) > sinceUs).length <= 1
   );
-}
-
-function podOf({ sources, source }: EventLines, line: number): string {
-  return sources[source[line] ?? 0]?.pod ?? '';
 }

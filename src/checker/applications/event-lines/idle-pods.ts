@@ -1,13 +1,26 @@
-import { formatMs } from '../../../model/duration.ts';
+import { formatMs, type Span } from '../../../model/duration.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import { quantity } from '../../../model/text/quantity.ts';
 import type { Risk } from '../../../model/verdict/warning.ts';
 import { firstFrom } from '../../ascending.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { isFlawDuring } from './line-index.ts';
 import type { FaultWindow, WorkOutcome } from './work-outcome.ts';
 
 /** With fewer jobs than this, a pod may have got none by chance. */
 export const leastJobs = 10;
+
+export function isLive({ terminating, phase }: PodState): boolean {
+  return !terminating && phase !== 'Succeeded' && phase !== 'Failed';
+}
+
+/** Whether a pod was deleted or came to its end in a period. */
+export function wasStopped({ events }: RunIndex, name: string, { fromUs, toUs }: Span): boolean {
+  return ofKind(events, 'pod').some(
+    ({ pod, atUs }) => pod.name === name && atUs >= fromUs && atUs <= toUs && !isLive(pod),
+  );
+}
 
 /** A worker, and the workloads that do jobs of the same producers. */
 export function peersOf({ workersOf }: LineEvidence['jobs'], worker: number): ReadonlySet<number> {
@@ -20,7 +33,7 @@ export function peersOf({ workersOf }: LineEvidence['jobs'], worker: number): Re
  * while other pods did. No job waited for them, so that fails nothing.
  */
 export function idlePods(
-  { index, jobs }: LineEvidence,
+  { run, index, jobs }: LineEvidence,
   { activity }: WorkOutcome,
   { span, allowance, account }: FaultWindow,
 ): readonly Risk[] {
@@ -54,7 +67,12 @@ export function idlePods(
     const isUnread = lines.flaws.some(
       (flaw) => (flaw.workload ?? activity.name) === activity.name && isFlawDuring(flaw, pause),
     );
-    if (doneByOthers < leastJobs * lastUs.size || isUnread) return [];
+    if (
+      doneByOthers < leastJobs * lastUs.size ||
+      isUnread ||
+      wasStopped(run, pod, { fromUs: span.fromUs - budgetUs, toUs: pause.toUs })
+    )
+      return [];
     const message = `${pod} of ${activity.name} did no job for ${formatMs((pause.toUs - pause.fromUs) / 1000)} in ${account.fault.id}, while other pods did ${quantity(doneByOthers, 'job')}; unless it was stopped, it may be stuck`;
     return [{ id: 'worker-pod-idle', message }];
   });

@@ -9,6 +9,7 @@ import { clockErrorUs } from '../../data/loss-window.ts';
 import { shortened } from '../../evidence.ts';
 import { blamedFault, faultOfJob } from './blamed-fault.ts';
 import { canRedisHaveLost, type JobLoss } from './job-loss.ts';
+import { longestJobUs } from './jobs.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import {
   clockErrorOf,
@@ -222,6 +223,10 @@ function doubts(evidence: LineEvidence): (job: Undone) => JobDoubt | null {
     const slackUs = budgetSlackMs * 1000 + usualPause(run, atUs).longestUs;
     return { slackUs, isWorking: endUs - (atUs.at(-1) ?? -Infinity) <= slackUs };
   });
+  const runningSinceUs = Math.max(
+    outages.at(-1)?.writableUs ?? Infinity,
+    endUs - longestJobUs(index, jobs) - budgetSlackMs * 1000,
+  );
   return ({ line, atUs, loss }) => {
     if (lines.end === null) return { text: notReadToTheEnd };
     const source = lines.source[line] ?? 0;
@@ -244,6 +249,11 @@ function doubts(evidence: LineEvidence): (job: Undone) => JobDoubt | null {
       if (run.plan.assert.loss !== 'strict') return { doubt, text };
     }
     if (isRedisDown) return { text: 'Redis itself took no writes at the end', unanswered: true };
+    if ((lines.atUs[jobs.startedLine[lines.id[line] ?? 0] ?? -1] ?? -Infinity) > runningSinceUs) {
+      const text =
+        'a worker may still have been at work, since other jobs took about as long; use shorter jobs, or raise --outage-budget to wait longer';
+      return { text, doubt: 'ambiguous' };
+    }
     const busy = workers.find(([worker, newestUs]) => {
       const pace = paces[worker];
       return pace?.isWorking && newestUs < atUs + pace.slackUs;

@@ -48,6 +48,14 @@ export function jobsOf(index: LineIndex): Jobs {
   return { enqueuedLine, startedLine, timesEnqueued, timesDone, workersOf };
 }
 
+/** The longest time from a job's last `started` line to its `done` line. */
+export function longestJobUs({ lines }: LineIndex, { startedLine }: Jobs): number {
+  return lines.atUs.reduce((longestUs, us, line) => {
+    if (lines.event[line] !== eventCodes.done) return longestUs;
+    return Math.max(longestUs, us - (lines.atUs[startedLine[lines.id[line] ?? 0] ?? -1] ?? us));
+  }, 0);
+}
+
 /** The first of the periods that has this moment, allowing for a clock error. */
 export function spanAround<T extends Span>(
   spans: readonly T[],

@@ -73,6 +73,10 @@ export function workloadOfLine({ lines, workloadOfSource }: LineIndex, line: num
   return workloadOfSource[lines.source[line] ?? 0] ?? 0;
 }
 
+export function podOf({ sources, source }: EventLines, line: number): string {
+  return sources[source[line] ?? 0]?.pod ?? '';
+}
+
 /** How far a source's times may be from the run's clock, µs; null when that was not measured. */
 export function clockErrorOf({ sources, clocks }: EventLines, source: number): number | null {
   return clocks[sources[source]?.clock ?? 0]?.errorUs ?? null;

@@ -19,6 +19,8 @@ export interface Activity {
   readonly workload: number;
   readonly name: string;
   readonly role: LineRole;
+  /** Set if `progress` has only some of its lines: `in web-0`, or `named billing`. */
+  readonly part?: string;
   readonly progress: Series;
   /** How long it took between two lines before the first fault. */
   readonly usual: UsualPause;
@@ -45,20 +47,28 @@ export interface ProgressGap extends Span {
 
 /** The workloads that made progress at any time, once for each of their roles. */
 export function activitiesOf(evidence: LineEvidence): readonly Activity[] {
-  const { run, index } = evidence;
+  const { index } = evidence;
   return lineRoles.flatMap((role) =>
     index.workloads.flatMap((name, workload): Activity[] => {
       const progress = index.linesOf(workload, progressOf[role]);
       if (progress.line.length === 0) return [];
-      const waiting = waitingOf(evidence, role, workload, progress);
-      const usual = usualPause(run, progress.atUs);
-      const busyUs = (next: number, pause: Span): number =>
-        pause.toUs - (waiting(next, pause).sinceUs ?? pause.toUs);
-      const usualBusy = role === 'worker' ? usualPause(run, progress.atUs, busyUs) : usual;
-      const errorUs = errorOf(evidence, workload);
-      return [{ workload, name, role, progress, usual, usualBusy, errorUs, waiting }];
+      return [activityOf(evidence, { workload, name, role, progress })];
     }),
   );
+}
+
+export function activityOf(
+  evidence: LineEvidence,
+  of: Pick<Activity, 'workload' | 'name' | 'role' | 'progress' | 'part'>,
+): Activity {
+  const { run } = evidence;
+  const { workload, role, progress } = of;
+  const waiting = waitingOf(evidence, role, workload, progress);
+  const usual = usualPause(run, progress.atUs);
+  const busyUs = (next: number, pause: Span): number =>
+    pause.toUs - (waiting(next, pause).sinceUs ?? pause.toUs);
+  const usualBusy = role === 'worker' ? usualPause(run, progress.atUs, busyUs) : usual;
+  return { ...of, usual, usualBusy, errorUs: errorOf(evidence, workload), waiting };
 }
 
 function waitingOf(

@@ -25,9 +25,9 @@ export function findingOf(
   const { run } = evidence;
   const { account, allowance, redis, span } = faultWindow;
   const { activity, pause, proven, doubt, unanswered } = outcome;
-  const { name, role } = activity;
+  const { name, role, part } = activity;
   const budget = formatMs(allowance.budgetMs);
-  const still = `${name} ${idleText[role]} for ${pause.isOpen ? 'at least ' : ''}${formatUs(lengthUs(pause))}`;
+  const still = `${name} ${idleText[role]}${part ? ` ${part}` : ''} for ${pause.isOpen ? 'at least ' : ''}${formatUs(lengthUs(pause))}`;
   const ofRedis =
     redis.writableUs === null
       ? 'Redis did not become writable'

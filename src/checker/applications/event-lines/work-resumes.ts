@@ -11,6 +11,7 @@ import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../.
 import { allowanceOf } from '../probes/redis-outage.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { activitiesOf } from './progress-gaps.ts';
+import { withStuckPart } from './stuck-parts.ts';
 import { workerSubjects } from './subjects.ts';
 import { busyUs, findingOf } from './work-finding.ts';
 import { type FaultWindow, lengthUs, type WorkOutcome, workOutcome } from './work-outcome.ts';
@@ -28,7 +29,10 @@ export function workResumes(evidence: LineEvidence): {
     const outcomes = activities.flatMap((one) => workOutcome(evidence, one, faultWindow) ?? []);
     const judged = outcomes
       .filter(({ activity }) => !wasRemoved(run, faultWindow.account.fault, activity.name))
-      .map((outcome) => withoutWaitForWorker(evidence, faultWindow, outcome, outcomes))
+      .map((outcome) => withStuckPart(evidence, faultWindow, outcome))
+      .map((outcome, _, all) =>
+        withoutWaitForWorker(evidence, faultWindow, outcome, [...outcomes, ...all]),
+      )
       .map((outcome, _, all) => withoutIdlePass(evidence, faultWindow, outcome, all))
       .map((outcome) => {
         const finding = findingOf({ ...evidence, run }, faultWindow, outcome);

@@ -28,6 +28,18 @@ describe('jobs-done', () => {
     expect(JSON.stringify(finding)).not.toMatch(/\blost\b/);
   });
 
+  it('does not fail for a job that has run no longer than another one took', () => {
+    const running = (otherMs: number) =>
+      done([
+        ...without(89_000),
+        [89_005, 'worker-1', 'started', 'job-89000'],
+        [50_000, 'worker-1', 'started', 'other'],
+        [50_000 + otherMs, 'worker-1', 'done', 'other'],
+      ]);
+    expect(running(12_000)).toMatchObject({ verdict: 'inconclusive', doubt: 'ambiguous' });
+    expect(running(50).verdict).toBe('fail');
+  });
+
   it('names a worker that never came back', () => {
     expect(done(queue({ workerBackMs: Infinity })).cause?.id).toBe('jobs-left-waiting');
   });

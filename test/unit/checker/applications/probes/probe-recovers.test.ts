@@ -246,7 +246,7 @@ test('--must-fail and the claims excuse a failure', () => {
   }
 });
 
-test('a stall of the host explains an outage only while the reference client was not served', () => {
+test('a stall of the host explains an outage only while the reference client was not served, and no refusal', () => {
   const stalled = (fromS: number, toS: number): ProbedOptions => ({
     events: (all) =>
       all.map((event) =>
@@ -257,4 +257,6 @@ test('a stall of the host explains an outage only while the reference client was
   });
   expect(finding(outFor(20, 36), stalled(21, 27))).toMatchObject({ starved: true });
   expect(finding(outFor(20, 36), stalled(30, 36)).verdict).toBe('fail');
+  const detail = "exit code 1: READONLY You can't write against a read only replica.";
+  expect(finding(outFor(20, 36), { ...stalled(21, 27), detail }).verdict).toBe('fail');
 });
