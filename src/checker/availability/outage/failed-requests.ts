@@ -67,11 +67,17 @@ const maxErrorsPerRequest = 4;
  * The refusal that explains most failed requests of a period; null when the evidence shows none.
  * Either the app's answers name it, or Redis counted it about as often as the app answered with an error.
  * @param fault the fault that the period follows; null for the time before the first one
+ * @param least how many errors it takes
  */
-export function refusalIn(run: RunIndex, fault: IndexedFault | null, period: Span): Refusal | null {
+export function refusalIn(
+  run: RunIndex,
+  fault: IndexedFault | null,
+  period: Span,
+  least = leastErrors,
+): Refusal | null {
   const { history, load, faults } = run;
   const requests = requestsIn(history, period.fromUs, period.toUs);
-  const needed = Math.max(leastErrors, leastExplainedShare * failures(requests, isFailure));
+  const needed = Math.max(least, leastExplainedShare * failures(requests, isFailure));
   const named = [...requests.errors].find(([error, count]) => isRefusal(error) && count >= needed);
   if (named) return refusal(named[0], `Redis answered ${named[0]}`);
   const answered = failures(requests, (error) => isFailure(error) && !isTimeout(error));
@@ -87,13 +93,25 @@ export function refusalIn(run: RunIndex, fault: IndexedFault | null, period: Spa
   const readUntilUs = fault && fault !== faults.at(-1) ? fault.endUs : run.endUs;
   const read = fault ? { fromUs: fault.beginUs, toUs: readUntilUs } : baseline;
   // The counts begin before the period, and a warm-up or the fault itself causes some refusals.
-  const earlier = failedIn({ fromUs: read.fromUs, toUs: period.fromUs });
+  const earlier = (pods: readonly string[]) => {
+    // A master that is held refuses nothing as a replica before its release.
+    const wereHeld =
+      fault?.held &&
+      !traitsOf(fault.name).refusesWrites &&
+      pods.every((pod) => fault.targets.some((one) => one.pod === pod && one.role === 'master'));
+    return failedIn({
+      fromUs: (wereHeld ? fault.releaseUs : null) ?? read.fromUs,
+      toUs: period.fromUs,
+    });
+  };
   const mayBeEarlier = (name: string) =>
     fault === null || name === 'READONLY' || traitsOf(fault.name).refusesWrites;
-  const counted = countedRefusals(run, read).find(
-    ({ name, count }) =>
-      !ofOthers.includes(name) && count - (mayBeEarlier(name) ? earlier : 0) >= needed,
-  );
+  const counted = countedRefusals(run, read).find(({ name, count, pods }) => {
+    const inPeriod = count - (mayBeEarlier(name) ? earlier(pods) : 0);
+    // A few failed requests may only coincide with the many errors of another client.
+    const fits = answered >= leastErrors || inPeriod <= maxErrorsPerRequest * answered;
+    return !ofOthers.includes(name) && inPeriod >= needed && fits;
+  });
   return counted ? refusal(counted.name, countedText(counted)) : null;
 }
 

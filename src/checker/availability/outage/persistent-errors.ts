@@ -17,6 +17,8 @@ const leastNewShare = 0.02;
 const muchFewer = 4;
 /** This many failures in each half of the time are no coincidence. */
 const leastFailures = 10;
+/** This many in each half are enough, whatever their share, if Redis's own errors confirm them. */
+const leastConfirmedFailures = 3;
 /** The largest share of the time for which the host may have stalled. */
 const maxStalledShare = 0.1;
 
@@ -49,7 +51,13 @@ export function withPersistentErrors(
   const refuses = (error: string) => !isTimeout(error);
   const share = (some: RequestCounts) => failures(some, refuses) / Math.max(1, some.asked);
   const isNew = share(before) * muchFewer < Math.min(...halves.map(share));
-  const isRefused = lasts(refuses, isNew ? leastNewShare : leastShare);
+  const period = { fromUs: recoveredUs, toUs };
+  const recurs =
+    isNew &&
+    failures(end, refuses) > 0 &&
+    halves.every((half) => failures(half, refuses) >= leastConfirmedFailures);
+  const confirmed = recurs ? refusalIn(run, fault, period, leastFailures) : null;
+  const isRefused = confirmed !== null || lasts(refuses, isNew ? leastNewShare : leastShare);
   if (!isRefused && !lasts(() => true, leastShare)) return finding;
   // Where every request is served first and none at the end, that is an outage, which has a length.
   const served = [...halves, end].map((some) => some.asked - failures(some, () => true));
@@ -79,8 +87,7 @@ export function withPersistentErrors(
   const isPlain = isRefused && (errors.includes('READONLY') || lasts(refuses, leastShare));
   const limit =
     'they were before the first fault too, as under a rate limit; run again with a lower --rate';
-  const period = { fromUs: recoveredUs, toUs };
-  const refusal = refusalIn(run, fault, period);
+  const refusal = confirmed ?? refusalIn(run, fault, period);
   const isUnnamed = refusal !== null && !errors.includes(refusal.symptom.error);
   const isCertain = refusal !== null || (isPlain && isCalm(run, { fromUs: middleUs, toUs }));
   return {

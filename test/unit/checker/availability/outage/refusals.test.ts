@@ -109,3 +109,25 @@ test('a replica’s refusal among timeouts points to the replica', () => {
     { kind: 'persistent-errors', by: 'replica' },
   ]);
 });
+
+test.each([
+  [12, 'fail'],
+  [2, 'pass'],
+  [500, 'pass'],
+])('12 rare errors during a stall, and %i READONLY on the old master: %s', (READONLY, verdict) => {
+  const run = visited(all({ ok: 400, 'http-500': 4 }));
+  const counts = {
+    kind: 'error-counts',
+    atUs: 39e6,
+    pod: 'redis-0',
+    runId: 'a',
+    errorCounts: { READONLY },
+  } as const;
+  const seen = {
+    ...run,
+    events: [...run.events, counts],
+    faults: [fault],
+    stalls: [still(25, 35)],
+  };
+  expect(withPersistentErrors(seen, fault, passing, passed)?.verdict).toBe(verdict);
+});
