@@ -27,26 +27,30 @@ function isAbout({ id, subjects }: Finding, subject: Subject): boolean {
 /**
  * A finding for each subject that is not shown to work at the end, unless one says so already.
  * @param judged the other findings, after claims and repeats
+ * @param weigh applies host stalls, which may leave only a doubt of a failure
  */
 export function unprovenFindings(
   states: readonly FinalState[],
   judged: readonly Finding[],
   faults: readonly Pick<IndexedFault, 'id'>[],
+  weigh = (finding: Finding): Finding => finding,
 ): readonly Finding[] {
   const placeOf = ({ faultId }: Finding): number => faults.findIndex(({ id }) => id === faultId);
-  const isReported = ({ subject, state }: FinalState): boolean => {
+  const isReported = (subject: Subject, { verdict: final }: Finding): boolean => {
     const own = judged.filter((one) => one.decidedBy === undefined && isAbout(one, subject));
     const lastPass = Math.max(-1, ...own.filter(({ verdict }) => verdict === 'pass').map(placeOf));
     return own.some((one) => {
       // An excuse covers a breakdown only until the subject has worked again.
       if (one.expectedRed) return placeOf(one) >= lastPass;
-      return one.verdict === 'fail' || (one.verdict === 'inconclusive' && state === 'unknown');
+      return one.verdict === 'fail' || (one.verdict === 'inconclusive' && final !== 'fail');
     });
   };
   const last = faults.at(-1);
   if (last === undefined) return [];
   return states
-    .filter((one) => one.state !== 'works' && !isReported(one))
+    .filter(
+      (one) => one.state !== 'works' && !isReported(one.subject, weigh(findingOf(one, last.id))),
+    )
     .map((one) => findingOf(one, last.id));
 }
 

@@ -9,7 +9,7 @@ import type { FaultAccount } from '../availability/fault-account.ts';
 import { withEarlierDamage } from '../earlier-damage.ts';
 import { isByDesign, withClaims, withoutIdleExcuses } from '../expectations.ts';
 import { withExpectedFailure } from '../expected-failure.ts';
-import { withHostStall, withMissingEvidence } from '../guards/evidence-steps.ts';
+import { weighed, withHostStall, withMissingEvidence } from '../guards/evidence-steps.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import type { RunIndex } from '../run-index.ts';
 import { withDoubts } from './doubts.ts';
@@ -66,7 +66,8 @@ export function decide(observed: readonly Finding[], context: StepContext): Afte
   const { run, finalStates } = context;
   const after = applyVerdictSteps(observed, context);
   const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
-  const unproven = unprovenFindings(finalStates, after.repeat, injected).filter(
+  const weigh = (finding: Finding) => weighed(run, finding);
+  const unproven = unprovenFindings(finalStates, after.repeat, injected, weigh).filter(
     ({ id }) => !run.notApplicable.includes(id),
   );
   return unproven.length === 0 ? after : applyVerdictSteps([...observed, ...unproven], context);

@@ -53,3 +53,11 @@ test('trouble has ended only for a subject that is shown to work', () => {
     expect(hasEnded(states, doubt)).toBe(false);
   }
 });
+
+test('a final failure that a stall puts in doubt is not told beside an earlier doubt', () => {
+  const stalled = (one: Finding): Finding => ({ ...one, verdict: 'inconclusive' });
+  const after = (verdict: Finding['verdict']) =>
+    unprovenFindings(ending('fails'), [found('f1', verdict)], faults, stalled);
+  expect(after('inconclusive')).toEqual([]);
+  expect(after('pass')).toHaveLength(1);
+});
