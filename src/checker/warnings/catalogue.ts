@@ -16,7 +16,7 @@ import * as snippets from '../fixes/snippets.ts';
 import { exceededMemoryLimit } from '../profile/embedded-gaps.ts';
 import { unfitReplicas } from '../profile/replica-differences.ts';
 import { appRestarts, staleSentinelReplicas, unpersistedMasters } from './detectors.ts';
-import { emptyMasterServices, unpromotableReplicas } from './failover.ts';
+import { clientsOfAllRoles, emptyMasterServices, unpromotableReplicas } from './failover.ts';
 import { generatorLosses } from './generators.ts';
 import { notSpread } from './placement.ts';
 import { projectionWarnings } from './projection.ts';
@@ -41,6 +41,16 @@ const entries = {
       summary: 'Run three Sentinels beside the servers, or use cluster mode',
       snippet: snippets.sentinelHostNames,
       at: inWorkload,
+    },
+  },
+  'app-may-reach-replica': {
+    summary:
+      'a workload on the master asks no Sentinel, and names only a Service that also selects replicas',
+    detect: clientsOfAllRoles,
+    fix: {
+      ...routeBySentinels,
+      summary:
+        'If the workload writes, let it ask the Sentinels for the master, or give it a Service that selects only the master',
     },
   },
   'prestop-hook-failed': {

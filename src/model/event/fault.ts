@@ -3,6 +3,7 @@ import { faultId, numberOf } from '../fault-step.ts';
 import type { PodState } from '../kube/pod.ts';
 import type { Draw } from '../target.ts';
 import type { ConsumersEvent } from './consumers.ts';
+import type { ServiceClientsEvent } from './service-clients.ts';
 
 /** A fault, and what was asked right before and after it. */
 export type AroundFaultEvent =
@@ -17,6 +18,7 @@ export type AroundFaultEvent =
   | SnapshotEvent
   | RefusalEvent
   | ConsumersEvent
+  | ServiceClientsEvent
   | MetricsEvent;
 
 export interface FaultEvent {
