@@ -13,12 +13,13 @@ export const noSubscribers = 'none';
 
 /** A consumer group or subscription that kept up before a fault. */
 export type Consumer =
-  | { readonly kind: 'group'; readonly name: string }
+  | { readonly kind: 'group'; readonly name: string; readonly acknowledges: boolean }
   | {
       readonly kind: 'subscription';
       readonly name: string;
       /** How many subscribers must be back. */
       readonly subscribers: number;
+      readonly onEachServer: number;
       readonly pods: readonly string[];
       /** Whether `--subscribers` has its full name, so that no other channel can replace it. */
       readonly isNamed: boolean;
@@ -71,7 +72,7 @@ export function steadyConsumers(
       return later !== undefined && isLater(lastEntry, later.delivered);
     });
     const keptUp = polls.length === baseline.length && advances(polls) >= minAdvances && !lags;
-    return keptUp ? [{ kind: 'group', name }] : [];
+    return keptUp ? [{ kind: 'group', name, acknowledges: hasAcknowledged(polls) }] : [];
   });
   const subscriptions = first.subscriptions.flatMap(({ name }): Consumer[] => {
     if (declared && !declared.some((entry) => covers(entry, name))) return [];
@@ -80,7 +81,8 @@ export function steadyConsumers(
     if (counts.has(0)) return [];
     const subscribers = counts.size === 1 && !isShared ? Math.min(...counts) : 1;
     const isNamed = declared?.includes(channelOf(name)) === true;
-    return [{ kind: 'subscription', name, subscribers, pods: polls.at(-1)?.pods ?? [], isNamed }];
+    const { pods = [], onEachServer = 0 } = polls.at(-1) ?? {};
+    return [{ kind: 'subscription', name, subscribers, onEachServer, pods, isNamed }];
   });
   return [...groups, ...subscriptions];
 }
@@ -92,7 +94,7 @@ export function stateAfter(
   targets: readonly Pick<FaultTarget, 'pod' | 'role'>[],
 ): ConsumerState {
   const { name } = consumer;
-  if (consumer.kind === 'group') return groupState(name, samples);
+  if (consumer.kind === 'group') return groupState(consumer, samples);
   const wanted = consumer.subscribers;
   const count = (sample: ConsumerSample) => named(sample.subscriptions, name)?.subscribers ?? 0;
   const most = Math.max(0, ...samples.map(count));
@@ -129,17 +131,56 @@ export function stateAtEnd(
     return stateAfter(hit, since.some(({ allListed }) => allListed) ? since : samples, targets);
   }
   const positions = samples.flatMap(({ groups }) => named(groups, name) ?? []);
-  if (advances(positions) > 0) return groupState(name, samples);
-  const lastIdle = samples.findLastIndex((one) => groupState(name, [one]).state === 'resumed');
+  if (advances(positions) > 0) return groupState(consumer, samples);
+  const lastIdle = samples.findLastIndex((one) => groupState(consumer, [one]).state === 'resumed');
   if (lastIdle < 0 || lastIdle < samples.length - 1)
-    return groupState(name, samples.slice(lastIdle + 1));
+    return groupState(consumer, samples.slice(lastIdle + 1));
   const text = `${name}: got no new entry, so nothing shows that it reads; keep its producer running until the run ends`;
   return { state: 'absent', text, polls: [] };
 }
 
-function groupState(name: string, samples: readonly ConsumerSample[]): ConsumerState {
+/** What the polls show while the victims are held. Their own subscribers are not in those polls. */
+export function stateWhileHeld(
+  consumer: Consumer,
+  samples: readonly ConsumerSample[],
+  targets: readonly Pick<FaultTarget, 'pod' | 'role'>[],
+): ConsumerState {
+  if (consumer.kind === 'group') return stateAtEnd(consumer, samples, targets);
+  // A client that subscribes on every server, such as a sidecar, has nowhere to move to.
+  return stateAfter(withFewer(consumer, consumer.onEachServer * targets.length), samples, targets);
+}
+
+/** A client of Redis that an upgrade left with fewer pods. */
+export interface ScaledDown {
+  readonly workload: string;
+  readonly isRemoved: boolean;
+  /** How many connections went with those pods. */
+  readonly connections: number;
+}
+
+/** Each connection that an upgrade ended on purpose may have been a subscriber. */
+export function afterScaling(consumer: Consumer, scaled: readonly ScaledDown[]): Consumer {
+  return withFewer(
+    consumer,
+    scaled.reduce((sum, { connections }) => sum + connections, 0),
+  );
+}
+
+function withFewer(consumer: Consumer, count: number): Consumer {
+  if (consumer.kind === 'group') return consumer;
+  return { ...consumer, subscribers: Math.max(1, consumer.subscribers - count) };
+}
+
+function groupState(
+  { name, acknowledges }: Extract<Consumer, { kind: 'group' }>,
+  samples: readonly ConsumerSample[],
+): ConsumerState {
   const polls = samples.filter(({ groups }) => named(groups, name));
   const positions = polls.flatMap(({ groups }) => named(groups, name) ?? []);
+  if (advances(positions) > 0 && acknowledges && !hasAcknowledged(positions)) {
+    const text = `${name}: reads, but its unacknowledged entries only grow, from ${positions[0]?.pending ?? 0} to ${positions.at(-1)?.pending ?? 0}`;
+    return { state: 'absent', text, polls: advances(positions) < minAdvances ? [] : polls };
+  }
   if (advances(positions) > 0) return { state: 'resumed', text: `${name}: reads again` };
   if (positions.some(({ lastEntry, delivered }) => !isLater(lastEntry, delivered))) {
     return { state: 'resumed', text: `${name}: no entry is waiting` };
@@ -149,6 +190,17 @@ function groupState(name: string, samples: readonly ConsumerSample[]): ConsumerS
   const where = last.delivered === null ? 'no longer exists' : `stays at ${last.delivered}`;
   const text = `${name}: ${where}, while the stream has entries up to ${last.lastEntry}`;
   return { state: 'absent', text, polls };
+}
+
+/** Without XACK, the number of pending entries rises with every read and never falls. */
+function hasAcknowledged(polls: readonly GroupSample[]): boolean {
+  return polls.some(({ pending, delivered }, at) => {
+    const last = polls[at - 1];
+    if (pending === undefined || last?.pending === undefined) return false;
+    return (
+      pending < last.pending || (pending === last.pending && isLater(delivered, last.delivered))
+    );
+  });
 }
 
 function advances(polls: readonly GroupSample[]): number {

@@ -3,17 +3,21 @@ import type { ConsumerSample } from '../../model/event/consumers.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { FinalState, Subject } from '../../model/verdict/subject.ts';
 import {
+  afterScaling,
   type Consumer,
   channelOf,
   covers,
   noSubscribers,
+  type ScaledDown,
   stateAfter,
   stateAtEnd,
+  stateWhileHeld,
   steadyConsumers,
 } from '../../rules/app-consumers.ts';
 import { shortened } from '../evidence.ts';
 import { stalledDuring } from '../guards/host-stalls.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { scaledDownClients } from './scaled-down.ts';
 
 /** A failure needs polls over at least this share of the time that the consumers had. */
 const minPolledShare = 0.8;
@@ -68,7 +72,17 @@ export function appConsumersFinding(
   }
   const { samples, timeoutMs } = after;
   const targets = concurrentFaults(run, fault).flatMap((one) => one.targets);
-  const states = consumers.map((one) => ({ ...one, ...stateAfter(one, samples, targets) }));
+  const scaled = scaledDownClients(run.events, fault.id);
+  const held = events.find(({ stage }) => stage === 'held');
+  const victims = fault.targets.map(({ pod }) => pod).join(', ');
+  const states = consumers.map((one) => {
+    const last = stateAfter(afterScaling(one, scaled), samples, targets);
+    const early = held && stateWhileHeld(one, held.samples, fault.targets);
+    // The release wakes a client that a lost machine would have left waiting.
+    return last.state === 'resumed' && early?.state === 'absent'
+      ? { ...one, ...early, text: `while ${victims} was held, ${early.text}`, wasHeld: true }
+      : { ...one, ...last, wasHeld: false };
+  });
   const absent = states.flatMap((one) => {
     if (one.state !== 'absent') return [];
     const period = periodOf(one.polls);
@@ -80,17 +94,25 @@ export function appConsumersFinding(
   const gone = absent.filter(({ polledMs }) => polledMs >= minPolledShare * timeoutMs);
   const stopped = gone.filter(({ kind }) => kind === 'group' || declared !== undefined);
   const [worst] = stopped;
+  const removal = mayBeRemoved(scaled);
+  if (worst && removal) return finding('inconclusive', `${worst.text}; ${removal}`, lines, absent);
   if (worst) {
-    const { text, period } = worst;
-    const since = formatMs((period.toUs - recoveredUs) / 1000);
+    const { text, period, wasHeld, polledMs } = worst;
+    const when = wasHeld
+      ? `for ${formatMs(polledMs)}`
+      : `${formatMs((period.toUs - recoveredUs) / 1000)} after Redis recovered,`;
     return {
-      ...finding('fail', `${since} after Redis recovered, ${text}`, lines, absent),
+      ...finding('fail', `${when} ${text}`, lines, absent),
       symptoms: stopped.map(({ kind }) => ({ kind: 'consumer-stopped', consumer: kind })),
       dependsOnHost: [{ kind: 'share', period, share: stalledShare, name: 'that time' }],
     };
   }
   if (gone[0]) {
     return finding('inconclusive', `${gone[0].text}; ${mayHaveLeft(gone[0])}`, lines, absent);
+  }
+  if (absent[0]?.wasHeld) {
+    const text = `${absent[0].text}; perhaps only the release let it resume, so run again without --away, or with a longer --green-within`;
+    return finding('inconclusive', text, lines, absent);
   }
   if (absent[0]) {
     const { fromUs, toUs } = periodOf(samples);
@@ -104,7 +126,8 @@ export function appConsumersFinding(
   if (resumed.length === 0) return null;
   const unjudged = states.length - resumed.length;
   const text = `${resumed.length} resumed${unjudged > 0 ? `; ${unjudged} not judged` : ''}`;
-  return finding('pass', text, lines, resumed);
+  const fewer = scaled.map(({ workload }) => `the upgrade scaled down ${workload}`);
+  return finding('pass', text, [...fewer, ...lines], resumed);
 }
 
 /** The consumers that kept up before the first fault, by the polls after the last one. */
@@ -113,12 +136,14 @@ export function finalConsumerStates(run: RunIndex): readonly FinalState[] {
   const before = events.find(({ polledAtEnd }) => polledAtEnd);
   const { samples = [], timeoutMs = 0 } = events.find(({ stage }) => stage === 'end') ?? {};
   const targets = run.faults.flatMap((fault) => fault.targets);
+  const scaled = scaledDownClients(run.events);
+  const removal = mayBeRemoved(scaled);
   return steadyConsumers(before?.samples ?? [], run.plan).flatMap((consumer): FinalState[] => {
     const subject = subjectOf(consumer);
     if (samples.length === 0) {
       return [{ subject, state: 'unknown', text: 'was not polled after the last fault' }];
     }
-    const seen = stateAtEnd(consumer, samples, targets);
+    const seen = stateAtEnd(afterScaling(consumer, scaled), samples, targets);
     const text = `at the end of the run${seen.text.slice(consumer.name.length)}`;
     if (seen.state !== 'absent') {
       return seen.state === 'resumed' ? [{ subject, state: 'works', text }] : [];
@@ -126,6 +151,7 @@ export function finalConsumerStates(run: RunIndex): readonly FinalState[] {
     if (consumer.kind === 'subscription' && run.plan.assert.subscribers === undefined) {
       return [{ subject, state: 'unknown', text: `${text}; ${mayHaveLeft(consumer)}` }];
     }
+    if (removal) return [{ subject, state: 'unknown', text: `${text}; ${removal}` }];
     const period = periodOf(seen.polls);
     if (period.toUs - period.fromUs < minPolledShare * timeoutMs * 1000) {
       return [{ subject, state: 'unknown', text }];
@@ -154,4 +180,11 @@ function periodOf(polls: readonly ConsumerSample[]): Span {
 
 function mayHaveLeft({ name }: Consumer): string {
   return `a subscriber may have failed or left on purpose. If it must stay, run with --subscribers ${channelOf(name)}; if not, list only the channels that must, or give --subscribers ${noSubscribers}`;
+}
+
+/** No poll tells which workload a consumer belongs to. */
+function mayBeRemoved(scaled: readonly ScaledDown[]): string | null {
+  const names = scaled.filter(({ isRemoved }) => isRemoved).map(({ workload }) => workload);
+  if (names.length === 0) return null;
+  return `the upgrade removed ${names.join(', ')}, which may have been this consumer. Leave that out of the set-up that the upgrade starts from, or leave a channel that ends out of --subscribers`;
 }

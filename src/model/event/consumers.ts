@@ -6,6 +6,8 @@ export interface GroupSample {
   readonly lastEntry: string | null;
   /** The last id delivered to the group, or to one that replaced it; null when it is gone. */
   readonly delivered: string | null;
+  /** How many delivered entries are not acknowledged. Earlier releases left it out. */
+  readonly pending?: number;
 }
 
 /** The subscribers of one channel on all data servers. All patterns together count as one. */
@@ -13,6 +15,8 @@ export interface SubscriptionSample {
   /** `channel NAME`, `shard channel NAME` or `patterns`. */
   readonly name: string;
   readonly subscribers: number;
+  /** How many of them each of several servers has at least; left out for none. */
+  readonly onEachServer?: number;
   /** The pods of the shards that they are connected to. */
   readonly pods: readonly string[];
 }
@@ -32,8 +36,8 @@ export interface ConsumerSample {
 /** The polls before a fault, or after the recovery, of the consumers that kept up before it. */
 export interface ConsumersEvent {
   readonly kind: 'app-consumers';
-  /** `end` has the first fault's consumers, polled after the last fault. */
-  readonly stage: 'before' | 'after' | 'end';
+  /** `held` is before the victims' release. `end` has the first fault's consumers, polled after the last fault. */
+  readonly stage: 'before' | 'held' | 'after' | 'end';
   /** Announces the polls at the end, which earlier releases did not make. */
   readonly polledAtEnd?: true;
   readonly faultId: string;

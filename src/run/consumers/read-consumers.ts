@@ -23,6 +23,7 @@ export interface Stream {
 export interface StreamPosition {
   readonly lastEntry: string | null;
   readonly delivered: ReadonlyMap<string, string>;
+  readonly pending?: ReadonlyMap<string, number>;
 }
 
 /** With these, a search reads at most 500,000 key names on a master, a few ms at a time. */
@@ -99,7 +100,14 @@ export async function readStreams(
       (group) =>
         [String(fieldOf(group, 'name')), String(fieldOf(group, 'last-delivered-id'))] as const,
     );
-    return { lastEntry: typeof id === 'string' ? id : null, delivered: new Map(delivered) };
+    const pending = listOf(replyOf(groups)).map(
+      (group) => [String(fieldOf(group, 'name')), Number(fieldOf(group, 'pending'))] as const,
+    );
+    return {
+      lastEntry: typeof id === 'string' ? id : null,
+      delivered: new Map(delivered),
+      pending: new Map(pending),
+    };
   });
 }
 
@@ -108,17 +116,25 @@ export async function readStreams(
  * because some apps name their group after their pod.
  */
 export function positionAfter(
-  { lastEntry, delivered }: StreamPosition,
+  { lastEntry, delivered, pending }: StreamPosition,
   group: string,
   groupsBefore: ReadonlySet<string>,
 ): Omit<GroupSample, 'name'> {
   let latest: string | null = null;
+  let count: number | undefined;
   for (const [name, id] of delivered) {
-    if ((name === group || !groupsBefore.has(name)) && isLater(id, latest)) latest = id;
+    if ((name === group || !groupsBefore.has(name)) && isLater(id, latest)) {
+      latest = id;
+      count = pending?.get(name);
+    }
   }
   // Lost data takes all groups of a stream. If others remain, a client removed this one.
   const wasRemoved = latest === null && delivered.size > 0;
-  return { lastEntry: wasRemoved ? null : lastEntry, delivered: latest };
+  return {
+    lastEntry: wasRemoved ? null : lastEntry,
+    delivered: latest,
+    ...(count !== undefined && { pending: count }),
+  };
 }
 
 /** The subscriptions on all servers, because a replica delivers messages too. */
@@ -142,7 +158,12 @@ export async function readSubscriptions(
       }
     }
   });
-  return { subscriptions: [...found.values()], gap };
+  const byServer = answers.map((counts) => new Map(typeof counts === 'string' ? [] : counts));
+  const subscriptions = [...found.values()].map((one) => {
+    const onEachServer = Math.min(...byServer.map((counts) => counts.get(one.name) ?? 0));
+    return servers.length > 1 && onEachServer > 0 ? { ...one, onEachServer } : one;
+  });
+  return { subscriptions, gap };
 }
 
 /** The number of subscribers by name, or why the server did not tell. */

@@ -1,14 +1,21 @@
+import { mustRecoverWhileHeld } from '../../checker/applications/rescued.ts';
+import { scaledDownClients } from '../../checker/availability/scaled-down.ts';
 import { describeError } from '../../model/errors.ts';
 import type { ConsumerSample, GroupSample } from '../../model/event/consumers.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import {
+  afterScaling,
   baselineSamples,
   type Consumer,
   stateAfter,
   stateAtEnd,
+  stateWhileHeld,
   steadyConsumers,
 } from '../../rules/app-consumers.ts';
 import type { TopologyContext } from '../context.ts';
+import type { ApplicationHold } from '../fault/recovery/await-applications.ts';
+import type { InjectedFault } from '../injected-fault.ts';
+import { recoveryTimeoutMs } from '../watch/fault-timing.ts';
 import {
   type DataServer,
   findStreams,
@@ -27,6 +34,10 @@ const maxConsumers = 100;
 /** Each wait polls until every consumer has resumed or the time is up, and records the polls. */
 export interface ConsumerWatch {
   beforeFault(faultId: string): Promise<void>;
+  /** Whether the last baseline found a consumer. */
+  isWatching(): boolean;
+  /** Starts to poll. Call it when the fault has hit and the promotions, if any, were seen. */
+  whileHeld(injected: InjectedFault): ApplicationHold;
   afterRecovery(targets: readonly FaultTarget[], timeoutMs: number): Promise<void>;
   /** Polls the first fault's consumers again, since a later baseline lacks those that stopped. */
   finish(): Promise<void>;
@@ -34,40 +45,82 @@ export interface ConsumerWatch {
 
 /** Polls the consumers of one baseline until none is awaited, and returns those that still are. */
 type PollConsumers = (
-  stage: 'after' | 'end',
+  stage: 'held' | 'after' | 'end',
   timeoutMs: number,
   isAwaited: (consumer: Consumer, samples: readonly ConsumerSample[]) => boolean,
+  held?: readonly FaultTarget[],
 ) => Promise<readonly Consumer[]>;
 
 export function watchConsumers(context: TopologyContext): ConsumerWatch {
   const baselines: (PollConsumers | null)[] = [];
   const allTargets: FaultTarget[] = [];
   const overdue = new Set<string>();
+  let lastFaultId = '';
   let lastTimeoutMs: number | null = null;
   return {
     async beforeFault(faultId) {
+      lastFaultId = faultId;
       baselines.push(await findConsumers(context, faultId, baselines.length === 0));
     },
+    isWatching: () => Boolean(baselines.at(-1)),
+    whileHeld: (injected) =>
+      holdForConsumers(context, injected, injected.id === lastFaultId ? baselines.at(-1) : null),
     async afterRecovery(targets, timeoutMs) {
       lastTimeoutMs = timeoutMs;
       allTargets.push(...targets);
+      const scaled = scaledDownClients([...context.recorder.events], lastFaultId);
       const absent = await baselines.at(-1)?.(
         'after',
         timeoutMs,
-        (one, samples) => stateAfter(one, samples, targets).state === 'absent',
+        (one, samples) =>
+          stateAfter(afterScaling(one, scaled), samples, targets).state === 'absent',
       );
       for (const { name } of absent ?? []) overdue.add(name);
     },
     async finish() {
       if (lastTimeoutMs === null) return;
+      const scaled = scaledDownClients([...context.recorder.events]);
       // A consumer that has used up one deadline gets only as long as a baseline takes.
       await baselines[0]?.(
         'end',
         lastTimeoutMs,
         (one, samples) =>
-          stateAtEnd(one, samples, allTargets).state === 'absent' &&
+          stateAtEnd(afterScaling(one, scaled), samples, allTargets).state === 'absent' &&
           (!overdue.has(one.name) || samples.length < baselineSamples),
       );
+    },
+  };
+}
+
+/** Keeps the victims down until the consumers work without them, unless the plan sets `--away`. */
+function holdForConsumers(
+  context: TopologyContext,
+  injected: InjectedFault,
+  poll: PollConsumers | null | undefined,
+): ApplicationHold {
+  const { fault, held, targets, step, progress } = injected;
+  const isDue = mustRecoverWhileHeld({ name: fault.name, held, targets }, progress.promoted);
+  // A consumer may itself run on a node that is held.
+  if (!poll || !isDue || fault.takesNode || fault.takesZone) {
+    return { isPending: () => false, wait: () => Promise.resolve() };
+  }
+  let isPending = true;
+  const stop = () => {
+    isPending = false;
+  };
+  const polled = poll(
+    'held',
+    recoveryTimeoutMs(context, injected),
+    (one, samples) =>
+      isPending && !progress.released && stateWhileHeld(one, samples, targets).state === 'absent',
+    targets,
+  );
+  polled.then(stop, stop);
+  return {
+    isPending: () => isPending,
+    async wait() {
+      if (step.awayMs !== null) stop();
+      await polled;
     },
   };
 }
@@ -88,8 +141,13 @@ async function findConsumers(
   const groupsBefore = new Map(streams.map((stream) => [stream, new Set<string>()]));
   const channelsBefore = new Set<string>();
 
-  const poll = async (stage: 'before' | 'after'): Promise<ConsumerSample> => {
-    const servers = dataServers(context);
+  const poll = async (
+    stage: 'before' | 'after',
+    held: readonly FaultTarget[] = [],
+  ): Promise<ConsumerSample> => {
+    const servers = dataServers(context).filter(
+      ({ pod }) => !held.some((one) => one.pod === pod && one.role !== 'sentinel'),
+    );
     const [positions, { subscriptions, gap }] = await Promise.all([
       readPositions(context, servers, streams, gaps),
       readSubscriptions(tolerant(context), servers),
@@ -111,6 +169,7 @@ async function findConsumers(
         name: name(one),
         lastEntry,
         delivered: id,
+        pending: position.pending?.get(one) ?? 0,
       }));
     });
     const isNew = subscriptions.some(({ name }) => !channelsBefore.has(name));
@@ -156,10 +215,10 @@ async function findConsumers(
     ...(isFirst && { polledAtEnd: true }),
   });
 
-  return async (stage, timeoutMs, isAwaited) => {
+  return async (stage, timeoutMs, isAwaited, held) => {
     const samples: ConsumerSample[] = [];
     for (;;) {
-      const sample = steadyOnly(await poll('after'));
+      const sample = steadyOnly(await poll('after', held));
       samples.push(sample);
       const absent = consumers.filter((one) => isAwaited(one, samples));
       if (!absent[0] || sample.atUs - (samples[0]?.atUs ?? 0) >= timeoutMs * 1000) {

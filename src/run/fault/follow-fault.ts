@@ -3,6 +3,7 @@ import type { PhaseName } from '../../model/event/lifecycle.ts';
 import { overlapping } from '../../model/fault-step.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import type { Applications } from '../applications/side-by-side.ts';
+import type { ConsumerWatch } from '../consumers/watch-consumers.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import type { InjectedFault } from '../injected-fault.ts';
 import type { RunKeys } from '../keys.ts';
@@ -23,6 +24,7 @@ interface UnderLoad {
   readonly load: Load;
   readonly expectation: Expectation;
   readonly applications: Applications;
+  readonly consumers: ConsumerWatch;
 }
 
 /** The faults that were in force together, the first one first. */
@@ -44,14 +46,17 @@ export async function followFault(
   number: number,
   inForce: readonly InjectedFault[] = [],
 ): Promise<FaultGroup> {
-  const { keys, load, expectation, applications } = during;
+  const { keys, load, expectation, applications, consumers } = during;
   const step = <T>(name: PhaseName, action: () => Promise<T>) =>
     phase(context, name, action, attemptId(context.recorder.events, number));
   const fault = await step('inject', async () => {
     // An overlapping fault has no baseline of its own, and must not outwait the hold.
     if (inForce.length === 0) await awaitBaseline(context, load);
     else await awaitFreshPolls(context, inForce);
-    return injectFault(context, keys, number, expectation, inForce, applications.isWatching());
+    return injectFault(context, keys, number, expectation, inForce, {
+      applications: applications.isWatching(),
+      consumers: consumers.isWatching(),
+    });
   });
   const later: InjectedFault[] = [];
   let refused: FaultGroup['refused'] = null;

@@ -16,14 +16,14 @@ export const consumerCauses = [
   {
     id: 'stream-worker-stopped',
     checks: ['app-consumers-resume'],
-    evidence: 'A consumer group kept up before the fault, and gets no entry after the recovery',
+    evidence: 'A consumer group kept up before the fault, and then reads or acknowledges no entry',
     explanation:
-      'Redis has recovered and entries are waiting, but no worker of the group reads them',
+      'Redis has recovered and entries are waiting, but no worker of the group reads and acknowledges them',
     matches: stopped('group'),
     fix: {
       ...timeoutAdvice(
         "the worker's Redis client",
-        'catch errors inside the XREADGROUP loop and go on, keep a read timeout longer than its BLOCK, and create the group again on NOGROUP',
+        'catch errors inside the XREADGROUP loop and go on, send XACK to the current master, keep a read timeout longer than its BLOCK, and create the group again on NOGROUP',
       ),
       at: inApp,
     },

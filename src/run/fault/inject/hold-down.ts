@@ -4,6 +4,7 @@ import { masteredShard } from '../../../model/fault.ts';
 import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
 import { minimumDowntimeMs } from '../../../rules/outage-budget.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
+import type { ConsumerWatch } from '../../consumers/watch-consumers.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
 import type { Load } from '../../load/recorded-load.ts';
@@ -11,7 +12,7 @@ import { promotionTimeoutMs } from '../../watch/fault-timing.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { holdAfterHandover, wasHandedOver } from '../recovery/after-handover.ts';
 import { probeUnauthenticated } from '../recovery/auth-probe.ts';
-import { holdForApplications } from '../recovery/await-applications.ts';
+import { type ApplicationHold, holdForApplications } from '../recovery/await-applications.ts';
 import { isRestarted } from '../recovery/restarted.ts';
 import { holdAfterPromotion } from './hold-after-promotion.ts';
 import { confirmLanded } from './landing.ts';
@@ -21,6 +22,7 @@ import { releaseHolds } from './release.ts';
 interface Watched {
   readonly load: Pick<Load, 'acknowledged' | 'ofClients'>;
   readonly applications: Applications;
+  readonly consumers: ConsumerWatch;
 }
 
 /**
@@ -31,9 +33,10 @@ interface Watched {
 export async function awaitLandingAndPromotion(
   context: TopologyContext,
   injected: InjectedFault,
-  { load, applications }: Watched,
+  watched: Watched,
   injectOverlapping: () => Promise<void>,
 ): Promise<void> {
+  const { load } = watched;
   await confirmLanded(context, injected);
   if (injected.step.hold === 'none' && injected.fault.lastsMs) {
     const endUs = injected.injectedUs + injected.fault.lastsMs(injected.timing) * 1000;
@@ -47,13 +50,13 @@ export async function awaitLandingAndPromotion(
   await injectOverlapping();
   if (injected.holds.length === 0) return;
   if (injected.predicted === null || !injected.held) {
-    const forApplications = holdForApplications(context, applications, injected);
+    const forApplications = holdForWatched(context, watched, injected);
     await holdWithoutPromotion(context, injected);
     await forApplications.wait();
   } else if (await awaitPromotions(context, injected)) {
     injected.progress.promoted = true;
     const promotedUs = context.clock.nowUs();
-    const forApplications = holdForApplications(context, applications, injected);
+    const forApplications = holdForWatched(context, watched, injected);
     if (wasHandedOver(context, injected))
       context.progress.say('this was a planned handover, not a detected failure');
     if (await holdAfterHandover(context, injected, load, forApplications.isPending)) return;
@@ -62,6 +65,23 @@ export async function awaitLandingAndPromotion(
     await outlastBudget(context, injected, promotedUs);
     await forApplications.wait();
   }
+}
+
+function holdForWatched(
+  context: TopologyContext,
+  { applications, consumers }: Watched,
+  injected: InjectedFault,
+): ApplicationHold {
+  const holds = [
+    holdForApplications(context, applications, injected),
+    consumers.whileHeld(injected),
+  ];
+  return {
+    isPending: () => holds.some((hold) => hold.isPending()),
+    async wait() {
+      await Promise.all(holds.map((hold) => hold.wait()));
+    },
+  };
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Expectation } from '../../../topology/topology.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import { type InjectedFault, recordFault } from '../../injected-fault.ts';
 import type { RunKeys } from '../../keys.ts';
-import { faultDeadlineMs, timingOf } from '../../watch/fault-timing.ts';
+import { faultDeadlineMs, recoveryTimeoutMs, timingOf } from '../../watch/fault-timing.ts';
 import { longestApplicationHoldMs } from '../recovery/await-applications.ts';
 import { injectAndRecordUpgrade } from '../rollout/upgrade.ts';
 import { aimOf, chooseTargets, turnOf } from './choose-targets.ts';
@@ -30,7 +30,7 @@ export async function injectFault(
   number: number,
   expectation: Pick<Expectation, 'shards'>,
   inForce: readonly InjectedFault[],
-  watchesApplications: boolean,
+  watches: { readonly applications: boolean; readonly consumers: boolean },
 ): Promise<InjectedFault> {
   const { plan, recorder, progress } = context;
   const planned = stepOfNumber(plan.faults, number);
@@ -58,10 +58,11 @@ export async function injectFault(
   recordFault(context, aimed, 'inject', `${fault.name} of ${pods}`, drawn);
   const injectedUs = recorder.nowUs();
   const runIds = runIdsOf(context, targets);
-  const forApplicationsMs = watchesApplications
+  const forApplicationsMs = watches.applications
     ? longestApplicationHoldMs(plan, { predicted, timing })
     : 0;
-  const healAfterMs = faultDeadlineMs(plan, number, timing, forApplicationsMs);
+  const forConsumersMs = watches.consumers ? recoveryTimeoutMs(context, { timing, targets }) : 0;
+  const healAfterMs = faultDeadlineMs(plan, number, timing, forApplicationsMs + forConsumersMs);
   const injection = injectionOf(context, keys, aimed, { healAfterMs });
   const holds = await injectAndRecordUpgrade(context, fault, injection);
   // A fault that lasts only for a moment is not held.

@@ -221,3 +221,97 @@ describe('at the end of the run', () => {
     expect(evaluation.findings.findLast((found) => found.id === id)?.observed).toContain(text);
   });
 });
+
+describe('a group that reads', () => {
+  const leaving =
+    (pending: (second: number) => number): Poll =>
+    (second) => ({
+      groups: group(second, second).groups.map((own) => ({ ...own, pending: pending(second) })),
+    });
+  const [acks, batches, never] = [leaving(() => 0), leaving((s) => s % 10), leaving((s) => s)];
+  test.each([
+    ['acknowledges no more', 'fail', acks, never],
+    ['acknowledges in batches', 'pass', acks, batches],
+    ['never acknowledged', 'pass', never, never],
+  ])('and %s: %s', (_, verdict, before, after) => {
+    expect(finding(before, after)?.verdict).toBe(verdict);
+  });
+});
+
+describe('while the master is held', () => {
+  const everywhere: Poll = () => ({
+    subscriptions: channel(2).subscriptions.map((own) => ({ ...own, onEachServer: 1 })),
+  });
+  const both: Poll = (second) => ({ ...keepsUp(second), ...one(second) });
+  test.each<[string, string, Poll, Poll, number]>([
+    ['both resume', 'pass', both, both, 2],
+    ['a subscriber hangs', 'fail', both, keepsUp, 26],
+    ['a group hangs', 'fail', both, (second) => ({ ...stopped(second), ...one(second) }), 26],
+    ['a subscriber hangs until an early release', 'inconclusive', one, none, 5],
+    ["only the victim's own subscriber is missing", 'pass', everywhere, one, 26],
+  ])('%s: %s', (_, verdict, healthy, poll, length) => {
+    const samples = Array.from({ length }, (_, at) => ({
+      atUs: (22 + at) * 1e6,
+      groups: [],
+      subscriptions: [],
+      allListed: true,
+      ...poll(22 + at),
+    }));
+    const held: RunEvent = {
+      kind: 'app-consumers',
+      faultId: 'f1',
+      stage: 'held',
+      atUs: 48e6,
+      samples,
+    };
+    expect(
+      finding(healthy, healthy, { ...declaring('news'), events: (all) => [...all, held] })?.verdict,
+    ).toBe(verdict);
+  });
+});
+
+test.each([
+  [2, 1, 'fail'],
+  [1, 1, 'pass'],
+  [1, 0, 'fail'],
+  [0, 0, 'inconclusive'],
+])('an upgrade keeps %i of 2 pods, and %i subscribe: %s', (kept, back, verdict) => {
+  const events: ScriptOptions['events'] = (all) => {
+    const model = all.find((event) => event.kind === 'pod')?.pod;
+    const pod = (at: number, atUs: number, terminating: boolean) => ({
+      kind: 'pod',
+      atUs,
+      part: 'other',
+      pod: {
+        ...model,
+        name: `sub-${at}`,
+        uid: `sub-${at}`,
+        ips: [],
+        labels: {},
+        owner: { kind: 'StatefulSet', name: 'sub' },
+        terminating,
+      },
+    });
+    const workloads = [{ workload: 'StatefulSet/sub', pods: 2, connections: 2 }];
+    const servers = [{ pod: 'redis-0', role: 'master', workloads, unknownAddresses: 0 }];
+    return [
+      ...all,
+      ...[0, 1].flatMap((at) => [pod(at, 1e6, false), pod(at, 25e6, at >= kept)]),
+      { kind: 'connections-before', faultId: 'f1', atUs: 19e6, servers },
+      {
+        kind: 'rollout',
+        faultId: 'f1',
+        atUs: 21e6,
+        changes: [],
+        restarted: [],
+        notRestarted: [],
+        resize: { addedServers: [], addedSentinels: [], removed: [] },
+        refusal: null,
+      },
+      { kind: 'phase', name: 'window', edge: 'end', faultId: 'f1', atUs: 49e6 },
+    ] as RunEvent[];
+  };
+  const after = () => channel(back);
+  const { findings } = polled(() => channel(2), after, { ...declaring('news'), events }, after);
+  expect(findings.filter((found) => found.id === id)).toMatchObject([{ verdict }]);
+});
