@@ -13,7 +13,7 @@ import {
   steadyConsumers,
 } from '../../rules/app-consumers.ts';
 import type { TopologyContext } from '../context.ts';
-import type { ApplicationHold } from '../fault/recovery/await-applications.ts';
+import type { ApplicationHold, ConsumersInFault } from '../fault/recovery/await-applications.ts';
 import type { InjectedFault } from '../injected-fault.ts';
 import { recoveryTimeoutMs } from '../watch/fault-timing.ts';
 import {
@@ -32,12 +32,8 @@ const everyMs = 1000;
 const maxConsumers = 100;
 
 /** Each wait polls until every consumer has resumed or the time is up, and records the polls. */
-export interface ConsumerWatch {
+export interface ConsumerWatch extends ConsumersInFault {
   beforeFault(faultId: string): Promise<void>;
-  /** Whether the last baseline found a consumer. */
-  isWatching(): boolean;
-  /** Starts to poll. Call it when the fault has hit and the promotions, if any, were seen. */
-  whileHeld(injected: InjectedFault): ApplicationHold;
   afterRecovery(targets: readonly FaultTarget[], timeoutMs: number): Promise<void>;
   /** Polls the first fault's consumers again, since a later baseline lacks those that stopped. */
   finish(): Promise<void>;

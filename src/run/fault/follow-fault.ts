@@ -3,7 +3,6 @@ import type { PhaseName } from '../../model/event/lifecycle.ts';
 import { overlapping } from '../../model/fault-step.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import type { Applications } from '../applications/side-by-side.ts';
-import type { ConsumerWatch } from '../consumers/watch-consumers.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import type { InjectedFault } from '../injected-fault.ts';
 import type { RunKeys } from '../keys.ts';
@@ -14,6 +13,7 @@ import { pause } from './campaign.ts';
 import { awaitLandingAndPromotion } from './inject/hold-down.ts';
 import { injectFault } from './inject/inject.ts';
 import { releaseHolds } from './inject/release.ts';
+import type { ConsumersInFault } from './recovery/await-applications.ts';
 import { awaitBaseline } from './recovery/extend-observation.ts';
 import { stalledAtServer } from './rollout/await-rollout.ts';
 import { awaitUpgradeEnd } from './rollout/upgrade.ts';
@@ -24,7 +24,7 @@ interface UnderLoad {
   readonly load: Load;
   readonly expectation: Expectation;
   readonly applications: Applications;
-  readonly consumers: ConsumerWatch;
+  readonly consumers: ConsumersInFault;
 }
 
 /** The faults that were in force together, the first one first. */

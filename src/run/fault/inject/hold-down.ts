@@ -4,7 +4,6 @@ import { masteredShard } from '../../../model/fault.ts';
 import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
 import { minimumDowntimeMs } from '../../../rules/outage-budget.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
-import type { ConsumerWatch } from '../../consumers/watch-consumers.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
 import type { Load } from '../../load/recorded-load.ts';
@@ -12,7 +11,11 @@ import { promotionTimeoutMs } from '../../watch/fault-timing.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { holdAfterHandover, wasHandedOver } from '../recovery/after-handover.ts';
 import { probeUnauthenticated } from '../recovery/auth-probe.ts';
-import { type ApplicationHold, holdForApplications } from '../recovery/await-applications.ts';
+import {
+  type ApplicationHold,
+  type ConsumersInFault,
+  holdForApplications,
+} from '../recovery/await-applications.ts';
 import { isRestarted } from '../recovery/restarted.ts';
 import { holdAfterPromotion } from './hold-after-promotion.ts';
 import { confirmLanded } from './landing.ts';
@@ -22,7 +25,7 @@ import { releaseHolds } from './release.ts';
 interface Watched {
   readonly load: Pick<Load, 'acknowledged' | 'ofClients'>;
   readonly applications: Applications;
-  readonly consumers: ConsumerWatch;
+  readonly consumers: ConsumersInFault;
 }
 
 /**

@@ -45,6 +45,14 @@ export interface ApplicationHold {
   wait(): Promise<void>;
 }
 
+/** What a fault needs of the consumer groups and subscribers. */
+export interface ConsumersInFault {
+  /** Whether the last baseline found a consumer. */
+  isWatching(): boolean;
+  /** Starts to poll. Call it when the fault has hit and the promotions, if any, were seen. */
+  whileHeld(injected: InjectedFault): ApplicationHold;
+}
+
 /**
  * Keeps the victims down until the probes and workers have recovered without them or used up their
  * budget, unless the plan sets `--away`. The release would wake a client that waits on a dead
