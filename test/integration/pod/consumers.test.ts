@@ -49,7 +49,7 @@ test("finds the user's streams in every database once a group is read, and their
   const streams = [{ shard: 'main', database: '2', key: 'orders' }];
   expect(await findStreams(observer, server())).toEqual({ streams, gap: null });
   expect(await readStreams(observer, redis.address, '2', ['orders', 'gone'])).toEqual([
-    { lastEntry: '2-0', delivered: new Map([['w', '1-0']]) },
+    { lastEntry: '2-0', delivered: new Map([['w', '1-0']]), pending: new Map([['w', 1]]) },
     { lastEntry: null, delivered: new Map() },
   ]);
 });
