@@ -23,7 +23,17 @@ export interface ServerConnections {
   readonly failure?: string;
 }
 
-export type ConnectionsEvent = ConnectionsBeforeEvent | ConnectionsAfterEvent | ClientPodEvent;
+export type ConnectionsEvent =
+  | ConnectionsBeforeEvent
+  | ConnectionsAfterEvent
+  | ClientPodEvent
+  | ConnectionsRecoveredEvent;
+
+/** The servers' connections, listed repeatedly between a recovery and the next fault. */
+export interface ConnectionsRecoveredEvent {
+  readonly kind: 'connections-recovered';
+  readonly servers: readonly ServerConnections[];
+}
 
 /**
  * With `--existing`: a pod of a workload that was seen connected to this Redis, when it is first seen

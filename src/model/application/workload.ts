@@ -19,6 +19,8 @@ export interface DeclaredWorkload {
   readonly supportsRedis?: true;
   /** The plan's upgrade replaces or removes its pods. */
   readonly upgraded?: true;
+  /** The plan's upgrade adds it or replaces its pods, and the run waits for the new ones. */
+  readonly deployedByUpgrade?: true;
   readonly place?: Place;
 }
 
@@ -62,6 +64,8 @@ export interface WorkloadLogEvent {
   readonly pod: string;
   readonly container: string;
   readonly lines: readonly string[];
+  /** The container's run, if it ended with code 0, no Redis error and no failed liveness probe. */
+  readonly orderlyRun?: string;
 }
 
 /** A workload did not survive a fault. */

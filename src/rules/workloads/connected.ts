@@ -1,3 +1,4 @@
+import { connectedPods, type ServerConnections } from '../../model/application/connections.ts';
 import type { RunEvent } from '../../model/event.ts';
 
 /** The workloads, as `KIND/NAME`, seen connected to a server or Sentinel before this fault or an earlier one. */
@@ -16,4 +17,16 @@ export function connectedWorkloads(
     if (event.kind === 'fault' && event.faultId === faultId && event.stage !== 'inject') break;
   }
   return names;
+}
+
+/** The servers whose connections an event lists. */
+export function serversIn(event: RunEvent): readonly ServerConnections[] {
+  if (event.kind === 'connections-after') return [event.server];
+  return event.kind === 'connections-before' || event.kind === 'connections-recovered'
+    ? event.servers
+    : [];
+}
+
+export function wasEverConnected(events: readonly RunEvent[], workload: string): boolean {
+  return events.some((event) => serversIn(event).some((one) => connectedPods(one, workload) > 0));
 }

@@ -1,5 +1,5 @@
-import { connectedPods } from '../../../model/application/connections.ts';
 import type { WorkloadResult } from '../../../model/application/workload.ts';
+import { wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { ofKind } from '../../run-index.ts';
 import type { Occurrence } from '../../warnings/warning.ts';
 import { type ConnectionEvidence, reconnectionsOf, supportingWorkloads } from './reconnections.ts';
@@ -31,7 +31,7 @@ export function connectionOf(
     return { connection: { state: 'unknown', text: `not known: ${silent.pod} ${silent.failure}` } };
   }
   return {
-    connection: servers.some((server) => connectedPods(server, name) > 0)
+    connection: wasEverConnected(run.events, name)
       ? { state: 'not-applicable', text: 'was connected, but to no master that a fault hit' }
       : { state: 'unknown', text: 'not seen connected (idle, or behind a proxy or mesh)' },
   };

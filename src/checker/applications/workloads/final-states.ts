@@ -2,7 +2,9 @@ import type { FinalState } from '../../../model/verdict/subject.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { spanAt } from '../../guards/coverage.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
-import { stalledIn, unfinishedText, withoutProof } from './outcomes.ts';
+import { unlessUnrelated } from './doubts.ts';
+import { stalledIn } from './outcome.ts';
+import { unfinishedText, withoutProof } from './outcomes.ts';
 import { type ScopedWorkload, workloadsInRun } from './scope.ts';
 import { symptomOf } from './survives.ts';
 import { awaitsRestart, isDown, isJob, timelinesOf } from './timeline.ts';
@@ -61,12 +63,12 @@ function stateOf(run: RunIndex, workload: ScopedWorkload, recoveredUs: number): 
       ? unseen
       : { state: 'works', text: 'was ready at the end of the run' };
   }
-  const failure = (how: 'crashing' | 'not-ready', text: string): State => ({
-    state: 'fails',
-    text,
-    symptoms: symptomOf({ ...workload, how }),
-    dependsOnHost: stalledIn(healthy),
-  });
+  const failure = (how: 'crashing' | 'not-ready', text: string): State => {
+    const weighed = unlessUnrelated(run, timeline, { verdict: 'fail', text, how });
+    if (weighed.verdict !== 'fail') return { state: 'unknown', text: weighed.text };
+    const symptoms = symptomOf({ ...workload, how });
+    return { state: 'fails', text, symptoms, dependsOnHost: stalledIn(healthy) };
+  };
   if (outcome.verdict === 'fail') return failure('crashing', outcome.text);
   const downUs = isDown(timeline) ? (timeline.down.at(-1)?.fromUs ?? Infinity) : Infinity;
   if (waits.some(({ deadlineUs, atUs }) => downUs <= deadlineUs && deadlineUs <= atUs)) {

@@ -1,13 +1,20 @@
 import type { WorkloadSymptom } from '../../../model/application/workload.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
 import { quantity } from '../../../model/text/quantity.ts';
-import type { Finding } from '../../../model/verdict/finding.ts';
-import { isErrorReply, isRedisError } from '../../../rules/workloads/redis-error.ts';
+import { isErrorReply } from '../../../rules/workloads/redis-error.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { spanAt } from '../../guards/coverage.ts';
 import { weighed } from '../../guards/evidence-steps.ts';
 import { stalledDuring } from '../../guards/host-stalls.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
+import {
+  isUnseen,
+  ofRescue,
+  unlessScheduledInOutage,
+  unlessUnrelated,
+  unseenText,
+} from './doubts.ts';
+import { type Outcome, type Setting, stalledIn, stalledShare } from './outcome.ts';
 import { type ScopedWorkload, workloadsInFault } from './scope.ts';
 import {
   crashedAgain,
@@ -23,26 +30,6 @@ import {
 
 /** What one workload did in one fault. */
 export interface WorkloadOutcome extends ScopedWorkload, Outcome {}
-
-interface Outcome extends Pick<Finding, 'dependsOnHost' | 'doubt'> {
-  /** Null when it is not judged. */
-  readonly verdict: Finding['verdict'] | null;
-  /** Follows the workload's name in a sentence; for one that is not judged, the reason. */
-  readonly text: string;
-  readonly how?: WorkloadSymptom['how'];
-}
-
-interface Setting {
-  readonly run: RunIndex;
-  readonly account: FaultAccount;
-  readonly recoveredUs: number;
-  readonly waits: readonly EventOf<'workloads-watched'>[];
-  /** `outage-within-budget`, after host stalls; undefined where no budget applies. */
-  readonly outage: Finding | undefined;
-}
-
-/** Stalls for this share of the time that a workload had may explain why it was not back. */
-const stalledShare = 0.5;
 
 export function workloadOutcomes(run: RunIndex, account: FaultAccount): readonly WorkloadOutcome[] {
   const { fault, recovery, findings } = account;
@@ -61,7 +48,8 @@ export function workloadOutcomes(run: RunIndex, account: FaultAccount): readonly
     const { timeline, exemption } = workload;
     if (exemption !== null) return { ...workload, verdict: null, text: exemption };
     if (recoveredUs === null) return { ...workload, verdict: null, text: 'Redis did not recover' };
-    const outcome = outcomeOf(timeline, { run, account, recoveredUs, waits, outage });
+    const setting = { run, account, recoveredUs, waits, outage };
+    const outcome = unlessScheduledInOutage(timeline, outcomeOf(timeline, setting), setting);
     return { ...workload, ...afterStalls(run, unlessUnrelated(run, timeline, outcome)) };
   });
 }
@@ -79,26 +67,6 @@ function afterStalls(run: RunIndex, outcome: Outcome): Outcome {
   } as const;
   const { starved, observed } = weighed(run, { ...failure, dependsOnHost });
   return starved ? { verdict: 'inconclusive', text: observed, doubt: 'stall' } : outcome;
-}
-
-/** A Job may share a Secret with Redis, and fail for a reason of its own. */
-function unlessUnrelated(
-  { events }: RunIndex,
-  timeline: WorkloadTimeline,
-  outcome: Outcome,
-): Outcome {
-  if (outcome.verdict !== 'fail' || !isJob(timeline)) return outcome;
-  const wasConnected = [
-    ...ofKind(events, 'connections-before').flatMap(({ servers }) => servers),
-    ...ofKind(events, 'connections-after').map(({ server }) => server),
-  ].some(({ workloads }) => workloads.some(({ workload }) => workload === timeline.name));
-  const hasError = ofKind(events, 'workload-log').some(
-    ({ pod, lines }) => timeline.exits.some((exit) => exit.pod === pod) && lines.some(isRedisError),
-  );
-  if (wasConnected || hasError) return outcome;
-  const why =
-    'it was not seen connected to Redis, and its log has no Redis error; if it does not use Redis, leave it out of the manifests';
-  return { verdict: 'inconclusive', text: `${outcome.text}, but ${why}`, doubt: 'ambiguous' };
 }
 
 function unobserved(text: string): Outcome {
@@ -127,12 +95,15 @@ function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
   }
   if (missed) return ofDowntime(timeline, missed, setting);
   if (isJob(timeline)) return ofJob(timeline, setting);
-  return (
-    withoutProof(timeline, watched, { fromUs: recoveredUs, toUs: account.fault.endUs }) ?? {
-      verdict: 'pass',
-      text: passText(timeline),
-    }
-  );
+  const unproven = withoutProof(timeline, watched, {
+    fromUs: recoveredUs,
+    toUs: account.fault.endUs,
+  });
+  if (unproven) return unproven;
+  const rescue = ofRescue(timeline, setting);
+  if (rescue) return unlessRedisWasLate(rescue, setting);
+  const remark = isUnseen(run, timeline) ? `, but was ${unseenText}` : '';
+  return { verdict: 'pass', text: `${passText(timeline)}${remark}` };
 }
 
 /**
@@ -154,17 +125,13 @@ export function withoutProof(
   // A release that did not wait for the proof is asked for it only where a restart did not help.
   if ((working !== undefined || isLooping) && isUnproven(timeline, Math.max(atUs, healthy.toUs))) {
     return unobserved(
-      `was restarted, and had not clearly outlived its longest crashed run (${formatMs(timeline.longestCrashedUs / 1000)}) when the run stopped watching it; raise --green-within`,
+      `was restarted, and had not clearly outlived its longest crashed run (${formatMs(timeline.longestCrashedUs / 1000)}) when the run stopped watching it; ${exit?.exitCode === 0 ? 'if it ends on purpose, let it run for longer than the test' : 'raise --green-within'}`,
     );
   }
   if (working === undefined || working.includes(timeline.name)) return null;
   return unobserved(
     'was not shown to stay ready before the run stopped waiting; if its readiness probe takes minutes to give up, raise --green-within',
   );
-}
-
-export function stalledIn(period: Span): NonNullable<Finding['dependsOnHost']> {
-  return [{ kind: 'share', period, share: stalledShare, name: 'that time' }];
 }
 
 export const unfinishedText =
@@ -278,5 +245,7 @@ function passText(timeline: WorkloadTimeline): string {
   const { exits, down } = timeline;
   const exited = exits.length === 0 ? '' : `exited ${quantity(exits.length, 'time')} and `;
   if (isJob(timeline)) return `${exited}completed`;
+  if (timeline.servingBefore === 0) return `${exited}became ready`;
+  if (timeline.recycles.length > 0) return `${exited}worked until it ended on purpose`;
   return exited || down.length > 0 ? `${exited}was ready again` : 'stayed ready';
 }

@@ -1,5 +1,6 @@
 import type { WorkloadResult } from '../../../model/application/workload.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 import { connectionOf } from '../connections/rows.ts';
 import type { ApplicationEvidence } from '../judge-applications.ts';
 import { type WorkloadOutcome, workloadOutcomes } from './outcomes.ts';
@@ -34,7 +35,19 @@ export function workloadResults(
   return [...byName]
     .flatMap(([name, all]) => rowOf(name, all, perFault.length > 1) ?? [])
     .map((row) => ({ ...row, ...connectionOf(run, row.name) }))
+    .concat(idleCronJobs(run, outcomes))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+function idleCronJobs(
+  { events }: RunIndex,
+  outcomes: readonly InFault[],
+): readonly WorkloadResult[] {
+  const reason = 'none of its Jobs ran at a fault or ended after one';
+  return (ofKind(events, 'workloads').at(-1)?.workloads ?? [])
+    .filter(({ name, supportsRedis }) => name.startsWith('CronJob/') && !supportsRedis)
+    .filter(({ name }) => !outcomes.some(({ declared }) => declared?.name === name))
+    .map(({ name }) => ({ name, verdict: null, reason, exits: 0, notReadyMs: null }));
 }
 
 /** What the verdict steps made of a result that was no pass. */

@@ -4,7 +4,7 @@ import type { DeclaredWorkload } from '../../../model/application/workload.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import { domainOf } from '../../../model/kube/placement.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
-import { connectedWorkloads } from '../../../rules/workloads/connected.ts';
+import { connectedWorkloads, wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import { type EventOf, ofKind } from '../../run-index.ts';
 import { isJob, timelinesOf, type WorkloadTimeline } from './timeline.ts';
@@ -41,12 +41,24 @@ export function workloadsInFault(
   const lostNode = lostNodes(events, faults);
   const targets = new Set(faults.flatMap((fault) => fault.targets.map(({ uid }) => podUidOf(uid))));
   const isUpgrade = faults.some(({ name }) => findFault(name).rollsTo === 'to-setup');
+  const deployed = new Set(
+    recorded.workloads.filter((one) => isUpgrade && one.deployedByUpgrade).map(({ name }) => name),
+  );
+  // Helm creates pods before the fault begins, and those are no baseline.
+  const early =
+    deployed.size > 0 ? timelinesOf(events, { fromUs: recorded.atUs, toUs: untilUs }) : [];
+  const timelines = [
+    ...timelinesOf(events, { fromUs, toUs: untilUs }).filter(({ name }) => !deployed.has(name)),
+    ...early.filter(({ name }) => deployed.has(name)),
+  ];
+  const scheduled = lastScheduled(timelines);
 
   const displacementOf = (
     timeline: WorkloadTimeline,
     declared: DeclaredWorkload | undefined,
   ): string | null => {
-    if (isUpgrade && declared?.upgraded) return 'the upgrade replaces or removes it';
+    if (isUpgrade && declared?.upgraded && !declared.deployedByUpgrade)
+      return 'the upgrade replaces or removes it';
     if (timeline.podsBefore.some(({ uid }) => targets.has(uid))) return 'the fault aimed at it';
     return timeline.podsBefore.some(lostNode) ? 'the fault hit its node' : null;
   };
@@ -56,11 +68,21 @@ export function workloadsInFault(
   ): string | null => {
     if (isExisting) return 'for information only with --existing';
     if (declared === undefined) return 'it is not in the manifests';
-    if (declared.names === null && !connected.has(timeline.name)) {
+    const isDeployed = deployed.has(timeline.name);
+    const isConnected = isDeployed
+      ? wasEverConnected(events, timeline.name)
+      : connected.has(timeline.name);
+    if (declared.names === null && !isConnected) {
       return 'it was not seen connected to this Redis, and names neither its Service nor its Secret';
     }
     const displacement = displacementOf(timeline, declared);
     if (displacement !== null) return displacement;
+    if (isDeployed && timeline.podsBefore.length === 0 && timeline.jobBefore === null) return null;
+    if (scheduled.includes(timeline)) {
+      return wasFailing(events, timeline, injections[0]?.atUs ?? fromUs)
+        ? 'its CronJob was already failing before the first fault'
+        : null;
+    }
     if (timeline.servingBefore === 0) {
       return `it was not ${isJob(timeline) ? 'running' : 'ready'} at the fault`;
     }
@@ -70,17 +92,39 @@ export function workloadsInFault(
     return hasCrashed ? 'it was already exiting before the fault' : null;
   };
 
-  return timelinesOf(events, { fromUs, toUs: untilUs }).flatMap((timeline) => {
+  return timelines.flatMap((timeline) => {
     const cronJob = timeline.job?.cronJob;
     const name = cronJob === undefined ? timeline.name : `CronJob/${cronJob}`;
     const declared = recorded.workloads.find((one) => one.name === name);
     const isListed = isExisting ? connected.has(timeline.name) : !declared?.supportsRedis;
     // A CronJob makes many Jobs that no fault concerns.
-    if (!isListed || (cronJob !== undefined && timeline.servingBefore === 0)) return [];
+    const isConcerned = timeline.servingBefore > 0 || scheduled.includes(timeline);
+    if (!isListed || (cronJob !== undefined && !isConcerned)) return [];
     if (declared === undefined && !isExisting && !connected.has(timeline.name)) return [];
     const isDisplaced = displacementOf(timeline, declared) !== null;
     return { timeline, declared, exemption: exemptionOf(timeline, declared), isDisplaced };
   });
+}
+
+/** Each CronJob's last Job that began after the fault and has shown how it fares. */
+function lastScheduled(timelines: readonly WorkloadTimeline[]): readonly WorkloadTimeline[] {
+  const shown = timelines.filter(
+    ({ job, jobBefore, servingBefore, exits }) =>
+      job?.cronJob !== undefined &&
+      jobBefore === null &&
+      servingBefore === 0 &&
+      (job.state === 'complete' || job.state === 'failed' || exits.length > 0),
+  );
+  return [...new Map(shown.map((one) => [one.job?.cronJob, one])).values()];
+}
+
+/** Whether the last Job of the same CronJob that ran under the undisturbed load did not succeed. */
+function wasFailing(events: readonly RunEvent[], { job }: WorkloadTimeline, toUs: number): boolean {
+  const fromUs = ofKind(events, 'phase').find(({ name }) => name === 'load-before')?.atUs ?? 0;
+  const last = timelinesOf(events, { fromUs, toUs }).findLast(
+    (one) => one.job?.cronJob === job?.cronJob,
+  );
+  return last !== undefined && last.exits.length > 0 && last.job?.state !== 'complete';
 }
 
 /**

@@ -5,6 +5,7 @@ import type { FaultAccount } from '../../availability/fault-account.ts';
 import { appDisruption } from '../../availability/terminations.ts';
 import { shortened } from '../../evidence.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
+import { isUnseen, unseenText } from './doubts.ts';
 import { type WorkloadOutcome, workloadOutcomes } from './outcomes.ts';
 import { exitText } from './timeline.ts';
 
@@ -31,9 +32,14 @@ function findingOf(run: RunIndex, account: FaultAccount): Finding | null {
   const failed = judged.filter(({ verdict }) => verdict === 'fail');
   const [first = '', ...others] = judged.map(line);
   const likewise = failed.slice(1).map(({ timeline }) => timeline.name);
+  const unseen = judged.flatMap(({ timeline }) => (isUnseen(run, timeline) ? timeline.name : []));
+  const remark =
+    unseen.length === 0
+      ? ''
+      : `, but ${unseen.join(', ')} ${unseen.length > 1 ? 'were' : 'was'} ${unseenText}`;
   const observed =
     worst.verdict === 'pass' && others.length > 0
-      ? `${judged.length} workloads survived`
+      ? `${judged.length} workloads survived${remark}`
       : `${first}${likewise.length > 0 ? `; ${likewise.join(', ')} did not survive either` : ''}`;
   const open = judged.filter(({ verdict }) => verdict !== 'pass');
   const doubts = open.map(({ doubt }) => doubt ?? 'ambiguous');

@@ -1,14 +1,18 @@
 /** Replays what the pods of each workload did from a fault on. The run waits by it, and the checker judges by it. */
+
 import { type JobEvent, workloadNameOf } from '../../../model/application/workload.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
+import { isRecycling, recycledRuns, runKey } from './recycling.ts';
 
 /** A container ended, and not because its work was done or its pod was deleted. */
 export interface Exit {
   readonly atUs: number;
   /** When the run that ended had begun. */
   readonly startedUs: number;
+  /** That run, by `runKey`. */
+  readonly run: string;
   readonly pod: string;
   readonly container: string;
   readonly exitCode: number | null;
@@ -24,6 +28,8 @@ export interface WorkloadTimeline {
   /** Its last exit before the fault. */
   readonly exitBefore: Exit | null;
   readonly exits: readonly Exit[];
+  /** The ends of its `recycledRuns`, which count as neither exits nor downtime. */
+  readonly recycles: readonly Exit[];
   /** The periods with fewer serving pods than before. One that lasts ends at infinity. */
   readonly down: readonly Span[];
   readonly pods: readonly PodState[];
@@ -42,6 +48,7 @@ interface Replay {
   podsBefore: readonly PodState[];
   exitBefore: Exit | null;
   readonly exits: Exit[];
+  readonly recycles: Exit[];
   readonly down: { fromUs: number; toUs: number }[];
   readonly startedUs: Map<string, number>;
   longestCrashedUs: number;
@@ -63,6 +70,7 @@ export function timelinesOf(
     replays.set(name, replay);
     return replay;
   };
+  const recycled = recycledRuns(events);
   let injectedUs = Number.NEGATIVE_INFINITY;
   const apply = (event: RunEvent): Replay | undefined => {
     if (event.kind === 'fault' && event.stage === 'inject') injectedUs = event.atUs;
@@ -80,12 +88,14 @@ export function timelinesOf(
     if (!isWorkloadPod && event.kind !== 'client-pod') return undefined;
     const { pod, atUs } = event;
     const replay = replayOf(workloadNameOf(pod));
-    const exits = exitsOf(replay, pod, atUs);
+    const ends = exitsOf(replay, pod, atUs);
+    const exits = ends.filter(({ run }) => !recycled.has(run));
+    if (atUs >= fromUs) replay.recycles.push(...ends.filter(({ run }) => recycled.has(run)));
     for (const exit of exits) trackCrash(replay, exit, injectedUs, fromUs);
     trackStarts(replay, pod, atUs);
     if (atUs < fromUs) replay.exitBefore = exits.at(-1) ?? replay.exitBefore;
     else replay.exits.push(...exits);
-    replay.pods.set(pod.uid, pod);
+    replay.pods.set(pod.uid, isRecycling(pod, recycled) ? { ...pod, ready: true } : pod);
     byUid.set(pod.uid, replay);
     return replay;
   };
@@ -114,6 +124,7 @@ function emptyReplay(name: string): Replay {
     podsBefore: [],
     exitBefore: null,
     exits: [],
+    recycles: [],
     down: [],
     startedUs: new Map(),
     longestCrashedUs: 0,
@@ -184,7 +195,8 @@ function isDownNow(replay: Replay, wasDown: boolean): boolean {
   }
   // Without a pod in trouble, it was scaled in or its work is done.
   const hasTrouble = pods.some((pod) => !serves(pod) && !isFinished(pod));
-  return hasTrouble && serving < replay.podsBefore.filter(serves).length;
+  const isNew = replay.podsBefore.length === 0;
+  return hasTrouble && (isNew || serving < replay.podsBefore.filter(serves).length);
 }
 
 /** A bare pod's containers end a moment before its phase says so. */
@@ -216,7 +228,10 @@ function exitsOf(replay: Replay, pod: PodState, atUs: number): readonly Exit[] {
       (container.state === 'terminated' ? container : container.lastExit) ?? {};
     const startedUs = replay.startedUs.get(`${pod.name}/${container.name}`) ?? atUs;
     const exit = { atUs, startedUs, pod: pod.name, container: container.name, exitCode, reason };
-    return Array.from({ length: Math.max(0, count) }, () => exit);
+    return Array.from({ length: Math.max(0, count) }, (_, at) => ({
+      ...exit,
+      run: runKey(pod.uid, container.name, ended - count + at),
+    }));
   });
 }
 
@@ -231,7 +246,12 @@ const bootSpread = 1.25;
 
 /** Whether it serves, but has not yet clearly outlived its longest crashed run. */
 export function isUnproven(timeline: WorkloadTimeline, nowUs: number): boolean {
-  const { exits, pods, startedUs, longestCrashedUs } = timeline;
+  const { recycles, pods, startedUs, longestCrashedUs } = timeline;
+  // A container that recycles itself never outlives its earlier runs.
+  const exits = timeline.exits.filter(
+    ({ pod, container, atUs }) =>
+      !recycles.some((one) => one.pod === pod && one.container === container && one.atUs > atUs),
+  );
   const lastExit = exits.at(-1);
   if (!lastExit || isDown(timeline) || timeline.job?.state === 'complete') return false;
   const starts = pods.flatMap(({ name }) =>

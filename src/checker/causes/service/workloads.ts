@@ -16,8 +16,8 @@ export const workloadCauses = [
   {
     id: 'job-failed',
     checks: ['app-survives'],
-    evidence: 'A Job ran at the fault, and Kubernetes marked it as failed',
-    explanation: 'The Job was running when the fault hit, and Kubernetes gave it up',
+    evidence: 'A Job ran at the fault or after it, and Kubernetes marked it as failed',
+    explanation: 'The Job ran during or after the fault, and Kubernetes gave it up',
     matches: wentDown('job-failed'),
     fix: inThatWorkload(
       'If its log shows an error from Redis, reconnect and retry for as long as a failover takes; if the Job may run twice, raise its backoffLimit',
@@ -39,7 +39,7 @@ export const workloadCauses = [
     id: 'workload-exited',
     checks: ['app-survives'],
     evidence: 'A container exited after Redis had recovered, or is never restarted',
-    explanation: 'It ran before the fault, has exited since, and does not stay up again',
+    explanation: 'It has exited since the fault, and does not stay up again',
     matches: wentDown('crashing'),
     fix: inThatWorkload(
       'See its last lines; it must find the current master at every start, and reconnect after an error',
@@ -48,7 +48,7 @@ export const workloadCauses = [
   {
     id: 'workload-not-ready',
     checks: ['app-survives'],
-    evidence: 'A pod was ready before the fault, and is not at the deadline',
+    evidence: 'A pod is not ready at the deadline, or was not for as long as a master was silent',
     explanation: 'Redis has recovered, but the pod is not ready again',
     matches: wentDown('not-ready'),
     fix: inThatWorkload(

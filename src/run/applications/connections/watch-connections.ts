@@ -20,6 +20,7 @@ const everyMs = 1000;
 /** After this many looks at a new master, the exact time of a reconnection no longer matters. */
 const closeLooks = 120;
 const laterEveryMs = 5000;
+const recoveredEveryMs = 2000;
 
 /**
  * Records which of the user's workloads are connected to each server before a fault, and when they
@@ -44,8 +45,10 @@ export function watchConnections(context: ConnectionsContext): ApplicationWatche
   let targets: FaultTarget[] = [];
   /** The latest look, until the injection records it. */
   let before: { readonly faultId: string; servers: readonly ServerConnections[] } | null = null;
+  let recovered = new AbortController();
   const unsubscribe = recorder.subscribe((event) => {
     if (event.kind !== 'fault' || event.stage !== 'inject') return;
+    recovered.abort();
     targets.push(...event.targets);
     if (before) recorder.record({ kind: 'connections-before', ...before }, event.atUs);
     before = null;
@@ -94,6 +97,27 @@ export function watchConnections(context: ConnectionsContext): ApplicationWatche
     }
   }
 
+  const hasClients = (): boolean =>
+    [...clients.pods().values()].some(({ pod, part }) => part === 'other' && hasAddress(pod));
+
+  /** Sees the containers that began after the fault: new, restarted or slow to boot. */
+  async function followRecovered(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      const servers = await Promise.all([...recorder.world.views.values()].map(ask));
+      signal.throwIfAborted();
+      recorder.record({ kind: 'connections-recovered', servers });
+      await clock.sleep(recoveredEveryMs, signal);
+    }
+  }
+
+  const noteFailure =
+    (faultId: string, signal: AbortSignal) =>
+    (error: unknown): void => {
+      if (signal.aborted) return;
+      const text = `stopped listing connections in fault ${faultId}: ${describeError(error)}`;
+      recorder.record({ kind: 'note', text });
+    };
+
   let following = new AbortController();
   const stop = (): Promise<void> => {
     following.abort();
@@ -105,23 +129,26 @@ export function watchConnections(context: ConnectionsContext): ApplicationWatche
       await stop();
       targets = [];
       await listClients(context.signal);
-      const pods = [...clients.pods().values()];
-      if (!pods.some(({ pod, part }) => part === 'other' && hasAddress(pod))) return;
+      if (!hasClients()) return;
       following = new AbortController();
       const signal = AbortSignal.any([context.signal, following.signal]);
       before = { faultId, servers: await askAll() };
-      follow(before, signal).catch((error: unknown) => {
-        if (signal.aborted) return;
-        const text = `stopped listing connections in fault ${faultId}: ${describeError(error)}`;
-        recorder.record({ kind: 'note', text });
-      });
+      follow(before, signal).catch(noteFailure(faultId, signal));
     },
     pending: () => [],
     // The looks go on until the next fault, because the run may watch the app for longer.
-    afterFault: () => Promise.resolve(),
+    afterFault({ faultId }) {
+      recovered.abort();
+      recovered = new AbortController();
+      const signal = AbortSignal.any([context.signal, recovered.signal]);
+      if (!setup.existing && hasClients())
+        followRecovered(signal).catch(noteFailure(faultId, signal));
+      return Promise.resolve();
+    },
     finish: stop,
     [Symbol.asyncDispose]() {
       unsubscribe();
+      recovered.abort();
       return stop();
     },
   };

@@ -1,4 +1,5 @@
 /** What the manifests say about the user's workloads. */
+import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
 import { placeOf } from '../../../kube/place.ts';
 import { isCustomResource } from '../../../kube/scope.ts';
 import type { DeclaredWorkload } from '../../../model/application/workload.ts';
@@ -14,10 +15,10 @@ import { namesHost, podTexts } from '../../../source/select/pod-texts.ts';
 import { indexSource, podSpecOf } from '../../../source/select/source-index.ts';
 import { supportingWorkloads } from '../../../source/select/supporting-workloads.ts';
 import type { Setup } from '../../../source/setup.ts';
-import { type DescribedRollout, nameOf } from '../../../source/upgrade/rollout.ts';
+import { type DescribedRollout, nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
 
 export interface Deployed extends Pick<Setup, 'objects' | 'before'> {
-  readonly upgrade?: Pick<DescribedRollout, 'rolledOthers' | 'deleted'>;
+  readonly upgrade?: Pick<DescribedRollout, 'objects' | 'rolledOthers' | 'deleted' | 'chart'>;
   /** The live pods with a server or a Sentinel, which an operator may have made. */
   readonly serverPods: readonly Pick<PodState, 'labels'>[];
   readonly ports: readonly number[];
@@ -28,7 +29,24 @@ export interface Declaration {
   readonly workload: DeclaredWorkload;
 }
 
+/** The workloads of the set-up, and those that the plan's upgrade adds. */
 export function declareWorkloads(deployed: Deployed): readonly Declaration[] {
+  const { upgrade } = deployed;
+  const all = new Map(declarationsOf(deployed).map((one) => [one.workload.name, one]));
+  if (upgrade === undefined) return [...all.values()];
+  const objects = objectsAfter(deployed.objects, upgrade);
+  for (const { object, workload } of declarationsOf({ ...deployed, objects })) {
+    const old = all.get(workload.name)?.workload;
+    // Helm waits for its hooks and may delete them, so `upgrade-accepted` judges those.
+    const isHook = upgrade.chart !== undefined && hookEvents(object).length > 0;
+    if (isHook || (old && !old.upgraded)) continue;
+    const names = workload.names ?? old?.names ?? null;
+    all.set(workload.name, { object, workload: { ...workload, names, deployedByUpgrade: true } });
+  }
+  return [...all.values()];
+}
+
+function declarationsOf(deployed: Deployed): readonly Declaration[] {
   const { before = [], upgrade, serverPods, ports } = deployed;
   const known = new Set(deployed.objects.map(nameOf));
   const objects = [...deployed.objects, ...before.filter((one) => !known.has(nameOf(one)))];

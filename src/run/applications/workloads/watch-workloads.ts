@@ -3,8 +3,14 @@ import {
   workloadsInFault,
   workloadsInRun,
 } from '../../../checker/applications/workloads/scope.ts';
-import { awaitsRestart, type Exit } from '../../../checker/applications/workloads/timeline.ts';
+import {
+  awaitsRestart,
+  type Exit,
+  isDown,
+} from '../../../checker/applications/workloads/timeline.ts';
+import { traitsOf } from '../../../fault/catalogue.ts';
 import { describeError } from '../../../model/errors.ts';
+import { asMap, asText } from '../../../model/json-value.ts';
 import { exitLines, withoutColours } from '../../../rules/log-lines.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { isRedisError } from '../../../rules/workloads/redis-error.ts';
@@ -41,7 +47,7 @@ export function followWorkloads(
   const closing = new AbortController();
   const signal = AbortSignal.any([context.signal, closing.signal]);
   const pollJobs = jobPoller({ ...context, signal });
-  const logged = new Set<string>();
+  const logged = new Map<string, Promise<void>>();
   let faultId: string | null = null;
   let cached = { changes: -1, workloads: [] as readonly ScopedWorkload[] };
   let healed: HealedFault | null = null;
@@ -55,7 +61,7 @@ export function followWorkloads(
     const { events } = recorder;
     changes += events
       .slice(scanned)
-      .filter(({ kind }) => /^(pod|job|fault|workloads)/.test(kind)).length;
+      .filter(({ kind }) => /^(pod|job|fault|workload|connections-recovered)/.test(kind)).length;
     scanned = events.length;
     if (faultId !== null && cached.changes !== changes) {
       const all = workloadsInFault(events, { faultId, untilUs: Infinity, isExisting });
@@ -70,12 +76,14 @@ export function followWorkloads(
   const look = async (): Promise<string | null> => {
     const failure = await pollJobs();
     const id = faultId;
-    const exits = judged().flatMap(({ timeline }) => timeline.exits.slice(-1));
+    const exits = judged().flatMap(({ timeline }) =>
+      timeline.exits.filter((exit, at, all) => exit.exitCode === 0 || at === all.length - 1),
+    );
     for (const exit of exits) {
       const key = `${exit.pod}/${exit.container} ${exit.atUs}`;
-      if (id === null || logged.has(key)) continue;
-      logged.add(key);
-      await recordLog({ ...context, signal }, id, exit);
+      if (id !== null && !logged.has(key))
+        logged.set(key, recordLog({ ...context, signal }, id, exit));
+      await logged.get(key);
     }
     return failure;
   };
@@ -126,8 +134,15 @@ export function followWorkloads(
       const workloads = declarations.map(({ workload }) => workload);
       recorder.record({ kind: 'workloads', faultId: id, workloads });
     },
-    // Their deadline counts from the release, so they never prolong a hold.
-    pending: () => [],
+    // Only the release of a silent master can wake a client, so no other hold is prolonged.
+    pending({ injectedUs, budgetMs, graceMs }) {
+      const last = recorder.events.findLast((event) => event.kind === 'fault');
+      if (!last || last.stage === 'released' || traitsOf(last.name).ends === 'exit') return [];
+      if (recorder.nowUs() > injectedUs + (budgetMs + graceMs) * 1000) return [];
+      return judged().flatMap(({ timeline }) =>
+        isDown(timeline) && timeline.exits.length === 0 ? timeline.name : [],
+      );
+    },
     afterFault(fault) {
       healed = fault;
       overdue.clear();
@@ -175,23 +190,48 @@ function jobPoller({ provider, recorder, signal }: WorkloadContext): () => Promi
 const removedInstance = /^unable to retrieve container logs/;
 
 async function recordLog(
-  { provider, recorder, redact, signal }: WorkloadContext,
+  context: WorkloadContext,
   faultId: string,
-  { pod, container }: Exit,
+  { pod, container, exitCode, run }: Exit,
 ): Promise<void> {
+  const { provider, recorder, redact, signal } = context;
   const now = [...recorder.world.pods.values()].find((one) => one.pod.name === pod)?.pod;
   const runsAgain = now?.containers.find(({ name }) => name === container)?.state === 'running';
   for (const previous of runsAgain ? [true] : [false, true]) {
     const text = await provider
       .logs(pod, container, { previous }, withTimeout(signal))
-      .catch(() => ''); // the finding stands without it
-    if (text.trim() === '' || removedInstance.test(text)) continue;
+      .catch(() => null); // the finding stands without it
+    if (text === null || removedInstance.test(text)) continue;
+    // After code 0 an empty log is evidence too.
+    if (text.trim() === '' && exitCode !== 0) continue;
     const log = redact(withoutColours(text));
     const last = exitLines(log);
     // A test suite prints much after the error that ties its failure to Redis.
     const error = last.some(isRedisError) ? undefined : log.split('\n').findLast(isRedisError);
     const lines = [...exitLines(error ?? ''), ...last];
-    recorder.record({ kind: 'workload-log', faultId, pod, container, lines });
+    const isOrderly =
+      exitCode === 0 && !log.split('\n').some(isRedisError) && !(await mayBeKilled(context, pod));
+    recorder.record({
+      kind: 'workload-log',
+      faultId,
+      pod,
+      container,
+      lines,
+      ...(isOrderly && { orderlyRun: run }),
+    });
     return;
   }
+}
+
+/** A container that the kubelet stops for a failed probe may exit with code 0 too. */
+async function mayBeKilled({ provider, signal }: WorkloadContext, pod: string): Promise<boolean> {
+  const events = await provider.list('Event', null, withTimeout(signal)).catch(() => null);
+  return (
+    events === null ||
+    events.some(
+      ({ involvedObject, message }) =>
+        asMap(involvedObject).name === pod &&
+        /liveness probe|failed startup probe/i.test(asText(message) ?? ''),
+    )
+  );
 }

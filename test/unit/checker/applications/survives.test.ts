@@ -296,3 +296,120 @@ test('a run that recorded no workloads has neither the check nor the table', () 
   const { findings, workloads } = judge({ events: (events) => [...events, ...own] });
   expect([findings.some((finding) => finding.id === id), workloads]).toEqual([false, undefined]);
 });
+
+const workers = [
+  { ...master, workloads: [{ workload: 'Deployment/worker', pods: 1, connections: 1 }] },
+];
+const seenAt = (second: number): Step => [
+  second,
+  { kind: 'connections-recovered', servers: workers },
+];
+const logged = (second: number, pod: string, lines: string[], more = {}): Step => [
+  second,
+  { kind: 'workload-log', faultId: 'f1', pod, container: 'main', lines, ...more },
+];
+
+test.each<[string, string, readonly Step[]]>([
+  [
+    'adds a Deployment that gets ready',
+    'pass',
+    [
+      [21, workerPod(unready)],
+      [40, workerPod()],
+    ],
+  ],
+  ['adds a client that never does', 'fail', [[21, workerPod(unready)], seenAt(45)]],
+  ['adds it before the fault begins', 'fail', [[19.5, workerPod(unready)], seenAt(45)]],
+  ['adds one that never connects either', 'inconclusive', [[21, workerPod(unready)]]],
+  [
+    'adds a Job that completes',
+    'pass',
+    [
+      [21, jobPod('test-a')],
+      [40, job('complete')],
+    ],
+  ],
+  [
+    'adds a Job that fails',
+    'fail',
+    [[40, jobPod('test-a', ended(1))], [41, job('failed')], logged(41, 'test-a', ['WRONGTYPE'])],
+  ],
+  [
+    'replaces a pod',
+    'pass',
+    [
+      started,
+      [21, workerPod({}, { name: 'b' })],
+      [22, workerPod(ended(143), { terminating: true })],
+    ],
+  ],
+  [
+    'replaces it with one that crashes',
+    'fail',
+    [
+      started,
+      [22, workerPod({}, { terminating: true })],
+      [50, workerPod(backingOff(2), { name: 'b' })],
+    ],
+  ],
+])('an upgrade that %s gives %s', (_, verdict, steps) => {
+  const declared = { upgraded: true, deployedByUpgrade: true } as const;
+  expect(judged(steps, { name: 'upgrade', declared }).workloads).toMatchObject([{ verdict }]);
+});
+
+function scheduled(second: number, exitCode: number): readonly Step[] {
+  const name = `cron-${second}`;
+  const pod = { name, owner: { kind: 'Job', name } };
+  return [
+    [second, workerPod({}, pod)],
+    [second + 1, workerPod(ended(exitCode), pod)],
+    [second + 1, { ...job(exitCode ? 'failed' : 'complete'), name, cronJob: 'cron' }],
+    logged(second + 1, name, exitCode ? ['READONLY'] : []),
+  ];
+}
+
+test.each<[string, string | null, readonly Step[]]>([
+  ['fails after the recovery', 'fail', scheduled(50, 1)],
+  ['fails only in the outage', 'pass', [...scheduled(21, 1), ...scheduled(50, 0)]],
+  ['ran only in the outage', 'inconclusive', scheduled(21, 1)],
+  ['failed before the fault too', null, [...scheduled(10, 1), ...scheduled(50, 1)]],
+  ['never ran', null, []],
+])('a CronJob that %s gives %s', (_, verdict, steps) => {
+  expect(judged(steps, { declared: { name: 'CronJob/cron' } }).workloads?.[0]?.verdict).toBe(
+    verdict,
+  );
+});
+
+test.each<[string, string, readonly Step[], boolean]>([
+  ['after it has worked', 'pass', [seenAt(45)], true],
+  ['after a Redis error', 'fail', [seenAt(45)], false],
+  ['right after it has connected', 'inconclusive', [seenAt(64)], true],
+  ['without a connection', 'inconclusive', [], true],
+])('a worker that keeps exiting with 0 %s gives %s', (_, verdict, seen, isOrderly) => {
+  const lastExit = { reason: 'Completed', exitCode: 0 };
+  const steps: Step[] = [
+    started,
+    ...seen,
+    [36, workerPod({ restarts: 1, lastExit })],
+    [65, workerPod({ ...ended(0), restarts: 1 })],
+    [66, workerPod({ ...backingOff(1), lastExit })],
+    logged(66, 'worker-5d-a', [], isOrderly ? { orderlyRun: 'worker-5d-a/main/1' } : {}),
+  ];
+  expect(judged(steps).verdict).toBe(verdict);
+});
+
+test('a pass says when the workload was never seen to use Redis', () => {
+  expect(check(judged([started, jobConnected]), id).observed).toMatch(/never seen .* --probe/);
+  expect(check(judged([started, jobConnected, seenAt(45)]), id).observed).toMatch(/stayed ready$/);
+});
+
+test.each([
+  [30, 55, 'pass'],
+  [56, 55, 'fail'],
+  [36, 35, 'inconclusive'],
+])('ready at %d s, with a silent master released at %d s, gives %s', (readyS, releaseS, verdict) => {
+  const steps: Step[] = [started, [21, workerPod(unready)], [readyS, workerPod()]];
+  const releasedMs = releaseS * 1000;
+  const { workloads } = judged(steps, { name: 'blackhole', releasedMs, backMs: releasedMs + 6000 });
+  expect(workloads).toMatchObject([{ verdict }]);
+});

@@ -60,3 +60,19 @@ test("an exporter and a forming Job are parts of the set-up, and a test Job is t
   );
   expect(found.map(({ supportsRedis }) => supportsRedis)).toEqual([true, true, undefined]);
 });
+
+test('an upgrade deploys what it adds or replaces, and not what it keeps or removes', () => {
+  const app = (name: string) => workload('Deployment', name, url('cache'));
+  const all = declareWorkloads({
+    objects: [...setup, ...['kept', 'rolled', 'gone'].map(app)],
+    upgrade: {
+      objects: [...setup, ...['kept', 'rolled', 'new'].map(app)],
+      rolledOthers: [app('rolled')],
+      deleted: ['Deployment gone'],
+    },
+    serverPods: [],
+    ports: [],
+  });
+  const deployed = all.filter((one) => one.workload.deployedByUpgrade);
+  expect(deployed.map((one) => one.object.metadata.name)).toEqual(['rolled', 'new']);
+});

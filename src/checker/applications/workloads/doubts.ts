@@ -1,0 +1,95 @@
+/** What the other evidence makes of the result that a workload's pods give. */
+import { formatMs } from '../../../model/duration.ts';
+import { wasEverConnected } from '../../../rules/workloads/connected.ts';
+import { isRedisError } from '../../../rules/workloads/redis-error.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
+import { reconnectionsOf } from '../connections/reconnections.ts';
+import { redisOutageOf } from '../probes/redis-outage.ts';
+import { rescuedByRelease } from '../rescued.ts';
+import { type Outcome, type Setting, stalledIn } from './outcome.ts';
+import { isJob, type WorkloadTimeline } from './timeline.ts';
+
+function ambiguous(text: string): Outcome {
+  return { verdict: 'inconclusive', text, doubt: 'ambiguous' };
+}
+
+/** A Job or a new workload may fail for a reason of its own, and a worker may end on purpose. */
+export function unlessUnrelated(
+  { events }: RunIndex,
+  timeline: WorkloadTimeline,
+  outcome: Outcome,
+): Outcome {
+  if (outcome.verdict !== 'fail') return outcome;
+  const { name, exits, servingBefore } = timeline;
+  const logs = ofKind(events, 'workload-log');
+  const last = exits.at(-1);
+  if (outcome.how === 'crashing' && last && logs.some((log) => log.orderlyRun === last.run)) {
+    return ambiguous(
+      `${outcome.text}; it logged no Redis error, but was not seen to stay connected to a master; if it ends on purpose, let it run for longer`,
+    );
+  }
+  if (!isJob(timeline) && servingBefore > 0) return outcome;
+  const hasError = logs.some(
+    ({ pod, lines }) => exits.some((exit) => exit.pod === pod) && lines.some(isRedisError),
+  );
+  if (hasError || wasEverConnected(events, name)) return outcome;
+  const ofLog = exits.length > 0 ? ', and its log has no Redis error' : '';
+  return ambiguous(
+    `${outcome.text}, but it was not seen connected to Redis${ofLog}; if it does not use Redis, leave it out of the manifests`,
+  );
+}
+
+/** The schedule may start a Job while Redis is away, and then only the next one can decide. */
+export function unlessScheduledInOutage(
+  { job, exits, servingBefore }: WorkloadTimeline,
+  outcome: Outcome,
+  { run, account, recoveredUs }: Setting,
+): Outcome {
+  if (outcome.verdict !== 'fail' || job?.cronJob === undefined || servingBefore > 0) return outcome;
+  const overUs = redisOutageOf(run, account).faultOverUs ?? recoveredUs;
+  if ((exits.at(-1)?.startedUs ?? job.atUs) >= overUs) return outcome;
+  const text = `${outcome.text}, but was started before Redis was back`;
+  const hasWorkedSince = ofKind(run.events, 'job').some(
+    ({ cronJob, state, atUs }) =>
+      cronJob === job.cronJob && state === 'complete' && atUs > job.atUs,
+  );
+  return hasWorkedSince
+    ? { verdict: null, text: `it ${text}, and a later Job completed` }
+    : ambiguous(`${text}; let it retry, or raise --failovers so that the run sees the next Job`);
+}
+
+/** The result of one that was unready until a silent master returned, which a lost node never does. */
+export function ofRescue(
+  { name, down, exits }: WorkloadTimeline,
+  { run, account, waits: [wait] }: Setting,
+): Outcome | null {
+  const { releaseUs } = account.fault;
+  const span = down.find(({ fromUs, toUs }) =>
+    rescuedByRelease(run, account, { fromUs, recoveredUs: toUs }),
+  );
+  if (!span || !wait || releaseUs === null) return null;
+  const { silent, writableUs } = redisOutageOf(run, account);
+  if (silent === null || writableUs === null || writableUs >= releaseUs) return null;
+  const period = { fromUs: Math.max(span.fromUs, silent.fromUs, writableUs), toUs: releaseUs };
+  // After an exit the back-off of Kubernetes decides when it is ready.
+  if (exits.some(({ atUs }) => atUs >= span.fromUs && atUs <= span.toUs)) return null;
+  const [heldUs, allowedUs] = [releaseUs - period.fromUs, wait.deadlineUs - releaseUs];
+  const text = `was not ready for ${formatMs(heldUs / 1000)} while the new master served, and recovered only after the silent master was released`;
+  if (heldUs >= allowedUs) {
+    return { verdict: 'fail', text, how: 'not-ready', dependsOnHost: stalledIn(period) };
+  }
+  // Readiness lags behind a reconnection by up to a period of its probe.
+  const own = reconnectionsOf(run, account.fault).filter(({ workload }) => workload === name);
+  if (own.length > 0 && own.every(({ reachedUs }) => (reachedUs ?? Infinity) < releaseUs))
+    return null;
+  const awayS = Math.ceil((2 * allowedUs) / 1e6);
+  return ambiguous(`${text}; to see whether it recovers by itself, pass --away ${awayS}s`);
+}
+
+export const unseenText = 'never seen to use Redis; add a --probe to test that';
+
+/** Whether connections were listed, and none was ever this long-running workload's. */
+export function isUnseen({ events }: RunIndex, timeline: WorkloadTimeline): boolean {
+  const wereListed = ofKind(events, 'connections-before').length > 0;
+  return wereListed && !isJob(timeline) && !wasEverConnected(events, timeline.name);
+}
