@@ -106,7 +106,7 @@ export function workloadsInFault(
   });
 }
 
-/** Each CronJob's last Job that began after the fault and has shown how it fares. */
+/** Of each CronJob's Jobs that began after the fault, the last to complete, to fail and to retry. */
 function lastScheduled(timelines: readonly WorkloadTimeline[]): readonly WorkloadTimeline[] {
   const shown = timelines.filter(
     ({ job, jobBefore, servingBefore, exits }) =>
@@ -115,7 +115,7 @@ function lastScheduled(timelines: readonly WorkloadTimeline[]): readonly Workloa
       servingBefore === 0 &&
       (job.state === 'complete' || job.state === 'failed' || exits.length > 0),
   );
-  return [...new Map(shown.map((one) => [one.job?.cronJob, one])).values()];
+  return [...new Map(shown.map((one) => [`${one.job?.cronJob} ${one.job?.state}`, one])).values()];
 }
 
 /** Whether the last Job of the same CronJob that ran under the undisturbed load did not succeed. */

@@ -370,7 +370,13 @@ function scheduled(second: number, exitCode: number): readonly Step[] {
 
 test.each<[string, string | null, readonly Step[]]>([
   ['fails after the recovery', 'fail', scheduled(50, 1)],
-  ['fails only in the outage', 'pass', [...scheduled(21, 1), ...scheduled(50, 0)]],
+  ['completes', 'pass', scheduled(50, 0)],
+  [
+    'fails after the recovery, and then completes',
+    'fail',
+    [...scheduled(40, 1), ...scheduled(50, 0)],
+  ],
+  ['fails only in the outage', null, [...scheduled(21, 1), ...scheduled(50, 0)]],
   ['ran only in the outage', 'inconclusive', scheduled(21, 1)],
   ['failed before the fault too', null, [...scheduled(10, 1), ...scheduled(50, 1)]],
   ['never ran', null, []],
