@@ -145,7 +145,8 @@ export function watchConnections(context: ConnectionsContext): ApplicationWatche
         followRecovered(signal).catch(noteFailure(faultId, signal));
       return Promise.resolve();
     },
-    finish: stop,
+    finish: () => Promise.resolve(),
+    stop,
     [Symbol.asyncDispose]() {
       unsubscribe();
       recovered.abort();
