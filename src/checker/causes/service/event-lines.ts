@@ -100,7 +100,7 @@ export const eventLineCauses = [
       'The job was started or passed over, and not finished by the end of the run; the queue may still deliver it again',
     matches: notDone('started', 'passed-over'),
     fix: inAppCode(
-      'Keep a job in Redis until it is done, and deliver it again soon after its worker goes silent; it can then run twice, so make it idempotent. If the job is only slow, raise --outage-budget to wait longer; if it is scheduled for later, print no enqueued line for it',
+      'Keep a job in Redis until it is done, and deliver it again soon after its worker goes silent; it can then run twice, so make it idempotent; if the job is only slow, raise --outage-budget to wait longer; if it is scheduled for later, print no enqueued line for it',
     ),
     narrow: inNamedWorkload,
   },

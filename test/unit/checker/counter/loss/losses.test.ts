@@ -47,7 +47,13 @@ describe('the window of loss', () => {
       toUs: 20e6,
       text,
     });
-    expect(windowOf({ name })).toEqual({ ...base, fromUs: 10e6, toUs: 11e6, text });
+    expect(windowOf({ name })).toEqual({
+      ...base,
+      ...(name !== 'node-stop' && { replicatingUntilUs: 11e6 }),
+      fromUs: 10e6,
+      toUs: 11e6,
+      text,
+    });
     // when the machine lost its power is known from the injection only
     const early = windowOf({ name }, { stoppedUs: 10.5e6 });
     expect(early?.toUs).toBe(name === 'node-stop' ? 11e6 : 10.5e6);
