@@ -93,13 +93,20 @@ export function execContract(bench: Workbench): void {
 
   test('logs of the previous instance are kept when a container restarts', async () => {
     const labels = bench.owns('relogged');
-    const script = `[ -f /scratch/was ] && { echo second; ${idle}; }; touch /scratch/was; echo first; exit 1`;
+    const script = `[ -f /scratch/was ] && { echo second; ${idle}; }; echo first; until [ -f /scratch/was ]; do sleep 0.1; done; exit 1`;
     await bench.apply(
       barePod('relogged', labels, {
         volumes: [{ name: 'scratch', emptyDir: {} }],
         containers: [shell(script, { volumeMounts: [{ name: 'scratch', mountPath: '/scratch' }] })],
       }),
     );
+    // On a busy node, the log of a container that exits at once can stay empty.
+    await bench.pod('relogged', 'running', (_, status) => containerOf(status)?.ready === true);
+    await bench.says('relogged', 'first\n');
+    // The container's exit may end this command too.
+    await bench.provider
+      .exec('relogged', 'main', ['touch', '/scratch/was'], { timeoutMs: 60_000 }, bench.signal)
+      .catch(() => {});
     await bench.pod(
       'relogged',
       'running again',

@@ -16,7 +16,7 @@ if (lab.missing !== null) console.log(`skipped: cancelling the Action: ${lab.mis
 /** From the first signal of a cancelled job to the kill (actions/runner ProcessInvoker.cs). */
 const cancelMs = 10_000;
 
-describe.skipIf(lab.missing !== null)('a step on kind', () => {
+describe.skipIf(lab.missing !== null)('a step on kind', { tags: 'nightly' }, () => {
   let copy: ActionCopy;
   beforeAll(async () => {
     copy = await openActionCopy();

@@ -521,7 +521,9 @@ describe.skipIf(lab.missing !== null)('kind cluster that is not finished', () =>
     await expect(undoKindCluster(undo, signal)).resolves.toBeUndefined();
   });
 
-  test('where the nodes are out of reach, node ports on this host serve, in each run on a reused cluster', async () => {
+  test('where the nodes are out of reach, node ports on this host serve, in each run on a reused cluster', {
+    tags: 'nightly',
+  }, async () => {
     const name = `rkc-e2e-reuse-${process.pid}`;
     const openRun = reusable(name);
     const serves = async (provider: Provider, texts: readonly string[]) => {

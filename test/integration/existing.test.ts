@@ -152,7 +152,9 @@ test.concurrent('a master and its replica pass while healthy, and fail the match
   expect(redChecks(missing), missing.reasons.join('\n')).toContain('topology-formed');
 });
 
-test.concurrent('a cluster passes while healthy, and fails the matching check for each defect', async () => {
+test.concurrent('a cluster passes while healthy, and fails the matching check for each defect', {
+  tags: 'nightly',
+}, async () => {
   const provider = await deployed('lonely.yaml', 6);
   const pods = Array.from({ length: 6 }, (_, index) => `kv-${index}`);
   for (const pod of pods) await until(provider, pod, ['ping'], /PONG/);

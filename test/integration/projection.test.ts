@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { runForVerdict } from '../support/machine/run-for-verdict.ts';
 import { openWorkspace, readReport } from '../support/run-tool.ts';
 
-test('--project-to measures a save, a load and a full sync of real servers', async () => {
+test('--project-to measures a save, a load and a full sync of real servers', {
+  tags: 'nightly',
+}, async () => {
   using workspace = openWorkspace();
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
     ...['run', '--provider', 'embedded', '--topology', 'sentinel-claims', '--failovers', '1'],

@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
 import { finding, openWorkspace, readReport } from '../../support/run-tool.ts';
 
-test('BullMQ workers resume after a failover and process every acknowledged job', async () => {
+test('BullMQ workers resume after a failover and process every acknowledged job', {
+  tags: 'nightly',
+}, async () => {
   using workspace = openWorkspace();
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
     ...['run', '--provider', 'embedded', '--workload', 'bullmq', '--rate', '20', '--data', '0'],

@@ -54,7 +54,9 @@ test.concurrent('ten held failovers of drawn masters, each with its own draw and
   expect(stdout).toContain('from the last write to the next one:');
 });
 
-test.concurrent('a number that was given twice ends the campaign, long before its minutes are over', async () => {
+test.concurrent('a number that was given twice ends the campaign, long before its minutes are over', {
+  tags: 'nightly',
+}, async () => {
   using workspace = openWorkspace();
   const path = join(workspace.dir, 'cluster.yaml');
   // each master that is deleted plainly comes back empty, and its counters begin again
@@ -71,7 +73,9 @@ test.concurrent('a number that was given twice ends the campaign, long before it
   expect(report.faults).toHaveLength(1);
 });
 
-test.concurrent('a preStop hook that keeps writes away, beside a kill', async () => {
+test.concurrent('a preStop hook that keeps writes away, beside a kill', {
+  tags: 'nightly',
+}, async () => {
   using workspace = openWorkspace();
   const path = join(workspace.dir, 'cluster.yaml');
   const hook =

@@ -306,7 +306,9 @@ function withImpatientKubelet(manifest: string): string {
   return changed;
 }
 
-test.concurrent('faults around running servers pass without data loss', async () => {
+test.concurrent('faults around running servers pass without data loss', {
+  tags: 'nightly',
+}, async () => {
   const proofs = {
     loss: /^redis-cluster-0: [1-9]\d* of \d+ packets dropped, a client does$/,
     maxmemory: /^redis-cluster-0: it refuses writes with OOM, a client does$/,
@@ -327,7 +329,9 @@ test.concurrent('faults around running servers pass without data loss', async ()
 
 // shard-delete and all-delete: known-bad.test.ts and cases.test.ts
 describe.concurrent('more than stock Redis survives', () => {
-  test('deleting a master with its claim promotes a replica, loses nothing and returns a new node', async () => {
+  test('deleting a master with its claim promotes a replica, loses nothing and returns a new node', {
+    tags: 'nightly',
+  }, async () => {
     const run = await strike('delete-with-claim', ...soon);
     expect(run.exitCode, run.output).toBe(0);
     expect(hit(run).landed).toBe(1);
@@ -348,7 +352,9 @@ test.concurrent('cluster-handover promotes a replica on a plain delete, and lose
   expect(run.report.operations.lost).toBe(0);
 });
 
-test.concurrent('a killed Sentinel: the others go on, and no write waits', async () => {
+test.concurrent('a killed Sentinel: the others go on, and no write waits', {
+  tags: 'nightly',
+}, async () => {
   const one = ['--topology', 'sentinel', '--target', 'sentinel', '--failovers', '1'];
   const run = await strike('process-kill', ...one);
   expect(redChecks(run.report), run.output).toEqual([]);

@@ -68,7 +68,9 @@ test.each([
 });
 
 describe.concurrent('set-ups from the field', () => {
-  test('host-names-preferred outlives one pod with a warning, and not all of them', async () => {
+  test('host-names-preferred outlives one pod with a warning, and not all of them', {
+    tags: 'nightly',
+  }, async () => {
     const steps = [held, plain, { ...plain, fault: 'all-delete' }];
     const flags = ['--claims', 'one-pod,all', '--green-within', '20s'];
     const { report, events, output } = await run(fileOf('host-names-preferred'), steps, ...flags);
@@ -80,7 +82,9 @@ describe.concurrent('set-ups from the field', () => {
     expect(report.warnings?.map(({ id }) => id)).toContain('stale-announced-address');
   });
 
-  test('min-replicas-to-write outlives a plain delete, and fails while a pod or its node is down', async () => {
+  test('min-replicas-to-write outlives a plain delete, and fails while a pod or its node is down', {
+    tags: 'nightly',
+  }, async () => {
     const steps = [plain, { fault: 'master-delete' }, { fault: 'node-stop' }];
     const flags = ['--nodes', '7'];
     const { report, output } = await run(fileOf('min-replicas-to-write'), steps, ...flags);
@@ -122,7 +126,9 @@ describe.concurrent('set-ups from the field', () => {
     expect(reasons.join('\n')).toContain('also incremented by others');
   });
 
-  test('a Deployment’s successor is the same server, and its node timeout is read without CONFIG', async () => {
+  test('a Deployment’s successor is the same server, and its node timeout is read without CONFIG', {
+    tags: 'nightly',
+  }, async () => {
     using workspace = openWorkspace();
     const text = readFileSync(join(cases, '..', 'field', 'deployments', 'all.yaml'), 'utf8');
     const file = join(workspace.dir, 'manifests.yaml');
@@ -133,7 +139,7 @@ describe.concurrent('set-ups from the field', () => {
     expect(faults[1]?.predictedMs).toEqual({ lowMs: 3000, highMs: 5500 });
   });
 
-  test('tls-only passes with the CA that its pods mount', async () => {
+  test('tls-only passes with the CA that its pods mount', { tags: 'nightly' }, async () => {
     using workspace = openWorkspace();
     const made = issueServingCertificate(['redis'], [], { authority: 'case', peers: true });
     const text = [made.ca, made.certificate, made.key].reduce(

@@ -7,7 +7,7 @@ import { hasKustomize } from '../support/kustomize.ts';
 /** Goal: an overlay with patches, components, replacements and generated names runs as it is. */
 const overlay = join(import.meta.dirname, '..', '..', 'fixtures', 'overlay', 'production');
 
-test.skipIf(!hasKustomize())('an overlay passes', async () => {
+test.skipIf(!hasKustomize())('an overlay passes', { tags: 'nightly' }, async () => {
   using workspace = openWorkspace();
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
     ...['run', '--provider', 'embedded', '--manifests', overlay, '--hold', 'none'],

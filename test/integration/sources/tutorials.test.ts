@@ -86,7 +86,9 @@ describe.concurrent('the announced one: no script, formed by its last pod', () =
     expect(['self', 'already']).toContain(judged.formedBy);
   });
 
-  test('a literal announced: never formed, topology-formed, which passes where it must fail', async () => {
+  test('a literal announced: never formed, topology-formed, which passes where it must fail', {
+    tags: 'nightly',
+  }, async () => {
     const flags = [...soon, '--must-fail', 'topology-formed'];
     const judged = await judge('announced', [['$(POD_IP)]', "'{POD_IP}']"]], flags);
     expect(redChecks(judged.report), judged.output).toEqual(['topology-formed']);

@@ -6,7 +6,7 @@ import { programsFrom } from '../../support/docker-programs.ts';
 import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
 import { openWorkspace, readReport, redChecks } from '../../support/run-tool.ts';
 
-test('switching appendonly on in a rollout loses the data', async () => {
+test('switching appendonly on in a rollout loses the data', { tags: 'nightly' }, async () => {
   using workspace = openWorkspace();
   const before = join(import.meta.dirname, '../../fixtures/upgrade/standalone.yaml');
   const next = join(workspace.dir, 'next.yaml');

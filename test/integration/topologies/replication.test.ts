@@ -60,7 +60,9 @@ describe.concurrent('two masters under one set of Sentinels that have a password
   });
 });
 
-test.concurrent('Sentinels that know each server by its own Service: one is promoted, and their view of the victim is reported', async () => {
+test.concurrent('Sentinels that know each server by its own Service: one is promoted, and their view of the victim is reported', {
+  tags: 'nightly',
+}, async () => {
   using workspace = openWorkspace();
   const manifests = join(import.meta.dirname, '..', '..', 'fixtures', 'field', 'service-each');
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
