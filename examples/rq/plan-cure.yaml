@@ -8,4 +8,5 @@ faults:
   name: blackhole
   failovers: 1
 assert:
+  # If the fault hits a job in flight, the worker can need about 25 s and miss this budget.
   outageBudget: 20s
