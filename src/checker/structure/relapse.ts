@@ -103,12 +103,15 @@ function judgeRelapse(
   if (unexplainedUs(tail) >= relapseUs) return judgeViolations(id, tail, text);
   const brief = lengthUs(violated) <= transientUs && lengthUs(unhealthy) <= maxUnobservedUs;
   if (!brief || endUs - recoveredUs < neededUs) {
-    return inconclusiveFor(
+    const beginUs = unhealthy[0]?.fromUs ?? 0;
+    const judgement = inconclusiveFor(
       text,
       unhealthy.flatMap(({ violations }) => violations),
-      // Servers suspect each other for a moment after a stall has ended.
-      stalledMs(deadlines, (unhealthy[0]?.fromUs ?? 0) - relapseUs, recoveredUs),
+      stalledMs(deadlines, beginUs, recoveredUs),
     );
+    // Servers suspect each other for a moment after a stall has ended.
+    const followsStall = stalledDuring(deadlines, beginUs - relapseUs, beginUs);
+    return followsStall ? { ...judgement, doubt: 'stall' } : judgement;
   }
   return { verdict: 'pass', observed: text, evidence: [], note: text };
 }

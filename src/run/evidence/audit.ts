@@ -7,6 +7,7 @@ import type { OwnerReply, RunServices, Session } from '../../workload/driver.ts'
 import type { TopologyContext } from '../context.ts';
 import { extendWindow } from '../fault/recovery/extend-observation.ts';
 import type { RunKeys } from '../keys.ts';
+import { awaitFreshPolls } from '../watch/fresh-polls.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { readUntilDecided } from './read-again.ts';
 
@@ -58,6 +59,8 @@ export async function audit(
   await readCanaries(context, keys, 'after', deadlineUs(context));
   // The last fault is judged to the end of these reads.
   await extendWindow(context);
+  // On a busy host that last look blocks the run for seconds, and their polls are still unread.
+  if (context.state.extensionLeftMs > 0) await awaitFreshPolls(context, []);
 }
 
 /** The reads that the run offers to a workload's driver. */
