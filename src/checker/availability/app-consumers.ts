@@ -80,13 +80,20 @@ export function appConsumersFinding(
   const scaled = scaledDownClients(run.events, fault.id);
   const held = events.find(({ stage }) => stage === 'held');
   const victims = fault.targets.map(({ pod }) => pod).join(', ');
+  const firstStep = events.find(({ stage }) => stage === 'first-step');
   const states = consumers.map((one) => {
     const last = stateAfter(afterScaling(one, scaled), samples, targets);
+    const first = firstStep && stateAtEnd(afterScaling(one, scaled), firstStep.samples, targets);
+    // The second step restarts a client that production would have left as it is.
+    if (last.state !== 'absent' && first?.state === 'absent') {
+      const text = `after the upgrade's first step, ${first.text}`;
+      return { ...one, ...first, text, stage: 'first-step' };
+    }
     const early = held && stateWhileHeld(one, held.samples, fault.targets);
     // The release wakes a client that a lost machine would have left waiting.
     return last.state === 'resumed' && early?.state === 'absent'
-      ? { ...one, ...early, text: `while ${victims} was held, ${early.text}`, wasHeld: true }
-      : { ...one, ...last, wasHeld: false };
+      ? { ...one, ...early, text: `while ${victims} was held, ${early.text}`, stage: 'held' }
+      : { ...one, ...last, stage: 'after' };
   });
   const absent = states.flatMap((one) => {
     if (one.state !== 'absent') return [];
@@ -102,20 +109,25 @@ export function appConsumersFinding(
   const removal = mayBeRemoved(scaled);
   if (worst && removal) return finding('inconclusive', `${worst.text}; ${removal}`, lines, absent);
   if (worst) {
-    const { text, period, wasHeld, polledMs } = worst;
-    const when = wasHeld
-      ? `for ${formatMs(polledMs)}`
-      : `${formatMs((period.toUs - Math.min(recoveredUs, period.fromUs)) / 1000)} after Redis recovered,`;
+    const { text, period, stage, polledMs } = worst;
+    const when =
+      stage !== 'after'
+        ? `for ${formatMs(polledMs)}`
+        : `${formatMs((period.toUs - Math.min(recoveredUs, period.fromUs)) / 1000)} after Redis recovered,`;
     return {
       ...finding('fail', `${when} ${text}`, lines, absent),
-      symptoms: stopped.map(({ kind }) => ({ kind: 'consumer-stopped', consumer: kind })),
+      symptoms: stopped.map((one) =>
+        one.stage === 'first-step' && hasNewPassword(run, fault)
+          ? { kind: 'restart-missing' }
+          : { kind: 'consumer-stopped', consumer: one.kind },
+      ),
       dependsOnHost: [{ kind: 'share', period, share: stalledShare, name: 'that time' }],
     };
   }
   if (gone[0]) {
     return finding('inconclusive', `${gone[0].text}; ${mayHaveLeft(gone[0])}`, lines, absent);
   }
-  if (absent[0]?.wasHeld) {
+  if (absent[0]?.stage === 'held') {
     const text = `${absent[0].text}; perhaps only the release let it resume, so run again without --away, or with a longer --green-within`;
     return finding('inconclusive', text, lines, absent);
   }
@@ -171,6 +183,12 @@ export function finalConsumerStates(run: RunIndex): readonly FinalState[] {
       },
     ];
   });
+}
+
+function hasNewPassword({ events }: RunIndex, { id }: IndexedFault): boolean {
+  return ofKind(events, 'first-step').some(
+    (one) => one.faultId === id && one.rejections.length > 0,
+  );
 }
 
 function subjectOf({ kind, name }: Consumer): Subject {

@@ -36,8 +36,11 @@ export interface ConsumerSample {
 /** The polls before a fault, or after the recovery, of the consumers that kept up before it. */
 export interface ConsumersEvent {
   readonly kind: 'app-consumers';
-  /** `held` is before the victims' release. `end` has the first fault's consumers, polled after the last fault. */
-  readonly stage: 'before' | 'held' | 'after' | 'end';
+  /**
+   * `held` is before the victims' release, and `first-step` before an upgrade's second step. `end` has
+   * the first fault's consumers, polled after the last fault.
+   */
+  readonly stage: 'before' | 'held' | 'first-step' | 'after' | 'end';
   /** Announces the polls at the end, which earlier releases did not make. */
   readonly polledAtEnd?: true;
   readonly faultId: string;

@@ -1,7 +1,7 @@
 import { mustRecoverWhileHeld } from '../../checker/applications/rescued.ts';
 import { scaledDownClients } from '../../checker/availability/scaled-down.ts';
 import { describeError } from '../../model/errors.ts';
-import type { ConsumerSample, GroupSample } from '../../model/event/consumers.ts';
+import type { ConsumerSample, ConsumersEvent, GroupSample } from '../../model/event/consumers.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import {
   afterScaling,
@@ -41,7 +41,7 @@ export interface ConsumerWatch extends ConsumersInFault {
 
 /** Polls the consumers of one baseline until none is awaited, and returns those that still are. */
 type PollConsumers = (
-  stage: 'held' | 'after' | 'end',
+  stage: Exclude<ConsumersEvent['stage'], 'before'>,
   timeoutMs: number,
   isAwaited: (consumer: Consumer, samples: readonly ConsumerSample[]) => boolean,
   held?: readonly FaultTarget[],
@@ -61,6 +61,13 @@ export function watchConsumers(context: TopologyContext): ConsumerWatch {
     isWatching: () => Boolean(baselines.at(-1)),
     whileHeld: (injected) =>
       holdForConsumers(context, injected, injected.id === lastFaultId ? baselines.at(-1) : null),
+    async afterFirstStep(injected) {
+      await baselines.at(-1)?.(
+        'first-step',
+        recoveryTimeoutMs(context, injected),
+        (one, samples) => stateAtEnd(one, samples, injected.targets).state === 'absent',
+      );
+    },
     async afterRecovery(targets, timeoutMs) {
       lastTimeoutMs = timeoutMs;
       allTargets.push(...targets);

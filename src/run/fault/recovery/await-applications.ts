@@ -50,6 +50,8 @@ export interface ConsumersInFault {
   isWatching(): boolean;
   /** Starts to poll. Call it when the fault has hit and the promotions, if any, were seen. */
   whileHeld(injected: InjectedFault): ApplicationHold;
+  /** Waits for them before an upgrade's second step, whose restarts would revive them. */
+  afterFirstStep(injected: InjectedFault): Promise<void>;
   afterRecovery(targets: InjectedFault['targets'], timeoutMs: number): Promise<void>;
 }
 

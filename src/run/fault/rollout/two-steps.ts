@@ -16,6 +16,7 @@ import { recoveryTimeoutMs } from '../../watch/fault-timing.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { stallExtension, transferExtension } from '../../watch/stall-aware-wait.ts';
 import { redisServers } from '../../watch/world.ts';
+import type { ConsumersInFault } from '../recovery/await-applications.ts';
 import { awaitFirstServers } from './await-rollout.ts';
 import { awaitMountedFiles } from './mounted-files.ts';
 import { rejectedPasswords, rememberValues } from './old-values.ts';
@@ -45,7 +46,7 @@ export function hasSecondStep(context: TopologyContext, faultId: string): boolea
 export async function watchAndRestartRest(
   context: TopologyContext,
   fault: InjectedFault,
-  watched: Watched,
+  watched: Watched & { readonly consumers: Pick<ConsumersInFault, 'afterFirstStep'> },
   awaitHooks: () => Promise<void>,
 ): Promise<void> {
   const { setup, provider, recorder, progress, signal } = context;
@@ -83,6 +84,8 @@ export async function watchAndRestartRest(
     errors,
     rejections,
   });
+  // Unhealthy servers rule out a pass already, and would explain a stopped consumer.
+  if (seen.violations.length === 0) await watched.consumers.afterFirstStep(fault);
   await rememberValues(context);
   progress.say(
     `step 2 of 2: restarting ${deferred.map(nameOf).join(', ')}, whose pod template did not change`,

@@ -293,6 +293,51 @@ describe('while the master is held', () => {
   });
 });
 
+describe("before an upgrade's second step", () => {
+  const both: Poll = (second) => ({ ...keepsUp(second), ...one(second) });
+  const afterFirstStep = (poll: Poll, rejections: readonly object[] = []) => {
+    const samples = Array.from({ length: 26 }, (_, at) => ({
+      atUs: (22 + at) * 1e6,
+      groups: [],
+      subscriptions: [],
+      allListed: true,
+      ...poll(22 + at),
+    }));
+    const seen = { lateFiles: [], workloads: [], violations: [], silent: [], errors: [] };
+    const own = [
+      {
+        kind: 'first-step',
+        faultId: 'f1',
+        atUs: 22e6,
+        fromUs: 21e6,
+        toUs: 22e6,
+        ...seen,
+        rejections,
+      },
+      { kind: 'app-consumers', faultId: 'f1', stage: 'first-step', atUs: 48e6, samples },
+    ] as RunEvent[];
+    return finding(both, both, { ...declaring('news'), events: (all) => [...all, ...own] });
+  };
+
+  test.each<[string, string, Poll]>([
+    ['both work', 'pass', both],
+    ['only the restart revives a subscriber', 'fail', keepsUp],
+    ['only the restart revives a group', 'fail', (at) => ({ ...stopped(at), ...one(at) })],
+    ['a group gets no entry', 'inconclusive', (at) => ({ ...group(20, 20), ...one(at) })],
+  ])('%s: %s', (_, verdict, poll) => {
+    expect(afterFirstStep(poll)?.verdict).toBe(verdict);
+  });
+
+  test('a new password blames the missing restart', () => {
+    const rejected = { pod: 'redis-0', password: 'old', answer: 'WRONGPASS' };
+    expect(afterFirstStep(keepsUp)?.cause?.id).toBe('subscriber-not-resubscribed');
+    expect(afterFirstStep(keepsUp, [rejected])).toMatchObject({
+      observed: expect.stringContaining("after the upgrade's first step, channel news: 0 of 1"),
+      cause: { id: 'restart-missing' },
+    });
+  });
+});
+
 test.each([
   [2, 1, 'fail'],
   [1, 1, 'pass'],
