@@ -1,5 +1,6 @@
 import { asList, asMap, asText, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { isAtLeast } from '../model/kube/version.ts';
 
 /** A liveness probe that has not yet given a result for the current state. */
 export interface PendingProbe {
@@ -50,7 +51,7 @@ export function pendingLiveness(
         }
         const failed = failures.get(`${uid}/${container}`) ?? failures.get(`${uid}/`);
         if (failed === undefined || failed.atMs < startedMs) return [];
-        const waitMs = failed.kills ? graceMs(pod, probe) : periodMs + timeoutMs;
+        const waitMs = failed.kills ? graceMs(pod.spec, probe) : periodMs + timeoutMs;
         const untilMs = failed.atMs + waitMs + slackMs;
         return nowMs < untilMs ? [{ pod: name, container, state: 'failing', untilMs }] : [];
       },
@@ -89,7 +90,7 @@ export function unreportedLiveness(
         if (startedMs > waitedFromMs || nowMs < beginsMs) return [];
         const failed = failures.get(`${uid}/${container}`) ?? failures.get(`${uid}/`);
         const fromMs = Math.max(sinceMs, beginsMs, failed?.atMs ?? sinceMs);
-        const stopMs = onFullDisk.includes(uid) ? graceMs(pod, probe) : 0;
+        const stopMs = onFullDisk.includes(uid) ? graceMs(pod.spec, probe) : 0;
         const untilMs = fromMs + giveUpMs(probe) + stopMs;
         return nowMs < untilMs ? [{ pod: name, container, state: 'unreported', untilMs }] : [];
       },
@@ -97,13 +98,22 @@ export function unreportedLiveness(
   });
 }
 
-/** Whether a probe may have had a container of this pod killed without an Event. */
-export function mayHideKill(pod: KubeObject, events: readonly KubeObject[]): boolean {
+/**
+ * Whether a probe may have had a container of this pod killed without an Event.
+ * @param kubernetes the API server's version, such as `v1.34.0`
+ */
+export function mayHideKill(
+  pod: KubeObject,
+  events: readonly KubeObject[],
+  kubernetes: string,
+): boolean {
   const { initContainers, containers } = asMap(pod.spec);
   const all = [...asList(initContainers), ...asList(containers)].map(asMap);
-  // A kill is a normal Event, and the spam filter counts those apart from warnings.
-  const normal = events.filter(({ type }) => type === 'Normal');
-  return all.some((one) => one.livenessProbe || one.startupProbe) && mayLackEvents(pod, normal);
+  // A kill is a normal Event, and from 1.32 on the spam filter counts those apart from warnings.
+  const counted = isAtLeast(kubernetes, 32)
+    ? events.filter(({ type }) => type === 'Normal')
+    : events;
+  return all.some((one) => one.livenessProbe || one.startupProbe) && mayLackEvents(pod, counted);
 }
 
 /** The kubelet drops Events after a burst, and merges similar ones into one with the last message. */
@@ -173,8 +183,9 @@ function giveUpMs(probe: JsonMap): number {
 }
 
 /** A probe's own grace period overrides the pod's. */
-function graceMs({ spec }: KubeObject, probe: JsonMap): number {
-  const fields = { ...asMap(spec), ...probe };
+/** How long the kubelet waits for a container that this probe has failed to stop by itself. */
+export function graceMs(podSpec: unknown, probe: JsonMap): number {
+  const fields = { ...asMap(podSpec), ...probe };
   return secondsFieldMs(fields, 'terminationGracePeriodSeconds', defaultGraceSeconds);
 }
 

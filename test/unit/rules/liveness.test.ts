@@ -97,12 +97,13 @@ describe('a probe that fails', () => {
 });
 
 test.each([
-  ['livenessProbe', 25, 'Normal', true],
-  ['livenessProbe', 24, 'Normal', false],
-  ['livenessProbe', 25, 'Warning', false],
-  ['readinessProbe', 25, 'Normal', false],
-])('with a %s, %i %s Events may hide a kill: %s', (field, count, type, hides) => {
+  ['livenessProbe', 25, 'Normal', 'v1.32.0', true],
+  ['livenessProbe', 24, 'Normal', 'v1.32.0', false],
+  ['livenessProbe', 25, 'Warning', 'v1.32.0', false],
+  ['livenessProbe', 25, 'Warning', 'v1.31.9', true],
+  ['readinessProbe', 25, 'Normal', 'v1.32.0', false],
+])('with a %s, %i %s Events on %s may hide a kill: %s', (field, count, type, version, hides) => {
   const probed = { metadata: { uid: 'a' }, spec: { containers: [{ [field]: {} }] } };
   const events = [{ involvedObject: { uid: 'a' }, type, count }];
-  expect(mayHideKill(probed as never, events as never)).toBe(hides);
+  expect(mayHideKill(probed as never, events as never, version)).toBe(hides);
 });

@@ -14,7 +14,7 @@ import { stallExtension } from '../../watch/stall-aware-wait.ts';
 
 export interface WorkloadContext
   extends Pick<RunContext, 'recorder' | 'clock' | 'signal' | 'progress' | 'redact'> {
-  readonly provider: Pick<RunContext['provider'], 'list' | 'logs'>;
+  readonly provider: Pick<RunContext['provider'], 'list' | 'logs' | 'environment'>;
 }
 
 interface Wait {

@@ -210,7 +210,10 @@ async function mayBeKilled({ provider, signal }: WorkloadContext, pod: string): 
   const [pods, events] = await Promise.all([list('Pod'), list('Event')]);
   return (
     events === null ||
-    pods?.some((one) => one.metadata.name === pod && mayHideKill(one, events)) ||
+    pods?.some(
+      (one) =>
+        one.metadata.name === pod && mayHideKill(one, events, provider.environment().kubernetes),
+    ) ||
     events.some(
       ({ involvedObject, message }) =>
         asMap(involvedObject).name === pod &&

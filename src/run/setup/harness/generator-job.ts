@@ -4,6 +4,7 @@ import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { isAtLeast } from '../../../model/kube/version.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { generatorPart, partLabel } from '../../../source/parts/part.ts';
 import type { Setup } from '../../../source/setup.ts';
@@ -82,6 +83,5 @@ export function generatorJob(
  * no operation either: a pod sends only what the run tells it to, and the run knows only the first.
  */
 function hasBackoffPerIndex(kubernetes: string): boolean {
-  const minor = /^v?1\.(\d+)/.exec(kubernetes)?.[1];
-  return minor === undefined || Number(minor) >= 29;
+  return isAtLeast(kubernetes, 29);
 }
