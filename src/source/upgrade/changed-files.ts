@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { graceMs } from '../../rules/liveness.ts';
 
 /** A file that the kubelet updates in a running container. */
 export interface ChangedFile {
@@ -68,16 +69,23 @@ function filesOf(
  * A probe that only opens a port depends on neither. The defaults are Kubernetes's.
  */
 export function noticedWithinMs(workloads: readonly KubeObject[]): number {
-  const seconds = workloads
-    .flatMap(runningContainers)
-    .flatMap(({ readinessProbe, livenessProbe }) => mapsIn([readinessProbe, livenessProbe]))
-    .filter(({ exec, httpGet, grpc }) => exec ?? httpGet ?? grpc)
-    .map(({ periodSeconds, timeoutSeconds, failureThreshold }) => {
-      const timeoutS = Number(timeoutSeconds) || 1;
-      const everyS = Math.max(Number(periodSeconds) || 10, timeoutS);
-      return everyS * (Number(failureThreshold) || 3) + timeoutS;
-    });
-  return 1000 * Math.max(0, ...seconds);
+  const timesMs = workloads.flatMap((workload) => {
+    const podSpec = valueAt(workload, ['spec', 'template', 'spec']);
+    return runningContainers(workload).flatMap(({ readinessProbe, livenessProbe }) => [
+      failsWithinMs(asMap(readinessProbe), 0),
+      // A container that ignores SIGTERM stays ready until it is killed.
+      failsWithinMs(asMap(livenessProbe), graceMs(podSpec, asMap(livenessProbe))),
+    ]);
+  });
+  return Math.max(0, ...timesMs);
+}
+
+function failsWithinMs(probe: JsonMap, stopMs: number): number {
+  const { exec, httpGet, grpc, periodSeconds, timeoutSeconds, failureThreshold } = probe;
+  if (!(exec ?? httpGet ?? grpc)) return 0;
+  const timeoutS = Number(timeoutSeconds) || 1;
+  const everyS = Math.max(Number(periodSeconds) || 10, timeoutS);
+  return 1000 * (everyS * (Number(failureThreshold) || 3) + timeoutS) + stopMs;
 }
 
 function runningContainers(workload: KubeObject): readonly JsonMap[] {

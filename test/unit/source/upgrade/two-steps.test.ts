@@ -87,7 +87,8 @@ test.each([
   [{}, 0],
   [{ readinessProbe: { tcpSocket: {} } }, 0],
   [{ readinessProbe: { exec: {} } }, 31_000],
-  [{ livenessProbe: { httpGet: {}, periodSeconds: 1, timeoutSeconds: 5 } }, 20_000],
+  [{ livenessProbe: { httpGet: {}, periodSeconds: 1, timeoutSeconds: 5 } }, 50_000],
+  [{ livenessProbe: { exec: {}, terminationGracePeriodSeconds: 2 } }, 33_000],
 ])('a container that mounts nothing and has %j notices a change in %i ms', (container, ms) => {
   const web = { spec: { template: { spec: { containers: [container] } } } };
   expect(noticedWithinMs([workload('redis'), web])).toBe(ms);
