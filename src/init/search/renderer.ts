@@ -1,4 +1,6 @@
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
+import { chartView } from '../../kube/helm/chart-view.ts';
+import { privateFolder } from '../../kube/helm/helm-program.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
@@ -39,9 +41,10 @@ export class Renderer {
 
   /** For a chart without a link that leads outside the repository. */
   async chart({ paths: [folder = '.'], settings }: Found): Promise<KubeObject[] | null> {
-    const path = resolve(this.#root, folder);
+    await using view = await privateFolder();
+    const path = await chartView(resolve(this.#root, folder), join(view.path, 'chart'));
     // Helm would fetch what a schema refers to.
-    return this.#render('helm', [
+    return await this.#render('helm', [
       ...['template', 'redis', path, '--skip-tests', '--skip-schema-validation'],
       // Some builds of Helm assume a Kubernetes that is too old for current charts.
       `--kube-version=${version.gitVersion}`,

@@ -5,8 +5,8 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
+import { chartView, isReportFolder, needsView } from './chart-view.ts';
 import { type Helm, networkTrouble, privateFolder, runHelm } from './helm-program.ts';
-import { isReportFolder, withoutReports } from './without-reports.ts';
 
 /** A chart as Helm's users name it. */
 export interface ChartSource {
@@ -76,10 +76,7 @@ function isLoopbackRegistry(reference: string): boolean {
 /** The path by which Helm reads the chart. It may be a new one in `folder`. */
 export async function chartPath({ content }: FetchedChart, folder: string): Promise<string> {
   if (typeof content === 'string') {
-    return withoutReports(
-      content.startsWith('-') ? `./${content}` : content,
-      join(folder, 'chart'),
-    );
+    return chartView(content.startsWith('-') ? `./${content}` : content, join(folder, 'chart'));
   }
   await writeFile(join(folder, 'chart.tgz'), content);
   return join(folder, 'chart.tgz');
@@ -98,16 +95,22 @@ export async function withDependencies(
   const original = resolve(source.chart);
   // The copies keep their paths, so that `file://../common` still leads to its chart.
   const copyOf = (path: string) => join(folder.path, 'copy', path);
-  const files = ['Chart.yaml', 'requirements.yaml'].map((name) => readMap(join(original, name)));
-  const repositories = (await Promise.all(files))
-    .flatMap(({ dependencies }) => asList(dependencies))
-    .map((dependency) => String(asMap(dependency).repository ?? ''));
+  const repositories = await repositoriesIn(original, ['Chart.yaml', 'requirements.yaml']);
   const beside = repositories.flatMap((url) => /^file:\/\/([^/].*)/.exec(url)?.[1] ?? []);
   for (const path of [original, ...beside.map((relative) => resolve(original, relative))]) {
     if ((await pathKind(path)) === 'missing') continue; // Helm says which
     const filter = (file: string) =>
       basename(file) !== '.git' && (file === path || !isReportFolder(file));
     await cp(path, copyOf(path), { recursive: true, dereference: true, filter });
+  }
+  const locked = await repositoriesIn(original, ['Chart.lock', 'requirements.lock']);
+  for (const url of [...repositories, ...locked]) {
+    // Helm packs a dependency from where it is, unless its path stays among the copies.
+    const path = /^file:\/\/(.*)/s.exec(url)?.[1];
+    if (path === undefined || !(await needsView(resolve(copyOf(original), path)))) continue;
+    throw new UsageError(
+      `chart ${source.chart}: its dependency ${url} includes .git or a report; name it by the shortest relative path`,
+    );
   }
   const config = join(folder.path, 'repositories.yaml');
   await writeFile(config, JSON.stringify({ repositories: await entriesFor(helm, repositories) }));
@@ -121,6 +124,12 @@ export async function withDependencies(
   await mkdir(packed);
   await helmOrThrow(helm, source, ['package', copyOf(original), '--destination', packed]);
   return { ...fetched, content: await readFile(await archiveIn(packed, source)) };
+}
+
+async function repositoriesIn(chart: string, files: readonly string[]): Promise<string[]> {
+  return (await Promise.all(files.map((name) => readMap(join(chart, name)))))
+    .flatMap(({ dependencies }) => asList(dependencies))
+    .map((dependency) => String(asMap(dependency).repository ?? ''));
 }
 
 /** `helm dependency build` needs an entry for each repository; the user's own has their login. */

@@ -50,10 +50,8 @@ export class Repository {
   static around(path: string): Repository {
     const start = statSync(path, { throwIfNoEntry: false })?.isDirectory() ? path : dirname(path);
     const spelled = (folder: string) => (isAbsolute(path) ? folder : relative('.', folder) || '.');
-    for (let folder = resolve(start); ; folder = dirname(folder)) {
-      if (existsSync(join(folder, '.git'))) return new Repository(spelled(folder));
-      if (folder === dirname(folder)) break;
-    }
+    const [checkout] = checkoutsAround(resolve(start));
+    if (checkout !== undefined) return new Repository(spelled(checkout));
     const isBelow = relative('.', start).split('/')[0] !== '..';
     return new Repository(spelled(resolve(isBelow ? '.' : start)));
   }
@@ -196,6 +194,12 @@ export class Repository {
     }
     return files.sort();
   }
+}
+
+/** The roots of the checkouts that have an absolute path, from the innermost outwards. */
+export function checkoutsAround(path: string): string[] {
+  const outer = path === dirname(path) ? [] : checkoutsAround(dirname(path));
+  return existsSync(join(path, '.git')) ? [path, ...outer] : outer;
 }
 
 /** @throws UsageError for a text that is not YAML */

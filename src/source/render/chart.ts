@@ -1,6 +1,5 @@
-import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename } from 'node:path';
 import type { Capabilities } from '../../kube/client/capabilities.ts';
 import { byHooks, hookEvents, skippedHookRemark } from '../../kube/helm/chart-hooks.ts';
 import {
@@ -18,6 +17,7 @@ import { checkedObjects } from '../../kube/validate.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
+import { checkoutsAround } from '../gitops/repository.ts';
 import { rememberChartOrigins } from '../helm/chart-origin.ts';
 import type { ProgramSearch } from './kustomize-program.ts';
 import { outsideReference } from './outside-references.ts';
@@ -132,10 +132,7 @@ export async function renderChart(
 async function refuseOutsideReferences(given: string): Promise<void> {
   const chart = await realpath(given);
   // The outermost checkout counts, because a submodule's chart may depend on one beside it.
-  let root: string | null = null;
-  for (let folder = chart; folder !== dirname(folder); folder = dirname(folder)) {
-    if (existsSync(join(folder, '.git'))) root = folder;
-  }
+  const root = checkoutsAround(chart).at(-1);
   const outside = root && (await outsideReference(root, { chart }));
   if (outside) {
     throw new UsageError(

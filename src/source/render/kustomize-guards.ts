@@ -61,16 +61,17 @@ confine() {
   done
   outside "$1"
 }
-walked=// may_have_schema=
+walked=// may_have_schema= has_git= repeats_folder=
 confine_tree() {
   confine "$1"
-  case $walked in *"/$real//"*) return ;; esac
+  case $walked in *"/$real//"*) [ ! -d "$real" ] || repeats_folder=yes; return ;; esac
   walked=$walked/$real//
   confine_links "$real"
 }
 confine_links() {
   for entry in "$1"/* "$1"/.[!.]* "$1"/..?*; do
     case $entry in */values.schema.json | *.tgz) may_have_schema=yes ;; esac
+    case $entry in */.git) has_git=yes; continue ;; esac
     if [ -L "$entry" ]; then confine_tree "$entry"
     elif [ -d "$entry" ]; then confine_links "$entry"
     fi
@@ -83,6 +84,8 @@ confine_links() {
  * named `--post-renderer=./program` runs that program, and so do the plugins and credential helpers
  * in `helmGlobals.configHome`. A remote base can do the same, so the check is made here, on each
  * call. Helm reads the path of a values file as CSV, where a comma would begin another path.
+ *
+ * A chart that reaches a `.git` is rendered from a copy without it.
  *
  * A chart unpacks under the name in its Chart.yaml, whatever was asked for. So it is unpacked in our
  * folder, and each path is noted before it appears in the user's.
@@ -124,6 +127,18 @@ if [ "$1" = template ] && [ -z "$has_version" ] && [ -n "$RKC_KUBE_VERSION" ]; t
 fi
 if [ "$1" = template ]; then
   confine_tree "$chart"
+  if [ -n "$has_git" ]; then
+    # The copy follows links, so a loop would fill the disk.
+    [ -z "$repeats_folder" ] || refuse 'a chart that has .git and reaches a folder twice by links'
+    copy=$RKC_FOLDER/chart-$$
+    mkdir "$copy" && (cd "$chart" && tar -chf "$copy.tar" --exclude=.git .) && tar -xf "$copy.tar" -C "$copy" || exit
+    chmod -R u+w "$copy"
+    for word do
+      shift
+      [ "$word" != "$chart" ] || word=$copy
+      set -- "$@" "$word"
+    done
+  fi
   [ -d "$chart" ] || may_have_schema=yes
   [ -z "$RKC_SKIPS_SCHEMA" ] || [ -z "$may_have_schema" ] || set -- "$@" --skip-schema-validation
 fi
