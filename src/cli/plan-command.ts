@@ -1,3 +1,4 @@
+import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { upgradeWarnings } from '../lint/next-release.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
@@ -40,10 +41,11 @@ function stepLines({ called, command, objects, waitFor }: PreparedStep): readonl
  * `plan`: prints what a run would do, as a plan file with the seed, and what it would apply.
  * Touches nothing.
  */
-export async function planCommand(
-  invocation: PlanInvocation,
-  signal: AbortSignal,
-): Promise<number> {
+export function planCommand(invocation: PlanInvocation, signal: AbortSignal): Promise<number> {
+  return withConfinedSchemas(() => printPlan(invocation, signal));
+}
+
+async function printPlan(invocation: PlanInvocation, signal: AbortSignal): Promise<number> {
   const plan: Plan = await planFrom(invocation.planPath, invocation.flags, 'auto', signal);
   const checked = await checkPlan(plan, signal);
   const { setup, steps } = checked;

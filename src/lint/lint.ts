@@ -1,4 +1,5 @@
 import { basename, dirname, join } from 'node:path';
+import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { positionOf } from '../kube/manifest-source.ts';
 import { isFile } from '../kube/place.ts';
 import { UsageError } from '../model/errors.ts';
@@ -43,7 +44,9 @@ export async function lint(
   signal: AbortSignal = new AbortController().signal,
   defaultProvider: 'auto' | 'kind' = 'auto',
 ): Promise<LintResult> {
-  return lintSource(await readSource(planPath, flags, signal, defaultProvider), null, signal);
+  return withConfinedSchemas(async () =>
+    lintSource(await readSource(planPath, flags, signal, defaultProvider), null, signal),
+  );
 }
 
 /** A set-up as lint reads it, with the settings that name it. */
