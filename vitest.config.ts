@@ -79,6 +79,8 @@ export default defineConfig({
   test: {
     // vitest reads this only at the top level, and silently ignores it in a project
     sequence: { sequencer: LongestFirst },
+    // the tool does not wrap its output there, and tests must see the same everywhere
+    env: { GITHUB_ACTIONS: '' },
     tags: [{ name: nightlyTag }],
     projects: [
       { test: { ...unit, name: 'unit', include: ['test/unit/**/*.test.ts'], exclude: slowUnit } },

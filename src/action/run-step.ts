@@ -6,7 +6,7 @@ import type { Report } from '../model/report.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
-import { resultText } from '../report/result-text.ts';
+import { resultLines } from '../report/result-text.ts';
 import { summaryText } from '../report/summary-text.ts';
 import { launch, newRunId } from '../run/launch.ts';
 import { isInterrupted } from '../run/run.ts';
@@ -19,7 +19,7 @@ import { placesIn } from './manifest-place.ts';
 import { earlyOutputs, reportOutputs, setOutputs } from './outputs.ts';
 import { logRunnerPrograms } from './runner-programs.ts';
 import { saveRun, saveVerdict } from './state.ts';
-import { logAnnotation, logFolded, logText, openStepLog } from './step-log.ts';
+import { logAnnotation, logFolded, logLines, logText, openStepLog } from './step-log.ts';
 import { suiteStep } from './suite-step.ts';
 import { publishSummary } from './summary.ts';
 
@@ -102,7 +102,7 @@ export async function runStep(
       ...annotationsOf(report.checks, placeOf, report.warnings),
     ];
     if (annotations.length > 0) logFolded('annotations', () => annotate(annotations));
-    logText(resultText(report, plan.reportDir, lastTime));
+    logLines(resultLines(report, plan.reportDir, lastTime));
     if (failure !== null) throw failure;
     const concluded = conclude(report, failOnInconclusive);
     const held = baseline === null || (await heldAgainst(baseline, reportDir));

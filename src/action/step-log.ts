@@ -1,6 +1,7 @@
 import * as core from '@actions/core';
 import { formatMs, progressTime } from '../model/duration.ts';
 import { printable } from '../model/text/printable.ts';
+import { type Line, plainText } from '../report/text/terminal-lines.ts';
 import type { Progress } from '../run/watch/progress.ts';
 
 /** Waits are long and logs are read afterwards, so the present status is logged only this often. */
@@ -51,6 +52,11 @@ export function openStepLog(stepMs: () => number): Progress {
 /** Prints text that others may have written, such as pod logs and server replies. */
 export function logText(text: string, prefix = ''): void {
   for (const line of text.trimEnd().split(/\r?\n/)) core.info(printable(`${prefix}${line}`));
+}
+
+/** Prints a result without wrapping it, so that GitHub finds the secrets to mask. */
+export function logLines(lines: readonly Line[]): void {
+  logText(plainText(lines, 'unwrapped'));
 }
 
 /** Folds what `print` logs. GitHub still shows the annotations among it beside the code. */

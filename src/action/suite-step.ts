@@ -2,13 +2,13 @@ import { join, resolve } from 'node:path';
 import type { Plan } from '../model/plan.ts';
 import type { SuiteReport } from '../model/suite.ts';
 import { isDeciding } from '../report/suite/suite.ts';
-import { suiteText } from '../report/suite/suite-table.ts';
+import { suiteLines, suiteText } from '../report/suite/suite-table.ts';
 import { runSuite } from '../run/suite/suite.ts';
 import { annotate, annotationsOf } from './annotations.ts';
 import { commentReport } from './comment.ts';
 import { subjectPlacesIn } from './manifest-place.ts';
 import { setOutputs } from './outputs.ts';
-import { logFolded, logText } from './step-log.ts';
+import { logFolded, logLines, logText } from './step-log.ts';
 import { publishSummary } from './summary.ts';
 
 /** Runs the suite, and sets outputs, summary and annotations. */
@@ -35,7 +35,7 @@ export async function suiteStep(
     logText(suiteText(report, plan.reportDir, true));
     annotate(annotationsOf(checks, placeOf, report.warnings));
   });
-  logText(suiteText(report, plan.reportDir));
+  logLines(suiteLines(report, plan.reportDir));
   options.signal.throwIfAborted();
   return report;
 }

@@ -5,7 +5,17 @@ export interface MarkedLine {
   readonly rest: string;
 }
 
-export type Line = string | MarkedLine;
+interface Paragraph {
+  readonly label: string;
+  readonly text: string;
+  readonly tone?: MarkedLine['tone'];
+  readonly maxLines?: number;
+}
+
+export type Line = string | MarkedLine | Paragraph;
+
+/** GitHub masks a secret only within one line, and a secret may have spaces. Its logs get `unwrapped`. */
+export type Layout = 'wrapped' | 'unwrapped';
 
 export const verdictTones = {
   pass: 'good',
@@ -18,8 +28,10 @@ export const verdictTones = {
 export const resultColumns = 120;
 
 /** The lines without colour. */
-export function plainText(lines: readonly Line[]): string {
-  return lines.map((line) => (typeof line === 'string' ? line : line.mark + line.rest)).join('\n');
+export function plainText(lines: readonly Line[], layout: Layout = 'wrapped'): string {
+  return laidOut(lines, layout)
+    .map((line) => (typeof line === 'string' ? line : line.mark + line.rest))
+    .join('\n');
 }
 
 /** Breaks text at spaces. A word that is longer than a line stays whole. */
@@ -42,9 +54,23 @@ const cutMark = ' …';
 export function labelled(
   label: string,
   text: string,
-  { tone, maxLines = Infinity }: { tone?: MarkedLine['tone']; maxLines?: number } = {},
+  options: Pick<Paragraph, 'tone' | 'maxLines'> = {},
 ): Line[] {
-  const columns = resultColumns - label.length - cutMark.length;
+  return [{ label, text, ...options }];
+}
+
+/** The lines as they are printed. */
+export function laidOut(lines: readonly Line[], layout: Layout): (string | MarkedLine)[] {
+  return lines.flatMap((line) =>
+    typeof line === 'string' || 'mark' in line ? [line] : paragraphLines(line, layout),
+  );
+}
+
+function paragraphLines(
+  { label, text, tone, maxLines = Infinity }: Paragraph,
+  layout: Layout,
+): (string | MarkedLine)[] {
+  const columns = layout === 'wrapped' ? resultColumns - label.length - cutMark.length : Infinity;
   const all = text.split(/\r?\n/).flatMap((line) => wrap(line, columns));
   return all.slice(0, maxLines).map((line, at) => {
     const rest = at === maxLines - 1 && all.length > maxLines ? line + cutMark : line;

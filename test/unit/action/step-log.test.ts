@@ -1,5 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { logAnnotation, logText, openStepLog } from '../../../src/action/step-log.ts';
+import { logAnnotation, logLines, logText, openStepLog } from '../../../src/action/step-log.ts';
+import { printLines } from '../../../src/cli/print-summary.ts';
+import { labelled } from '../../../src/report/text/terminal-lines.ts';
 import { openRunner } from './runner.ts';
 
 test('a group a phase, each closed before the next', () => {
@@ -66,4 +68,23 @@ test('no path into the log passes on a command in the middle of a line or a cont
   logAnnotation('error', text, {});
   const lines = runner.log().trimEnd().split('\n');
   expect(lines).toEqual(Array(4).fill(expect.stringContaining('so ##\\[error]x \\u001b[2J')));
+});
+
+const phrase = 'correct horse battery staple';
+const longMessage = labelled('WARN  ', `${'word '.repeat(20)}${phrase}`, { maxLines: 1 });
+
+test('a result is neither wrapped nor cut inside a secret with spaces', () => {
+  using runner = openRunner();
+  logLines(longMessage);
+  expect(runner.log()).toContain(phrase);
+});
+
+test.each([
+  ['true', phrase],
+  ['', 'correct …'],
+])('with GITHUB_ACTIONS=%j, the command ends that line with %j', (value, end) => {
+  using runner = openRunner();
+  vi.stubEnv('GITHUB_ACTIONS', value);
+  printLines(longMessage);
+  expect(runner.log()).toContain(`word ${end}\n`);
 });
