@@ -1,16 +1,16 @@
-import { realpath } from 'node:fs/promises';
+import { mkdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { privateFolder } from '../../kube/helm/helm-program.ts';
 import { parseManifests } from '../../kube/manifest-text.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { listFolder } from '../../platform/files.ts';
+import { listFolder, pathKind } from '../../platform/files.ts';
 import { type ProcessResult, runProcess } from '../../platform/process.ts';
 import { Repository } from '../gitops/repository.ts';
 import { copyKustomization } from './kustomize-copy.ts';
 import { kustomizeGuards } from './kustomize-guards.ts';
 import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
-import { chartUsers } from './kustomize-tree.ts';
+import { chartUsers, referencesOf } from './kustomize-tree.ts';
 import { namedPosition, wordsOf } from './kustomize-words.ts';
 
 /** The time limit for a build, ms; it may have to fetch remote bases. */
@@ -40,9 +40,11 @@ export async function buildKustomization(
   // A base outside the repository keeps the charts below its own folder.
   const users = await chartUsers(folder);
   const roots = [await realRoot(folder), ...users];
-  const inPlace = await (users.length > 0 ? inTurn(() => build(path, roots)) : build(path, roots));
+  const inPlace = (await canLoadGit(folder))
+    ? null
+    : await (users.length > 0 ? inTurn(() => build(path, roots)) : build(path, roots));
   const { exitCode, stdout, stderr } =
-    inPlace.exitCode !== 0 && inPlace.stderr.includes('is not in or below')
+    inPlace === null || (inPlace.exitCode !== 0 && inPlace.stderr.includes('is not in or below'))
       ? await inTurn(() => buildCopy(folder, build))
       : inPlace;
   const shown = `${program.shown} ${folder}`;
@@ -61,10 +63,21 @@ function realRoot(folder: string): Promise<string> {
   return realpath(Repository.around(folder).root);
 }
 
+/** A kustomization may load any file below itself, so one at a checkout's root could read its token. */
+async function canLoadGit(folder: string): Promise<boolean> {
+  const root = await realRoot(folder);
+  if ((await pathKind(join(root, '.git'))) === 'missing') return false;
+  for await (const { file } of referencesOf(folder)) if (dirname(file) === root) return true;
+  return false;
+}
+
 /** Its messages name the user's files, not their copies. */
 async function buildCopy(folder: string, build: Build): Promise<ProcessResult> {
   await using temporary = await privateFolder();
-  const [root, target] = [await realRoot(folder), await realpath(temporary.path)];
+  const root = await realRoot(folder);
+  // The name stays, because a chart at the root is found by it, with `chartHome: ..`.
+  const target = join(await realpath(temporary.path), basename(root));
+  await mkdir(target, { recursive: true });
   const result = await build(await copyKustomization(root, await realpath(folder), target), [
     target,
   ]);

@@ -80,7 +80,15 @@ describe.skipIf(!hasKustomize)(
       const beside = await folderOf({
         'kustomization.yaml': 'configMapGenerator: [{name: other}]',
       });
-      const folder = await overlay({ resources: ['../shared.yaml', `../../${basename(beside)}`] });
+      // The inner checkout is deeper than its copy, so only the copy has that base beside it.
+      const outer = await checkoutOf({
+        'inner/.git/HEAD': '',
+        'inner/shared.yaml': configMap('shared'),
+        'inner/live/kustomization.yaml': {
+          resources: ['../shared.yaml', `../../../${basename(beside)}`],
+        },
+      });
+      const folder = join(outer, 'inner/live');
       await expect(loadManifests(folder)).rejects.toThrow('leads outside the repository');
     });
 

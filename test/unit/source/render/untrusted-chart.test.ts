@@ -76,10 +76,25 @@ describe.runIf(hasPrograms)('a chart gets the files of a checkout, but not .git,
   it('in a kustomization, where a loop of links is refused', async () => {
     const root = await checkout({
       'kustomization.yaml': 'helmGlobals: {chartHome: ..}\nhelmCharts: [{name: repo}]\n',
+      'app/kustomization.yaml':
+        'helmGlobals: {chartHome: ../..}\nhelmCharts: [{name: repo, valuesFile: values.yaml}]\n',
+      'app/values.yaml': '{}',
     });
     expect(await loadManifests(root)).toMatchObject(withoutToken);
+    expect(await loadManifests(join(root, 'app'))).toMatchObject(withoutToken);
     await symlink('.', join(root, 'again'));
-    await expect(loadManifests(root)).rejects.toThrow('reaches a folder twice');
+    await expect(loadManifests(join(root, 'app'))).rejects.toThrow('reaches a folder twice');
+  });
+
+  it("and so does a kustomization's generator at the root", async () => {
+    const generating = async (file: string) =>
+      loadManifests(
+        await checkout({
+          'kustomization.yaml': `configMapGenerator: [{name: a, files: [${file}]}]`,
+        }),
+      );
+    expect(await generating('own.txt')).toMatchObject([{ data: { 'own.txt': 'own' } }]);
+    await expect(generating('.git/config')).rejects.toThrow('.git/config leads outside');
   });
 });
 
