@@ -1,6 +1,7 @@
 /** What an object's metadata asks of Argo CD and Flux when they apply it. */
 import { asText, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { removableKinds } from './client/resource.ts';
 import { withSourceOf } from './manifest-source.ts';
 
 const syncPhases = ['PreSync', 'Sync', 'PostSync'] as const;
@@ -48,13 +49,34 @@ export function inWaves(objects: readonly KubeObject[]): readonly (readonly Kube
   return [...Map.groupBy(objects, waveOf)].sort(([a], [b]) => a - b).map(([, wave]) => wave);
 }
 
-/** Whether a change to an immutable field deletes the object and creates it again. */
+function hasSyncOption(object: KubeObject, option: string): boolean {
+  return annotationList(object, 'argocd.argoproj.io/sync-options').includes(`${option}=true`);
+}
+
+/**
+ * Whether every sync deletes the object and creates it again, changed or not: Argo CD runs
+ * `kubectl replace --force`. Hooks have their own rules.
+ */
+export function isAlwaysRecreated(object: KubeObject): boolean {
+  return (
+    hasSyncOption(object, 'Force') &&
+    hasSyncOption(object, 'Replace') &&
+    removableKinds.includes(object.kind) &&
+    !runsAtSync(object) &&
+    annotationList(object, 'helm.sh/hook').length === 0
+  );
+}
+
+/**
+ * Whether a change to an immutable field deletes the object and creates it again. `Force=true` alone
+ * is `kubectl apply --force`, which kubectl refuses for a server-side apply.
+ */
 export function isRecreatable(object: KubeObject): boolean {
   const { annotations, labels } = object.metadata;
-  const options = annotationList(object, 'argocd.argoproj.io/sync-options');
   return (
     phasesOf(object).length > 0 ||
-    (options.includes('Force=true') && options.includes('Replace=true')) ||
+    (hasSyncOption(object, 'Force') &&
+      (hasSyncOption(object, 'Replace') || !hasSyncOption(object, 'ServerSideApply'))) ||
     [annotations, labels].some(
       (entries) => entries?.['kustomize.toolkit.fluxcd.io/force']?.toLowerCase() === 'enabled',
     )

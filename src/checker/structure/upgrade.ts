@@ -88,7 +88,7 @@ export function upgradeFinding(
   }
   if (hidden?.undecided[0] !== undefined) {
     const undecided = result('inconclusive', hidden.undecided[0]);
-    return { ...undecided, expected: 'no stand-in hides a change between the two set-ups' };
+    return { ...undecided, expected: 'the run makes every change that production would' };
   }
   const applied =
     changes.length === 0 ? 'the two set-ups are identical' : 'the new set-up was applied';

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Rollout } from '../../fault/fault.ts';
 import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
+import { isAlwaysRecreated } from '../../kube/sync-annotations.ts';
 import { UsageError } from '../../model/errors.ts';
 import { changesReplicaCount, type HiddenChanges, type Resize } from '../../model/event/fault.ts';
 import { asMap, isMap, valueAt } from '../../model/json-value.ts';
@@ -67,15 +68,18 @@ export function rolloutBetween(
     !isDeepStrictEqual(valueAt(old.get(nameOf(object)), path), valueAt(object, path));
   const changed = objects.filter((object) => differs(object));
   const kept = objects.filter((object) => isServerWorkload(object) && old.has(nameOf(object)));
-  const updated = kept.filter((workload) => differs(workload, ['spec', 'template']));
+  const recreated = objects.filter(
+    (object) => ofHelm === null && old.has(nameOf(object)) && isAlwaysRecreated(object),
+  );
+  const getsNewPods = (workload: KubeObject) =>
+    recreated.includes(workload) || differs(workload, ['spec', 'template']);
+  const updated = kept.filter(getsNewPods);
   // A chart's labels change with every version, and no pod reads those.
   const sources = changed.filter((object) =>
     contentFields.some((field) => differs(object, [field])),
   );
   const changedContent = [...sources.map(nameOf), ...deleted];
-  const unrolled = objects.filter(
-    (object) => old.has(nameOf(object)) && !differs(object, ['spec', 'template']),
-  );
+  const unrolled = objects.filter((object) => old.has(nameOf(object)) && !getsNewPods(object));
   // By default Reloader acts only on updates, and not on objects that come or go.
   const isReloaded = (workload: KubeObject) =>
     sources.some(
@@ -93,7 +97,7 @@ export function rolloutBetween(
     updated.length > 0 || reconfiguredServers.length > 0 || changesReplicaCount(resize);
   const restarted = affectsServers ? reconfiguredServers : kept.filter(holdsData);
   const rolled = [...updated, ...restarted];
-  for (const workload of rolled) {
+  for (const workload of rolled.filter((one) => !recreated.includes(one))) {
     const why =
       holdsData(workload) || workload.kind === 'StatefulSet' ? rolloutObstacle(workload) : null;
     if (why !== null) throw new UsageError(`fault upgrade ${why}`);
@@ -101,8 +105,8 @@ export function rolloutBetween(
   const others = objects.filter((object) => isOtherWorkload(object) && old.has(nameOf(object)));
   const rolledOthers = others.filter(
     (workload) =>
-      rollsByItself(workload) &&
-      (reconfigured.includes(workload) || differs(workload, ['spec', 'template'])),
+      recreated.includes(workload) ||
+      (rollsByItself(workload) && (reconfigured.includes(workload) || getsNewPods(workload))),
   );
   const restartedOthers = rolledOthers.filter((workload) => reconfigured.includes(workload));
   const reloaded = [...restarted, ...restartedOthers].filter(isReloaded);
@@ -118,6 +122,10 @@ export function rolloutBetween(
         (name) =>
           `${name} is not in the new set-up, and is ${deleted.includes(name) ? 'deleted' : 'left in place'}`,
       ),
+    ...recreated.map(
+      (one) =>
+        `${nameOf(one)} is deleted and created again, as its sync options Force=true,Replace=true ask`,
+    ),
     ...reloaded.map((one) => `${nameOf(one)} is restarted, as its annotation for Reloader asks`),
     ...notRestarted.map(
       (name) =>

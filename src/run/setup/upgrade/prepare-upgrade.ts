@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { mappedImage } from '../../../kube/images.ts';
 import { addRunLabels } from '../../../kube/labels.ts';
+import { isAlwaysRecreated } from '../../../kube/sync-annotations.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
@@ -94,7 +95,10 @@ export function withUpgrade(
   ];
   const hidden =
     first.completed && next.completed && hiddenChanges(plan, first.completed, next.completed);
-  const undecided = hidden?.undecided ?? [];
+  const undecided = [
+    ...(hidden?.undecided ?? []),
+    ...(ofHelm ? notRecreatedByHelm(tested, rollout.objects) : []),
+  ];
   const assumed = [...(hidden?.assumed ?? []), ...hiddenImages(plan, first.source, next.source)];
   return {
     ...setup,
@@ -120,6 +124,21 @@ export function withUpgrade(
       ...(chart && { chart }),
     },
   };
+}
+
+/** One line for each workload that Argo CD would delete with all its pods, and Helm only rolls. */
+function notRecreatedByHelm(
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+): readonly string[] {
+  const old = new Set(before.map(nameOf));
+  return after
+    .filter((one) => /^(Deployment|StatefulSet|DaemonSet)$/.test(one.kind))
+    .filter((one) => isAlwaysRecreated(one) && old.has(nameOf(one)))
+    .map(
+      (one) =>
+        `Argo CD deletes ${nameOf(one)} at every sync (Force=true,Replace=true), but Helm does not; to test that, pass the output of helm template with --manifests and --to-manifests`,
+    );
 }
 
 /** One line for each new image that `--image` replaces with the same as the old one. */

@@ -4,7 +4,8 @@ import { removableKinds } from '../../../kube/client/resource.ts';
 import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
 import { runLabel } from '../../../kube/labels.ts';
 import { withSourceOf } from '../../../kube/manifest-source.ts';
-import { isRecreatable, runsAtSync } from '../../../kube/sync-annotations.ts';
+import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { isAlwaysRecreated, isRecreatable, runsAtSync } from '../../../kube/sync-annotations.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
@@ -51,11 +52,29 @@ export async function removeObject(context: ChartContext, object: KubeObject): P
   );
 }
 
-/** Applies the objects. One that allows it is recreated when an immutable field is refused. */
+/** Applies the objects, and recreates those whose metadata asks for it. */
 export async function applyOrRecreate(
   context: ChartContext,
   objects: readonly KubeObject[],
 ): Promise<void> {
+  const recreated = objects.filter(isAlwaysRecreated);
+  const workloads = recreated.filter((object) => podTemplatePath(object) !== null);
+  const others = recreated.filter((object) => !workloads.includes(object));
+  // As in Argo CD, a Service or Secret is missing only for a moment.
+  for (const object of others) {
+    await removeObject(context, object);
+    await context.provider.apply([object], context.signal);
+  }
+  // Workloads are created with the rest, so that their pods start with the new configuration.
+  await Promise.all(workloads.map((object) => removeObject(context, object)));
+  await applyForcing(
+    context,
+    objects.filter((object) => !others.includes(object)),
+  );
+}
+
+/** Applies the objects. One that allows it is recreated when an immutable field is refused. */
+async function applyForcing(context: ChartContext, objects: readonly KubeObject[]): Promise<void> {
   let candidates = objects.filter(mayRecreate);
   for (;;) {
     try {
@@ -75,16 +94,20 @@ export async function applyOrRecreate(
   }
 }
 
-/** The Jobs that are no hooks and run again, because their pod template has changed. */
+/** The Jobs that are no hooks and run again, at every sync or for a changed pod template. */
 export function recreatedJobs(
   before: readonly KubeObject[],
   after: readonly KubeObject[],
+  byHelm: boolean,
 ): readonly KubeObject[] {
   return after.filter((job) => {
     if (job.kind !== 'Job' || !isRecreatable(job) || runsAtSync(job)) return false;
     if (hookEvents(job).length > 0) return false;
     const { template, suspend } = asMap(job.spec);
     const old = before.find((object) => nameOf(object) === nameOf(job));
-    return old && !suspend && !isDeepStrictEqual(asMap(old.spec).template, template);
+    if (!old || suspend) return false;
+    return (
+      (!byHelm && isAlwaysRecreated(job)) || !isDeepStrictEqual(asMap(old.spec).template, template)
+    );
   });
 }

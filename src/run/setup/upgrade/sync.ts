@@ -66,7 +66,8 @@ export async function finishSync(
   isStalled?: () => Promise<boolean>,
 ): Promise<void> {
   const hooks = objects.filter(runsAtSync).map(withoutTtl);
-  const jobs = recreatedJobs(context.setup.objects, objects);
+  const byHelm = context.setup.upgrade?.chart?.isLive === true;
+  const jobs = recreatedJobs(context.setup.objects, objects, byHelm);
   if (hooks.length === 0 && jobs.length === 0) return;
   const wait = { what: 'the new servers to be ready', timeoutMs: readyTimeoutMs, everyMs: 200 };
   const isReady = await waitExcludingStalls<boolean>(context, wait, async () => {

@@ -24,6 +24,8 @@ const hook = (type: string, wave = 0) => ({
 });
 const healthy = async () => {};
 const force = { 'kustomize.toolkit.fluxcd.io/force': 'enabled' };
+const options = (list: string) => ({ annotations: { 'argocd.argoproj.io/sync-options': list } });
+const always = options('Force=true,Replace=true');
 const namesOf = (objects: readonly KubeObject[]) => objects.map(({ metadata }) => metadata.name);
 
 /** A cluster with the objects `before`, which refuses every change to an object that it has. */
@@ -127,7 +129,7 @@ describe('a refused object', () => {
   test.each([
     { annotations: force },
     { labels: force },
-    { annotations: { 'argocd.argoproj.io/sync-options': 'Force=true,Replace=true' } },
+    options('Force=true'),
   ])('is recreated if the new one has %j', async (metadata) => {
     const next = [job('a', metadata), job('b', metadata)];
     const { context, calls, objects } = cluster([job('a'), job('b'), job('c')], next);
@@ -137,12 +139,48 @@ describe('a refused object', () => {
 
   test.each([
     ['only another object is forced', {}, 'field is immutable'],
+    ['it is only replaced', options('Replace=true'), 'field is immutable'],
+    [
+      'it is applied on the server',
+      options('Force=true,ServerSideApply=true'),
+      'field is immutable',
+    ],
     ['it is invalid', { labels: force }, 'Required value'],
   ])('stays if %s', async (_, metadata, refusal) => {
     const next = [job('a', metadata), job('b', { labels: force })];
     const { context, calls, objects } = cluster([job('a'), job('b')], next, refusal);
     await expect(startSync(context, objects, healthy)).rejects.toThrow(refusal);
     expect(calls).toEqual([]);
+  });
+});
+
+describe('an object that the API server would accept', () => {
+  const spec = { template: { spec: { containers: [] } } };
+
+  test.each([
+    [always, 'delete svc; apply svc; delete store; apply store,plain'],
+    [options('Force=true'), 'apply store,svc,plain'],
+    [options('Replace=true'), 'apply store,svc,plain'],
+    [{ annotations: force }, 'apply store,svc,plain'],
+  ])('with %j: %s', async (metadata, order) => {
+    const same = [
+      { ...job('store', metadata), kind: 'StatefulSet', spec },
+      { ...job('svc', metadata), kind: 'Service' },
+      job('plain'),
+    ];
+    const { context, calls, objects, provider } = cluster(same, same);
+    provider.apply = async (some) => void calls.push(`apply ${namesOf(some)}`);
+    await startSync(context, objects, healthy);
+    expect(calls.join('; ')).toBe(order);
+  });
+
+  test('must succeed again if it is a Job that every sync recreates', async () => {
+    const same = [{ ...job('a', always, 'Failed'), spec }];
+    const { context, objects } = cluster(same, same);
+    await startSync(context, objects, healthy);
+    await expect(finishSync(context, objects, healthy)).rejects.toThrow(
+      'the recreated Job a failed',
+    );
   });
 });
 
