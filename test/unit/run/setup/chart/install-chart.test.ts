@@ -38,7 +38,7 @@ const service = JSON.stringify({
   metadata: { name: 'redis' },
   spec: { selector: labels, ports: [{ port: 6379 }] },
 });
-const manifest = `${workload}\n---\n${service}`;
+const plain = `${workload}\n---\n${service}`;
 const helm = `#!/bin/sh
 cd "$(dirname "$0")"
 await() { until [ -e "$1" ]; do sleep 0.02; done; }
@@ -54,7 +54,7 @@ esac
 `;
 
 /** The hooks before and after the rollout fail with these messages; an empty one succeeds. */
-async function upgraded(before: string, after: string) {
+async function upgraded(before: string, after: string, manifest = plain) {
   const release = JSON.stringify({ manifest });
   const dir = await folderOf({ helm, manifest, release, before, 'c/Chart.yaml': '' });
   chmodSync(join(dir, 'helm'), 0o755);
@@ -106,6 +106,14 @@ test('an upgrade is injected once its workloads roll, before Helm has ended', as
     hasRolled: true,
     verdict: 'pass',
   });
+});
+
+test('a workload that Argo CD would recreate and Helm only rolls is inconclusive', async () => {
+  const annotations =
+    '"annotations":{"argocd.argoproj.io/sync-options":"Force=true,Replace=true"},';
+  const result = await upgraded('', '', plain.replace('"metadata":{', `$&${annotations}`));
+  expect(result.verdict).toBe('inconclusive');
+  expect(result.observed).toContain('Argo CD deletes StatefulSet redis at every sync');
 });
 
 test('a hook that fails before the rollout stops the upgrade', async () => {
