@@ -20,6 +20,7 @@ import { awaitBaseline } from './recovery/extend-observation.ts';
 import { stalledAtServer } from './rollout/await-rollout.ts';
 import { hasSecondStep, watchAndRestartRest } from './rollout/two-steps.ts';
 import { awaitUpgradeEnd } from './rollout/upgrade.ts';
+import { awaitWorkloadsOfStep } from './rollout/upgrade-workloads.ts';
 
 /** The state of the load when a fault is injected. */
 interface UnderLoad {
@@ -81,7 +82,12 @@ export async function followFault(
     await step('observe', async () => {
       const awaitHooks = () => awaitUpgradeEnd(context, fault.id, stalledAtServer(context, fault));
       const inTwoSteps = hasSecondStep(context, fault.id);
-      if (inTwoSteps) await watchAndRestartRest(context, fault, during, awaitHooks);
+      if (inTwoSteps) {
+        await watchAndRestartRest(context, fault, during, async () => {
+          await awaitHooks();
+          await awaitWorkloadsOfStep(context, fault.id, 'late-waves');
+        });
+      }
       await awaitLandingAndPromotion(context, fault, during, injectOverlapping);
       if (!inTwoSteps) await awaitHooks();
     });

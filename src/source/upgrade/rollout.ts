@@ -174,7 +174,7 @@ function holdsData(object: KubeObject): boolean {
   return partOfWorkload(object) === 'redis';
 }
 
-function isServerWorkload(object: KubeObject): boolean {
+export function isServerWorkload(object: KubeObject): boolean {
   return holdsData(object) || partOfWorkload(object) === 'sentinel';
 }
 

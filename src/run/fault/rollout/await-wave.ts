@@ -7,6 +7,7 @@ import { startAllowance } from '../../../rules/start-allowance.ts';
 import { nameOf, replicasOf } from '../../../source/upgrade/rollout.ts';
 import type { TopologyContext } from '../../context.ts';
 import { endOf } from '../../setup/chart/hooks.ts';
+import { recreatedJobs } from '../../setup/upgrade/recreate.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { RolloutProgress } from './rollout-progress.ts';
 
@@ -24,7 +25,8 @@ export async function awaitWave(
 ): Promise<void> {
   const { plan, setup, provider, clock, signal } = context;
   const old = new Set(setup.objects.map(nameOf));
-  const rolled = new Set(setup.upgrade?.rolledOthers.map(nameOf));
+  const jobs = recreatedJobs(setup.objects, wave, setup.upgrade?.chart?.isLive === true);
+  const rolled = new Set([...(setup.upgrade?.rolledOthers ?? []), ...jobs].map(nameOf));
   using shown = showWait(context);
   const workloads = wave.filter(({ kind }) =>
     /^(Deployment|StatefulSet|DaemonSet|Job)$/.test(kind),

@@ -8,6 +8,7 @@ import { type PodState, restartsOf, workloadOf } from '../../../model/kube/pod.t
 import { formedWithinMs } from '../../../rules/green-within.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { nameOf, replicasOf } from '../../../source/upgrade/rollout.ts';
+import { lateObjects } from '../../../source/upgrade/sync-waves.ts';
 import type { TopologyContext } from '../../context.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { RolloutProgress } from './rollout-progress.ts';
@@ -65,14 +66,22 @@ export async function awaitOtherWorkloads(
   );
 }
 
-/** Waits until those that one step of an upgrade rolls have only new pods, or stall. */
+/**
+ * Waits until those that one step of an upgrade rolls have only new pods, or stall. `late-waves` is
+ * the part of step 1 that follows its hooks.
+ */
 export async function awaitWorkloadsOfStep(
   context: TopologyContext,
   faultId: string,
-  step: 1 | 2,
+  step: 1 | 'late-waves' | 2,
 ): Promise<void> {
   const { setup, clock, signal } = context;
-  const stepOf = (one: KubeObject) => (setup.upgrade?.restarted.includes(nameOf(one)) ? 2 : 1);
+  const { objects = [], restarted = [], chart } = setup.upgrade ?? {};
+  const late = chart?.isLive ? [] : lateObjects(objects).map(nameOf);
+  const stepOf = (one: KubeObject) => {
+    if (restarted.includes(nameOf(one))) return 2;
+    return late.includes(nameOf(one)) ? 'late-waves' : 1;
+  };
   const rolled = readyBefore(context, faultId).filter((one) => stepOf(one) === step);
   await Promise.all(
     rolled.map(async (workload) => {

@@ -1,6 +1,6 @@
 import type { Fault, Hold, Injection } from '../../../fault/fault.ts';
-import { throwAsRefusal, UpgradeRefused } from '../../../fault/pods/upgrade.ts';
-import { UsageError } from '../../../model/errors.ts';
+import { rolledOut, throwAsRefusal, UpgradeRefused } from '../../../fault/pods/upgrade.ts';
+import { ForeignObjectError, UsageError } from '../../../model/errors.ts';
 import {
   changesReplicaCount,
   type LoginEvent,
@@ -93,14 +93,21 @@ export async function awaitUpgradeEnd(
   isEnough?: () => Promise<boolean>,
 ): Promise<void> {
   const { installation, recorder } = context;
+  const { upgrade } = context.setup;
   const applied = appliedUpgrade(context);
-  if (applied?.faultId !== faultId) return;
+  if (!upgrade || applied?.faultId !== faultId) return;
   try {
     if (installation?.upgrade) await installation.finished(isEnough);
-    const objects = context.setup.upgrade?.objects ?? [];
-    await finishSync(context, objects, (wave) => awaitWave(context, wave), isEnough);
+    const objects = rolledOut(applied.inTwoSteps ? firstStepOf(upgrade) : upgrade, [], faultId);
+    await finishSync(context, objects, (wave) => awaitWave(context, wave), isEnough).catch(
+      throwAsRefusal,
+    );
   } catch (error) {
-    if (!(error instanceof UsageError || error instanceof SetupBroken)) throw error;
+    const isFinding =
+      error instanceof UsageError ||
+      error instanceof UpgradeRefused ||
+      error instanceof SetupBroken;
+    if (!isFinding || error instanceof ForeignObjectError) throw error;
     const { kind, changes, restarted, resize, newPassword } = applied;
     const failure = {
       refusal: error.message,

@@ -1,4 +1,4 @@
-/** Applies a new set-up in the phases and waves of Argo CD. Without hooks, that is one apply. */
+/** Applies a new set-up in the phases and waves of Argo CD. Without hooks and Jobs, that is one apply. */
 
 import { podState } from '../../../kube/pod-state.ts';
 import {
@@ -13,6 +13,7 @@ import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { workloadOf } from '../../../model/kube/pod.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { nameOf, replicasOf } from '../../../source/upgrade/rollout.ts';
+import { firstServerWave, isSyncTask, lateObjects } from '../../../source/upgrade/sync-waves.ts';
 import type { RunContext } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { awaitEnd, type ChartContext, withoutTtl } from '../chart/hooks.ts';
@@ -26,8 +27,8 @@ type AwaitWave = (objects: readonly KubeObject[]) => Promise<void>;
 
 /**
  * Runs the hooks that precede the servers' wave, and then applies the objects with the `Sync` hooks
- * of that wave. Helm refuses objects that were created before it, so with `helmUpgrade` all of
- * these start together.
+ * of that wave, except the `lateObjects`. Helm refuses objects that were created before it, so with
+ * `helmUpgrade` all of these start together, the late ones too.
  * @throws SetupBroken when a hook fails or does not end
  */
 export async function startSync(
@@ -36,13 +37,18 @@ export async function startSync(
   awaitWave: AwaitWave,
   helmUpgrade?: (objects: readonly KubeObject[]) => Promise<void>,
 ): Promise<void> {
-  const objects = given.map((one) => (isRecreatable(one) ? withoutTtl(one) : one));
+  const objects = keepingResults(given);
   const serverWave = firstServerWave(objects);
   let now = objects.filter((one) => !runsAtSync(one) || startsBy(serverWave, one));
   if (!helmUpgrade) {
     await runPhase(context, 'PreSync', hooksOf('PreSync', objects));
     now = now.filter((one) => !runsAtSync(one) || isSyncHookUpTo(serverWave, one));
-    const early = now.some(runsAtSync) ? now.filter((one) => waveOf(one) < serverWave) : [];
+    const late = lateObjects(objects);
+    now = now.filter((one) => !late.includes(one));
+    const hasTask = now.some(
+      (one) => runsAtSync(one) || (isSyncTask(one) && waveOf(one) < serverWave),
+    );
+    const early = hasTask ? now.filter((one) => waveOf(one) < serverWave) : [];
     for (const wave of inWaves(early)) {
       await runPhase(context, 'Sync', wave);
       await awaitWave(wave.filter((one) => !runsAtSync(one)));
@@ -55,20 +61,22 @@ export async function startSync(
 
 /**
  * Once the old servers are gone: waits for the new ones and for the Jobs that were started, and
- * runs the `Sync` hooks of later waves and the `PostSync` hooks. As in Argo CD, those do not run
- * after a rollout that has stalled.
+ * then goes through the later waves and the `PostSync` hooks. As in Argo CD, no hook runs after a
+ * rollout that has stalled.
  * @throws SetupBroken when a hook fails or does not end
  */
 export async function finishSync(
   context: ChartContext & Pick<RunContext, 'setup'>,
-  objects: readonly KubeObject[],
+  given: readonly KubeObject[],
   awaitWave: AwaitWave,
   isStalled?: () => Promise<boolean>,
 ): Promise<void> {
-  const hooks = objects.filter(runsAtSync).map(withoutTtl);
+  const objects = keepingResults(given);
+  const hooks = objects.filter(runsAtSync);
   const byHelm = context.setup.upgrade?.chart?.isLive === true;
   const jobs = recreatedJobs(context.setup.objects, objects, byHelm);
-  if (hooks.length === 0 && jobs.length === 0) return;
+  const held = byHelm ? [] : lateObjects(objects);
+  if (hooks.length + jobs.length + held.length === 0) return;
   const wait = { what: 'the new servers to be ready', timeoutMs: readyTimeoutMs, everyMs: 200 };
   const isReady = await waitExcludingStalls<boolean>(context, wait, async () => {
     if (await isStalled?.()) return { done: true, value: false };
@@ -77,7 +85,8 @@ export async function finishSync(
       ? { done: false, seen: `${nameOf(unready)} is not ready` }
       : { done: true, value: true };
   });
-  if (!isReady) return;
+  // The servers may still recover, and the checks then expect the whole new set-up.
+  if (!isReady) return held.length > 0 ? applyOrRecreate(context, held) : undefined;
   const serverWave = firstServerWave(objects);
   for (const hook of hooks.filter((one) => startsBy(serverWave, one))) {
     await awaitEnd(context, `Argo CD's ${phasesOf(hook)[0]} hook`, hook);
@@ -85,20 +94,25 @@ export async function finishSync(
   const late = hooksOf('Sync', hooks).filter((hook) => waveOf(hook) > serverWave);
   const last = hooksOf('PostSync', hooks);
   for (const wave of inWaves([...objects.filter((one) => !runsAtSync(one)), ...late])) {
-    await runPhase(context, 'Sync', wave.filter(runsAtSync));
+    await runPhase(
+      context,
+      'Sync',
+      wave.filter((one) => runsAtSync(one) || held.includes(one)),
+    );
     for (const job of jobs.filter((one) => wave.includes(one))) {
       await awaitEnd(context, 'the recreated', job);
     }
-    const precedesHook = (one: KubeObject) =>
-      last.length > 0 || late.some((hook) => waveOf(hook) > waveOf(one));
-    await awaitWave(wave.filter((one) => !runsAtSync(one) && precedesHook(one)));
+    const isAwaited = (one: KubeObject) =>
+      last.length > 0 ||
+      held.includes(one) ||
+      [...late, ...held].some((next) => waveOf(next) > waveOf(one));
+    await awaitWave(wave.filter((one) => !runsAtSync(one) && isAwaited(one)));
   }
   await runPhase(context, 'PostSync', last);
 }
 
-function firstServerWave(objects: readonly KubeObject[]): number {
-  const waves = workloadsOf({ objects, selector: 'named' }).map(waveOf);
-  return waves.length === 0 ? 0 : Math.min(...waves);
+function keepingResults(objects: readonly KubeObject[]): readonly KubeObject[] {
+  return objects.map((one) => (isRecreatable(one) ? withoutTtl(one) : one));
 }
 
 /** Whether the hook starts before this wave of the `Sync` phase, or with it. */

@@ -230,9 +230,14 @@ describe('sync waves', () => {
     [hook('Sync', 3), 'apply db,store,app; rolled; await db; await store; apply h'],
     [byWeight, 'apply db,store,app; rolled; await db; await store; apply h'],
     [hook('PostSync'), 'apply db,store,app; rolled; await db; await store; await app; apply h'],
-    [{}, 'apply db,store,app,h; rolled'],
+    [inWave(2), 'apply db,store,app,h; rolled'],
   ])('make a Job with %j wait only for what precedes it', async (metadata, order) => {
-    const next = [job('db'), store, job('app', inWave(3)), job('h', metadata)];
+    const next = [
+      { ...job('db'), kind: 'DaemonSet' },
+      store,
+      job('app', inWave(3)),
+      job('h', metadata),
+    ];
     const { context, calls, objects } = cluster([], next);
     const awaitWave = async (wave: readonly KubeObject[]) => {
       if (wave.length > 0) calls.push(`await ${namesOf(wave)}`);
@@ -241,6 +246,66 @@ describe('sync waves', () => {
     calls.push('rolled');
     await finishSync(context, objects, awaitWave);
     expect(calls.join('; ')).toBe(order);
+  });
+
+  describe('with an app in wave 4', () => {
+    const pods = { template: { spec: { containers: [] } } };
+    const app = { ...job('app', inWave(4)), kind: 'Deployment', spec: pods };
+    const service = { ...job('svc', inWave(4)), kind: 'Service' };
+    const secret = { ...job('secret', inWave(4)), kind: 'Secret' };
+
+    test.each([
+      [hook('Sync', 2), 'apply store,secret,h; rolled; await store; apply app,svc; await app,svc'],
+      [
+        hook('Sync', 3),
+        'apply store,secret; rolled; await store; apply h; apply app,svc; await app,svc',
+      ],
+      [
+        inWave(3),
+        'apply store,secret,h; rolled; await store; await h; apply app,svc; await app,svc',
+      ],
+      [inWave(1), 'apply h; await h; apply store,app,svc,secret; rolled'],
+      [inWave(4), 'apply store,app,svc,secret,h; rolled'],
+      [hook('Sync', 4), 'apply store,app,svc,secret; rolled; await store; apply h'],
+    ])('and a Job with %j: %s', async (metadata, order) => {
+      const { context, calls, objects } = cluster(
+        [],
+        [store, app, service, secret, job('h', metadata)],
+      );
+      const awaitWave = async (wave: readonly KubeObject[]) => {
+        if (wave.length > 0) calls.push(`await ${namesOf(wave)}`);
+      };
+      await startSync(context, objects, awaitWave);
+      calls.push('rolled');
+      await finishSync(context, objects, awaitWave);
+      expect(calls.join('; ')).toBe(order);
+    });
+
+    test('apply it with the servers if the Sentinels come as late', async () => {
+      const template = { ...pods.template, metadata: { labels: { [partLabel]: 'sentinel' } } };
+      const sentinels = { ...job('sentinels', inWave(4)), kind: 'StatefulSet', spec: { template } };
+      const next = [store, sentinels, app, job('h', hook('Sync', 3))];
+      const { context, calls, objects } = cluster([], next);
+      await startSync(context, objects, healthy);
+      expect(calls).toEqual(['apply store,sentinels,app']);
+    });
+
+    test('do not apply it after a hook that failed', async () => {
+      const { context, calls, objects } = cluster(
+        [],
+        [store, app, job('h', hook('Sync', 3), 'Failed')],
+      );
+      await startSync(context, objects, healthy);
+      await expect(finishSync(context, objects, healthy)).rejects.toThrow('Job h failed');
+      expect(calls).toEqual(['apply store', 'apply h']);
+    });
+
+    test('apply it without the hook after a stall', async () => {
+      const { context, calls, objects } = cluster([], [store, app, job('h', hook('Sync', 3))]);
+      await startSync(context, objects, healthy);
+      await finishSync(context, objects, healthy, async () => true);
+      expect(calls).toEqual(['apply store', 'apply app']);
+    });
   });
 
   test('keep a later hook from Helm, and end at one that fails', async () => {
