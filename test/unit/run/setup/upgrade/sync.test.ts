@@ -24,6 +24,8 @@ const hook = (type: string, wave = 0) => ({
 });
 const healthy = async () => {};
 const force = { 'kustomize.toolkit.fluxcd.io/force': 'enabled' };
+const options = (list: string) => ({ annotations: { 'argocd.argoproj.io/sync-options': list } });
+const always = options('Force=true,Replace=true');
 const namesOf = (objects: readonly KubeObject[]) => objects.map(({ metadata }) => metadata.name);
 
 /** A cluster with the objects `before`, which refuses every change to an object that it has. */
@@ -127,7 +129,7 @@ describe('a refused object', () => {
   test.each([
     { annotations: force },
     { labels: force },
-    { annotations: { 'argocd.argoproj.io/sync-options': 'Force=true,Replace=true' } },
+    options('Force=true'),
   ])('is recreated if the new one has %j', async (metadata) => {
     const next = [job('a', metadata), job('b', metadata)];
     const { context, calls, objects } = cluster([job('a'), job('b'), job('c')], next);
@@ -137,12 +139,48 @@ describe('a refused object', () => {
 
   test.each([
     ['only another object is forced', {}, 'field is immutable'],
+    ['it is only replaced', options('Replace=true'), 'field is immutable'],
+    [
+      'it is applied on the server',
+      options('Force=true,ServerSideApply=true'),
+      'field is immutable',
+    ],
     ['it is invalid', { labels: force }, 'Required value'],
   ])('stays if %s', async (_, metadata, refusal) => {
     const next = [job('a', metadata), job('b', { labels: force })];
     const { context, calls, objects } = cluster([job('a'), job('b')], next, refusal);
     await expect(startSync(context, objects, healthy)).rejects.toThrow(refusal);
     expect(calls).toEqual([]);
+  });
+});
+
+describe('an object that the API server would accept', () => {
+  const spec = { template: { spec: { containers: [] } } };
+
+  test.each([
+    [always, 'delete svc; apply svc; delete store; apply store,plain'],
+    [options('Force=true'), 'apply store,svc,plain'],
+    [options('Replace=true'), 'apply store,svc,plain'],
+    [{ annotations: force }, 'apply store,svc,plain'],
+  ])('with %j: %s', async (metadata, order) => {
+    const same = [
+      { ...job('store', metadata), kind: 'StatefulSet', spec },
+      { ...job('svc', metadata), kind: 'Service' },
+      job('plain'),
+    ];
+    const { context, calls, objects, provider } = cluster(same, same);
+    provider.apply = async (some) => void calls.push(`apply ${namesOf(some)}`);
+    await startSync(context, objects, healthy);
+    expect(calls.join('; ')).toBe(order);
+  });
+
+  test('must succeed again if it is a Job that every sync recreates', async () => {
+    const same = [{ ...job('a', always, 'Failed'), spec }];
+    const { context, objects } = cluster(same, same);
+    await startSync(context, objects, healthy);
+    await expect(finishSync(context, objects, healthy)).rejects.toThrow(
+      'the recreated Job a failed',
+    );
   });
 });
 
@@ -192,9 +230,14 @@ describe('sync waves', () => {
     [hook('Sync', 3), 'apply db,store,app; rolled; await db; await store; apply h'],
     [byWeight, 'apply db,store,app; rolled; await db; await store; apply h'],
     [hook('PostSync'), 'apply db,store,app; rolled; await db; await store; await app; apply h'],
-    [{}, 'apply db,store,app,h; rolled'],
+    [inWave(2), 'apply db,store,app,h; rolled'],
   ])('make a Job with %j wait only for what precedes it', async (metadata, order) => {
-    const next = [job('db'), store, job('app', inWave(3)), job('h', metadata)];
+    const next = [
+      { ...job('db'), kind: 'DaemonSet' },
+      store,
+      job('app', inWave(3)),
+      job('h', metadata),
+    ];
     const { context, calls, objects } = cluster([], next);
     const awaitWave = async (wave: readonly KubeObject[]) => {
       if (wave.length > 0) calls.push(`await ${namesOf(wave)}`);
@@ -203,6 +246,66 @@ describe('sync waves', () => {
     calls.push('rolled');
     await finishSync(context, objects, awaitWave);
     expect(calls.join('; ')).toBe(order);
+  });
+
+  describe('with an app in wave 4', () => {
+    const pods = { template: { spec: { containers: [] } } };
+    const app = { ...job('app', inWave(4)), kind: 'Deployment', spec: pods };
+    const service = { ...job('svc', inWave(4)), kind: 'Service' };
+    const secret = { ...job('secret', inWave(4)), kind: 'Secret' };
+
+    test.each([
+      [hook('Sync', 2), 'apply store,secret,h; rolled; await store; apply app,svc; await app,svc'],
+      [
+        hook('Sync', 3),
+        'apply store,secret; rolled; await store; apply h; apply app,svc; await app,svc',
+      ],
+      [
+        inWave(3),
+        'apply store,secret,h; rolled; await store; await h; apply app,svc; await app,svc',
+      ],
+      [inWave(1), 'apply h; await h; apply store,app,svc,secret; rolled'],
+      [inWave(4), 'apply store,app,svc,secret,h; rolled'],
+      [hook('Sync', 4), 'apply store,app,svc,secret; rolled; await store; apply h'],
+    ])('and a Job with %j: %s', async (metadata, order) => {
+      const { context, calls, objects } = cluster(
+        [],
+        [store, app, service, secret, job('h', metadata)],
+      );
+      const awaitWave = async (wave: readonly KubeObject[]) => {
+        if (wave.length > 0) calls.push(`await ${namesOf(wave)}`);
+      };
+      await startSync(context, objects, awaitWave);
+      calls.push('rolled');
+      await finishSync(context, objects, awaitWave);
+      expect(calls.join('; ')).toBe(order);
+    });
+
+    test('apply it with the servers if the Sentinels come as late', async () => {
+      const template = { ...pods.template, metadata: { labels: { [partLabel]: 'sentinel' } } };
+      const sentinels = { ...job('sentinels', inWave(4)), kind: 'StatefulSet', spec: { template } };
+      const next = [store, sentinels, app, job('h', hook('Sync', 3))];
+      const { context, calls, objects } = cluster([], next);
+      await startSync(context, objects, healthy);
+      expect(calls).toEqual(['apply store,sentinels,app']);
+    });
+
+    test('do not apply it after a hook that failed', async () => {
+      const { context, calls, objects } = cluster(
+        [],
+        [store, app, job('h', hook('Sync', 3), 'Failed')],
+      );
+      await startSync(context, objects, healthy);
+      await expect(finishSync(context, objects, healthy)).rejects.toThrow('Job h failed');
+      expect(calls).toEqual(['apply store', 'apply h']);
+    });
+
+    test('apply it without the hook after a stall', async () => {
+      const { context, calls, objects } = cluster([], [store, app, job('h', hook('Sync', 3))]);
+      await startSync(context, objects, healthy);
+      await finishSync(context, objects, healthy, async () => true);
+      expect(calls).toEqual(['apply store', 'apply app']);
+    });
   });
 
   test('keep a later hook from Helm, and end at one that fails', async () => {
