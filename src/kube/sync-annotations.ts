@@ -8,6 +8,7 @@ const syncPhases = ['PreSync', 'Sync', 'PostSync'] as const;
 export type SyncPhase = (typeof syncPhases)[number];
 const hookTypes = [...syncPhases, 'Skip', 'SyncFail', 'PreDelete', 'PostDelete'];
 const hookKey = 'argocd.argoproj.io/hook';
+const expiredKey = 'redis-k8s-chaos/replaces-expired';
 
 function annotationList(object: unknown, key: string): readonly string[] {
   const text = asText(valueAt(object, ['metadata', 'annotations', key])) ?? '';
@@ -72,15 +73,38 @@ export function isAlwaysRecreated(object: KubeObject): boolean {
  * is `kubectl apply --force`, which kubectl refuses for a server-side apply.
  */
 export function isRecreatable(object: KubeObject): boolean {
-  const { annotations, labels } = object.metadata;
   return (
     phasesOf(object).length > 0 ||
+    replacesExpired(object) ||
     (hasSyncOption(object, 'Force') &&
       (hasSyncOption(object, 'Replace') || !hasSyncOption(object, 'ServerSideApply'))) ||
-    [annotations, labels].some(
-      (entries) => entries?.['kustomize.toolkit.fluxcd.io/force']?.toLowerCase() === 'enabled',
-    )
+    asksFlux(object, 'force', 'enabled')
   );
+}
+
+/** Whether Flux never updates the object once it exists. */
+export function isLeftAlone(object: KubeObject): boolean {
+  return (
+    asksFlux(object, 'ssa', 'ifnotpresent') ||
+    asksFlux(object, 'ssa', 'ignore') ||
+    asksFlux(object, 'reconcile', 'disabled')
+  );
+}
+
+function asksFlux({ metadata }: KubeObject, name: string, value: string): boolean {
+  return [metadata.annotations, metadata.labels].some(
+    (entries) => entries?.[`kustomize.toolkit.fluxcd.io/${name}`]?.toLowerCase() === value,
+  );
+}
+
+/** Marks a Job whose predecessor production has deleted by its TTL, long before an upgrade. */
+export function asReplacingExpired(job: KubeObject): KubeObject {
+  const annotations = { ...job.metadata.annotations, [expiredKey]: 'true' };
+  return withSourceOf({ ...job, metadata: { ...job.metadata, annotations } }, job);
+}
+
+export function replacesExpired({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.[expiredKey] === 'true';
 }
 
 /** A Job's name becomes the value of a label. */

@@ -2,7 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Rollout } from '../../fault/fault.ts';
 import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
-import { isAlwaysRecreated } from '../../kube/sync-annotations.ts';
+import {
+  asReplacingExpired,
+  isAlwaysRecreated,
+  isLeftAlone,
+  replacesExpired,
+  runsAtSync,
+} from '../../kube/sync-annotations.ts';
 import { UsageError } from '../../model/errors.ts';
 import { changesReplicaCount, type HiddenChanges, type Resize } from '../../model/event/fault.ts';
 import { asMap, isMap, valueAt } from '../../model/json-value.ts';
@@ -52,10 +58,18 @@ export function rolloutBetween(
     );
   }
   // Helm does not repeat the hooks of an installation, and a Job's template cannot be changed.
-  const objects = after.filter((object) => {
+  const due = after.filter((object) => {
     if (!isHook(object)) return true;
     if (ofHelm === null) return !old.has(nameOf(object));
     return hookEvents(object).some((event) => event.endsWith('-upgrade'));
+  });
+  const leftAlone = due.filter(
+    (one) => ofHelm === null && old.has(nameOf(one)) && isLeftAlone(one),
+  );
+  const objects = due.map((object) => {
+    const was = old.get(nameOf(object));
+    if (was && leftAlone.includes(object)) return was;
+    return was && wouldHaveExpired(was, object) ? asReplacingExpired(object) : object;
   });
   const isKept = (object: KubeObject) =>
     isHook(object) ||
@@ -126,6 +140,13 @@ export function rolloutBetween(
       (one) =>
         `${nameOf(one)} is deleted and created again, as its sync options Force=true,Replace=true ask`,
     ),
+    ...objects
+      .filter(replacesExpired)
+      .map(
+        (one) =>
+          `${nameOf(one)} is created again, because ttlSecondsAfterFinished deletes the old one in production; if Flux or Argo CD restores that, the change is refused`,
+      ),
+    ...leftAlone.map((one) => `${nameOf(one)} is not updated, as its metadata asks of Flux`),
     ...reloaded.map((one) => `${nameOf(one)} is restarted, as its annotation for Reloader asks`),
     ...notRestarted.map(
       (name) =>
@@ -187,6 +208,18 @@ function isOtherWorkload(object: KubeObject): boolean {
 function rollsByItself({ spec }: KubeObject): boolean {
   const { type, rollingUpdate } = asMap(asMap(spec).updateStrategy);
   return asMap(spec).paused !== true && type !== 'OnDelete' && !asMap(rollingUpdate).partition;
+}
+
+/** Whether the old Job is all that keeps the API server from accepting the new one, and has a TTL. */
+function wouldHaveExpired(old: KubeObject, next: KubeObject): boolean {
+  const { ttlSecondsAfterFinished, template, suspend } = asMap(old.spec);
+  const isPlainJob = next.kind === 'Job' && !isHook(next) && !runsAtSync(next);
+  return (
+    isPlainJob &&
+    typeof ttlSecondsAfterFinished === 'number' &&
+    !suspend &&
+    !isDeepStrictEqual(template, asMap(next.spec).template)
+  );
 }
 
 function isHook(object: KubeObject): boolean {

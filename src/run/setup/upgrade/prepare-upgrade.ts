@@ -60,10 +60,11 @@ export function withUpgrade(
   const { chart } = next.setup;
   const ofHelm = chart?.isLive ? (setup.chart?.objects.map(nameOf) ?? []) : null;
   const rollout = rolloutBetween(withoutHarness(first), withoutHarness(next), ofHelm);
-  // The Secret of an installation hook is not applied again, so the servers keep its password.
+  const tested = withoutHarness(first);
+  // An installation hook's Secret, or one that Flux leaves alone, keeps the old password.
   const holderOf = (source: Plan['setup']['auth'] | undefined) =>
     source?.kind === 'secret' &&
-    !rollout.objects.some((object) => nameOf(object) === `Secret ${source.name}`)
+    !rollout.objects.some((one) => nameOf(one) === `Secret ${source.name}` && !tested.includes(one))
       ? setup
       : next.setup;
   const { password } = holderOf(auth);
@@ -71,7 +72,6 @@ export function withUpgrade(
   if (password !== setup.password || sentinelPassword !== setup.sentinelPassword) {
     refuseJudgedClients(plan);
   }
-  const tested = withoutHarness(first);
   const harness = withNextPassword(
     setup.applied.filter((object) => !tested.includes(object)),
     {

@@ -86,9 +86,7 @@ async function applyForcing(context: ChartContext, objects: readonly KubeObject[
       );
       if (!object || !refused?.isImmutable) throw error;
       candidates = candidates.filter((other) => other !== object);
-      context.progress.say(
-        `recreating ${nameOf(object)}, as its metadata asks when an immutable field changes`,
-      );
+      context.progress.say(`recreating ${nameOf(object)}, because an immutable field changes`);
       await removeObject(context, object);
     }
   }

@@ -5,6 +5,7 @@ import {
   inWaves,
   isRecreatable,
   phasesOf,
+  replacesExpired,
   runsAtSync,
   type SyncPhase,
   waveOf,
@@ -55,7 +56,8 @@ export async function startSync(
     }
     now = now.filter((one) => !early.includes(one));
   }
-  for (const hook of now.filter(runsAtSync)) await removeObject(context, hook);
+  const replaced = now.filter((one) => runsAtSync(one) || replacesExpired(one));
+  for (const object of replaced) await removeObject(context, object);
   await (helmUpgrade ? helmUpgrade(now) : applyOrRecreate(context, now));
 }
 

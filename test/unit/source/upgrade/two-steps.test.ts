@@ -104,3 +104,16 @@ test.each([
   const web = { spec: { template: { spec: { containers: [container] } } } };
   expect(noticedWithinMs([workload('redis'), web])).toBe(ms);
 });
+
+test.each([
+  ['ssa', 'IfNotPresent', null, 'a'],
+  ['ssa', 'Ignore', null, 'a'],
+  ['reconcile', 'disabled', null, 'a'],
+  ['ssa', 'Merge', null, 'b'],
+  ['ssa', 'IfNotPresent', [], 'b'],
+])("with Flux's %s: %s and Helm's objects %j, the password is %s", (name, value, ofHelm, kept) => {
+  const next = secret('b', { [`kustomize.toolkit.fluxcd.io/${name}`]: value });
+  const { objects, deferred } = rolloutBetween(before, [next, ...before.slice(1)], ofHelm);
+  expect(objects[0]).toMatchObject({ data: secret(kept).data });
+  expect(deferred).toHaveLength(kept === 'a' ? 0 : 2);
+});

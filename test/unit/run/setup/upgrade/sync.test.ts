@@ -12,6 +12,7 @@ import { runPreInstallHooks } from '../../../../../src/run/setup/chart/hooks.ts'
 import { labelRecreatable } from '../../../../../src/run/setup/upgrade/recreate.ts';
 import { finishSync, startSync } from '../../../../../src/run/setup/upgrade/sync.ts';
 import { partLabel } from '../../../../../src/source/parts/part.ts';
+import { rolloutBetween } from '../../../../../src/source/upgrade/rollout.ts';
 
 const job = (name: string, metadata = {}, ends = 'Complete'): KubeObject => ({
   apiVersion: 'batch/v1',
@@ -326,5 +327,35 @@ describe('sync waves', () => {
     const done = { observedGeneration: 2, replicas: 1, updatedReplicas: 1, availableReplicas: 1 };
     const app = { ...job('app', { generation: 2 }), kind: 'Deployment' };
     expect(hasSettled({ ...app, status: { ...done, ...change } })).toBe(isHealthy);
+  });
+});
+
+describe('a Job whose template changes', () => {
+  const upgrade = (spec: object, ends = 'Complete') => {
+    const old = { ...job('seed'), spec: { ...spec, template: { spec: { image: 'a' } } } };
+    const next = {
+      ...job('seed', {}, ends),
+      spec: { ...spec, template: { spec: { image: 'b' } } },
+    };
+    return cluster([old], [...rolloutBetween([old], [next]).objects]);
+  };
+  const expiring = { ttlSecondsAfterFinished: 0 };
+
+  test.each([false, true])('is created again if it has a TTL (by Helm: %s)', async (byHelm) => {
+    const { context, calls, objects, provider } = upgrade(expiring);
+    await startSync(context, objects, healthy, byHelm ? provider.apply : undefined);
+    await finishSync(context, objects, healthy);
+    expect(calls).toEqual(['delete seed', 'apply seed']);
+  });
+
+  test('must then succeed', async () => {
+    const { context, objects } = upgrade(expiring, 'Failed');
+    await startSync(context, objects, healthy);
+    await expect(finishSync(context, objects, healthy)).rejects.toThrow('Job seed failed');
+  });
+
+  test('is refused without a TTL', async () => {
+    const { context, objects } = upgrade({});
+    await expect(startSync(context, objects, healthy)).rejects.toThrow('field is immutable');
   });
 });
