@@ -6,6 +6,7 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { secretEntries } from '../login/secret.ts';
+import { containersOf } from '../server/texts.ts';
 import { nameOf } from '../upgrade/rollout.ts';
 import { declarationsFor, originOf } from './declared-secrets.ts';
 import { secretUses } from './secret-uses.ts';
@@ -14,17 +15,13 @@ import { type Completed, standInFields } from './stand-ins.ts';
 export function hiddenChanges(plan: Plan, first: Completed, next: Completed): HiddenChanges {
   const readers = next.objects.flatMap((reader) => {
     const old = counterpart(first.objects, reader);
-    return old ? [[keysRead(first, old), keysRead(next, reader)] as const] : [];
+    if (!old) return [];
+    const oldContainers = containersOf(first.objects, old).map(({ name }) => name);
+    return { before: keysRead(first, old), after: keysRead(next, reader), oldContainers };
   });
   return {
-    undecided: [
-      ...new Set(readers.flatMap((keys) => unknownValues(...keys))),
-      ...changedClaims(first, next),
-    ],
-    assumed: [
-      ...new Set(readers.flatMap((keys) => assumedRotations(...keys))),
-      ...newNeeds(plan, first, next),
-    ],
+    undecided: [...new Set(readers.flatMap(unknownValues)), ...changedClaims(first, next)],
+    assumed: [...new Set(readers.flatMap(assumedRotations)), ...newNeeds(plan, first, next)],
   };
 }
 
@@ -41,10 +38,19 @@ interface ReadKey {
   readonly isMadeUp: boolean;
   /** Where production gets the value. */
   readonly origin: unknown;
+  /** Undefined for an operator's resource. */
+  readonly container: string | undefined;
+}
+
+/** A workload that both set-ups have. */
+interface Reader {
+  readonly before: readonly ReadKey[];
+  readonly after: readonly ReadKey[];
+  readonly oldContainers: readonly string[];
 }
 
 function keysRead(side: Completed, reader: KubeObject): readonly ReadKey[] {
-  return secretUses(side.objects, reader).flatMap(({ name, keys, isWhole }) => {
+  return secretUses(side.objects, reader).flatMap(({ name, keys, isWhole, container }) => {
     const entriesIn = (objects: readonly KubeObject[]): ReadonlyMap<string, string> => {
       const secret = objects.find((one) => nameOf(one) === `Secret ${name}`);
       return secret ? secretEntries(secret) : new Map();
@@ -56,7 +62,7 @@ function keysRead(side: Completed, reader: KubeObject): readonly ReadKey[] {
       .map(([key, value]) => {
         const isMadeUp = !given.some((entries) => entries.get(key) === value);
         const origin = (isMadeUp && originOf(sources, key)) || { name, key, isMadeUp };
-        return { called: `key ${key} of Secret ${name}`, value, isMadeUp, origin };
+        return { called: `key ${key} of Secret ${name}`, value, isMadeUp, origin, container };
       });
   });
 }
@@ -65,17 +71,28 @@ function withOrigin(keys: readonly ReadKey[], { origin }: ReadKey): ReadKey | un
   return keys.find((one) => isDeepStrictEqual(one.origin, origin));
 }
 
+/** How many variables and files of the key's container have its origin. */
+function timesRead(keys: readonly ReadKey[], { container, origin }: ReadKey): number {
+  return keys.filter((one) => one.container === container && isDeepStrictEqual(one.origin, origin))
+    .length;
+}
+
 const howToDecide =
   'to decide, give --manifests and --to-manifests a plain Secret with test values (with SOPS, in place of the encrypted one), and change a value only if production does';
 
 /** New ciphertext may hold a new password or the old one, so neither guess would prove anything. */
-function unknownValues(before: readonly ReadKey[], after: readonly ReadKey[]): readonly string[] {
-  // A workload that read no Secret may have had its password spelled out.
-  const onlyAdds = before.length > 0 && before.every((one) => withOrigin(after, one));
+function unknownValues({ before, after, oldContainers }: Reader): readonly string[] {
+  const dropped = before.filter((one) => timesRead(after, one) < timesRead(before, one));
   return after
     .filter(({ isMadeUp }) => isMadeUp)
     .flatMap((key) => {
-      const old = withOrigin(before, key);
+      const isOwn = ({ container }: ReadKey): boolean => container === key.container;
+      const own = oldContainers.some((name) => name === key.container)
+        ? before.filter(isOwn)
+        : before;
+      // A container that read no Secret may have had its password spelled out.
+      const onlyAdds = own.length > 0 && dropped.length === 0;
+      const old = withOrigin(dropped.some(isOwn) ? own : before, key);
       if (old ? old.value === key.value : onlyAdds) return [];
       const doubt = old
         ? `the servers' password changes, and the run cannot tell whether ${key.called} follows`
@@ -84,7 +101,7 @@ function unknownValues(before: readonly ReadKey[], after: readonly ReadKey[]): r
     });
 }
 
-function assumedRotations(before: readonly ReadKey[], after: readonly ReadKey[]): string[] {
+function assumedRotations({ before, after }: Reader): string[] {
   return after.flatMap(({ called, value, isMadeUp }) => {
     const old = before.find((one) => one.called === called);
     return !isMadeUp && old?.isMadeUp && old.value !== value

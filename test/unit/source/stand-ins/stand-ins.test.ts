@@ -357,6 +357,37 @@ describe('an upgrade', () => {
     }
   });
 
+  describe('that moves one of two readers of a Secret to another', () => {
+    const secrets = [sealed('a'), sealed('b', 'second')];
+    const variables = (...names: string[]) =>
+      names.flatMap((name, index) => reading(name, 'password', `N${index}_PASSWORD`).env);
+    const pod = (kv: string[], metrics?: string[]) => {
+      const containers = [
+        { name: 'kv', image: 'redis:8.0', env: variables(...kv) },
+        ...(metrics ? [{ name: 'metrics', image: 'metrics:1', env: variables(...metrics) }] : []),
+      ];
+      return [workload('kv', {}, { containers }), ...secrets];
+    };
+
+    test.each([
+      ['an exporter keeps the old one', pod(['login'], ['login']), pod(['second'], ['login'])],
+      ['a new exporter reads the old one', pod(['login']), pod(['second'], ['login'])],
+      ['an exporter had the new one', pod(['login'], ['second']), pod(['second'], ['second'])],
+      ['only an exporter had one', pod([], ['login']), pod(['second'], ['login'])],
+      ['another variable keeps the old one', pod(['login', 'login']), pod(['second', 'login'])],
+    ])('is undecided when %s', (_, from, to) => {
+      expect(upgraded(from, to).undecided).toEqual(saying('key password of Secret second changes'));
+    });
+
+    test.each([
+      ['a new container', pod(['login']), pod(['login'], ['second'])],
+      ['a new variable', pod(['login']), pod(['login', 'second'])],
+      ["the server's Secret for an exporter", pod(['login'], []), pod(['login'], ['login'])],
+    ])('differs from one that only adds %s', (_, from, to) => {
+      expect(upgraded(from, to)).toMatchObject(nothing);
+    });
+  });
+
   test('names a node label that only the new set-up needs', () => {
     const [free, tied] = [workload('kv', {}), workload('kv', {}, { nodeSelector: { pool: 'a' } })];
     expect(upgraded([free], [tied]).assumed).toEqual(saying('node label pool=a'));
