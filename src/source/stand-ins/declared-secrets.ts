@@ -13,6 +13,8 @@ export interface DeclaredSecret {
   readonly entries: ReadonlyMap<string, string | null>;
   /** Whether it may have more keys, which only the secret store knows. */
   readonly isOpen: boolean;
+  /** The source's SecretStores and ClusterSecretStores that it could refer to. */
+  readonly stores: readonly KubeObject[];
 }
 
 /** A generator may have read an encrypted file, and then the Secret has no `sops` of its own. */
@@ -25,9 +27,14 @@ export function isEncryptedSecret(object: KubeObject): boolean {
 }
 
 export function declaredSecrets(objects: readonly KubeObject[]): readonly DeclaredSecret[] {
+  const allStores = objects.filter(({ kind }) => /^(Cluster)?SecretStore$/.test(kind));
   return objects.flatMap((source) => {
     const found = declarationIn(source);
-    return found ? { source, called: `${source.kind} ${source.metadata.name}`, ...found } : [];
+    if (!found) return [];
+    const stores = allStores.filter(
+      (one) => one.kind !== 'SecretStore' || mayShareNamespace(one, source),
+    );
+    return { source, called: `${source.kind} ${source.metadata.name}`, stores, ...found };
   });
 }
 
@@ -35,21 +42,22 @@ export function declaredSecrets(objects: readonly KubeObject[]): readonly Declar
 export function declarationsFor(
   declared: readonly DeclaredSecret[],
   name: string,
-  { metadata: { namespace } }: KubeObject,
+  reader: KubeObject,
 ): readonly DeclaredSecret[] {
-  return declared.filter((one) => {
-    const own = one.source.metadata.namespace;
-    return one.name === name && (!own || !namespace || own === namespace);
-  });
+  return declared.filter((one) => one.name === name && mayShareNamespace(one.source, reader));
+}
+
+function mayShareNamespace({ metadata: a }: KubeObject, { metadata: b }: KubeObject): boolean {
+  return !a.namespace || !b.namespace || a.namespace === b.namespace;
 }
 
 /** All that the declarations say about a key's value; null when none of them has the key. */
 export function originOf(sources: readonly DeclaredSecret[], key: string): unknown[] | null {
   const having = sources.filter(({ entries, isOpen }) => isOpen || entries.has(key));
-  return having.length === 0 ? null : having.map(({ source }) => originIn(source, key));
+  return having.length === 0 ? null : having.map((one) => originIn(one, key));
 }
 
-function originIn(source: KubeObject, key: string): unknown {
+function originIn({ source, stores }: DeclaredSecret, key: string): unknown {
   if (source.kind === 'Secret') return asMap(source.stringData)[key] ?? asMap(source.data)[key];
   const spec = asMap(source.spec);
   const template = asMap(spec.template ?? asMap(spec.target).template);
@@ -65,12 +73,22 @@ function originIn(source: KubeObject, key: string): unknown {
   const fetched = asList(spec.data)
     .map(asMap)
     .find(({ secretKey, name }) => (secretKey ?? name) === key);
+  // The provider holds the store's address and path. An entry may name a store of its own.
+  const providersOf = (entry: unknown): readonly unknown[] => {
+    const { kind = 'SecretStore', name } = asMap(asMap(asMap(entry).sourceRef).storeRef ?? store);
+    return stores
+      .filter((one) => one.kind === kind && one.metadata.name === name)
+      .map((one) => asMap(one.spec).provider);
+  };
+  const entries = [...asList(spec.data), ...asList(spec.dataFrom)];
   return fetched && !isTemplated
-    ? [store, { ...fetched, secretKey: null, name: null }]
-    : [store, key, text, template.templateFrom, spec.data, spec.dataFrom];
+    ? [store, providersOf(fetched), { ...fetched, secretKey: null, name: null }]
+    : [store, entries.map(providersOf), key, text, template.templateFrom, spec.data, spec.dataFrom];
 }
 
-type Declaration = Omit<DeclaredSecret, 'source' | 'called'> & { readonly called?: string };
+type Declaration = Omit<DeclaredSecret, 'source' | 'called' | 'stores'> & {
+  readonly called?: string;
+};
 
 function declarationIn(object: KubeObject): Declaration | null {
   const { name } = object.metadata;

@@ -272,7 +272,7 @@ test("the Secret of an app whose sidecar Redis is does not count as Redis's", ()
 describe('an upgrade', () => {
   function upgraded(before: KubeObject[], after: KubeObject[]) {
     const sourceOf = (all: KubeObject[]) => {
-      const leftOut = all.filter(({ kind }) => /.Secret$/.test(kind));
+      const leftOut = all.filter(({ kind }) => /.Secret$|SecretStore$|^StorageClass$/.test(kind));
       return { objects: all.filter((one) => !leftOut.includes(one)), leftOut };
     };
     const first = withStandIns(planOf(), 'r1', sourceOf(before));
@@ -386,6 +386,33 @@ describe('an upgrade', () => {
     ])('differs from one that only adds %s', (_, from, to) => {
       expect(upgraded(from, to)).toMatchObject(nothing);
     });
+  });
+
+  test.each([
+    'SecretStore',
+    'ClusterSecretStore',
+  ])('is undecided when its %s changes provider', (kind) => {
+    const store = (name: string, path: string, rest = {}) =>
+      object('external-secrets.io/v1', kind, name, {
+        spec: { provider: { vault: { path } }, ...rest },
+      });
+    const storeRef = { name: 'vault', ...(kind !== 'SecretStore' && { kind }) };
+    const ofEntry = { sourceRef: { storeRef } };
+    for (const secret of [
+      stored('a', { secretStoreRef: storeRef }),
+      external('login', { data: [{ secretKey: 'password', ...ofEntry }] }),
+      external('login', { dataFrom: [ofEntry] }),
+    ]) {
+      const to = (...stores: KubeObject[]) =>
+        upgraded(
+          [server, secret, store('vault', 'a'), store('other', 'a')],
+          [server, secret, ...stores],
+        );
+      expect(to(store('vault', 'b')).undecided).toEqual(saying('Secret login changes'));
+      expect(to(store('vault', 'a', { refreshInterval: 60 }), store('other', 'b'))).toMatchObject(
+        nothing,
+      );
+    }
   });
 
   test('names a node label that only the new set-up needs', () => {
