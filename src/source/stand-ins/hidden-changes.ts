@@ -10,6 +10,7 @@ import { containersOf } from '../server/texts.ts';
 import { nameOf } from '../upgrade/rollout.ts';
 import { declarationsFor, originOf } from './declared-secrets.ts';
 import { secretUses } from './secret-uses.ts';
+import { counterpart } from './specs.ts';
 import { type Completed, standInFields } from './stand-ins.ts';
 
 export function hiddenChanges(plan: Plan, first: Completed, next: Completed): HiddenChanges {
@@ -20,13 +21,17 @@ export function hiddenChanges(plan: Plan, first: Completed, next: Completed): Hi
     return { before: keysRead(first, old), after: keysRead(next, reader), oldContainers };
   });
   return {
-    undecided: [...new Set(readers.flatMap(unknownValues)), ...changedClaims(first, next)],
-    assumed: [...new Set(readers.flatMap(assumedRotations)), ...newNeeds(plan, first, next)],
+    undecided: [
+      ...new Set(readers.flatMap(unknownValues)),
+      ...changedClaims(first, next),
+      ...next.withheld.flatMap(({ undecided }) => undecided),
+    ],
+    assumed: [
+      ...new Set(readers.flatMap(assumedRotations)),
+      ...newNeeds(plan, first, next),
+      ...next.withheld.flatMap(({ assumed }) => assumed),
+    ],
   };
-}
-
-function counterpart(objects: readonly KubeObject[], object: KubeObject): KubeObject | undefined {
-  return objects.find((one) => nameOf(one) === nameOf(object));
 }
 
 /** A key of a Secret that a workload reads. */

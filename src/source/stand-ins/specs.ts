@@ -3,6 +3,15 @@ import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { nameOf } from '../upgrade/rollout.ts';
+
+/** The same object in the other set-up of an upgrade. */
+export function counterpart(
+  objects: readonly KubeObject[],
+  object: KubeObject,
+): KubeObject | undefined {
+  return objects.find((one) => nameOf(one) === nameOf(object));
+}
 
 /** Whether pods or claims are made from it. An operator's resource may have their fields anywhere. */
 function hasSpecs(object: KubeObject): boolean {

@@ -1,5 +1,6 @@
 /** Stand-ins for what production supplies and the source lacks. Touches nothing. */
 
+import type { HiddenChanges } from '../../model/event/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
@@ -11,7 +12,7 @@ import { type DeclaredSecret, declaredSecrets, isEncryptedSecret } from './decla
 import { nodeLabelsFor, withLabelAliases } from './node-labels.ts';
 import { givenPassword, randomPassword, type StandInPassword } from './password.ts';
 import { type SecretStandIn, secretStandIns } from './secrets.ts';
-import { withStorageStandIns } from './storage.ts';
+import { withoutGrowth, withStorageStandIns } from './storage.ts';
 
 /** A source's objects with the stand-ins among them. */
 export interface Completed {
@@ -22,6 +23,8 @@ export interface Completed {
   readonly declared: readonly DeclaredSecret[];
   readonly secrets: readonly SecretStandIn[];
   readonly classes: readonly StandIn[];
+  /** For the set-up to upgrade to: its changes that the run's nodes and volumes cannot follow. */
+  readonly withheld: readonly HiddenChanges[];
   password(): StandInPassword;
 }
 
@@ -52,7 +55,8 @@ export function withStandIns(
     ...ofSteps,
     ...(first?.objects ?? []),
   ]);
-  const { objects } = storage;
+  const sized = withoutGrowth(first?.objects ?? [], storage.objects, source.leftOut ?? []);
+  const { objects } = sized;
   const { redis, sentinels } = serverWorkloads(objects, setup.selector, [], setup);
   const password = (): StandInPassword =>
     givenPassword(setup, [...ofSteps, ...objects], redis) ??
@@ -90,6 +94,7 @@ export function withStandIns(
     declared: declaredSecrets(leftOut),
     secrets: [...secrets, ...filled],
     classes: storage.standIns,
+    withheld: [sized],
     password,
   };
 }

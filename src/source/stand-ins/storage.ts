@@ -2,11 +2,15 @@
  * Stand-ins for StorageClasses. The claims keep their class's name, so that an upgrade that changes
  * it is still refused.
  */
+import { withSourceOf } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import { quantityOf } from '../../kube/validation/quantity.ts';
+import type { HiddenChanges } from '../../model/event/fault.ts';
+import { asList, asMap, changeAt, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { StandIn } from '../../model/report.ts';
-import { mapsIn, withMaps } from './specs.ts';
+import { nameOf } from '../upgrade/rollout.ts';
+import { counterpart, mapsIn, withMaps } from './specs.ts';
 
 /** The name of kind's default class. */
 const defaultClass = 'standard';
@@ -60,6 +64,44 @@ export function withStorageStandIns(
     .map((object) => (isCustomResource(object) ? object : withMaps(object, annotated)))
     .map((object) => withMaps(object, onOneNode));
   return { objects: adapted, standIns };
+}
+
+const sizePath = ['spec', 'resources', 'requests', 'storage'];
+
+/**
+ * Keeps the old size of each claim that an upgrade grows. Neither the default class nor its copies
+ * can expand a volume, so the API server would refuse what production may accept.
+ */
+export function withoutGrowth(
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+  leftOut: readonly KubeObject[],
+): HiddenChanges & { readonly objects: readonly KubeObject[] } {
+  const undecided: string[] = [];
+  const assumed: string[] = [];
+  const objects = after.map((claim) => {
+    const old = claim.kind === 'PersistentVolumeClaim' && counterpart(before, claim);
+    if (!old) return claim;
+    const [from, to] = [valueAt(old, sizePath), valueAt(claim, sizePath)];
+    const spec = asMap(claim.spec);
+    const name = classOf(asMap(claim.metadata)) ?? classOf(spec);
+    const classIn = (all: readonly KubeObject[]) =>
+      all.find(({ kind, metadata }) => kind === 'StorageClass' && metadata.name === name);
+    const hasOwnStorage = spec.storageClassName === '' || classIn([...before, ...after]);
+    if (hasOwnStorage || (quantityOf(to) ?? 0n) <= (quantityOf(from) ?? 0n)) return claim;
+    const grows = `${nameOf(claim)} grows from ${from} to ${to}, which the run does not apply`;
+    const declared = classIn(leftOut);
+    if (declared && declared.allowVolumeExpansion !== true) {
+      undecided.push(
+        `${grows}; StorageClass ${name} lacks allowVolumeExpansion: true, without which Kubernetes refuses that`,
+      );
+    } else {
+      const itsClass = name === null ? 'default StorageClass' : `StorageClass ${name}`;
+      assumed.push(`${grows}; check that production's ${itsClass} has allowVolumeExpansion: true`);
+    }
+    return withSourceOf(changeAt(claim, sizePath, () => from) as KubeObject, claim);
+  });
+  return { objects, undecided, assumed };
 }
 
 /** Copies of the cluster's default class under other names. */

@@ -415,6 +415,35 @@ describe('an upgrade', () => {
     }
   });
 
+  describe('that resizes a claim', () => {
+    const claim = (storage: string, storageClassName?: string) =>
+      object('v1', 'PersistentVolumeClaim', 'data', {
+        spec: { storageClassName, resources: { requests: { storage } } },
+      });
+    const gp3 = (rest: object) => object('storage.k8s.io/v1', 'StorageClass', 'gp3', rest);
+
+    test.each(['gp3', 'standard', undefined])('of class %s keeps its size and says so', (name) => {
+      const { next, ...hidden } = upgraded([claim('1Gi', name)], [claim('2Gi', name)]);
+      expect(next.objects).toEqual([claim('1Gi', name)]);
+      expect(hidden).toMatchObject({ undecided: [], assumed: saying('allowVolumeExpansion') });
+    });
+
+    test.each([
+      ['shrinks', claim('2Gi', 'gp3'), claim('1500Mi', 'gp3')],
+      ['keeps its size', claim('1Gi', 'gp3'), claim('1024Mi', 'gp3')],
+      ['has no class', claim('1Gi', ''), claim('2Gi', '')],
+    ])('leaves one that %s to the API server', (_, from, to) => {
+      expect(upgraded([from], [to])).toMatchObject({ ...nothing, next: { objects: [to] } });
+    });
+
+    test("is undecided if the source's class does not allow expansion", () => {
+      const grown = (rest: object) =>
+        upgraded([claim('1Gi', 'gp3')], [claim('2Gi', 'gp3'), gp3(rest)]);
+      expect(grown({}).undecided).toEqual(saying('StorageClass gp3 lacks allowVolumeExpansion'));
+      expect(grown({ allowVolumeExpansion: true }).undecided).toEqual([]);
+    });
+  });
+
   test('names a node label that only the new set-up needs', () => {
     const [free, tied] = [workload('kv', {}), workload('kv', {}, { nodeSelector: { pool: 'a' } })];
     expect(upgraded([free], [tied]).assumed).toEqual(saying('node label pool=a'));
