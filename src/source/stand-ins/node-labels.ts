@@ -208,6 +208,37 @@ export function nodeLabelsFor(
   return { nodeLabels, standIns: describe(nodeLabels, nodes) };
 }
 
+/** Whether the stand-in labels of a worker allow the workload's pods. */
+export function allows(labels: Labels, workload: KubeObject): boolean {
+  return demandsOf(workload, new Set()).every(({ choices }) =>
+    choices.some((choice) => choice.every((one) => holds(one, labels))),
+  );
+}
+
+/** The alternatives that stand-in labels can meet; none if the workload requires nothing. */
+export function requiredLabels(workload: KubeObject): Demand['choices'] {
+  const choices = demandsOf(workload, new Set()).flatMap((demand) => demand.choices);
+  return choices.some((choice) => choice.length === 0) ? [] : choices;
+}
+
+/** The workload without what it requires of stand-in labels. */
+export function withoutRequiredLabels(workload: KubeObject): KubeObject {
+  // A term without an expression would match no node.
+  const anyNode = { key: hostnameLabel, operator: 'Exists' };
+  const ownOf = (list: unknown) =>
+    asList(list).filter((one) => ownLabels.has(String(asMap(one).key)));
+  return withMaps(workload, (spec) => {
+    if (termsOf(spec).length + selectorOf(spec).length === 0) return spec;
+    const selector = Object.entries(asMap(spec.nodeSelector)).filter(([key]) => ownLabels.has(key));
+    const changed = changeAt(spec, termsPath, (terms) =>
+      asList(terms).map((term) =>
+        changeAt(asMap(term), ['matchExpressions'], (list) => [...ownOf(list), anyNode]),
+      ),
+    );
+    return { ...changed, nodeSelector: Object.fromEntries(selector) };
+  });
+}
+
 function describe(nodeLabels: readonly Labels[], nodes: number): readonly StandIn[] {
   const all = nodeLabels.flatMap((labels) => Object.entries(labels));
   return [...Map.groupBy(all, ([key, value]) => `${key}=${value}`)].map(([name, { length }]) => {

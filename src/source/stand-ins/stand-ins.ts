@@ -10,6 +10,7 @@ import type { Setup } from '../setup.ts';
 import { blankPasswordStandIns } from './blank-passwords.ts';
 import { type DeclaredSecret, declaredSecrets, isEncryptedSecret } from './declared-secrets.ts';
 import { nodeLabelsFor, withLabelAliases } from './node-labels.ts';
+import { withoutMoves } from './node-moves.ts';
 import { givenPassword, randomPassword, type StandInPassword } from './password.ts';
 import { type SecretStandIn, secretStandIns } from './secrets.ts';
 import { withoutGrowth, withStorageStandIns } from './storage.ts';
@@ -56,7 +57,8 @@ export function withStandIns(
     ...(first?.objects ?? []),
   ]);
   const sized = withoutGrowth(first?.objects ?? [], storage.objects, source.leftOut ?? []);
-  const { objects } = sized;
+  const placed = withoutMoves(first?.objects ?? [], sized.objects, plan.provider);
+  const { objects } = placed;
   const { redis, sentinels } = serverWorkloads(objects, setup.selector, [], setup);
   const password = (): StandInPassword =>
     givenPassword(setup, [...ofSteps, ...objects], redis) ??
@@ -94,7 +96,7 @@ export function withStandIns(
     declared: declaredSecrets(leftOut),
     secrets: [...secrets, ...filled],
     classes: storage.standIns,
-    withheld: [sized],
+    withheld: [sized, placed],
     password,
   };
 }

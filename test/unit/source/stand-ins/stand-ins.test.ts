@@ -270,15 +270,21 @@ test("the Secret of an app whose sidecar Redis is does not count as Redis's", ()
 });
 
 describe('an upgrade', () => {
-  function upgraded(before: KubeObject[], after: KubeObject[]) {
+  function upgraded(before: KubeObject[], after: KubeObject[], nodes = 1) {
+    const plan = { ...planOf(), provider: { ...planOf().provider, nodes } };
     const sourceOf = (all: KubeObject[]) => {
       const leftOut = all.filter(({ kind }) => /.Secret$|SecretStore$|^StorageClass$/.test(kind));
       return { objects: all.filter((one) => !leftOut.includes(one)), leftOut };
     };
-    const first = withStandIns(planOf(), 'r1', sourceOf(before));
-    const next = withStandIns(planOf(), 'r1', sourceOf(after), { first });
+    const first = withStandIns(plan, 'r1', sourceOf(before));
+    const next = withStandIns(plan, 'r1', sourceOf(after), { first });
     if (!first || !next) throw new Error('the plan has no stand-ins');
-    return { first, next, ...hiddenChanges(planOf(), first, next) };
+    return {
+      first,
+      next,
+      ...standInFields(plan, [first, next]),
+      ...hiddenChanges(plan, first, next),
+    };
   }
   const sealed = (password: string, name = 'login', other = 'x') =>
     object('bitnami.com/v1alpha1', 'SealedSecret', name, {
@@ -441,6 +447,59 @@ describe('an upgrade', () => {
         upgraded([claim('1Gi', 'gp3')], [claim('2Gi', 'gp3'), gp3(rest)]);
       expect(grown({}).undecided).toEqual(saying('StorageClass gp3 lacks allowVolumeExpansion'));
       expect(grown({ allowVolumeExpansion: true }).undecided).toEqual([]);
+    });
+  });
+
+  describe('to other nodes', () => {
+    const claiming = (pod: object) =>
+      workload('kv', {}, pod, { volumeClaimTemplates: [{ spec: {} }] });
+    const on = (nodeSelector: object) => claiming({ nodeSelector });
+    const among = (...values: string[]) => {
+      const nodeSelectorTerms = [{ matchExpressions: [{ key: 'pool', operator: 'In', values }] }];
+      const nodeAffinity = {
+        requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms },
+      };
+      return claiming({ affinity: { nodeAffinity } });
+    };
+    const app = (pool: string) => workload('shop', {}, { nodeSelector: { pool } });
+    const zone = 'topology.kubernetes.io/zone';
+    const templateOf = (one?: KubeObject) => (one?.spec as { template: { spec: object } }).template;
+
+    test.each([
+      ['pool', [on({ pool: 'old' })], [on({ pool: 'new' })], 3],
+      ['pool on one node', [on({ pool: 'old' })], [on({ pool: 'new' })], 1],
+      ['pool by affinity', [among('old')], [among('new')], 3],
+      ['pool with an app', [on({ pool: 'old' }), app('old')], [on({ pool: 'new' }), app('new')], 3],
+      ['zone', [on({ [zone]: 'eu-1a' })], [on({ [zone]: 'eu-1b' })], 3],
+      ['pool from any node', [on({}), app('old')], [on({ pool: 'new' }), app('old')], 3],
+    ])('leaves a pod with its volume, and is undecided: %s', (_, from, to, nodes) => {
+      const { first, next, undecided } = upgraded(from, to, nodes);
+      expect(undecided).toEqual(saying('StatefulSet kv moves to other nodes'));
+      expect(JSON.stringify(next.objects.map((one) => templateOf(one).spec))).not.toMatch(
+        /new|eu-1b/,
+      );
+      expect(templateOf(next.objects[0])).not.toEqual(templateOf(first.objects[0]));
+    });
+
+    test.each([
+      ['without a volume', [app('old')], [app('new')]],
+      ['beside a volume that stays', [among('old'), app('old')], [among('old'), app('new')]],
+      ['that allows more nodes', [among('old')], [among('old', 'new')]],
+      ['that no node can meet', [among('old')], [among()]],
+      ['to another operating system', [on({})], [on({ 'kubernetes.io/os': 'windows' })]],
+      [
+        "away from the source's own volume",
+        [among('old'), object('v1', 'PersistentVolume', 'disk')],
+        [among('new')],
+      ],
+    ])('applies a change %s', (_, from, to) => {
+      expect(upgraded(from, to, 3)).toMatchObject({ undecided: [], next: { objects: to } });
+    });
+
+    test('says that no volume moved where the same workers meet both set-ups', () => {
+      const { undecided, assumed } = upgraded([on({})], [on({ pool: 'new' })], 3);
+      expect(undecided).toEqual([]);
+      expect(assumed).toContainEqual(expect.stringContaining('its volumes did not have to move'));
     });
   });
 
