@@ -14,6 +14,7 @@ import { counterpart, mapsIn, withMaps } from './specs.ts';
 
 /** The name of kind's default class. */
 const defaultClass = 'standard';
+const defaultAnnotation = 'storageclass.kubernetes.io/is-default-class';
 const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 /** Holds the original modes of a claim's template, so that a change to them is still refused. */
 const modesAnnotation = 'redis-k8s-chaos/original-access-modes';
@@ -86,14 +87,24 @@ export function withoutGrowth(
     const spec = asMap(claim.spec);
     const name = classOf(asMap(claim.metadata)) ?? classOf(spec);
     const classIn = (all: readonly KubeObject[]) =>
-      all.find(({ kind, metadata }) => kind === 'StorageClass' && metadata.name === name);
-    const hasOwnStorage = spec.storageClassName === '' || classIn([...before, ...after]);
+      all.find(
+        ({ kind, metadata }) =>
+          kind === 'StorageClass' &&
+          (name === null
+            ? String(asMap(metadata.annotations)[defaultAnnotation]) === 'true'
+            : metadata.name === name),
+      );
+    // Production cannot expand a volume that no class provisioned either.
+    const isStatic =
+      spec.storageClassName === '' ||
+      before.some((one) => one.kind === 'PersistentVolume' && classOf(asMap(one.spec)) === name);
+    const hasOwnStorage = isStatic || classIn([...before, ...after]);
     if (hasOwnStorage || (quantityOf(to) ?? 0n) <= (quantityOf(from) ?? 0n)) return claim;
     const grows = `${nameOf(claim)} grows from ${from} to ${to}, which the run does not apply`;
     const declared = classIn(leftOut);
     if (declared && declared.allowVolumeExpansion !== true) {
       undecided.push(
-        `${grows}; StorageClass ${name} lacks allowVolumeExpansion: true, without which Kubernetes refuses that`,
+        `${grows}; ${nameOf(declared)} lacks allowVolumeExpansion: true, without which Kubernetes refuses that`,
       );
     } else {
       const itsClass = name === null ? 'default StorageClass' : `StorageClass ${name}`;

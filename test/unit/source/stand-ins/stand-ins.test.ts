@@ -442,6 +442,22 @@ describe('an upgrade', () => {
       expect(upgraded([from], [to])).toMatchObject({ ...nothing, next: { objects: [to] } });
     });
 
+    test("leaves one that is bound to the source's own volume to the API server", () => {
+      const volume = object('v1', 'PersistentVolume', 'disk', {
+        spec: { storageClassName: 'nfs' },
+      });
+      const to = [claim('2Gi', 'nfs'), volume];
+      expect(upgraded([claim('1Gi', 'nfs'), volume], to).next.objects).toEqual(to);
+    });
+
+    test("is undecided if the source's default class does not allow expansion", () => {
+      const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
+      const usual = gp3({ metadata: { name: 'gp3', annotations } });
+      expect(upgraded([claim('1Gi')], [claim('2Gi'), usual]).undecided).toEqual(
+        saying('gp3 lacks'),
+      );
+    });
+
     test("is undecided if the source's class does not allow expansion", () => {
       const grown = (rest: object) =>
         upgraded([claim('1Gi', 'gp3')], [claim('2Gi', 'gp3'), gp3(rest)]);
