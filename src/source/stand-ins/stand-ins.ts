@@ -1,5 +1,6 @@
 /** Stand-ins for what production supplies and the source lacks. Touches nothing. */
 
+import type { HiddenChanges } from '../../model/event/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
@@ -9,9 +10,10 @@ import type { Setup } from '../setup.ts';
 import { blankPasswordStandIns } from './blank-passwords.ts';
 import { type DeclaredSecret, declaredSecrets, isEncryptedSecret } from './declared-secrets.ts';
 import { nodeLabelsFor, withLabelAliases } from './node-labels.ts';
+import { withoutMoves } from './node-moves.ts';
 import { givenPassword, randomPassword, type StandInPassword } from './password.ts';
 import { type SecretStandIn, secretStandIns } from './secrets.ts';
-import { withStorageStandIns } from './storage.ts';
+import { withoutGrowth, withStorageStandIns } from './storage.ts';
 
 /** A source's objects with the stand-ins among them. */
 export interface Completed {
@@ -22,6 +24,8 @@ export interface Completed {
   readonly declared: readonly DeclaredSecret[];
   readonly secrets: readonly SecretStandIn[];
   readonly classes: readonly StandIn[];
+  /** For the set-up to upgrade to: its changes that the run's nodes and volumes cannot follow. */
+  readonly withheld: readonly HiddenChanges[];
   password(): StandInPassword;
 }
 
@@ -52,7 +56,9 @@ export function withStandIns(
     ...ofSteps,
     ...(first?.objects ?? []),
   ]);
-  const { objects } = storage;
+  const sized = withoutGrowth(first?.objects ?? [], storage.objects, source.leftOut ?? []);
+  const placed = withoutMoves(first?.objects ?? [], sized.objects, plan.provider);
+  const { objects } = placed;
   const { redis, sentinels } = serverWorkloads(objects, setup.selector, [], setup);
   const password = (): StandInPassword =>
     givenPassword(setup, [...ofSteps, ...objects], redis) ??
@@ -90,6 +96,7 @@ export function withStandIns(
     declared: declaredSecrets(leftOut),
     secrets: [...secrets, ...filled],
     classes: storage.standIns,
+    withheld: [sized, placed],
     password,
   };
 }

@@ -270,15 +270,21 @@ test("the Secret of an app whose sidecar Redis is does not count as Redis's", ()
 });
 
 describe('an upgrade', () => {
-  function upgraded(before: KubeObject[], after: KubeObject[]) {
+  function upgraded(before: KubeObject[], after: KubeObject[], nodes = 1) {
+    const plan = { ...planOf(), provider: { ...planOf().provider, nodes } };
     const sourceOf = (all: KubeObject[]) => {
-      const leftOut = all.filter(({ kind }) => /.Secret$/.test(kind));
+      const leftOut = all.filter(({ kind }) => /.Secret$|SecretStore$|^StorageClass$/.test(kind));
       return { objects: all.filter((one) => !leftOut.includes(one)), leftOut };
     };
-    const first = withStandIns(planOf(), 'r1', sourceOf(before));
-    const next = withStandIns(planOf(), 'r1', sourceOf(after), { first });
+    const first = withStandIns(plan, 'r1', sourceOf(before));
+    const next = withStandIns(plan, 'r1', sourceOf(after), { first });
     if (!first || !next) throw new Error('the plan has no stand-ins');
-    return { first, next, ...hiddenChanges(planOf(), first, next) };
+    return {
+      first,
+      next,
+      ...standInFields(plan, [first, next]),
+      ...hiddenChanges(plan, first, next),
+    };
   }
   const sealed = (password: string, name = 'login', other = 'x') =>
     object('bitnami.com/v1alpha1', 'SealedSecret', name, {
@@ -355,6 +361,162 @@ describe('an upgrade', () => {
         expect(undecided).toEqual(from === to ? [] : saying(`from ${from} to ${to}`));
       }
     }
+  });
+
+  describe('that moves one of two readers of a Secret to another', () => {
+    const secrets = [sealed('a'), sealed('b', 'second')];
+    const variables = (...names: string[]) =>
+      names.flatMap((name, index) => reading(name, 'password', `N${index}_PASSWORD`).env);
+    const pod = (kv: string[], metrics?: string[]) => {
+      const containers = [
+        { name: 'kv', image: 'redis:8.0', env: variables(...kv) },
+        ...(metrics ? [{ name: 'metrics', image: 'metrics:1', env: variables(...metrics) }] : []),
+      ];
+      return [workload('kv', {}, { containers }), ...secrets];
+    };
+
+    test.each([
+      ['an exporter keeps the old one', pod(['login'], ['login']), pod(['second'], ['login'])],
+      ['a new exporter reads the old one', pod(['login']), pod(['second'], ['login'])],
+      ['an exporter had the new one', pod(['login'], ['second']), pod(['second'], ['second'])],
+      ['only an exporter had one', pod([], ['login']), pod(['second'], ['login'])],
+      ['another variable keeps the old one', pod(['login', 'login']), pod(['second', 'login'])],
+    ])('is undecided when %s', (_, from, to) => {
+      expect(upgraded(from, to).undecided).toEqual(saying('key password of Secret second changes'));
+    });
+
+    test.each([
+      ['a new container', pod(['login']), pod(['login'], ['second'])],
+      ['a new variable', pod(['login']), pod(['login', 'second'])],
+      ["the server's Secret for an exporter", pod(['login'], []), pod(['login'], ['login'])],
+    ])('differs from one that only adds %s', (_, from, to) => {
+      expect(upgraded(from, to)).toMatchObject(nothing);
+    });
+  });
+
+  test.each([
+    'SecretStore',
+    'ClusterSecretStore',
+  ])('is undecided when its %s changes provider', (kind) => {
+    const store = (name: string, path: string, rest = {}) =>
+      object('external-secrets.io/v1', kind, name, {
+        spec: { provider: { vault: { path } }, ...rest },
+      });
+    const storeRef = { name: 'vault', ...(kind !== 'SecretStore' && { kind }) };
+    const ofEntry = { sourceRef: { storeRef } };
+    for (const secret of [
+      stored('a', { secretStoreRef: storeRef }),
+      external('login', { data: [{ secretKey: 'password', ...ofEntry }] }),
+      external('login', { dataFrom: [ofEntry] }),
+    ]) {
+      const to = (...stores: KubeObject[]) =>
+        upgraded(
+          [server, secret, store('vault', 'a'), store('other', 'a')],
+          [server, secret, ...stores],
+        );
+      expect(to(store('vault', 'b')).undecided).toEqual(saying('Secret login changes'));
+      expect(to(store('vault', 'a', { refreshInterval: 60 }), store('other', 'b'))).toMatchObject(
+        nothing,
+      );
+    }
+  });
+
+  describe('that resizes a claim', () => {
+    const claim = (storage: string, storageClassName?: string) =>
+      object('v1', 'PersistentVolumeClaim', 'data', {
+        spec: { storageClassName, resources: { requests: { storage } } },
+      });
+    const gp3 = (rest: object) => object('storage.k8s.io/v1', 'StorageClass', 'gp3', rest);
+
+    test.each(['gp3', 'standard', undefined])('of class %s keeps its size and says so', (name) => {
+      const { next, ...hidden } = upgraded([claim('1Gi', name)], [claim('2Gi', name)]);
+      expect(next.objects).toEqual([claim('1Gi', name)]);
+      expect(hidden).toMatchObject({ undecided: [], assumed: saying('allowVolumeExpansion') });
+    });
+
+    test.each([
+      ['shrinks', claim('2Gi', 'gp3'), claim('1500Mi', 'gp3')],
+      ['keeps its size', claim('1Gi', 'gp3'), claim('1024Mi', 'gp3')],
+      ['has no class', claim('1Gi', ''), claim('2Gi', '')],
+    ])('leaves one that %s to the API server', (_, from, to) => {
+      expect(upgraded([from], [to])).toMatchObject({ ...nothing, next: { objects: [to] } });
+    });
+
+    test("leaves one that is bound to the source's own volume to the API server", () => {
+      const volume = object('v1', 'PersistentVolume', 'disk', {
+        spec: { storageClassName: 'nfs' },
+      });
+      const to = [claim('2Gi', 'nfs'), volume];
+      expect(upgraded([claim('1Gi', 'nfs'), volume], to).next.objects).toEqual(to);
+    });
+
+    test("is undecided if the source's default class does not allow expansion", () => {
+      const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
+      const usual = gp3({ metadata: { name: 'gp3', annotations } });
+      expect(upgraded([claim('1Gi')], [claim('2Gi'), usual]).undecided).toEqual(
+        saying('gp3 lacks'),
+      );
+    });
+
+    test("is undecided if the source's class does not allow expansion", () => {
+      const grown = (rest: object) =>
+        upgraded([claim('1Gi', 'gp3')], [claim('2Gi', 'gp3'), gp3(rest)]);
+      expect(grown({}).undecided).toEqual(saying('StorageClass gp3 lacks allowVolumeExpansion'));
+      expect(grown({ allowVolumeExpansion: true }).undecided).toEqual([]);
+    });
+  });
+
+  describe('to other nodes', () => {
+    const claiming = (pod: object) =>
+      workload('kv', {}, pod, { volumeClaimTemplates: [{ spec: {} }] });
+    const on = (nodeSelector: object) => claiming({ nodeSelector });
+    const among = (...values: string[]) => {
+      const nodeSelectorTerms = [{ matchExpressions: [{ key: 'pool', operator: 'In', values }] }];
+      const nodeAffinity = {
+        requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms },
+      };
+      return claiming({ affinity: { nodeAffinity } });
+    };
+    const app = (pool: string) => workload('shop', {}, { nodeSelector: { pool } });
+    const zone = 'topology.kubernetes.io/zone';
+    const templateOf = (one?: KubeObject) => (one?.spec as { template: { spec: object } }).template;
+
+    test.each([
+      ['pool', [on({ pool: 'old' })], [on({ pool: 'new' })], 3],
+      ['pool on one node', [on({ pool: 'old' })], [on({ pool: 'new' })], 1],
+      ['pool by affinity', [among('old')], [among('new')], 3],
+      ['pool with an app', [on({ pool: 'old' }), app('old')], [on({ pool: 'new' }), app('new')], 3],
+      ['zone', [on({ [zone]: 'eu-1a' })], [on({ [zone]: 'eu-1b' })], 3],
+      ['pool from any node', [on({}), app('old')], [on({ pool: 'new' }), app('old')], 3],
+    ])('leaves a pod with its volume, and is undecided: %s', (_, from, to, nodes) => {
+      const { first, next, undecided } = upgraded(from, to, nodes);
+      expect(undecided).toEqual(saying('StatefulSet kv moves to other nodes'));
+      expect(JSON.stringify(next.objects.map((one) => templateOf(one).spec))).not.toMatch(
+        /new|eu-1b/,
+      );
+      expect(templateOf(next.objects[0])).not.toEqual(templateOf(first.objects[0]));
+    });
+
+    test.each([
+      ['without a volume', [app('old')], [app('new')]],
+      ['beside a volume that stays', [among('old'), app('old')], [among('old'), app('new')]],
+      ['that allows more nodes', [among('old')], [among('old', 'new')]],
+      ['that no node can meet', [among('old')], [among()]],
+      ['to another operating system', [on({})], [on({ 'kubernetes.io/os': 'windows' })]],
+      [
+        "away from the source's own volume",
+        [among('old'), object('v1', 'PersistentVolume', 'disk')],
+        [among('new')],
+      ],
+    ])('applies a change %s', (_, from, to) => {
+      expect(upgraded(from, to, 3)).toMatchObject({ undecided: [], next: { objects: to } });
+    });
+
+    test('says that no volume moved where the same workers meet both set-ups', () => {
+      const { undecided, assumed } = upgraded([on({})], [on({ pool: 'new' })], 3);
+      expect(undecided).toEqual([]);
+      expect(assumed).toContainEqual(expect.stringContaining('its volumes did not have to move'));
+    });
   });
 
   test('names a node label that only the new set-up needs', () => {
