@@ -24,16 +24,15 @@ export class SentinelCounter implements Counter {
   #link: NodeLink | null = null;
   #finding: Promise<void> | null = null;
   #foundUs = Number.NEGATIVE_INFINITY;
-  #closed = false;
+  readonly #closing = new AbortController();
 
   constructor(finder: Pick<MasterFinder, 'find'>, options: LinkOptions) {
     this.#finder = finder;
     this.#options = options;
-    void this.#find();
+    this.#refresh().catch(() => {}); // only closing ends it
   }
 
   async increment(increment: Increment): Promise<CounterResult> {
-    if (this.#ageMs() > refreshMs) void this.#find();
     let node: NodeConnection;
     try {
       node = await this.#acquire();
@@ -50,9 +49,17 @@ export class SentinelCounter implements Counter {
   }
 
   close(): void {
-    this.#closed = true;
+    this.#closing.abort();
     this.#link?.close();
     this.#link = null;
+  }
+
+  /** Also without requests, or an idle pod would send its next ones to a master that was replaced. */
+  async #refresh(): Promise<void> {
+    for (;;) {
+      await this.#find();
+      await this.#options.clock.sleep(refreshMs, this.#closing.signal);
+    }
   }
 
   async #acquire(): Promise<NodeConnection> {
@@ -78,7 +85,8 @@ export class SentinelCounter implements Counter {
 
   async #follow(): Promise<void> {
     const found = await this.#finder.find();
-    if (found === null || this.#closed || sameAddress(found, this.#link?.address)) return;
+    if (found === null || this.#closing.signal.aborted || sameAddress(found, this.#link?.address))
+      return;
     // Requests that are under way there keep their own deadlines.
     this.#link?.close();
     this.#link = new NodeLink(found, this.#options);
