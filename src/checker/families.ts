@@ -3,6 +3,7 @@ import type { Finding } from '../model/verdict/finding.ts';
 import { judgeLines } from './applications/event-lines/judge-lines.ts';
 import { withFirstStepDowntime } from './applications/first-step-downtime.ts';
 import { judgeApplications } from './applications/judge-applications.ts';
+import { withRestartNote } from './applications/powered-off.ts';
 import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
 import { type JudgedClient, judgeClient } from './clients/judge-client.ts';
 import { withAllowedLoss } from './data/allowed-loss.ts';
@@ -57,7 +58,11 @@ const families: Readonly<Record<string, CheckFamily>> = {
     wasReached: always,
     check: ({ run, perFault }) =>
       perFault.flatMap(({ fault, recovery, findings }) =>
-        findings.map((one) => withFirstStepDowntime(run, fault, recovery.parts, one)),
+        findings.map((one) =>
+          one.id === 'app-consumers-resume'
+            ? withRestartNote(run, one)
+            : withFirstStepDowntime(run, fault, recovery.parts, one),
+        ),
       ),
   },
   assertOnly: {

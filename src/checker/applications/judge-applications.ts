@@ -7,6 +7,7 @@ import { finalPageStates } from '../availability/outage/final-page.ts';
 import type { RunIndex } from '../run-index.ts';
 import { finalWorkerStates } from './event-lines/final-states.ts';
 import { withFailedWatchers } from './failed-watchers.ts';
+import { withRestartNote } from './powered-off.ts';
 import { finalProbeStates } from './probes/final-states.ts';
 import { probeFindings } from './probes/probe-recovers.ts';
 import { finalWorkloadStates } from './workloads/final-states.ts';
@@ -31,7 +32,8 @@ export function judgeApplications(
     probeFindings,
   ];
   const findings = checks.flatMap((check) => check(evidence));
-  return withFailedWatchers(evidence.run, [...findings, ...ofLines]);
+  const noted = [...findings, ...ofLines].map((one) => withRestartNote(evidence.run, one));
+  return withFailedWatchers(evidence.run, noted);
 }
 
 /**

@@ -66,12 +66,7 @@ export function appConsumersFinding(
     return unseen.length === 0 ? null : finding('inconclusive', unseenText, []);
   }
   const targets = concurrentFaults(run, fault).flatMap((one) => one.targets);
-  // After a full disk they are also polled before the run's restart, which may revive them.
-  const waits = events.filter(({ stage }) => stage === 'after');
-  const after =
-    waits.find(({ samples }) =>
-      consumers.some((one) => stateAfter(one, samples, targets).state === 'absent'),
-    ) ?? waits.at(-1);
+  const after = events.findLast(({ stage }) => stage === 'after');
   if (after?.timeoutMs === undefined) {
     const text = 'the consumers were not polled after the fault';
     return { ...finding('inconclusive', text, [], consumers), doubt: 'unobserved' };
@@ -80,14 +75,15 @@ export function appConsumersFinding(
   const scaled = scaledDownClients(run.events, fault.id);
   const held = events.find(({ stage }) => stage === 'held');
   const victims = fault.targets.map(({ pod }) => pod).join(', ');
-  const firstStep = events.find(({ stage }) => stage === 'first-step');
+  const unrestarted = events.find(({ stage }) => stage === 'before-restart');
   const states = consumers.map((one) => {
     const last = stateAfter(afterScaling(one, scaled), samples, targets);
-    const first = firstStep && stateAtEnd(afterScaling(one, scaled), firstStep.samples, targets);
-    // The second step restarts a client that production would have left as it is.
+    const first =
+      unrestarted && stateAtEnd(afterScaling(one, scaled), unrestarted.samples, targets);
+    // The run's restart revives a client that would have stayed stuck in production.
     if (last.state !== 'absent' && first?.state === 'absent') {
-      const text = `after the upgrade's first step, ${first.text}`;
-      return { ...one, ...first, text, stage: 'first-step' };
+      const text = `before the run's own restart, ${first.text}`;
+      return { ...one, ...first, text, stage: 'before-restart' };
     }
     const early = held && stateWhileHeld(one, held.samples, fault.targets);
     // The release wakes a client that a lost machine would have left waiting.
@@ -117,7 +113,7 @@ export function appConsumersFinding(
     return {
       ...finding('fail', `${when} ${text}`, lines, absent),
       symptoms: stopped.map((one) =>
-        one.stage === 'first-step' && hasNewPassword(run, fault)
+        one.stage === 'before-restart' && hasNewPassword(run, fault)
           ? { kind: 'restart-missing' }
           : { kind: 'consumer-stopped', consumer: one.kind },
       ),

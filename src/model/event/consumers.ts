@@ -37,10 +37,10 @@ export interface ConsumerSample {
 export interface ConsumersEvent {
   readonly kind: 'app-consumers';
   /**
-   * `held` is before the victims' release, and `first-step` before an upgrade's second step. `end` has
-   * the first fault's consumers, polled after the last fault.
+   * `held` is before the victims' release. `before-restart` is before the restart that follows a full
+   * disk or an upgrade's first step. `end` has the first fault's consumers, polled after the last fault.
    */
-  readonly stage: 'before' | 'held' | 'first-step' | 'after' | 'end';
+  readonly stage: 'before' | 'held' | 'before-restart' | 'after' | 'end';
   /** Announces the polls at the end, which earlier releases did not make. */
   readonly polledAtEnd?: true;
   readonly faultId: string;

@@ -61,9 +61,9 @@ export function watchConsumers(context: TopologyContext): ConsumerWatch {
     isWatching: () => Boolean(baselines.at(-1)),
     whileHeld: (injected) =>
       holdForConsumers(context, injected, injected.id === lastFaultId ? baselines.at(-1) : null),
-    async afterFirstStep(injected) {
+    async beforeRestart(injected) {
       await baselines.at(-1)?.(
-        'first-step',
+        'before-restart',
         recoveryTimeoutMs(context, injected),
         (one, samples) => stateAtEnd(one, samples, injected.targets).state === 'absent',
       );

@@ -1,20 +1,20 @@
 /** Which workloads `app-survives` judges in a fault, and why not the others. */
 import { findFault } from '../../../fault/catalogue.ts';
-import type { DeclaredWorkload } from '../../../model/application/workload.ts';
+import { type DeclaredWorkload, workloadNameOf } from '../../../model/application/workload.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import { domainOf } from '../../../model/kube/placement.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import { connectedWorkloads, wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import { type EventOf, ofKind } from '../../run-index.ts';
-import { isJob, timelinesOf, type WorkloadTimeline } from './timeline.ts';
+import { isJob, serves, timelinesOf, type WorkloadTimeline } from './timeline.ts';
 
 export interface ScopedWorkload {
   readonly timeline: WorkloadTimeline;
   readonly declared: DeclaredWorkload | undefined;
   /** Why it is not judged in this fault; null when it is. */
   readonly exemption: string | null;
-  /** The fault itself takes or replaces its pods. */
+  /** The fault itself takes or replaces its pods, or some of them. */
   readonly isDisplaced: boolean;
 }
 
@@ -47,8 +47,12 @@ export function workloadsInFault(
   // Helm creates pods before the fault begins, and those are no baseline.
   const early =
     deployed.size > 0 ? timelinesOf(events, { fromUs: recorded.atUs, toUs: untilUs }) : [];
+  const span = { fromUs, toUs: untilUs };
+  const whole = timelinesOf(events, span);
+  const spared = sparedPods(whole, lostNode);
+  const own = spared.size > 0 ? timelinesOf(onlyWith(spared, events), span) : whole;
   const timelines = [
-    ...timelinesOf(events, { fromUs, toUs: untilUs }).filter(({ name }) => !deployed.has(name)),
+    ...own.filter(({ name }) => !deployed.has(name)),
     ...early.filter(({ name }) => deployed.has(name)),
   ];
   const scheduled = lastScheduled(timelines);
@@ -101,9 +105,36 @@ export function workloadsInFault(
     const isConcerned = timeline.servingBefore > 0 || scheduled.includes(timeline);
     if (!isListed || (cronJob !== undefined && !isConcerned)) return [];
     if (declared === undefined && !isExisting && !connected.has(timeline.name)) return [];
-    const isDisplaced = displacementOf(timeline, declared) !== null;
+    const isDisplaced = displacementOf(timeline, declared) !== null || spared.has(timeline.name);
     return { timeline, declared, exemption: exemptionOf(timeline, declared), isDisplaced };
   });
+}
+
+/** The uids of pods, by workload. */
+type PodsByWorkload = ReadonlyMap<string, readonly string[]>;
+
+/** Of each workload that loses only some pods with a node, the others. They must still survive. */
+function sparedPods(
+  timelines: readonly WorkloadTimeline[],
+  lostNode: (pod: PodState) => boolean,
+): PodsByWorkload {
+  return new Map(
+    timelines.flatMap((timeline) => {
+      const spared = timeline.podsBefore.filter((pod) => !lostNode(pod));
+      // A Job's result depends on all its pods.
+      const isSplit = !isJob(timeline) && timeline.podsBefore.some(lostNode) && spared.some(serves);
+      return isSplit ? [[timeline.name, spared.map(({ uid }) => uid)] as const] : [];
+    }),
+  );
+}
+
+/** The events without the other pods of those workloads. */
+function onlyWith(pods: PodsByWorkload, events: readonly RunEvent[]): readonly RunEvent[] {
+  return events.filter(
+    (event) =>
+      (event.kind !== 'pod' && event.kind !== 'client-pod') ||
+      (pods.get(workloadNameOf(event.pod))?.includes(event.pod.uid) ?? true),
+  );
 }
 
 /** Of each CronJob's Jobs that began after the fault, the last to complete, fail, retry and vanish. */

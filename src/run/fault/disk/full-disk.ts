@@ -89,7 +89,7 @@ export async function awaitNextStart(
     return;
   }
   const expected = currentExpectation(context, expectation);
-  const { id: faultId, injectedUs, targets, timing } = injected;
+  const { id: faultId, injectedUs, timing } = injected;
   const deadlineMs = recoveryTimeoutMs(context, injected);
   const isHealthy = await awaitHealthy(context, expected, 0, deadlineMs);
   const watchedFromUs = recorder.nowUs();
@@ -101,7 +101,7 @@ export async function awaitNextStart(
     ]);
     await Promise.all([
       awaitServed(context, injected, { load, applications }, releasedUs),
-      consumers.afterRecovery(targets, deadlineMs),
+      consumers.beforeRestart(injected),
     ]);
   }
   const hasRecovered = isHealthy && (await awaitAcknowledgedLoad(context, load));

@@ -50,8 +50,8 @@ export interface ConsumersInFault {
   isWatching(): boolean;
   /** Starts to poll. Call it when the fault has hit and the promotions, if any, were seen. */
   whileHeld(injected: InjectedFault): ApplicationHold;
-  /** Waits for them before an upgrade's second step, whose restarts would revive them. */
-  afterFirstStep(injected: InjectedFault): Promise<void>;
+  /** Waits for them before a restart of the run's own, which would revive them. */
+  beforeRestart(injected: InjectedFault): Promise<void>;
   afterRecovery(targets: InjectedFault['targets'], timeoutMs: number): Promise<void>;
 }
 

@@ -46,7 +46,7 @@ export function hasSecondStep(context: TopologyContext, faultId: string): boolea
 export async function watchAndRestartRest(
   context: TopologyContext,
   fault: InjectedFault,
-  watched: Watched & { readonly consumers: Pick<ConsumersInFault, 'afterFirstStep'> },
+  watched: Watched & { readonly consumers: Pick<ConsumersInFault, 'beforeRestart'> },
   awaitHooks: () => Promise<void>,
 ): Promise<void> {
   const { setup, provider, recorder, progress, signal } = context;
@@ -85,7 +85,7 @@ export async function watchAndRestartRest(
     rejections,
   });
   // Unhealthy servers rule out a pass already, and would explain a stopped consumer.
-  if (seen.violations.length === 0) await watched.consumers.afterFirstStep(fault);
+  if (seen.violations.length === 0) await watched.consumers.beforeRestart(fault);
   await rememberValues(context);
   progress.say(
     `step 2 of 2: restarting ${deferred.map(nameOf).join(', ')}, whose pod template did not change`,

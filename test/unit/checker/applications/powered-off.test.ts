@@ -51,6 +51,20 @@ describe('a probe that is out for too long', () => {
   });
 });
 
+test.each([
+  ['node-1', true],
+  ['node-2', false],
+])('a passing probe whose pod is on %s says that the fault restarted it: %s', (node, says) => {
+  const workloads = [{ name: 'Deployment/worker', names: 'Service redis' }];
+  const options = nodeStop(workerOn(node), { kind: 'workloads', faultId: 'f1', workloads });
+  const { verdict, note = '' } = check(
+    evaluate(probedRun(outFor(20, 25), options)),
+    'probe-recovers',
+  );
+  expect(verdict).toBe('pass');
+  expect(note.includes('powered off every pod of Deployment/worker too')).toBe(says);
+});
+
 describe('a worker that stands still', () => {
   const judged = (...pods: readonly EventBody[]) =>
     check(judgeLines(queue({ workerBackMs: 69_000 }), nodeStop(...pods)), 'work-resumes');

@@ -156,6 +156,21 @@ describe('a Deployment', () => {
     expect(workloads).toMatchObject([{ verdict: null, reason: expect.stringContaining(reason) }]);
   });
 
+  test.each<[string, readonly Step[]]>([
+    ['pass', []],
+    [
+      'fail',
+      [
+        [21, workerPod(runs(1))],
+        [22, workerPod(backingOff(1))],
+      ],
+    ],
+  ])('that loses one pod with the node is judged by the other: %s', (verdict, ofSpared) => {
+    const lost = { name: 'worker-5d-b', nodeName: 'node-1' };
+    const steps: Step[] = [started, [2, workerPod({}, lost)], [23, workerPod(backingOff(1), lost)]];
+    expect(check(judged([...steps, ...ofSpared], { name: 'node-stop' }), id).verdict).toBe(verdict);
+  });
+
   test('is excused after a fault that the plan does not claim', () => {
     const evaluation = judged(crashLoop, {
       plan: (plan) => ({ ...plan, faults: { ...plan.faults, claims: [] } }),

@@ -64,6 +64,7 @@ describe('a consumer group', () => {
     [keepsUp, keepsUp, 'pass'],
     [stopped, keepsUp, 'fail'],
     [keepsUp, stopped, 'fail'],
+    [() => group(20, 20), keepsUp, 'inconclusive'],
   ])("must work both before and after the run's own restart (%#)", (early, late, verdict) => {
     const samples = [24, 36, 49].map((s) => ({
       atUs: s * 1e6,
@@ -75,7 +76,7 @@ describe('a consumer group', () => {
     const wait: RunEvent = {
       kind: 'app-consumers',
       faultId: 'f1',
-      stage: 'after',
+      stage: 'before-restart',
       atUs: 49e6,
       samples,
       timeoutMs: 25_000,
@@ -314,7 +315,7 @@ describe("before an upgrade's second step", () => {
         ...seen,
         rejections,
       },
-      { kind: 'app-consumers', faultId: 'f1', stage: 'first-step', atUs: 48e6, samples },
+      { kind: 'app-consumers', faultId: 'f1', stage: 'before-restart', atUs: 48e6, samples },
     ] as RunEvent[];
     return finding(both, both, { ...declaring('news'), events: (all) => [...all, ...own] });
   };
@@ -332,7 +333,7 @@ describe("before an upgrade's second step", () => {
     const rejected = { pod: 'redis-0', password: 'old', answer: 'WRONGPASS' };
     expect(afterFirstStep(keepsUp)?.cause?.id).toBe('subscriber-not-resubscribed');
     expect(afterFirstStep(keepsUp, [rejected])).toMatchObject({
-      observed: expect.stringContaining("after the upgrade's first step, channel news: 0 of 1"),
+      observed: expect.stringContaining("before the run's own restart, channel news: 0 of 1"),
       cause: { id: 'restart-missing' },
     });
   });
