@@ -20,7 +20,14 @@ export interface ClusterHelm extends Helm {
 
 /** Helm's own default for each hook, s. */
 const hookTimeoutSeconds = 300;
-const releaseTimeoutMs = 900_000;
+/** Keeps the program's deadline within what a timer can hold, s. */
+const maxTimeoutSeconds = 86_400;
+
+/** How long each hook may take, and the wait for readiness. A release can only lengthen it. */
+export function timeoutSeconds({ actions }: Release, command: 'install' | 'upgrade'): number {
+  const declared = Math.ceil((actions?.[command].timeoutMs ?? 0) / 1000);
+  return Math.min(Math.max(hookTimeoutSeconds, declared), maxTimeoutSeconds);
+}
 
 /** Null when helm is not on PATH. */
 export async function helmFor(
@@ -103,9 +110,12 @@ export function templateOnCluster(
 export async function runRelease(
   helm: ClusterHelm,
   command: 'install' | 'upgrade',
-  { name, chart }: Release,
+  release: Release,
   { objects, runId }: { readonly objects: readonly KubeObject[]; readonly runId: string },
+  flags: readonly string[] = [],
 ): Promise<string | null> {
+  const { name, chart } = release;
+  const seconds = timeoutSeconds(release, command);
   await using folder = await privateFolder();
   const write = (file: string, text: string) => writeFile(join(folder.path, file), text);
   await mkdir(join(folder.path, 'templates'));
@@ -119,15 +129,27 @@ export async function runRelease(
   // leaves no Secret on disk.
   const texts = objects.map((object) => JSON.stringify(withoutRepeatedVariables(object)));
   const args = [
-    ...[command, name, folder.path, ...helm.flags, `--timeout=${hookTimeoutSeconds}s`],
+    ...[command, name, folder.path, ...helm.flags, `--timeout=${seconds}s`, ...flags],
     '--values=-',
     // With the label, the release's own Secrets are removed like everything else of the run.
     `--labels=${runLabel}=${runId}`,
     // Helm 4 applies on the server, where an earlier fault of ours may own a field.
     ...(command === 'upgrade' && !helm.version.startsWith('3.') ? ['--force-conflicts'] : []),
   ];
-  return (await runHelm(helm, args, releaseTimeoutMs, JSON.stringify({ objects: texts }))).error;
+  const deadlineMs = (flags.includes('--wait') ? 4 : 3) * seconds * 1000;
+  return (await runHelm(helm, args, deadlineMs, JSON.stringify({ objects: texts }))).error;
 }
+
+/** How a Flux HelmRelease has Helm install or upgrade it. */
+export interface ReleaseAction {
+  readonly timeoutMs: number | null;
+  /** Whether the post hooks start only when the objects are ready. */
+  readonly waits: boolean;
+  /** Whether that wait includes the end of Jobs. */
+  readonly waitsForJobs: boolean;
+}
+
+export type ReleaseActions = Readonly<Record<'install' | 'upgrade', ReleaseAction>>;
 
 /** A chart with all that is needed to render it again. */
 export interface Release {
@@ -140,6 +162,8 @@ export interface Release {
   readonly passwords: readonly string[];
   /** The namespace that a GitOps release declares, if it was rendered for that one. */
   readonly namespace?: string;
+  /** Only of a HelmRelease. */
+  readonly actions?: ReleaseActions;
   /** How a GitOps release was read, and what of it is not applied; one line each. */
   readonly remarks?: readonly string[];
   /** Only when a part of its objects is used: the flags that tell Helm about the cluster. */

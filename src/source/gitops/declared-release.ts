@@ -1,4 +1,5 @@
 import type { ChartSource } from '../../kube/helm/chart-source.ts';
+import type { ReleaseActions } from '../../kube/helm/release.ts';
 import type { Position } from '../../model/errors.ts';
 import type { JsonMap } from '../../model/json-value.ts';
 
@@ -33,6 +34,8 @@ export interface DeclaredRelease {
   readonly integers: ReadonlyMap<string, number>;
   /** Whether its tool does not check the values against the chart's schema. */
   readonly skipsSchema: boolean;
+  /** Only of a HelmRelease. */
+  readonly actions?: ReleaseActions;
   readonly unknowns: readonly Unknown[];
   /** The texts that come from Secrets. */
   readonly secrets: readonly string[];

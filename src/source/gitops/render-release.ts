@@ -143,6 +143,7 @@ export async function renderRelease(
       passwords,
       remarks: [...(rendered.release.remarks ?? []), ...remarks],
       ...(namespace !== null && { namespace }),
+      ...(release.actions && { actions: release.actions }),
     },
     remarks: [...rendered.remarks, ...remarks],
   };

@@ -1,4 +1,5 @@
 import { hookEvents, hooksFor } from '../../../kube/helm/chart-hooks.ts';
+import { type Release, timeoutSeconds } from '../../../kube/helm/release.ts';
 import { withSourceOf } from '../../../kube/manifest-source.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
@@ -30,12 +31,14 @@ export function isAwaited(object: KubeObject): boolean {
 export async function runPreInstallHooks(
   context: ChartContext,
   objects: readonly KubeObject[],
+  release?: Release,
 ): Promise<readonly KubeObject[]> {
   const { provider, signal } = context;
+  const timeoutMs = release ? timeoutSeconds(release, 'install') * 1000 : hookTimeoutMs;
   const hooks = hooksFor('pre-install', objects);
   for (const hook of hooks) {
     await provider.apply([withoutTtl(hook)], signal);
-    if (isAwaited(hook)) await awaitEnd(context, 'pre-install hook', hook);
+    if (isAwaited(hook)) await awaitEnd(context, 'pre-install hook', hook, timeoutMs);
   }
   return hooks;
 }
@@ -58,11 +61,12 @@ export async function awaitEnd(
   context: ChartContext,
   role: string,
   hook: KubeObject,
+  timeoutMs = hookTimeoutMs,
 ): Promise<void> {
   const { provider, signal } = context;
   const name = `${role} ${hook.kind} ${hook.metadata.name}`;
   const throwIfBlocked = watchBlockedPods(context);
-  const wait = { what: `${name} to end`, timeoutMs: hookTimeoutMs, everyMs: 200 };
+  const wait = { what: `${name} to end`, timeoutMs, everyMs: 200 };
   const failure = await waitExcludingStalls<string | null>(context, wait, async () => {
     const all = await provider.list(hook.kind, null, signal);
     const found = all.find(({ metadata }) => metadata.name === hook.metadata.name);

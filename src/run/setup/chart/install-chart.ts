@@ -66,7 +66,11 @@ export async function installChart(context: RunContext, where: Where): Promise<R
   // Helm renders the whole chart, and installs only what the set-up has kept of it.
   const { chart = live } = setup;
   if (installer === null) {
-    const hooks = await runPreInstallHooks(context, among(setup.applied, offline.objects));
+    const hooks = await runPreInstallHooks(
+      context,
+      among(setup.applied, offline.objects),
+      offline.release,
+    );
     const created = new Set([...first, ...hooks].map(nameOf));
     const installation = { created, async finished() {}, async [Symbol.asyncDispose]() {} };
     return { ...context, setup, installation };

@@ -6,7 +6,6 @@ import {
   helmFor,
   type Release,
   renderOnCluster,
-  runRelease,
   templateOnCluster,
 } from '../../../kube/helm/release.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
@@ -17,6 +16,7 @@ import { rememberChartOrigins } from '../../../source/helm/chart-origin.ts';
 import { chartError, type RenderedChart, renderedChart } from '../../../source/render/chart.ts';
 import { SetupBroken } from '../../context.ts';
 import { type ChartContext, hookFailure, watchBlockedPods } from './hooks.ts';
+import { runWithWait } from './readiness-wait.ts';
 
 type Command = 'install' | 'upgrade';
 
@@ -49,7 +49,7 @@ export async function openInstaller(
   namespace: string,
   objects: readonly KubeObject[],
 ): Promise<Installer | string | null> {
-  const { provider, signal, runId, redact } = context;
+  const { provider, signal, redact } = context;
   const { releases } = provider;
   const helm = releases && (await helmFor(releases.target, namespace, signal));
   if (!releases || !helm) return null;
@@ -88,7 +88,7 @@ export async function openInstaller(
       context.progress.status(shown);
       const stop = new AbortController();
       const stoppable = { ...helm, signal: AbortSignal.any([signal, stop.signal]) };
-      const running = runRelease(stoppable, command, release, { objects: finished, runId });
+      const running = runWithWait(context, stoppable, command, release, finished);
       let hasEnded = false;
       const ended = Promise.allSettled([running]).then(() => {
         hasEnded = true;

@@ -27,7 +27,7 @@ export async function installStepChart(
   const first = await applyFirst(context, offline, beside, objects);
   const start = await renderForInstall(context, chart, helmObjects(offline), first);
   if (start.installer === null) {
-    const done = [...first, ...(await runPreInstallHooks(context, ofChart))];
+    const done = [...first, ...(await runPreInstallHooks(context, ofChart, offline.release))];
     await provider.apply(
       objects.filter((object) => !done.includes(object)),
       signal,

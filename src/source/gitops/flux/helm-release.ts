@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import type { ReleaseAction } from '../../../kube/helm/release.ts';
+import { parseDurationMs } from '../../../model/duration.ts';
 import { asList, asMap, asText, fieldAt, type JsonMap } from '../../../model/json-value.ts';
 import type { DeclaredRelease } from '../declared-release.ts';
 import type { Reading } from '../reading.ts';
@@ -24,6 +26,13 @@ const unappliedFields = [
   'upgrade.disableHooks',
   'upgrade.preserveValues',
   'upgrade.force',
+];
+/** Its settings that decide when hooks start and how long they may take. */
+const timingFields = [
+  ['timeout'],
+  ...['install', 'upgrade'].flatMap((command) =>
+    ['timeout', 'disableWait', 'disableWaitForJobs'].map((field) => [command, field]),
+  ),
 ];
 
 export function isHelmRelease(declaration: Declaration): boolean {
@@ -77,7 +86,17 @@ function readHelmRelease(
     releaseName: shortened(asText(spec.releaseName) || (target ? `${target}-${name}` : name)),
     namespace: target ?? namespace,
   });
-  return { ...release, ...role };
+  const actions = { install: actionOf(spec, 'install'), upgrade: actionOf(spec, 'upgrade') };
+  return { ...release, ...role, actions };
+}
+
+function actionOf(spec: JsonMap, command: 'install' | 'upgrade'): ReleaseAction {
+  const { timeout, disableWait, disableWaitForJobs } = asMap(spec[command]);
+  return {
+    timeoutMs: parseDurationMs(asText(timeout ?? spec.timeout) ?? ''),
+    waits: disableWait !== true,
+    waitsForJobs: disableWaitForJobs !== true,
+  };
 }
 
 /** Values may have reached production by an installation or by an upgrade. */
@@ -105,7 +124,9 @@ function withPatches(
   const patchesOn = (route: Route, one: Declaration) =>
     patchesOf(repository, route, one).filter(
       ({ paths, merge }) =>
-        paths.some((path) => rendering.test(path)) || schemaSwitches(merge?.spec).length > 0,
+        paths.some((path) => rendering.test(path)) ||
+        schemaSwitches(merge?.spec).length > 0 ||
+        timingFields.some((path) => fieldAt(merge?.spec, path) !== undefined),
     );
   /** The releases that `--chart` finds in a patch's file. */
   const releasesOf = ({ file, merge }: Patch) =>

@@ -200,6 +200,44 @@ test('a post-renderer is named as not applied', async () => {
   ]);
 });
 
+describe('the actions of a HelmRelease', () => {
+  const plain = { timeoutMs: null, waits: true, waitsForJobs: true };
+
+  test.each([
+    [{}, {}, {}],
+    [
+      { timeout: '10m', upgrade: { timeout: '1h0m30s' } },
+      { timeoutMs: 600_000 },
+      { timeoutMs: 3_630_000 },
+    ],
+    [
+      { install: { disableWait: true }, upgrade: { disableWaitForJobs: true, disableWait: false } },
+      { waits: false },
+      { waitsForJobs: false },
+    ],
+  ])('follow %j', async (spec, install, upgrade) => {
+    expect((await releaseOf({ 'release.yaml': helmRelease(spec) })).actions).toEqual({
+      install: { ...plain, ...install },
+      upgrade: { ...plain, ...upgrade },
+    });
+  });
+
+  test.each([
+    [{ timeout: '10m' }, { timeoutMs: 600_000 }],
+    [{ upgrade: { disableWait: true } }, { waits: false }],
+  ])('follow a patch with only %j', async (spec, upgrade) => {
+    const patch = JSON.stringify({ kind: 'HelmRelease', metadata: { name: 'store' }, spec });
+    const { actions } = await releaseOf({
+      'release.yaml': helmRelease(),
+      'kustomization.yaml': {
+        resources: ['release.yaml'],
+        patches: [{ target: { kind: 'HelmRelease' }, patch }],
+      },
+    });
+    expect(actions?.upgrade).toEqual({ ...plain, ...upgrade });
+  });
+});
+
 describe("a patch's target", () => {
   const patchedBy = (target: object | undefined, name = 'store', namespace?: string) => {
     const patch = JSON.stringify({

@@ -105,6 +105,11 @@ describe.skipIf(!hasHelm)('--chart with the file of a release', { timeout: 60_00
     await expect(read(false)).rejects.toThrow('schema');
   });
 
+  test('gives Helm the timeout and the wait of the release', async () => {
+    const { chart } = await prepared(await fileOf(release({ timeout: '10m' })));
+    expect(chart?.release.actions?.install).toMatchObject({ timeoutMs: 600_000, waits: true });
+  });
+
   test('takes the last of two keys that the chart prints, and ignores a report below it', async () => {
     const file = await fileOf(small, {
       'cache/templates/all.yaml': template.replace('image:', 'args: [first]\n          image:'),
