@@ -28,12 +28,7 @@ const unappliedFields = [
   'upgrade.force',
 ];
 /** Its settings that decide when hooks start and how long they may take. */
-const timingFields = [
-  ['timeout'],
-  ...['install', 'upgrade'].flatMap((command) =>
-    ['timeout', 'disableWait', 'disableWaitForJobs'].map((field) => [command, field]),
-  ),
-];
+const timingFields = ['timeout', 'disableWait', 'disableWaitForJobs'];
 
 export function isHelmRelease(declaration: Declaration): boolean {
   return isKind(declaration, 'HelmRelease', helmReleaseGroup);
@@ -86,17 +81,23 @@ function readHelmRelease(
     releaseName: shortened(asText(spec.releaseName) || (target ? `${target}-${name}` : name)),
     namespace: target ?? namespace,
   });
-  const actions = { install: actionOf(spec, 'install'), upgrade: actionOf(spec, 'upgrade') };
+  const actions = { install: actionOf(spec, spec.install), upgrade: actionOf(spec, spec.upgrade) };
   return { ...release, ...role, actions };
 }
 
-function actionOf(spec: JsonMap, command: 'install' | 'upgrade'): ReleaseAction {
-  const { timeout, disableWait, disableWaitForJobs } = asMap(spec[command]);
+function actionOf(spec: JsonMap, action: unknown): ReleaseAction {
+  const { timeout, disableWait, disableWaitForJobs } = asMap(action);
   return {
     timeoutMs: parseDurationMs(asText(timeout ?? spec.timeout) ?? ''),
     waits: disableWait !== true,
     waitsForJobs: disableWaitForJobs !== true,
   };
+}
+
+function setsTiming(spec: JsonMap): boolean {
+  return [spec, spec.install, spec.upgrade].some((part) =>
+    timingFields.some((field) => field in asMap(part)),
+  );
 }
 
 /** Values may have reached production by an installation or by an upgrade. */
@@ -126,7 +127,7 @@ function withPatches(
       ({ paths, merge }) =>
         paths.some((path) => rendering.test(path)) ||
         schemaSwitches(merge?.spec).length > 0 ||
-        timingFields.some((path) => fieldAt(merge?.spec, path) !== undefined),
+        setsTiming(asMap(merge?.spec)),
     );
   /** The releases that `--chart` finds in a patch's file. */
   const releasesOf = ({ file, merge }: Patch) =>
