@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import type { ReleaseAction } from '../../../kube/helm/release.ts';
+import { parseDurationMs } from '../../../model/duration.ts';
 import { asList, asMap, asText, fieldAt, type JsonMap } from '../../../model/json-value.ts';
 import type { DeclaredRelease } from '../declared-release.ts';
 import type { Reading } from '../reading.ts';
@@ -25,6 +27,8 @@ const unappliedFields = [
   'upgrade.preserveValues',
   'upgrade.force',
 ];
+/** Its settings that decide when hooks start and how long they may take. */
+const timingFields = ['timeout', 'disableWait', 'disableWaitForJobs'];
 
 export function isHelmRelease(declaration: Declaration): boolean {
   return isKind(declaration, 'HelmRelease', helmReleaseGroup);
@@ -77,7 +81,23 @@ function readHelmRelease(
     releaseName: shortened(asText(spec.releaseName) || (target ? `${target}-${name}` : name)),
     namespace: target ?? namespace,
   });
-  return { ...release, ...role };
+  const actions = { install: actionOf(spec, spec.install), upgrade: actionOf(spec, spec.upgrade) };
+  return { ...release, ...role, actions };
+}
+
+function actionOf(spec: JsonMap, action: unknown): ReleaseAction {
+  const { timeout, disableWait, disableWaitForJobs } = asMap(action);
+  return {
+    timeoutMs: parseDurationMs(asText(timeout ?? spec.timeout) ?? ''),
+    waits: disableWait !== true,
+    waitsForJobs: disableWaitForJobs !== true,
+  };
+}
+
+function setsTiming(spec: JsonMap): boolean {
+  return [spec, spec.install, spec.upgrade].some((part) =>
+    timingFields.some((field) => field in asMap(part)),
+  );
 }
 
 /** Values may have reached production by an installation or by an upgrade. */
@@ -105,7 +125,9 @@ function withPatches(
   const patchesOn = (route: Route, one: Declaration) =>
     patchesOf(repository, route, one).filter(
       ({ paths, merge }) =>
-        paths.some((path) => rendering.test(path)) || schemaSwitches(merge?.spec).length > 0,
+        paths.some((path) => rendering.test(path)) ||
+        schemaSwitches(merge?.spec).length > 0 ||
+        setsTiming(asMap(merge?.spec)),
     );
   /** The releases that `--chart` finds in a patch's file. */
   const releasesOf = ({ file, merge }: Patch) =>
