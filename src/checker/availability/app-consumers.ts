@@ -129,8 +129,9 @@ export function appConsumersFinding(
   }
   if (absent[0]) {
     const { fromUs, toUs } = periodOf(samples);
+    const why = absent[0].stage === 'after' ? 'too few polls were answered; ' : '';
     return {
-      ...finding('inconclusive', `too few polls were answered; ${absent[0].text}`, lines, absent),
+      ...finding('inconclusive', `${why}${absent[0].text}`, lines, absent),
       doubt: stalledDuring(run, fromUs, toUs) && unseen.length === 0 ? 'stall' : 'unobserved',
     };
   }

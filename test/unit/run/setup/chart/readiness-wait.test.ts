@@ -6,14 +6,11 @@ import type { Release, ReleaseAction } from '../../../../../src/kube/helm/releas
 import { InfrastructureError, UsageError } from '../../../../../src/model/errors.ts';
 import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import { systemClock } from '../../../../../src/platform/clock.ts';
-import { runProcess } from '../../../../../src/platform/process.ts';
 import { SetupBroken } from '../../../../../src/run/context.ts';
 import type { ChartContext } from '../../../../../src/run/setup/chart/hooks.ts';
 import { openInstaller } from '../../../../../src/run/setup/chart/installer.ts';
 import type { RenderedChart } from '../../../../../src/source/render/chart.ts';
 import { folderOf } from '../../../kube/manifest-files.ts';
-
-vi.mock('../../../../../src/platform/process.ts', { spy: true });
 
 /**
  * Goal: a HelmRelease's post hooks start when they would under Flux, and a wait that fails decides
@@ -181,7 +178,8 @@ test.each([
   [1_200_000, 1200, 3600],
   [3_600_000_000, 86_400, 259_200],
 ])('a timeout of %j ms gives a hook %i s and Helm %i s', async (timeoutMs, each, whole) => {
+  const timers = vi.spyOn(globalThis, 'setTimeout');
   const { calls } = await run({ command: 'upgrade', action: { timeoutMs, waits: false } });
   expect(calls[0]).toContain(`--timeout=${each}s`);
-  expect(vi.mocked(runProcess).mock.lastCall?.[2]).toMatchObject({ timeoutMs: whole * 1000 });
+  expect(timers).toHaveBeenCalledWith(expect.any(Function), whole * 1000);
 });
