@@ -117,9 +117,9 @@ function objectsOf(
     throw fail([], `expected a Kubernetes object (a map), got ${describeValue(value)}`);
   }
   if (prefix.length === 0 && value.kind === undefined && value.metadata === undefined) {
-    throw fail(
-      [],
+    throw new UsageError(
       "not a Kubernetes object: it has no kind. If the file is no manifest (Helm values, a plan), move it out of the folder, or name only the manifests: --manifests FILE --manifests 'GLOB'",
+      { position: document.positionOf([]), kind: 'not-a-manifest' },
     );
   }
   const kind = requireText(value, 'kind', fail);

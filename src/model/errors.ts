@@ -15,17 +15,29 @@ export interface Position {
   readonly column: number;
 }
 
+/** The usage errors that a caller tells apart. Messages are for people, so no code reads them. */
+export type UsageErrorKind =
+  /** A YAML document is no Kubernetes object at all, as opposed to an invalid one. */
+  | 'not-a-manifest'
+  /** There are several Redis set-ups, and none is selected. */
+  | 'several-setups';
+
 /** A wrong flag, plan or manifest: exit 64, and nothing was touched. */
 export class UsageError extends ChaosError {
   override readonly name: string = 'UsageError';
   readonly position: Position | null;
-  constructor(message: string, options: { position?: Position; cause?: unknown } = {}) {
+  readonly kind: UsageErrorKind | null;
+  constructor(
+    message: string,
+    options: { position?: Position; cause?: unknown; kind?: UsageErrorKind } = {},
+  ) {
     const at = options.position;
     super(
       at ? `${at.file}:${at.line}:${at.column}: ${message}` : message,
       options.cause === undefined ? undefined : { cause: options.cause },
     );
     this.position = at ?? null;
+    this.kind = options.kind ?? null;
   }
 }
 

@@ -49,6 +49,7 @@ export function refuseUnjoinedSetups(
   if (found.length < 2) return;
   throw new UsageError(
     `there are ${found.length} separate Redis set-ups, and a run tests one; name it by its selector:\n${multipleSetupsText(found, context.recorder.world)}`,
+    { kind: 'several-setups' },
   );
 }
 

@@ -135,6 +135,7 @@ export function checkOneSetup(
   if (stayApart(withoutOurPods(objects), found)) {
     throw new UsageError(
       `there are ${found.length} separate Redis set-ups, and a run tests one; name it by its selector:\n  ${lines.join('\n  ')}`,
+      { kind: 'several-setups' },
     );
   }
   return [
