@@ -10,6 +10,7 @@ import type {
   StopModeComparison,
 } from '../model/report.ts';
 import type { EventLineResults } from '../model/schema/event-line-results.ts';
+import type { NotJudged } from '../model/verdict/exemption.ts';
 import { checkIds, type Finding } from '../model/verdict/finding.ts';
 import type { CheckVerdict, Verdict } from '../model/verdict/verdict.ts';
 import type { Warning } from '../model/verdict/warning.ts';
@@ -38,6 +39,7 @@ import { type Projection, project } from './profile/projection.ts';
 import { responsibleFault } from './responsible-fault.ts';
 import { type ClientEvidence, type Evidence, ofKind, type RunIndex } from './run-index.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
+import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
 import { leftovers, runVerdict } from './verdict/run-verdict.ts';
 import { decide } from './verdict/steps.ts';
 import { withSettingWarnings } from './warnings/settings.ts';
@@ -48,6 +50,8 @@ export interface Evaluation {
   readonly findings: readonly Finding[];
   /** Inconclusive findings that another attempt decided; left out when there are none. */
   readonly superseded?: readonly Finding[];
+  /** The subjects and data that checks left out; absent when there are none. */
+  readonly notJudged?: readonly NotJudged[];
   readonly warnings: readonly Warning[];
   readonly verdict: Verdict;
   /** The reasons for the verdict, the decisive ones first. */
@@ -103,7 +107,8 @@ export function evaluate(evidence: Evidence): Evaluation {
 export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvidence): Evaluation {
   const input = finalInput(run, analysis, clients, eventLines);
   const { perFault, load, clients: judged, lines } = input;
-  const after = decide(finalFindings(input), {
+  const observed = finalFindings(input);
+  const after = decide(observed, {
     run,
     perFault,
     faultOf: responsibleFault(run, perFault, analysis.rollbacks),
@@ -146,8 +151,10 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const left = leftovers(run);
   const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
   const leftOut = leftOutFailovers(run);
+  const notJudged = notJudgedOf(declaredExemptions(observed));
   return {
     findings,
+    ...(notJudged.length > 0 && { notJudged }),
     ...(superseded.length > 0 && { superseded }),
     warnings: withSettingWarnings(run, findings, warningsOf(run, supported)),
     ...runVerdict(run, findings, new Set(injected.map(({ id }) => firstAttemptOf(id))).size),
@@ -196,7 +203,7 @@ function asAttempt(
 
 /** A finding without the fields that only the checker needs. */
 function forReport(finding: Finding): Finding {
-  const { symptoms, risks, dependsOnHost, missingEvidence, ...reported } = finding;
+  const { symptoms, risks, exemptions, dependsOnHost, missingEvidence, ...reported } = finding;
   return reported;
 }
 

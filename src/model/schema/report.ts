@@ -21,6 +21,7 @@ import {
   orNull,
   text,
 } from './nodes.ts';
+import { notJudged } from './not-judged.ts';
 import { plan } from './plan.ts';
 import { probeResult } from './probe-results.ts';
 import { projection } from './projection.ts';
@@ -158,6 +159,7 @@ const compared = {
   superseded: optional(
     list(finding, 'Inconclusive results that another attempt decided; they are not in `checks`'),
   ),
+  notJudged: optional(list(notJudged, 'What the checks left out; absent when there is nothing')),
   faults: list(
     fault,
     'The faults in order, with an entry for each victim; victims of the same fault have the same id',

@@ -1,6 +1,7 @@
 import type { finding } from '../schema/finding.ts';
 import type { verdictStepIds } from '../schema/names.ts';
 import type { TypeOf } from '../schema/nodes.ts';
+import type { Exemption } from './exemption.ts';
 import type { HostDependency } from './host-dependency.ts';
 import type { Symptom } from './symptom.ts';
 import type { Risk } from './warning.ts';
@@ -41,4 +42,6 @@ export interface Finding extends TypeOf<typeof finding> {
   readonly missingEvidence?: string;
   /** What the check noticed on the side. Reports list these as warnings, not here. */
   readonly risks?: readonly Risk[];
+  /** What the check left out. Reports list these under `notJudged`, not here. */
+  readonly exemptions?: readonly Exemption[];
 }

@@ -1,0 +1,20 @@
+/**
+ * Every reason for which a check may leave out a subject or data, with its bound: where the exemption
+ * ends, and what is judged all the same. A check that does not apply to the topology needs none.
+ */
+export const exemptionBounds = {
+  existing: 'Only with --existing, where the run does not own the workloads',
+  undeclared: 'Only a workload that the manifests do not have',
+  unrelated: 'Only while it neither names this Redis nor is seen connected to it',
+  displaced: 'Only the time that it was down; it must work at the end of the run',
+  upgraded: 'Only during the upgrade, which must roll out what it keeps',
+  'down-before': 'Only that fault; a client of Redis must work at the end of the run',
+  'idle-job': 'Only a Job or CronJob that did no successful work around the fault',
+  'redis-down': 'Only while Redis itself is down or late, which its own checks report',
+  'other-shard': 'Only a subscriber on servers that no fault hit',
+  'channel-replaced': 'Only if a new channel has a like name and stays; never one in --subscribers',
+  'loss-allowed': 'Only with --loss any; changed values and duplicates still fail',
+  'transient-keys': 'Only keys that came and went before the fault; the key count is still judged',
+} as const satisfies Readonly<Record<string, string>>;
+
+export type ExemptionType = keyof typeof exemptionBounds;
