@@ -8,14 +8,16 @@ import { loadCutRules } from '../machines.ts';
 import type { AnyObject } from '../store/objects.ts';
 import type { Pod } from '../store/pod-objects.ts';
 import type { Change } from '../store/store.ts';
-import { type NodeContext, pause } from './node-context.ts';
+import type { NodeContext } from './node-context.ts';
 import { folders } from './node-files.ts';
-import { claimNames, isTerminating } from './pod-facts.ts';
+import { isTerminating } from './pod-facts.ts';
 import { PodWorker } from './pod-worker.ts';
 import { refreshVolumes } from './volumes.ts';
 
 /**
  * The time from a forced delete to the successor's first process on kind (measured: 520 to 530 ms).
+ * A sandbox takes 50 ms here, so without this delay a new server would win races that it loses on a
+ * cluster, such as the one with the old server's last snapshot.
  */
 const realStartMs = 500;
 
@@ -26,6 +28,8 @@ export class Kubelet {
   readonly #workers = new Map<string, PodWorker>();
   /** Addresses that stopped answering when their machine lost power, by node. */
   readonly #unplugged = new Map<string, readonly string[]>();
+  /** Until a pod has been deleted, no new one is a replacement, so the set-up starts at once. */
+  #startDelayMs = 0;
 
   constructor(node: NodeContext) {
     this.#node = node;
@@ -103,26 +107,7 @@ export class Kubelet {
   #restart(pod: Pod): void {
     this.#workers.delete(pod.metadata.uid);
     if (isTerminating(pod)) podStopped(this.#node.store, pod);
-    else this.#workers.set(pod.metadata.uid, new PodWorker(this.#node, pod));
-  }
-
-  /**
-   * Settles when the previous users of the pod's claims have stopped, or after the time that a real
-   * node needs to start a pod. A pod deleted by force disappears from the API while it still runs.
-   * Here its successor starts within 50 ms, before the old server has written its last data to the
-   * volume.
-   */
-  async #predecessors(pod: Pod): Promise<void> {
-    const claims = new Set(claimNames(pod));
-    const stopping = [...this.#workers.values()].filter(
-      (worker) =>
-        !this.#node.store.holds(worker.pod) &&
-        claimNames(worker.pod).some((claim) => claims.has(claim)),
-    );
-    const giveUp = new AbortController();
-    const ended = Promise.all(stopping.map((worker) => worker.ended));
-    await Promise.race([ended, pause(realStartMs, giveUp.signal)]);
-    giveUp.abort();
+    else this.#workers.set(pod.metadata.uid, new PodWorker(this.#node, pod, realStartMs));
   }
 
   #workersOn(name: string): PodWorker[] {
@@ -143,9 +128,10 @@ export class Kubelet {
   #followPod(pod: Pod, change: Change): void {
     const { uid } = pod.metadata;
     if (change === 'created') {
-      this.#workers.set(uid, new PodWorker(this.#node, pod, this.#predecessors(pod)));
+      this.#workers.set(uid, new PodWorker(this.#node, pod, this.#startDelayMs));
       return;
     }
+    if (change === 'removed' || isTerminating(pod)) this.#startDelayMs = realStartMs;
     const worker = this.#workers.get(uid);
     if (!worker || !this.#node.machines.isUp(pod.spec.nodeName)) return;
     if (change === 'removed') {

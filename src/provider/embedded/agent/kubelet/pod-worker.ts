@@ -7,7 +7,7 @@ import { placePod } from '../controllers/scheduler.ts';
 import type { Sandbox } from '../image/sandbox.ts';
 import { recordEvent } from '../store/kube-events.ts';
 import type { Container, ContainerStatus, Pod } from '../store/pod-objects.ts';
-import { type NodeContext, nextChange } from './node-context.ts';
+import { type NodeContext, nextChange, pause } from './node-context.ts';
 import { folders } from './node-files.ts';
 import { initPolicy, isSidecar } from './pod-facts.ts';
 import { sandboxFor } from './pod-sandbox.ts';
@@ -22,7 +22,7 @@ export class PodWorker {
   /** Settles when no container of the pod runs any more and its sandbox is gone. */
   readonly ended: Promise<void>;
   readonly #node: NodeContext;
-  readonly #free: Promise<unknown>;
+  readonly #startDelayMs: number;
   /** The status of its containers before the machine lost power. */
   readonly #earlier: readonly ContainerStatus[];
   readonly #terminating = new AbortController();
@@ -39,11 +39,11 @@ export class PodWorker {
 
   /**
    * A pod that already has a node was on a machine that lost power and is back.
-   * @param free settles when nobody else uses the pod's claims any more
+   * @param startDelayMs the wait between the pod's sandbox and its first container
    */
-  constructor(node: NodeContext, pod: Pod, free: Promise<unknown> = Promise.resolve()) {
+  constructor(node: NodeContext, pod: Pod, startDelayMs: number) {
     this.#node = node;
-    this.#free = free;
+    this.#startDelayMs = startDelayMs;
     const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
     this.#earlier = pod.spec.nodeName ? [...initContainerStatuses, ...containerStatuses] : [];
     this.pod = pod;
@@ -146,7 +146,7 @@ export class PodWorker {
     this.#sandbox = await sandboxFor(this.#node, pod, this.#terminating.signal);
     if (!this.#sandbox) return;
     this.#publish();
-    await Promise.race([this.#free, this.#aborted()]);
+    await pause(this.#startDelayMs, this.#terminating.signal);
     const volumes = await this.#volumes();
     if (!volumes) return;
     const running: Promise<void>[] = [];
