@@ -103,6 +103,7 @@ function wordsFor(symptom: Symptom, run: RunIndex, { id, faultId, cause }: Findi
     case 'excess-increments':
     case 'too-few-before':
     case 'outage-until-return':
+    case 'outage-until-ready':
     case 'outage-before-exit':
     case 'work-stood-still':
     case 'job-not-done':

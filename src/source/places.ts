@@ -199,6 +199,7 @@ function ofDataServer(server: Server): readonly Found[] {
     ['server-command', commandOf(origin)],
     ['server-liveness-probe', field(origin, 'livenessProbe')],
     ['server-startup-probe', field(origin, 'startupProbe')],
+    ['server-readiness-delay', longestProbeWait(server)],
     ['server-pre-stop-hook', field(origin, 'lifecycle', 'preStop')],
     ['server-memory-limit', field(origin, 'resources', 'limits', 'memory')],
     ['server-grace-period', field(podOrigin, 'terminationGracePeriodSeconds')],
@@ -214,6 +215,21 @@ function ofDataServer(server: Server): readonly Found[] {
       .flatMap(crlfFiles)
       .map((file): Found => ['crlf-script', whole(file.origin)]),
   ];
+}
+
+/** Any container's probe keeps the pod from being ready. The defaults are those of core/v1 Probe. */
+function longestProbeWait({ containers }: Server): Origin | undefined {
+  const waits = containers
+    .flatMap(({ origin }) =>
+      ['readinessProbe', 'startupProbe'].flatMap((name) => field(origin, name) ?? []),
+    )
+    .flatMap((probe) =>
+      Object.entries({ initialDelaySeconds: 0, periodSeconds: 10 }).map(([name, usual]) => ({
+        origin: field(probe, name) ?? probe,
+        seconds: Number(fieldAt(probe.object, [...probe.path, name]) ?? usual),
+      })),
+    );
+  return waits.sort((a, b) => b.seconds - a.seconds)[0]?.origin;
 }
 
 function ofSentinel({ workload, container, launch, settings }: Server): readonly Found[] {

@@ -7,6 +7,7 @@ import type { SetupPlan, TopologyName } from '../model/plan.ts';
 import type { StandIn } from '../model/report.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import type { Credentials, OpenQuestions } from './login/credentials.ts';
+import type { ChosenService } from './parts/choose-service.ts';
 import type { ServerChoice } from './parts/part.ts';
 import type { SetupChart } from './source.ts';
 import type { ImageChange } from './upgrade/image-changes.ts';
@@ -42,6 +43,8 @@ export interface Setup {
   readonly releases?: readonly Release[];
   /** The Service that the load goes to, and whether we deploy the app behind it. */
   readonly app: { readonly service: string; readonly own: boolean };
+  /** How the built-in app reaches Redis; left out without that app. */
+  readonly redisService?: ChosenService;
   /** Required on every request to the observer and the built-in app; never sent to a user's app. */
   readonly token: string;
   /** What `--pod-patch` merges into our pods; left out without it. */

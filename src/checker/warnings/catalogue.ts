@@ -22,11 +22,17 @@ import {
   staleSentinelReplicas,
   unpersistedMasters,
 } from './detectors.ts';
-import { clientsOfAllRoles, emptyMasterServices, unpromotableReplicas } from './failover.ts';
+import { emptyMasterServices, unpromotableReplicas } from './failover.ts';
 import { generatorLosses } from './generators.ts';
 import { oldValueWarnings } from './old-values.ts';
 import { notSpread } from './placement.ts';
 import { projectionWarnings } from './projection.ts';
+import {
+  clientsOfAllRoles,
+  clientsOfEmptyServices,
+  readinessDelays,
+  readySooner,
+} from './services.ts';
 import { failedHooks, hooksOverGrace } from './stop-hooks.ts';
 import type { WarningEntry } from './warning.ts';
 
@@ -61,13 +67,34 @@ const entries = {
   },
   'app-may-reach-replica': {
     summary:
-      'a workload on the master asks no Sentinel, and names only a Service that also selects replicas',
+      'a workload, deployed or not, asks no Sentinel and reaches the master only through a Service that also selects replicas',
     detect: clientsOfAllRoles,
     fix: {
-      ...routeBySentinels,
       summary:
-        'If the workload writes, let it ask the Sentinels for the master, or give it a Service that selects only the master',
+        "If the workload writes, give it a Service that selects only the master, or the host name of the master's pod",
+      snippet: null,
+      at: [],
+      withSentinels: {
+        ...routeBySentinels,
+        summary:
+          'If the workload writes, let it ask the Sentinels for the master, or give it a Service that selects only the master',
+      },
     },
+  },
+  'app-service-without-endpoint': {
+    summary: 'a workload, deployed or not, names a Service for Redis that has no endpoint',
+    detect: clientsOfEmptyServices,
+    fix: {
+      summary: "Make the Service's selector match the labels of the servers' pods",
+      snippet: null,
+      at: [],
+    },
+  },
+  'readiness-delays-clients': {
+    summary:
+      'a restarted server took writes but was not ready, for over 5 s and most of the outage that the run did not hold',
+    detect: readinessDelays,
+    fix: readySooner,
   },
   'prestop-hook-failed': {
     summary:

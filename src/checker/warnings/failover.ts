@@ -1,4 +1,3 @@
-import { connectedPods } from '../../model/application/connections.ts';
 import { formatMs } from '../../model/duration.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
@@ -74,40 +73,5 @@ export function emptyMasterServices(run: RunIndex, findings: readonly Finding[])
         };
       });
     });
-  });
-}
-
-/** Workloads that reached the master through a Service that could as well have picked a replica. */
-export function clientsOfAllRoles({
-  events,
-  topologyName,
-}: Pick<RunIndex, 'events' | 'topologyName'>) {
-  const looks = ofKind(events, 'connections-before');
-  const [first] = looks;
-  const clients = ofKind(events, 'service-clients').flatMap((event) => event.clients);
-  if (topologyName === 'cluster' || !first) return [];
-  return clients.flatMap(({ workload, service }) => {
-    const roles = looks
-      .flatMap(({ servers }) => servers)
-      .filter((one) => connectedPods(one, workload) > 0)
-      .map(({ role }) => role);
-    if (!roles.includes('master') || roles.includes('sentinel')) return [];
-    const endpoint = ofKind(events, 'endpoint').findLast(
-      (one) => one.service === service && one.atUs <= first.atUs,
-    );
-    const selected = first.servers.filter((server) =>
-      ofKind(events, 'pod')
-        .findLast(({ pod, atUs }) => pod.name === server.pod && atUs <= first.atUs)
-        ?.pod.ips.some((ip) => endpoint?.addresses.includes(ip)),
-    );
-    const replicas = selected.filter(({ role }) => role === 'replica').map(({ pod }) => pod);
-    if (replicas.length === 0 || !selected.some(({ role }) => role === 'master')) return [];
-    return {
-      message:
-        'A workload reaches the master through a Service that also selects replicas. Any new connection may reach a replica, which answers writes with READONLY',
-      evidence: [
-        `${workload} names only Service ${service}, which also selects ${replicas.join(', ')}`,
-      ],
-    };
   });
 }

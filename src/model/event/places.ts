@@ -14,6 +14,8 @@ export type Anchor =
   | `${'server' | 'sentinel'}-command`
   | `server-${'startup' | 'liveness'}-probe`
   | `app-${'liveness' | 'readiness'}-probe`
+  /** The longest delay or period among the readiness and startup probes of a server's pod. */
+  | 'server-readiness-delay'
   | 'server-pre-stop-hook'
   | 'server-grace-period'
   | 'server-memory-limit'

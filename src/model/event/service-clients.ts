@@ -1,12 +1,18 @@
-/** A workload whose manifest names no way to Redis but one Service with a cluster IP. */
+/** A workload whose manifest names a Service of the servers. */
 export interface ServiceClient {
   /** `KIND/NAME`. */
   readonly workload: string;
   readonly service: string;
 }
 
-/** It is recorded before the first fault, and left out when there are none. */
+/** Who reaches Redis through which Service. It is recorded before the first fault. */
 export interface ServiceClientsEvent {
   readonly kind: 'service-clients';
+  /**
+   * The plain clients, deployed or not: they name no Sentinel and no single pod. Old versions
+   * recorded only deployed ones with a single Service.
+   */
   readonly clients: readonly ServiceClient[];
+  /** The Service of the built-in app. Old versions did not record it. */
+  readonly service?: string;
 }

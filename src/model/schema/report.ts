@@ -122,6 +122,19 @@ const environment = object('What it ran on', {
     ),
   ),
   loweredRequests: optional(text('Which resource requests were lowered to fit on kind')),
+  redisService: optional(
+    object('The Service through which the built-in app reached Redis; left out without that app', {
+      name: text('Its name'),
+      port: count('Its port'),
+      reason: text('Why it was chosen, as a clause that follows "because"'),
+      others: optional(
+        list(
+          text('Its name'),
+          'The other Services of the data port; left out with --through, a proxy, Sentinels or a cluster',
+        ),
+      ),
+    }),
+  ),
   host: object('The machine of the harness', {
     platform: text('Platform'),
     cpus: count('CPUs, number'),

@@ -88,6 +88,13 @@ type KeySymptom =
   | { readonly kind: 'no-writes-without-replica' }
   /** After the master was back, no write of the app succeeded, although the master took others. */
   | { readonly kind: 'outage-after-return' }
+  /** The master took writes, but its Service did not list the pod until that was ready. */
+  | {
+      readonly kind: 'outage-until-ready';
+      readonly service: string;
+      readonly pod: string;
+      readonly forMs: number;
+    }
   /**
    * A share of the requests keeps failing while others succeed. `silence`: they get no
    * answer; `replica`: a read-only replica rejects them; left out for any other error.

@@ -1,4 +1,9 @@
 import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
+import { UsageError } from '../../model/errors.ts';
+import { isMasterServiceName } from '../../rules/master-service.ts';
+import type { Setup } from '../../source/setup.ts';
+import { serversBehind } from '../../topology/behind-service.ts';
+import type { WorldState } from '../../topology/state.ts';
 import type { Session } from '../../workload/driver.ts';
 import { drivers } from '../../workload/drivers.ts';
 import type { TopologyContext } from '../context.ts';
@@ -25,6 +30,8 @@ export async function openWorkload(
   formedByUs: boolean,
 ): Promise<OpenWorkload> {
   await (formedByUs ? readyAfterForming(context) : awaitOtherPods(context));
+  if (!context.topology.names.includes('cluster'))
+    refuseReplicaService(context.setup, context.recorder.world);
   const { app, objects, shipped, existing } = context.setup;
   const { own, service } = app;
   const restartApp = formedByUs ? () => restartApps(context, 'answered with errors') : null;
@@ -44,4 +51,23 @@ export async function openWorkload(
   const beside = untried.length > 0 ? { untried } : {};
   context.recorder.record({ kind: 'app', own, service, ...session.discovered, ...beside });
   return { ...session, generators: await route.generators(session.origin) };
+}
+
+/**
+ * The Service was chosen by the manifests, and only the running servers show their roles.
+ * @throws UsageError when that choice was wrong, which is no failure of the set-up
+ */
+export function refuseReplicaService(
+  { redisService }: Pick<Setup, 'redisService'>,
+  world: WorldState,
+): void {
+  const { name = '', others = [] } = redisService ?? {};
+  const { masters, replicas } = serversBehind(world, name);
+  // A Service that is named after the master must lead to it.
+  if (masters.length > 0 || replicas.length === 0 || isMasterServiceName(name)) return;
+  const leading = others.filter((other) => serversBehind(world, other).masters.length > 0);
+  if (leading.length === 0) return;
+  throw new UsageError(
+    `the manifests do not show which Service leads to the master, and ${name} leads only to replicas (${replicas.join(', ')}); name the clients' Service: ${leading.map((other) => `--through ${other}`).join(' or ')}`,
+  );
 }

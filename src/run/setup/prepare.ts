@@ -49,7 +49,7 @@ import {
   ownPodsPolicies,
 } from './harness/network-policies.ts';
 import { harnessObjects } from './harness/objects.ts';
-import { connectionSettings, ownAppObjects } from './harness/own-app.ts';
+import { appService, connectionSettings, ownAppObjects } from './harness/own-app.ts';
 import { memoryLimitsMib } from './harness/pod-memory.ts';
 import { probeObjects } from './harness/probe-objects.ts';
 import { bothOpenings, openingsOf } from './harness/used-ports.ts';
@@ -163,17 +163,18 @@ async function prepareOne(
   const appInput = {
     ...plan.load,
     theirs: userObjects,
+    leftOut: source.leftOut,
     redis,
     sentinels,
     topology: setup.topology,
   };
-  const appObjects =
-    app.own && !plan.faults.assertOnly // no load is sent
-      ? await ownAppObjects(appInput)
-          .then((own) => (plan.load.workload === 'bullmq' ? withBullmq(own, search) : own))
-          .then((own) => awayFromLostNodes(own, plan))
-          .then((own) => (loadStaysInside(plan) ? withoutLoadBalancers(own) : own))
-      : app.entry;
+  const redisService = app.own && !plan.faults.assertOnly ? appService(appInput) : null;
+  const appObjects = redisService
+    ? await ownAppObjects(appInput)
+        .then((own) => (plan.load.workload === 'bullmq' ? withBullmq(own, search) : own))
+        .then((own) => awayFromLostNodes(own, plan))
+        .then((own) => (loadStaysInside(plan) ? withoutLoadBalancers(own) : own))
+    : app.entry;
   const forwarded = isUsersCluster(plan.provider.name);
   const access = newAccess(runId, shipped, userObjects, plan.provider);
   const images = [
@@ -254,6 +255,7 @@ async function prepareOne(
         service: app.own ? runName(defaultAppService) : app.service,
         own: app.own,
       },
+      ...(redisService && { redisService }),
       ...(source.chart && { chart: source.chart }),
       ...(source.leftOut && { leftOut: source.leftOut }),
       ...(imageChanges.length > 0 && { imageChanges }),

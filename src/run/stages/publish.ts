@@ -156,6 +156,7 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
     ],
     ...(setup.standIns?.length && { standIns: setup.standIns }),
     ...(environment?.loweredRequests && { loweredRequests: environment.loweredRequests }),
+    ...(setup.redisService && { redisService: setup.redisService }),
     host: {
       platform: process.platform,
       cpus: cpus().length,

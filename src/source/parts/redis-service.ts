@@ -8,8 +8,8 @@ import { partLabel } from './part.ts';
 import { redisPort, sentinelPort } from './server-container.ts';
 
 /**
- * The Service that leads to the servers' data port: first one that is named after the master,
- * otherwise the first that selects their pods. Next to it there may be Services for metrics, for
+ * A Service that leads to any server's data port: first one that is named after the master,
+ * otherwise one that selects their pods. Next to it there may be Services for metrics, for
  * the cluster bus or for the replicas.
  */
 export function redisService(
@@ -32,7 +32,7 @@ function byRole(
   objects: readonly KubeObject[],
 ): ServicePort | null {
   const workloads = objects.filter((object) => podTemplatePath(object) !== null);
-  for (const service of candidates) {
+  for (const service of inOrder(candidates, redis)) {
     if (service.kind !== 'Service' || workloads.some((one) => selects(service, one))) continue;
     const port = dataPort(service, redis, objects);
     if (port !== null) return { name: service.metadata.name, port };
@@ -91,7 +91,7 @@ export function dataPort(
     );
     return found?.leads ? [found.port] : [];
   });
-  return ports[0] ?? null;
+  return ports.length > 0 ? Math.min(...ports) : null;
 }
 
 /** The Service without those labels in its selector that the workload's pods may only get later. */
@@ -139,7 +139,8 @@ export function serviceOf(
   redis: readonly KubeObject[],
   wanted: ServerKind,
 ): (ServicePort & { readonly leads: boolean }) | null {
-  const found = objects.flatMap((object) => {
+  const services = inOrder(objects, redis);
+  const found = services.flatMap((object) => {
     const selected = redis.filter((workload) => selects(object, workload));
     return portsOf(object)
       .toSorted((a, b) => Number(b.port === wanted.usual) - Number(a.port === wanted.usual))
@@ -150,8 +151,17 @@ export function serviceOf(
       });
   });
   return (
-    found.find(({ leads }) => leads) ?? headlessService(objects, redis, wanted) ?? found[0] ?? null
+    found.find(({ leads }) => leads) ?? headlessService(services, redis, wanted) ?? found[0] ?? null
   );
+}
+
+/** The Services, by how many of the workloads they select and then by name, never as in the files. */
+function inOrder(objects: readonly KubeObject[], workloads: readonly KubeObject[]): KubeObject[] {
+  const count = (service: KubeObject): number =>
+    workloads.filter((workload) => selects(service, workload)).length;
+  return objects
+    .filter(({ kind }) => kind === 'Service')
+    .sort((a, b) => count(b) - count(a) || a.metadata.name.localeCompare(b.metadata.name));
 }
 
 /**
@@ -225,7 +235,7 @@ function leadsToServer(
   );
 }
 
-function isHeadless({ kind, spec }: KubeObject): boolean {
+export function isHeadless({ kind, spec }: KubeObject): boolean {
   return kind === 'Service' && (spec as ServiceSpec).clusterIP === 'None';
 }
 

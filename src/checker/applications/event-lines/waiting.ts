@@ -2,6 +2,7 @@ import { noLease } from '../../../model/application/event-lines/event-lines.ts';
 import type { Span } from '../../../model/duration.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { ascendingOrder, firstFrom } from '../../ascending.ts';
+import { reachableUs } from '../../availability/outage/readiness-delay.ts';
 import { inOrder } from '../../columns.ts';
 import { spanAround } from './jobs.ts';
 import type { LineEvidence } from './line-evidence.ts';
@@ -95,11 +96,11 @@ const unreplicatedUs = 1_000_000;
  * the contender's own workload excuses it only by its lease: keeping a lock is no progress.
  */
 export function lockWaiting(evidence: LineEvidence, contender: number, grants: Series): WaitingOf {
-  const { index, holds, perFault, outages } = evidence;
+  const { run, index, holds, perFault, outages } = evidence;
   const { id, leaseMs } = index.lines;
   const away = perFault.map(({ fault }, at) => ({
     fromUs: fault.beginUs - unreplicatedUs,
-    toUs: outages[at]?.writableUs ?? fault.endUs,
+    toUs: reachableUs(run, outages[at]?.writableUs ?? fault.endUs),
   }));
   const mayOutlast = (hold: number): boolean => {
     const toUs = holds.toUs[hold] ?? 0;

@@ -4,6 +4,7 @@ import type { WorkResult } from '../../../model/schema/event-line-results.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { WorldState } from '../../../topology/state.ts';
 import { firstFrom } from '../../ascending.ts';
+import { reachableUs } from '../../availability/outage/readiness-delay.ts';
 import { responsiveSpans } from '../../clients/responsive.ts';
 import { shortened } from '../../evidence.ts';
 import { weighed } from '../../guards/evidence-steps.ts';
@@ -88,7 +89,7 @@ export function faultWindowsOf({
     const isLast = fault.endUs === run.faults.at(-1)?.endUs;
     const toUs = Math.max(fromUs, Math.min(index.endUs, isLast ? Infinity : fault.endUs));
     const allowance = allowanceOf(run, account, redis, { outageBudgetMs: null });
-    const backUs = redis.writableUs ?? Infinity;
+    const backUs = redis.writableUs === null ? Infinity : reachableUs(run, redis.writableUs);
     return [{ account, redis, allowance, span: { fromUs, toUs }, backUs }];
   });
 }

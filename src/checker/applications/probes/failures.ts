@@ -6,6 +6,7 @@ import { quotesRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
+import { delayOverBudget } from '../../availability/outage/readiness-delay.ts';
 import { responsiveSpans } from '../../clients/responsive.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { counted, type Measured } from './measure.ts';
@@ -53,6 +54,7 @@ export function overBudget(run: RunIndex, measured: Measured): Outcome | null {
     hasOwnBudget: probe.outageBudgetMs !== null,
   });
   const isRefused = over.some(({ failures }) => failures.slice(-1).some(wasRefused));
+  const unready = delayOverBudget(allowance.countedDelay ?? null, worst.between, budgetMs);
   const missingEvidence =
     guessedBudget ??
     (baseline.successes < leastSuccesses && !worst.recovered
@@ -62,7 +64,10 @@ export function overBudget(run: RunIndex, measured: Measured): Outcome | null {
     verdict: 'fail',
     headline,
     observed: `${headline}${rescue} (${budgetText(measured)})${errorText(measured, worst)}`,
-    symptoms: [symptom(measured, recovered, errorOf(measured, worst))],
+    symptoms: [
+      symptom(measured, recovered, errorOf(measured, worst)),
+      ...(unready ? [unready] : []),
+    ],
     dependsOnHost: isRefused ? [] : [dependency],
     ...(missingEvidence !== null && { missingEvidence }),
   };

@@ -5,11 +5,17 @@ import { applicationBudgetMs } from '../../../rules/application-budget.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { ownRestart, takenOverUs } from '../../availability/full-disk.ts';
 import { longestGaps, outageSpan } from '../../availability/outage/longest-gaps.ts';
+import {
+  type ReadinessDelay,
+  reachableUs,
+  readinessDelay,
+} from '../../availability/outage/readiness-delay.ts';
 import { servedAgainMs } from '../../availability/outage/served-again.ts';
 import { victimDowntimeOf } from '../../availability/outage/victim-downtime.ts';
 import { predictionOf } from '../../availability/promotion.ts';
 import { applies } from '../../expectations.ts';
 import { concurrentFaults, during, isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
+import { workloadsServingProbe } from './serving-workloads.ts';
 
 /** What Redis itself did in a fault, by the observer's own writes. */
 export interface RedisOutage {
@@ -35,6 +41,8 @@ export interface Allowance {
   readonly fromUs: number;
   /** The run's own restart of the server. The budget applies before it, and again after it. */
   readonly restart?: Span;
+  /** The wait for a server's readiness, where a budget of the user's counts it. */
+  readonly countedDelay?: ReadinessDelay;
 }
 
 /** The part of a period that counts against the budget. It is empty when none does. */
@@ -110,7 +118,7 @@ export function allowanceOf(
   run: RunIndex,
   { fault, findings, victims }: FaultAccount,
   redis: RedisOutage,
-  { outageBudgetMs: ownMs }: Pick<ProbePlan, 'outageBudgetMs'>,
+  { outageBudgetMs: ownMs, target }: Pick<ProbePlan, 'outageBudgetMs'> & Partial<ProbePlan>,
 ): Allowance {
   const plannedMs = run.plan.assert.outageBudgetMs;
   const faults = concurrentFaults(run, fault);
@@ -119,7 +127,9 @@ export function allowanceOf(
     return applicationBudgetMs({ plannedMs, promotion }) ?? [];
   });
   const runMs = budgets.length === 0 ? null : Math.max(...budgets);
-  const backUs = redis.writableUs ?? fault.endUs;
+  const clients = target ? workloadsServingProbe(fault, target) : [];
+  const delay = readinessDelay(run, redis.writableUs, target?.kind === 'image' ? 'load' : clients);
+  const backUs = delay?.toUs ?? redis.writableUs ?? fault.endUs;
   const ofRedis = findings.find(({ id }) => id === 'outage-within-budget');
   const isRedisLong = runMs !== null && redis.longestMs > runMs;
   // A user's app is no measure of Redis: it may fail for the same reason as the probe.
@@ -139,7 +149,7 @@ export function allowanceOf(
       return { kind: 'whole', budgetMs, fromUs: -Infinity, ...(restart && { restart }) };
     }
     // The run decides how long the disk stays full, so not even a probe's own budget covers that.
-    const servedUs = restart ? (moments?.firstAckUs ?? 0) : backUs;
+    const servedUs = restart ? reachableUs(run, moments?.firstAckUs ?? 0, clients) : backUs;
     return {
       kind: 'suspended',
       budgetMs: ownMs ?? Math.max(servedAgainMs, runMs ?? 0),
@@ -150,7 +160,11 @@ export function allowanceOf(
   const hasDeadline =
     plannedMs !== null || faults.every(({ name }) => applies('probe-recovers', name));
   if (budgetMs !== null && (ownMs !== null || (hasDeadline && !isRedisLong))) {
-    return { kind: 'whole', budgetMs, fromUs: Number.NEGATIVE_INFINITY };
+    const whole = { kind: 'whole', budgetMs, fromUs: Number.NEGATIVE_INFINITY } as const;
+    if (delay === null) return whole;
+    return (ownMs ?? plannedMs) === null
+      ? { ...whole, budgetMs: budgetMs + lengthMs(delay) }
+      : { ...whole, countedDelay: delay };
   }
   return {
     kind: 'suspended',

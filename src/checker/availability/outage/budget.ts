@@ -1,8 +1,10 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
+import { lengthMs } from '../../../model/duration.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { rolesBefore } from '../../guards/landed.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../run-index.ts';
 import { predictionOf } from '../promotion.ts';
+import { readinessDelay } from './readiness-delay.ts';
 import { skippedWaitMs } from './skipped-wait.ts';
 import type { VictimDowntime } from './victim-downtime.ts';
 
@@ -27,7 +29,9 @@ export function budgetOf(
     return prediction.highMs - sooner + budgetSlackMs;
   });
   const predictedMs = predicted.reduce((most, ms) => most && ms && Math.max(most, ms));
-  return run.plan.assert.outageBudgetMs ?? predictedMs;
+  // A master that returns before a failover is out of reach until its pod is ready.
+  const delayMs = lengthMs(readinessDelay(run, moments.firstAckUs, 'load'));
+  return run.plan.assert.outageBudgetMs ?? (predictedMs && predictedMs + delayMs);
 }
 
 /**

@@ -5,6 +5,7 @@ import { clockSlackUs, loadedUntilUs } from '../../generators.ts';
 import { stalledDuring, stalledMs } from '../../guards/host-stalls.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { outageSpan } from './longest-gaps.ts';
+import { readinessDelay } from './readiness-delay.ts';
 import { type VictimDowntime, victimKeys } from './victim-downtime.ts';
 
 /**
@@ -15,8 +16,8 @@ export const servedAgainMs = 15_000;
 
 /**
  * When no replica takes over, the outage lasts as long as the master is away and has no budget. It ends
- * when the master takes the observer's writes again, and from then on the app must find it. Null
- * when that moment is not known.
+ * when the master takes the observer's writes again and its Service lists it, and from then on the
+ * app must find it. Null when that moment is not known.
  */
 export function servedAgain(
   run: RunIndex,
@@ -31,8 +32,15 @@ export function servedAgain(
     const loadedUs = Math.min(untilUs, loadedUntilUs(run, key));
     return { key, loadedUs, endUs: endUs > loadedUs ? null : endUs };
   });
+  const delay = readinessDelay(run, firstAckUs, 'load');
+  const dueUs = delay?.toUs ?? firstAckUs;
+  const waited = (us: number): string =>
+    delay && us > (firstAckUs + dueUs) / 2
+      ? `, of which Service ${delay.service} waited ${formatMs((Math.min(us, dueUs) - firstAckUs) / 1000)} for ${delay.pod} to be ready`
+      : '';
   const isTooLate = (us: number) =>
-    (us - firstAckUs - clockSlackUs(run)) / 1000 - stalledMs(run, firstAckUs, us) >= servedAgainMs;
+    us > dueUs &&
+    (us - dueUs - clockSlackUs(run)) / 1000 - stalledMs(run, dueUs, us) >= servedAgainMs;
   const expected = 'requests are served again once the master takes writes again';
   const unserved = served.filter(({ endUs }) => endUs === null);
   if (unserved.length > 0) {
@@ -43,7 +51,7 @@ export function servedAgain(
     return {
       verdict: 'fail',
       expected,
-      observed: `no write of ${never.join(', ')} was acknowledged in the ${formatMs(forMs)} after the master took the observer's again`,
+      observed: `no write of ${never.join(', ')} was acknowledged in the ${formatMs(forMs)} after the master took the observer's again${waited(untilUs)}`,
       evidence: [`${momentText(firstAckUs)} the observer's own write was acknowledged again`],
       symptoms: [{ kind: 'outage-after-return' }],
     };
@@ -55,7 +63,7 @@ export function servedAgain(
   return {
     verdict: isLate ? 'fail' : 'pass',
     expected,
-    observed: `all served ${isLate ? 'only ' : ''}${formatMs(lateMs)} after the master took writes again`,
+    observed: `all served ${isLate ? 'only ' : ''}${formatMs(lateMs)} after the master took writes again${waited(lastUs)}`,
     evidence: served.map(({ key, endUs }) => `${momentText(endUs ?? firstAckUs)} ${key}`),
   };
 }

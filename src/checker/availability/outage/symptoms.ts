@@ -6,6 +6,7 @@ import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { isGraceful } from '../stop-modes.ts';
 import { mastersStay } from './budget.ts';
 import type { Gap } from './longest-gaps.ts';
+import { delayOverBudget, readinessDelay } from './readiness-delay.ts';
 import { servedAgainMs } from './served-again.ts';
 import { refusesWithoutReplicas, type VictimDowntime } from './victim-downtime.ts';
 
@@ -28,6 +29,9 @@ export function outageSymptomOf(outage: LongOutage): Symptom | null {
   if (waitedForVictim(outage)) return { kind: 'outage-until-return' };
   if (mastersStay(run, fault) && refusesWithoutReplicas(run, keys, worst))
     return { kind: 'no-writes-without-replica' };
+  const delay = readinessDelay(run, moments.firstAckUs, 'load');
+  const unready = delayOverBudget(delay, worst, outage.budgetMs);
+  if (unready && run.plan.assert.outageBudgetMs !== null) return unready;
   return neverAgain(run, worst, moments) ? { kind: 'outage-after-return' } : null;
 }
 

@@ -12,6 +12,7 @@ import {
 } from '../../fixes/advice.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
+import { readySooner } from '../../warnings/services.ts';
 import { anySymptom, type Cause, has, hasFailed, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { promotedReplicaCauses } from '../topology/promoted-replica.ts';
@@ -160,6 +161,22 @@ export const outageCauses = [
         at: atSentinelSetting('down-after-milliseconds'),
       },
     },
+  },
+  {
+    id: 'slow-readiness',
+    checks: [...checks, 'probe-recovers'],
+    evidence:
+      "The outage ended when the server's pod became ready, and that wait was most of it or broke the budget",
+    explanation:
+      'The server took writes, but clients could not reach it until its probes had passed',
+    matches: (symptoms) => {
+      const [wait] = symptomsOfKind(symptoms, 'outage-until-ready');
+      return (
+        wait !== undefined &&
+        `Service ${wait.service} waited ${formatMs(wait.forMs)} for ${wait.pod} to be ready`
+      );
+    },
+    fix: readySooner,
   },
   {
     id: 'app-requests-hang',

@@ -4,10 +4,10 @@ import { changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { LoadPlan, TopologyName } from '../../../model/plan.ts';
 import { hasJobs } from '../../../model/schema/workloads.ts';
+import { type ChosenService, chooseService } from '../../../source/parts/choose-service.ts';
 import { proxyService } from '../../../source/parts/proxy.ts';
 import {
   dataPort,
-  redisService,
   type ServicePort,
   sentinelService,
 } from '../../../source/parts/redis-service.ts';
@@ -15,6 +15,8 @@ import {
 /** What our hit-counter should connect to, from the manifests. */
 interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods' | 'workload'> {
   readonly theirs: readonly KubeObject[];
+  /** What `--only-redis` dropped; its clients still show which Service is theirs. */
+  readonly leftOut?: readonly KubeObject[] | undefined;
   /** The workloads of the data servers. */
   readonly redis: readonly KubeObject[];
   /** The workloads with a Sentinel in their pods. */
@@ -23,10 +25,8 @@ interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'
 }
 
 /**
- * The built-in hit-counter, connected to the user's Redis as an app would be: through the Service
- * that the plan names, else the topology's proxy, else the Sentinels, else a Service that selects
- * the servers' pods.
- * @throws UsageError when there is no such Service
+ * The built-in hit-counter, connected to the user's Redis as an app would be.
+ * @throws UsageError when no Service leads to Redis
  */
 export async function ownAppObjects(input: OwnAppInput): Promise<KubeObject[]> {
   const { waitReplicas, workload } = input;
@@ -58,11 +58,27 @@ interface Container {
 
 /** @throws UsageError when no Service leads to Redis */
 export function connectionSettings(input: OwnAppInput): Readonly<Record<string, string>> {
-  const { theirs, redis, sentinels, topology } = input;
-  if (input.through !== undefined) return seedSettings(input, namedService(input, input.through));
+  const { name, port } = appService(input);
+  const { sentinels, topology, through } = input;
+  if (sentinels.length > 0 && through === undefined && topology !== 'sentinel-proxy')
+    return { REDIS_MODE: 'sentinel', REDIS_SENTINELS: `${name}:${port}` };
+  const isPlain = sentinels.length > 0 || topology?.startsWith('cluster') === false;
+  const mode = isPlain ? 'single' : topology === null ? 'auto' : 'cluster';
+  return { REDIS_MODE: mode, REDIS_HOST: name, REDIS_PORT: String(port) };
+}
+
+/**
+ * The Service that the plan names, else the topology's proxy, else the Sentinels', else the one
+ * that the clients take to the servers.
+ * @throws UsageError when there is no such Service
+ */
+export function appService(input: OwnAppInput): ChosenService {
+  const { theirs, leftOut, redis, sentinels, topology } = input;
+  if (input.through !== undefined)
+    return { ...namedService(input, input.through), reason: '--through names it' };
   if (topology === 'sentinel-proxy') {
     const proxy = proxyService(theirs, [...redis, ...sentinels]);
-    if (proxy !== null) return standaloneSettings(proxy);
+    if (proxy !== null) return { ...proxy, reason: 'it leads to the proxy' };
     throw new UsageError(
       `topology ${topology}: no Service with port 6379 leads to a workload other than the servers, so there is no proxy for the hit-counter to use; add one, or leave --topology out`,
     );
@@ -74,18 +90,15 @@ export function connectionSettings(input: OwnAppInput): Readonly<Record<string, 
         'no Service leads to the Sentinels, so the hit-counter could not ask them; add one (or an app of your own behind a Service named hit-counter-lb)',
       );
     }
-    return {
-      REDIS_MODE: 'sentinel',
-      REDIS_SENTINELS: `${service.name}:${service.port}`,
-    };
+    return { ...service, reason: 'it leads to the Sentinels, which name the master' };
   }
-  const host = redisService(theirs, redis);
+  const host = chooseService({ objects: theirs, leftOut, redis }, topology?.startsWith('cluster'));
   if (host === null) {
     throw new UsageError(
       'no Service selects the Redis pods, so the hit-counter could not find them; add one (or an app of your own behind a Service named hit-counter-lb)',
     );
   }
-  return seedSettings(input, host);
+  return host;
 }
 
 function namedService({ theirs, redis, sentinels }: OwnAppInput, name: string): ServicePort {
@@ -100,21 +113,11 @@ function namedService({ theirs, redis, sentinels }: OwnAppInput, name: string): 
   const found = candidates.find((service) => service.name === name);
   if (found) return found;
   throw new UsageError(
-    `--through ${name}: expected a Service that leads to the servers or to a proxy; there are: ${candidates.map((service) => service.name).join(', ') || 'none'}`,
+    `--through ${name}: expected a Service that leads to the servers or to a proxy; there are: ${
+      candidates
+        .map((service) => service.name)
+        .sort()
+        .join(', ') || 'none'
+    }`,
   );
-}
-
-/** The settings of a client that starts from one address, and follows a cluster's redirects. */
-function seedSettings(
-  { sentinels, topology }: OwnAppInput,
-  host: ServicePort,
-): Readonly<Record<string, string>> {
-  if (sentinels.length > 0 || topology?.startsWith('cluster') === false)
-    return standaloneSettings(host);
-  return { ...standaloneSettings(host), REDIS_MODE: topology === null ? 'auto' : 'cluster' };
-}
-
-/** The settings of a plain client with one address. */
-function standaloneSettings({ name, port }: ServicePort): Readonly<Record<string, string>> {
-  return { REDIS_MODE: 'single', REDIS_HOST: name, REDIS_PORT: String(port) };
 }

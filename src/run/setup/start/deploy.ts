@@ -4,6 +4,8 @@ import { authorityOf } from '../../../redis/address.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { placesWithChartValues } from '../../../source/helm/proven-values.ts';
 import { preStopHooks } from '../../../source/parts/pre-stop-hooks.ts';
+import { serversIn } from '../../../source/parts/redis-service.ts';
+import { serviceClients } from '../../../source/parts/service-clients.ts';
 import { recoveringWorkloads, workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { factsOfServers } from '../../../source/server-facts.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
@@ -38,6 +40,13 @@ export async function deploy(context: RunContext): Promise<void> {
     kind: 'places',
     places: await placesWithChartValues(setup),
     servers: factsOfServers(setup),
+  });
+  context.recorder.record({
+    kind: 'service-clients',
+    clients: serviceClients({ ...setup, redis: serversIn(setup.objects) }).flatMap(
+      ({ isPlain, ...client }) => (isPlain ? client : []),
+    ),
+    ...(setup.redisService && { service: setup.redisService.name }),
   });
   const containers = preStopHooks(workloadsOf(setup));
   if (containers.length > 0) context.recorder.record({ kind: 'pre-stop', containers });

@@ -20,7 +20,7 @@ test.each(['redis-master', 'redis-proxy'])('through %s it is a plain client', as
 
 test('refuses a Service that leads to no server, and lists those that do', async () => {
   await expect(appWith({ through: 'redis-metrics' })).rejects.toThrow(
-    'there are: redis-nodes, redis-master, redis-replicas, redis-proxy',
+    'there are: redis-master, redis-nodes, redis-proxy, redis-replicas',
   );
 });
 
