@@ -6,7 +6,7 @@ import type { Verdict } from '../model/verdict/verdict.ts';
 import { readTextOrNull } from '../platform/files.ts';
 import { commentFile } from '../report/comment.ts';
 import { commentBytes, escapedCell, joinBlocks, withinLimit } from '../report/markdown.ts';
-import { lossMark, markedTitle } from '../report/verdict-marks.ts';
+import { markedTitle } from '../report/verdict-marks.ts';
 import { setOutputs } from './outputs.ts';
 import { logAnnotation } from './step-log.ts';
 
@@ -17,6 +17,8 @@ interface Part {
   readonly markdown: string;
   /** What the part is about, where it is a report. */
   readonly label?: string;
+  /** What a pass lost all the same. */
+  readonly loss?: string | null;
 }
 
 type Ending = 'success' | 'failure' | 'error';
@@ -40,11 +42,12 @@ export async function commentReport(
   label: string,
   verdict: Verdict,
   reportDir: string,
+  loss: string | null = null,
 ): Promise<void> {
   const file = join(reportDir, commentFile);
   const markdown = await readTextOrNull(file);
   if (comment === null || markdown === null) return;
-  comment.parts.push({ verdict, markdown, label });
+  comment.parts.push({ verdict, markdown, label, loss });
   comment.inReport ??= file;
   write('error');
 }
@@ -83,10 +86,6 @@ function newTempFile(): string {
 
 const worstFirst: readonly Part['verdict'][] = ['error', 'fail', 'inconclusive', 'pass', null];
 
-function hasLoss({ markdown }: Part): boolean {
-  return markdown.startsWith(`## ${lossMark}`);
-}
-
 /** The worst part comes first, and no heading says "Pass" unless the step succeeds. */
 function stepComment(parts: readonly Part[], ending: Ending): string {
   const explains = ({ verdict }: Part): boolean =>
@@ -99,7 +98,7 @@ function stepComment(parts: readonly Part[], ending: Ending): string {
     .toSorted(
       (a, b) =>
         worstFirst.indexOf(a.verdict) - worstFirst.indexOf(b.verdict) ||
-        Number(hasLoss(b)) - Number(hasLoss(a)),
+        Number(Boolean(b.loss)) - Number(Boolean(a.loss)),
     )
     .map(({ verdict, markdown, label }) => {
       if (label === undefined) return markdown;

@@ -6,6 +6,7 @@ import type { Report } from '../model/report.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
+import { lossOfPass } from '../report/answers/losses.ts';
 import { resultLines } from '../report/result-text.ts';
 import { summaryText } from '../report/summary-text.ts';
 import { launch, newRunId } from '../run/launch.ts';
@@ -94,6 +95,7 @@ export async function runStep(
       followUp ? 'Upgrade from the base' : 'Run of the plan',
       report.verdict,
       reportDir,
+      lossOfPass(report),
     );
     const placeOf = await placesIn(plan, report);
     const annotations = [

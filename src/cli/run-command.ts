@@ -7,9 +7,10 @@ import { exitCodeFor, exitCodes } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
+import { interruptedLines } from '../report/result-text.ts';
 import { launch, newRunId } from '../run/launch.ts';
 import { errorJson } from './error-json.ts';
-import { printSummary } from './print-summary.ts';
+import { printLines, printSummary } from './print-summary.ts';
 import { openProgress } from './progress.ts';
 
 export interface RunOutput {
@@ -46,6 +47,8 @@ export async function runCommand(
     const log = join(result.reportDir, 'events.ndjson');
     const error = failure === null ? {} : { error: errorJson(failure, log) };
     process.stdout.write(printableJson({ ...report, ...error }));
+  } else if (result.failure instanceof InterruptedError && !output.verbose) {
+    printLines(interruptedLines(result.report, plan.reportDir));
   } else {
     printSummary(output.verbose, result.report, plan.reportDir, result.lastTime);
   }

@@ -100,6 +100,8 @@ export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
   readonly outcome: RowOutcome;
   /** Why it did not pass or did not run; after a pass, how the set-up recovered. */
   readonly detail: string;
+  /** The headline of a run that failed or was inconclusive; earlier releases left it out. */
+  readonly headline?: string;
   /** The run's report folder, relative to the suite's; null without one. */
   readonly report: string | null;
   /** Null when no fault was injected. */

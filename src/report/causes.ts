@@ -84,7 +84,7 @@ function notes({ checks, faults }: Report): readonly Cause[] {
  * is one cause.
  */
 const busy =
-  'The host was overloaded: its processes got no CPU for seconds. Run again with more CPU, a longer --node-timeout or a lower --rate';
+  'The host was overloaded: its processes had to wait for CPU. Run again with more CPU, a longer --node-timeout or a lower --rate';
 
 function textOf(finding: Finding): string {
   if (finding.why === unknownCause) return `${finding.observed}. ${unknownCause}`;

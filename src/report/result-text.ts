@@ -4,6 +4,7 @@ import { type ClientResult, type Report, standInsOf } from '../model/report.ts';
 import { answers, answerText } from './answers/answers.ts';
 import { headline } from './answers/headline.ts';
 import { lossOfPass, verdictText } from './answers/losses.ts';
+import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { replayConditions, replayOf, shellWord } from './replay.ts';
 import { faultCell } from './tables/client-table.ts';
@@ -58,6 +59,23 @@ export function resultLines(
     `report: ${reportDir}/${files[0] ?? ''}`,
     `detail: redis-k8s-chaos check ${shellWord(reportDir)} --verbose`,
     ...replayLines(report, reportDir, files),
+  ];
+}
+
+/**
+ * The result of a run that the user stopped. Its checks lack evidence because of that, so only
+ * failures are named, beside why it ended and what it left behind.
+ */
+export function interruptedLines(report: Report, reportDir: string): readonly Line[] {
+  const failed = report.checks.filter((one) => one.verdict === 'fail' && !one.expectedRed);
+  const ids = [...new Set(failed.map(({ id }) => id))].join(', ');
+  return [
+    '',
+    ...labelled('INTERRUPTED  ', 'The run has no verdict', { tone: 'open' }),
+    ...causesOf(report).flatMap(({ text, checks }) => (checks.length === 0 ? `  ${text}` : [])),
+    ...(ids === '' ? [] : labelled('  failed so far: ', ids)),
+    '',
+    `report: ${reportDir}/report.html`,
   ];
 }
 

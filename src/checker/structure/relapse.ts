@@ -113,7 +113,9 @@ function judgeRelapse(
     const followsStall = stalledDuring(deadlines, beginUs - relapseUs, beginUs);
     return followsStall ? { ...judgement, doubt: 'stall' } : judgement;
   }
-  return { verdict: 'pass', observed: text, evidence: [], note: text };
+  // A note stands beside the verdict, where mere skew between views would only distract.
+  const isNotable = lengthUs(unhealthy) >= transientUs;
+  return { verdict: 'pass', observed: text, evidence: [], ...(isNotable && { note: text }) };
 }
 
 function isOnlyUnwatched({ isUnwatched, violations }: ViolationSpan): boolean {

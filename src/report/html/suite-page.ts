@@ -39,7 +39,7 @@ export function suitePage(report: SuiteReport): string {
   const worst = rows.find((row) => row.outcome === verdict && !isExcused(row));
   const why = [
     ...(worst && verdict !== 'pass'
-      ? [html`<li><b>${nameOf(worst)}</b>: ${worst.detail}</li>`]
+      ? [html`<li><b>${nameOf(worst)}</b>: ${worst.headline ?? worst.detail}</li>`]
       : []),
     ...remarks(report).map((reason) => html`<li>${reason}</li>`),
   ];

@@ -22,6 +22,7 @@ export const heads = [
   answerLabels.losses,
   'Time degraded',
 ];
+const shortHeads = ['Fault', 'Outcome', 'RTO', 'RPO', 'Degraded'];
 
 const outcomeNames: Readonly<Record<RowOutcome, string>> = {
   pass: 'passed',
@@ -176,13 +177,11 @@ export function suiteLines(
     ...detailsOf(others).flatMap((text) => note('NOTE  ', text, 2)),
     ...(verbose ? warningLines : shortWarningLines)(warnings),
     '',
-    ...terminalTable(heads, cells),
+    { wide: terminalTable(heads, cells), narrow: terminalTable(shortHeads, cells) },
     '',
-    {
-      mark: verdictText(verdict.toUpperCase(), loss),
+    ...labelled(`${verdictText(verdict.toUpperCase(), loss)}  `, countsText(report), {
       tone: loss === null ? verdictTones[verdict] : 'open',
-      rest: `  ${countsText(report)}`,
-    },
+    }),
     ...remarks(report).map((text) => `  - ${text}`),
     ...detailsOf(deciding).flatMap((text, at) => note('  - ', text, at === 0 ? Infinity : 2)),
     '',

@@ -4,6 +4,7 @@ import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
 import { missingParts, partText, type SuiteHead } from '../../model/suite-part.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
+import { headline } from '../answers/headline.ts';
 import { findingOfLoss } from '../answers/losses.ts';
 import { rtoOf } from '../answers/rto.ts';
 import { lostTally } from '../answers/tally.ts';
@@ -58,6 +59,7 @@ export function rowOf(head: RowHead, report: Report): SuiteRow {
   const text = wasNotHeld ? `these pods cannot be held; ${detail}` : detail;
   return {
     ...unfinishedRow(head, outcome, text, report),
+    ...((verdict === 'fail' || verdict === 'inconclusive') && { headline: headline(report) }),
     ...(!head.claimed && isBeyondExcuse(report) && { decides: true }),
     figures: faults.length === 0 ? null : figuresOf(report),
   };

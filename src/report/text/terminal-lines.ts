@@ -12,7 +12,13 @@ interface Paragraph {
   readonly maxLines?: number;
 }
 
-export type Line = string | MarkedLine | Paragraph;
+/** Lines that cannot be wrapped, with a form for a terminal that they do not fit. */
+interface Table {
+  readonly wide: readonly string[];
+  readonly narrow: readonly string[];
+}
+
+export type Line = string | MarkedLine | Paragraph | Table;
 
 /** GitHub masks a secret only within one line, and a secret may have spaces. Its logs get `unwrapped`. */
 export type Layout = 'wrapped' | 'unwrapped';
@@ -24,7 +30,7 @@ export const verdictTones = {
   error: 'bad',
 } as const;
 
-/** The width of a result. Commands, paths and snippets may be wider, so that they can be copied. */
+/** The full width of a result. Commands, paths and snippets may be wider, so that they can be copied. */
 export const resultColumns = 120;
 
 /** The lines without colour. */
@@ -59,22 +65,45 @@ export function labelled(
   return [{ label, text, ...options }];
 }
 
-/** The lines as they are printed. */
-export function laidOut(lines: readonly Line[], layout: Layout): (string | MarkedLine)[] {
-  return lines.flatMap((line) =>
-    typeof line === 'string' || 'mark' in line ? [line] : paragraphLines(line, layout),
-  );
+/** The lines as they are printed in a terminal that is `columns` wide. */
+export function laidOut(
+  lines: readonly Line[],
+  layout: Layout,
+  columns: number = resultColumns,
+): (string | MarkedLine)[] {
+  return lines.flatMap((line) => {
+    if (typeof line === 'string' || 'mark' in line) return [line];
+    if ('wide' in line)
+      return line.wide.some((row) => row.length > columns) ? line.narrow : line.wide;
+    return layout === 'wrapped'
+      ? paragraphLines(line, resultColumns, Math.min(columns, resultColumns))
+      : paragraphLines(line, Infinity, Infinity);
+  });
 }
 
+/** With less room beside its label, a text goes below it. */
+const minTextColumns = 30;
+const indentBelowLabel = 4;
+
+/** `maxLines` counts at the full width, so that a narrow terminal shows the same words. */
 function paragraphLines(
   { label, text, tone, maxLines = Infinity }: Paragraph,
-  layout: Layout,
+  fullColumns: number,
+  columns: number,
 ): (string | MarkedLine)[] {
-  const columns = layout === 'wrapped' ? resultColumns - label.length - cutMark.length : Infinity;
-  const all = text.split(/\r?\n/).flatMap((line) => wrap(line, columns));
-  return all.slice(0, maxLines).map((line, at) => {
-    const rest = at === maxLines - 1 && all.length > maxLines ? line + cutMark : line;
-    if (at > 0) return ' '.repeat(label.length) + rest;
+  const isBelow = label.length > indentBelowLabel && columns - label.length < minTextColumns;
+  const indent = isBelow ? indentBelowLabel : label.length;
+  const all = text
+    .split(/\r?\n/)
+    .flatMap((part, at) =>
+      wrap(part, fullColumns - indent - cutMark.length).map((line) => ({ line, at })),
+    );
+  const kept = [...Map.groupBy(all.slice(0, maxLines), ({ at }) => at).values()].flatMap((part) =>
+    wrap(part.map(({ line }) => line).join(' '), columns - indent - cutMark.length),
+  );
+  return [...(isBelow ? [''] : []), ...kept].map((line, at, { length }) => {
+    const rest = at === length - 1 && all.length > maxLines ? line + cutMark : line;
+    if (at > 0) return ' '.repeat(indent) + rest;
     return tone ? { mark: label, tone, rest } : label + rest;
   });
 }

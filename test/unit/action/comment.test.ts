@@ -105,7 +105,7 @@ test('a pass that lost writes comes before a clean one', async () => {
   const lossy = reportOf({ operations: { ...passed.operations, lost: 7 } });
   beginComment();
   await commentReport('Run', 'pass', store('report', passed));
-  await commentReport('Upgrade', 'pass', store('upgrade', lossy));
+  await commentReport('Upgrade', 'pass', store('upgrade', lossy), '7 writes lost');
   endComment('success');
   expect(runner.comment()).toMatch(/^## ⚠️ Pass, .*7 writes lost.*\(upgrade\)/);
 });

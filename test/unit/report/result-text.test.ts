@@ -1,7 +1,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { failoverStatistics } from '../../../src/checker/availability/failover-statistics.ts';
 import { printSummary } from '../../../src/cli/print-summary.ts';
-import { resultText } from '../../../src/report/result-text.ts';
+import { interruptedLines, resultLines, resultText } from '../../../src/report/result-text.ts';
+import { laidOut, plainText } from '../../../src/report/text/terminal-lines.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 
 const passed = reportOf({ verdict: 'pass' });
@@ -136,4 +137,33 @@ test('the count of failed failovers says that it leaves failed clients out', () 
     resultText(reportOf({ statistics, checks: [findingOf({ client: 'ioredis', verdict })] }), 'r');
   expect(text('fail')).toContain('failed a check, not counting the failed clients');
   expect(text('pass')).not.toContain('not counting');
+});
+
+test.each([50, 80])('a terminal of %i columns shows the same words within its width', (columns) => {
+  const warnings = [{ id: 'a', message: 'long '.repeat(99), evidence: [] }];
+  const lines = resultLines({ ...passed, warnings }, 'r', null, ['report.html']);
+  const text = plainText(laidOut(lines, 'wrapped', columns));
+  expect(text.split('\n').filter((line) => line.length > columns)).toEqual([]);
+  expect(text.split(/\s+/)).toEqual(plainText(lines).split(/\s+/));
+});
+
+test('an interrupted run names its failures and leftovers, but not what it left undecided', () => {
+  const checks = [
+    findingOf({ id: 'data-kept', verdict: 'inconclusive', starved: true }),
+    findingOf({ id: 'promotion', verdict: 'fail' }),
+  ];
+  const leftovers = ['namespace a is left'];
+  const report = reportOf({
+    verdict: 'error',
+    checks,
+    leftovers,
+    reasons: ['stopped by SIGINT', ...leftovers],
+  });
+  expect(plainText(interruptedLines(report, 'r')).split('\n').filter(Boolean)).toEqual([
+    'INTERRUPTED  The run has no verdict',
+    '  stopped by SIGINT',
+    '  namespace a is left',
+    '  failed so far: promotion',
+    'report: r/report.html',
+  ]);
 });

@@ -392,6 +392,11 @@ describe('after a stable period', () => {
       evidence: [],
       note: text,
     });
+    expect(relapse([20.076, sl], [60])).toEqual({
+      verdict: 'pass',
+      observed: expect.stringContaining('unhealthy for 76ms'),
+      evidence: [],
+    });
     expect(relapse([60, notReady])).toEqual({
       verdict: 'pass',
       observed: 'healthy after 0ms',

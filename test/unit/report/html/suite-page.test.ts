@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { RowFigures, SuiteReport } from '../../../../src/model/suite.ts';
 import { suitePage } from '../../../../src/report/html/suite-page.ts';
-import { buildSuite, emptyRow } from '../../../../src/report/suite/suite.ts';
-import { reportOf } from '../../action/report.ts';
+import { buildSuite, emptyRow, rowOf } from '../../../../src/report/suite/suite.ts';
+import { findingOf, reportOf } from '../../action/report.ts';
 import { releasedFiles } from '../../cli/released-fixture.ts';
 
 const released = JSON.parse(releasedFiles('0e00f318-suite')['suite.json'] ?? '') as SuiteReport;
@@ -45,4 +45,18 @@ test('the set-up is named as text, without its values', () => {
   expect(page).toContain('Suite of <b>&lt;script&gt;</b>');
   expect(page).toContain('&lt;td&gt;why');
   expect(page).not.toMatch(/<script|<td>why|hunter2/);
+});
+
+test('the page opens with the headline of the worst row, and keeps its detail for the table', () => {
+  const checks = [
+    findingOf({ id: 'counter-continuity', verdict: 'fail', headline: '7 writes lost' }),
+  ];
+  const report = reportOf({ verdict: 'fail', checks, reasons: ['rkc:1 went back'] });
+  const results = [{ row: rowOf(row, report), report }];
+  const [opening, table] = suitePage(buildSuite({ ...released, results, errors: [] })).split(
+    '</header>',
+  );
+  expect(opening).toContain('7 writes lost');
+  expect(opening).not.toContain('went back');
+  expect(table).toContain('rkc:1 went back');
 });
