@@ -3,6 +3,7 @@ import type { Report } from '../model/report.ts';
 import { printableJson } from '../model/text/printable.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
+import { answerLabels, answerText } from '../report/answers/answers.ts';
 import { verdictText } from '../report/answers/losses.ts';
 import { commentFile } from '../report/comment.ts';
 import { type MergedReport, mergeReports } from '../report/merge/merge.ts';
@@ -11,6 +12,7 @@ import { lossOfPasses } from '../report/merge/merged-answers.ts';
 import { countsText, mergedComment, mergedMarkdown } from '../report/merge/merged-markdown.ts';
 import { mergedPage } from '../report/merge/merged-page.ts';
 import { suiteLines } from '../report/suite/suite-table.ts';
+import { notJudgedText } from '../report/text/not-judged-text.ts';
 import { failoverLines } from '../report/text/statistics-lines.ts';
 import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
 import { shortWarningLines, warningLines } from '../report/text/warning-text.ts';
@@ -90,7 +92,8 @@ function writeMerged(
 const maxReasons = { short: 5, verbose: 20 };
 
 function mergedLines(merged: MergedReport, reportDir: string, verbose: boolean): Line[] {
-  const { verdict, reasons, statistics, warnings } = merged;
+  const { verdict, reasons, statistics, warnings, runs, appOutage } = merged;
+  const notJudged = notJudgedText(runs.flatMap((run) => run.notJudged ?? []));
   const loss = lossOfPasses(merged);
   const shown = reasons.slice(0, verbose ? maxReasons.verbose : maxReasons.short);
   const more = reasons.length - shown.length;
@@ -104,7 +107,9 @@ function mergedLines(merged: MergedReport, reportDir: string, verbose: boolean):
     },
     ...shown.flatMap((reason) => (verbose ? [`  ${reason}`] : labelled('  - ', reason))),
     ...(more > 0 ? [`  and ${more} more in the report`] : []),
-    ...(statistics === null ? [] : failoverLines(statistics).map((line) => `  ${line}`)),
+    ...(notJudged === '' ? [] : labelled('  not judged: ', notJudged)),
+    ...(statistics ? failoverLines(statistics).flatMap((line) => labelled('  ', line)) : []),
+    ...(appOutage ? labelled(`  ${answerLabels.app}: `, answerText(appOutage)) : []),
     '',
     `report: ${reportDir}/report.html, merged.json, summary.md`,
   ];

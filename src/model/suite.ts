@@ -2,6 +2,7 @@ import { parseDurationMs } from './duration.ts';
 import { UsageError } from './errors.ts';
 import type { FaultName, HoldMode } from './fault.ts';
 import { didYouMean } from './text/suggestion.ts';
+import type { NotJudged } from './verdict/exemption.ts';
 import type { Verdict } from './verdict/verdict.ts';
 import type { Warning } from './verdict/warning.ts';
 
@@ -106,6 +107,8 @@ export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
   readonly report: string | null;
   /** Null when no fault was injected. */
   readonly figures: RowFigures | null;
+  /** What its run did not judge; left out when there is nothing. */
+  readonly notJudged?: readonly NotJudged[];
   /** What its run could not remove; left out when there is nothing. */
   readonly leftovers?: readonly string[];
 }
@@ -120,6 +123,8 @@ export interface RowFigures {
   readonly outageExact: boolean;
   /** The part of the RTO in which the run itself kept the fault in force. */
   readonly heldMs?: number;
+  /** The outage of the user's application in words: `up to 5.6s`. Left out when nothing measured it. */
+  readonly appOutage?: string;
   readonly lost: number | null;
   readonly lostExact: boolean;
   /** Whether keys other than the load's are gone. */

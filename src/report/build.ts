@@ -30,6 +30,7 @@ export function buildReport(input: ReportInput): Report {
     reasons: evaluation.reasons,
     checks: evaluation.findings,
     ...(evaluation.superseded && { superseded: evaluation.superseded }),
+    ...(evaluation.notJudged && { notJudged: evaluation.notJudged }),
     warnings: evaluation.warnings,
     faults: evaluation.faults,
     operations: evaluation.operations,

@@ -23,7 +23,10 @@ const maxLinesOfKind = 3;
 
 /** comment.md of a run: the verdict, the figures and the first failure, with the rest folded. */
 export function runComment(report: Report, lastTime: Comparison | null = null): string {
-  const figures = answers(report, lastTime).filter(({ topic }) => topic !== 'verdict');
+  // The heading has the verdict, but not what it leaves out.
+  const figures = answers(report, lastTime).filter(
+    ({ topic }) => topic !== 'verdict' || report.notJudged,
+  );
   const excused = report.checks.filter((one) => one.verdict === 'fail' && one.expectedRed);
   const notes = report.verdict === 'pass' ? causesOf(report).filter((one) => !one.expected) : [];
   return commentOf(

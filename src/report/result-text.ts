@@ -8,7 +8,6 @@ import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { replayConditions, replayOf, shellWord } from './replay.ts';
 import { faultCell } from './tables/client-table.ts';
-import { standstillText } from './tables/event-line-table.ts';
 import { workloadsNote } from './tables/workload-table.ts';
 import { shortCauseLines } from './text/cause-lines.ts';
 import { environmentText } from './text/environment-text.ts';
@@ -127,7 +126,6 @@ function figureLines(report: Report, lastTime: Comparison | null): Line[] {
   const { clients = [], statistics, beside } = report;
   const rows = [
     ...answers(report, lastTime).map((one) => ({ label: one.label, text: answerText(one) })),
-    ...standstillRows(report),
     ...(statistics
       ? [{ label: 'Failovers', text: failoverLines(statistics, report.checks).join('; ') }]
       : []),
@@ -138,13 +136,6 @@ function figureLines(report: Report, lastTime: Comparison | null): Line[] {
   ];
   const width = Math.max(...rows.map(({ label }) => label.length));
   return rows.flatMap(({ label, text }) => labelled(`  ${label.padEnd(width)}  `, text));
-}
-
-/** The longest pause in the event lines of a pass. Any other result names its own figures. */
-function standstillRows({ verdict, eventLines }: Report): { label: string; text: string }[] {
-  const [longest] = eventLines?.work.toSorted((a, b) => b.outageMs - a.outageMs) ?? [];
-  if (verdict !== 'pass' || !longest) return [];
-  return [{ label: 'Longest standstill', text: `${standstillText(longest)}: ${longest.workload}` }];
 }
 
 /** A client's worst fault, and what it lost in the whole run. */

@@ -28,7 +28,7 @@ import { diagnosticsMarkdown, withDiagnostics } from './text/diagnostics-text.ts
 import { environmentText } from './text/environment-text.ts';
 import { faultName, modeName, outcomeName, shownPrediction } from './text/fault-text.ts';
 import { fixMarkdown, patchMarkdown, withFixes } from './text/fix-text.ts';
-import { beyondTheRun } from './text/projection-text.ts';
+import { noteSections } from './text/projection-text.ts';
 import { detailLines, detailsTitle, failoverLines } from './text/statistics-lines.ts';
 import { stopModeLines } from './text/stop-mode-lines.ts';
 import { timeText } from './text/time-text.ts';
@@ -71,7 +71,7 @@ export function detailsMarkdown(report: Report, charts: readonly string[] = []):
     probesMarkdown(report.probes),
     eventLinesMarkdown(report.eventLines),
     warningsMarkdown(report.warnings),
-    ...beyondTheRun(report).map(({ title, lines }) =>
+    ...noteSections(report).map(({ title, lines }) =>
       [`### ${title}`, '', ...lines.map((line) => `- ${cell(line)}`)].join('\n'),
     ),
     ...charts,

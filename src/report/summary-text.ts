@@ -20,7 +20,7 @@ import { diagnosticLines, withDiagnostics } from './text/diagnostics-text.ts';
 import { environmentText } from './text/environment-text.ts';
 import { faultName, modeName, shownPrediction } from './text/fault-text.ts';
 import { fixLines, patchLines, withFixes } from './text/fix-text.ts';
-import { beyondTheRun } from './text/projection-text.ts';
+import { noteSections } from './text/projection-text.ts';
 import { statisticsLines } from './text/statistics-lines.ts';
 import { stopModeLines } from './text/stop-mode-lines.ts';
 import { type Line, plainText, verdictTones } from './text/terminal-lines.ts';
@@ -106,7 +106,7 @@ function sectionLines(report: Report): Line[] {
     ...probeLines(report.probes).map((line) => `  ${line}`),
     ...(report.eventLines ? ['', heading(eventLinesTitle)] : []),
     ...eventLineLines(report.eventLines).map((line) => `  ${line}`),
-    ...beyondTheRun(report).flatMap(({ title, lines }) => [
+    ...noteSections(report).flatMap(({ title, lines }) => [
       '',
       heading(title),
       ...lines.map((line) => `  ${line}`),

@@ -6,7 +6,7 @@ import { stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { faultClasses } from '../../model/schema/names.ts';
 import { untimedCaveat } from '../attempts.ts';
-import type { Comparison, FigureChange } from '../compare/compare.ts';
+import { type Comparison, type FigureChange, isCompared } from '../compare/compare.ts';
 import { type FigureId, outageDecided } from '../compare/figures.ts';
 import { escapedCell } from '../markdown.ts';
 import {
@@ -19,7 +19,9 @@ import {
   victimsWere,
   withoutRefusedUpgrade,
 } from '../text/fault-text.ts';
+import { notJudgedClause } from '../text/not-judged-text.ts';
 import { plural } from '../text/plural.ts';
+import { appFigureName, appOutageAnswer, isAppFigure } from './app-outage.ts';
 import { lossOfPass } from './losses.ts';
 import { writesLost } from './rpo-answer.ts';
 import { type Rto, rtoOf } from './rto.ts';
@@ -29,6 +31,7 @@ export const answerLabels = {
   verdict: 'Result',
   target: 'Fault target',
   outage: 'Write outage (RTO)',
+  app: 'App outage',
   losses: 'Acknowledged writes lost (RPO)',
   consumers: 'Consumer outage',
   trend: 'Slower than the previous run',
@@ -51,10 +54,14 @@ export interface Answer {
 export function answers(report: Report, lastTime: Comparison | null): readonly Answer[] {
   const trend = lastTime && slower(lastTime);
   const injected = withoutRefusedUpgrade(report);
+  const app = appOutageAnswer([report]);
+  const verdict = result(report);
+  const more = `${verdict.more}${notJudgedClause(report.notJudged, report.faults)}`;
   return [
-    { topic: 'verdict', label: answerLabels.verdict, ...result(report) },
+    { topic: 'verdict', label: answerLabels.verdict, ...verdict, more },
     { topic: 'target', label: answerLabels.target, ...faultTargets(injected) },
     { topic: 'outage', label: answerLabels.outage, ...writeOutage(injected) },
+    ...(app ? [{ topic: 'app', label: answerLabels.app, ...app } as const] : []),
     { topic: 'losses', label: answerLabels.losses, ...writesLost(report) },
     ...consumerPause(report),
     ...(trend ? [{ topic: 'trend', label: answerLabels.trend, ...trend } as const] : []),
@@ -258,13 +265,11 @@ const figureLabels: Readonly<Record<FigureId, string>> = {
   lost: 'lost',
 };
 
-/** Null when no time was measured in both runs. */
+/** Null when no time was compared. */
 function slower(comparison: Comparison): Answered | null {
-  const times = comparison.figures.filter(
-    ({ unit, base, head }) => unit === 'ms' && base !== null && head !== null,
-  );
+  const times = comparison.figures.filter((figure) => figure.unit === 'ms' && isCompared(figure));
   const changeText = ({ id, base, head }: FigureChange) =>
-    `${figureLabels[id]} ${formatMs(head ?? 0)}, previously ${formatMs(base ?? 0)}`;
+    `${isAppFigure(id) ? appFigureName(id) : figureLabels[id]} ${formatMs(head ?? 0)}, previously ${formatMs(base ?? 0)}`;
   const worse = times.filter(({ regressed }) => regressed);
   const [first] = times;
   if (!first) return null;

@@ -7,11 +7,12 @@ import { hideSecretsOfUrls } from '../../model/text/hidden-values.ts';
 import { checkIds, type Finding } from '../../model/verdict/finding.ts';
 import type { CheckVerdict, Verdict } from '../../model/verdict/verdict.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
-import { type Figure, type FigureId, figuresOf, isStarved } from './figures.ts';
+import { isAppFigure, isOfReadiness } from '../answers/app-outage.ts';
+import { type Figure, figuresOf, isStarved } from './figures.ts';
 
 /** One figure of the new run next to those of the base. */
 export interface FigureChange {
-  readonly id: FigureId;
+  readonly id: Figure['id'];
   readonly unit: Figure['unit'];
   /** The median of the base's runs; null when none has the figure. */
   readonly base: number | null;
@@ -71,15 +72,18 @@ export function compareReports(
   const baseFigures = base.map((report) =>
     figuresAlike(report)
       .filter(({ id }) => id !== 'redundancy' || awayText(report) === awayText(head))
-      .filter(({ id }) => !growsWithData(id, head) || dataText(report) === dataText(head)),
+      .filter(({ id }) => !growsWithData(id, head) || dataText(report) === dataText(head))
+      .filter(({ id }) => probeTarget(id, report) === probeTarget(id, head)),
   );
-  const figures = figuresAlike(head).map((figure) =>
-    figureChange(
-      figure,
-      baseFigures.flat().filter(({ id }) => id === figure.id),
-      thresholdPercent,
-    ),
-  );
+  const figures = figuresAlike(head)
+    .map((figure) =>
+      figureChange(
+        figure,
+        baseFigures.flat().filter(({ id }) => id === figure.id),
+        thresholdPercent,
+      ),
+    )
+    .filter((figure) => !isOfReadiness(figure.id) || figure.base || figure.head);
   const checks = checkChanges(base, head);
   const regressed = [...figures, ...checks].some((change) => change.regressed);
   return {
@@ -163,9 +167,19 @@ function dataText({ plan, data }: Report): string {
 }
 
 /** A sync takes longer with more data, and so does an outage that ends by a restart. */
-function growsWithData(id: FigureId, { faults }: Report): boolean {
+function growsWithData(id: Figure['id'], { faults }: Report): boolean {
   const restarts = faults.some(({ timeline }) => timeline.promotedMs === null);
-  return id === 'redundancy' || (id === 'outage' && restarts);
+  return id === 'redundancy' || ((id === 'outage' || isAppFigure(id)) && restarts);
+}
+
+/** What the probe of a figure tried; undefined for any other figure. */
+function probeTarget(id: Figure['id'], { probes }: Report): string | undefined {
+  return probes?.find(({ name }) => id === `probe:${name}`)?.target;
+}
+
+/** Whether the figure could have regressed. */
+export function isCompared({ head, limit }: FigureChange): boolean {
+  return head !== null && limit !== null;
 }
 
 function figureChange(
@@ -176,7 +190,7 @@ function figureChange(
   const known = bases.flatMap((base) => base.value ?? []).sort((a, b) => a - b);
   const baseAtLeast = bases.some((base) => base.atLeast && base.value !== null);
   // Nothing is proven to be worse than a lower bound.
-  const top = baseAtLeast ? undefined : known.at(-1);
+  const top = baseAtLeast || isOfReadiness(id) ? undefined : known.at(-1);
   const limit = top === undefined ? null : limitAbove(top, spread, thresholdPercent);
   return {
     id,

@@ -3,9 +3,26 @@ import { tallyText } from '../answers/tally.ts';
 import { escapedCell } from '../markdown.ts';
 import { markdownTable, terminalTable } from '../tables/tables.ts';
 import { verdictMarks } from '../verdict-marks.ts';
-import type { CheckChange, Comparison, FigureChange } from './compare.ts';
-import { figureNames } from './figures.ts';
+import { type CheckChange, type Comparison, type FigureChange, isCompared } from './compare.ts';
+import { figureName } from './figures.ts';
 import type { SideBySide } from './side-by-side.ts';
+
+type Outcome = 'worse' | 'ok' | 'other' | 'not compared';
+
+/** Only a figure that was compared is `ok`. A check that changed without regressing is `other`. */
+export function outcomeOf(change: FigureChange | CheckChange): Outcome {
+  if (change.regressed) return 'worse';
+  if (!('limit' in change)) return 'other';
+  return isCompared(change) ? 'ok' : 'not compared';
+}
+
+const terminalMarks = { worse: 'WORSE', ok: 'ok   ', other: 'other', 'not compared': '     ' };
+const markdownMarks = {
+  worse: `${verdictMarks.fail} worse`,
+  ok: verdictMarks.pass,
+  other: 'other',
+  'not compared': 'not compared',
+};
 
 /** For a terminal: one line for each figure, then the checks that changed. */
 export function comparisonText(comparison: Comparison): string {
@@ -15,11 +32,11 @@ export function comparisonText(comparison: Comparison): string {
     '',
     ...figures.map(
       (figure) =>
-        `  ${figure.regressed ? 'WORSE' : 'ok   '}  ${figureNames[figure.id].padEnd(46)} ${amountText(figure, 'base')} → ${amountText(figure, 'head')}${limitText(figure)}`,
+        `  ${terminalMarks[outcomeOf(figure)]}  ${figureName(figure.id).padEnd(46)} ${amountText(figure, 'base')} → ${amountText(figure, 'head')}${limitText(figure)}`,
     ),
     ...checks.map(
       (check) =>
-        `  ${check.regressed ? 'WORSE' : 'other'}  ${check.id.padEnd(46)} ${check.base} → ${check.head}: ${check.observed}`,
+        `  ${terminalMarks[outcomeOf(check)]}  ${check.id.padEnd(46)} ${check.base} → ${check.head}: ${check.observed}`,
     ),
     ...differences.map((line) => `  note   ${line}`),
   ];
@@ -31,16 +48,22 @@ export function comparisonMarkdown(comparison: Comparison): string {
   const { figures, checks, differences } = comparison;
   const rows = [
     ...figures.map((figure) => [
-      mark(figure),
-      figureNames[figure.id],
+      markdownMarks[outcomeOf(figure)],
+      escapedCell(figureName(figure.id)),
       amountText(figure, 'base'),
       amountText(figure, 'head'),
       amountText(figure, 'limit'),
     ]),
-    ...checks.map((check) => [mark(check), check.id, check.base, check.head, '–']),
+    ...checks.map((check) => [
+      markdownMarks[outcomeOf(check)],
+      check.id,
+      check.base,
+      check.head,
+      '–',
+    ]),
   ];
   return [
-    `### ${headlineOf(comparison)}`,
+    `### ${escapedCell(headlineOf(comparison))}`,
     '',
     ...markdownTable(['', '', 'base', 'now', 'limit'], rows),
     ...(differences.length > 0 ? ['', ...differences.map((line) => `- ${escapedCell(line)}`)] : []),
@@ -76,7 +99,7 @@ export function sideBySideMarkdown({ names, rows, caveats }: SideBySide): string
 
 function headlineOf({ regressed, runs, base, head, figures, checks, starved }: Comparison): string {
   const worse = [
-    ...figures.filter((figure) => figure.regressed).map(({ id }) => figureNames[id]),
+    ...figures.filter((figure) => figure.regressed).map(({ id }) => figureName(id)),
     ...checks.filter((check) => check.regressed).map(({ id }) => id),
   ];
   const against = runs === 1 ? 'the base' : `the worst of ${runs} base runs`;
@@ -86,19 +109,15 @@ function headlineOf({ regressed, runs, base, head, figures, checks, starved }: C
     : `Not worse than ${against}${verdicts}${starved ? '; times not compared (starved host)' : ''}`;
 }
 
-function mark({ regressed }: FigureChange | CheckChange): string {
-  return regressed ? `${verdictMarks.fail} worse` : verdictMarks.pass;
-}
-
 function limitText(figure: FigureChange): string {
-  return figure.limit === null ? '' : ` (limit ${amountText(figure, 'limit')})`;
+  return isCompared(figure) ? ` (limit ${amountText(figure, 'limit')})` : ' (not compared)';
 }
 
 /** An amount with the figure's unit. */
 export function amountText(figure: FigureChange, which: 'base' | 'head' | 'limit'): string {
   const amount = figure[which];
   if (amount === null) return '–';
-  if (figure.unit === 'ms') return formatMs(amount);
   const exact = which === 'limit' || !figure[`${which}AtLeast`];
+  if (figure.unit === 'ms') return `${exact ? '' : 'at least '}${formatMs(amount)}`;
   return tallyText({ count: Math.floor(amount), exact });
 }

@@ -1,6 +1,7 @@
 import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
+import { type AppFigureId, appFigureName, appOutages, isAppFigure } from '../answers/app-outage.ts';
 import { rtoOf } from '../answers/rto.ts';
 import { lostTally } from '../answers/tally.ts';
 import { timedFaults } from '../attempts.ts';
@@ -9,7 +10,7 @@ export type FigureId = 'outage' | 'promotion' | 'redundancy' | 'latency' | 'lost
 
 /** One figure by which runs are compared; lower is better. */
 export interface Figure {
-  readonly id: FigureId;
+  readonly id: FigureId | AppFigureId;
   readonly unit: 'ms' | 'count';
   /** Null when it did not happen or was not measured. */
   readonly value: number | null;
@@ -19,13 +20,20 @@ export interface Figure {
   readonly atLeast?: true;
 }
 
-export const figureNames: Readonly<Record<FigureId, string>> = {
+const figureNames: Readonly<Record<FigureId, string>> = {
   outage: 'write outage (RTO)',
   promotion: 'promotion after the exit',
   redundancy: 'replicas in sync again after the exit',
   latency: 'p95 latency of acknowledged requests',
   lost: 'acknowledged writes lost (RPO)',
 };
+
+export function figureName(id: Figure['id']): string {
+  return isAppFigure(id) ? appFigureName(id) : figureNames[id];
+}
+
+/** An application's own timers for retries and reconnects add this much by chance, ms. */
+export const appSpreadMs = 1000;
 
 /** Latency varies by this much with the machine alone, ms. */
 const latencySpreadMs = 10;
@@ -57,7 +65,7 @@ export function figuresOf(report: Report): readonly Figure[] {
   const { lost } = operations;
   const rto = rtoOf(report);
   const timed = outageDecided(checks);
-  const ms = (id: FigureId, value: number | null, slack: number): Figure => ({
+  const ms = (id: Figure['id'], value: number | null, slack: number): Figure => ({
     id,
     unit: 'ms',
     value: timed ? value : null,
@@ -68,6 +76,16 @@ export function figuresOf(report: Report): readonly Figure[] {
       ...ms('outage', rto?.ms ?? null, spread),
       ...(rto?.atLeast === 'never-ended' && { atLeast: true }),
     },
+    ...appOutages(report).map(
+      (app): Figure => ({
+        ...ms(
+          app.id,
+          app.verdict === 'inconclusive' ? null : app.ms,
+          spread + appSpreadMs + app.uncertainMs,
+        ),
+        ...(app.atLeast && { atLeast: true }),
+      }),
+    ),
     ms(
       'promotion',
       sinceExit(({ timeline }) => timeline.promotedMs),

@@ -5,6 +5,7 @@ import { faultsText, stepsOf } from '../../model/fault-step.ts';
 import { type ClientResult, type Report, standInsOf } from '../../model/report.ts';
 import { checkIds } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
+import { isOfReadiness } from '../answers/app-outage.ts';
 import { tallyText } from '../answers/tally.ts';
 import { faultCell } from '../tables/client-table.ts';
 import { probeOutageText } from '../tables/probe-table.ts';
@@ -15,7 +16,7 @@ import {
   verdictOf,
   worst,
 } from './compare.ts';
-import { type FigureId, figureNames, figuresOf, isStarved } from './figures.ts';
+import { type Figure, figureName, figuresOf, isStarved } from './figures.ts';
 
 type Runs = readonly [Report, ...Report[]];
 type Pair<T> = readonly [base: T, head: T];
@@ -29,7 +30,7 @@ export interface SideBySide {
     readonly cells: Pair<string>;
     /** Set for a figure; `values` are in its `unit`, and null where it was not measured. */
     readonly figure?: {
-      readonly id: FigureId;
+      readonly id: Figure['id'];
       readonly unit: 'ms' | 'count';
       readonly values: Pair<number | null>;
     };
@@ -116,10 +117,12 @@ export function sideBySide(base: Runs, head: Report): SideBySide {
       row('topology', (runs) => listed(runs.map(({ environment }) => environment.topology))),
       row('server version', (runs) => listed(runs.map(({ environment }) => environment.redis))),
       row('faults', (runs) => `${faultCount(runs)} (${faultsText(runs[0].plan.faults)})`),
-      ...figuresOf(head).map(({ id, unit }) => {
+      ...figuresOf(head).flatMap(({ id, unit }) => {
         const [was, is] = both((runs) => worstFigure(runs, id));
+        // Probes have rows with both bounds, below.
+        if (id.startsWith('probe:') || (isOfReadiness(id) && !was.value && !is.value)) return [];
         return {
-          label: figureNames[id],
+          label: figureName(id),
           cells: [was.text, is.text] as const,
           figure: { id, unit, values: [was.value, is.value] as const },
         };
@@ -167,7 +170,7 @@ function faultCount(runs: Runs): number {
   return runs.reduce((sum, { faults }) => sum + new Set(faults.map(({ id }) => id)).size, 0);
 }
 
-function worstFigure(runs: Runs, id: FigureId): { value: number | null; text: string } {
+function worstFigure(runs: Runs, id: Figure['id']): { value: number | null; text: string } {
   const figures = runs.flatMap(figuresOf).filter((one) => one.id === id && one.value !== null);
   const value = highest(figures.map((one) => one.value));
   if (value === null) return { value, text: '–' };

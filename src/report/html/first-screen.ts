@@ -15,7 +15,7 @@ import { diagnosticBoxes, withDiagnostics } from '../text/diagnostics-text.ts';
 import { environmentText } from '../text/environment-text.ts';
 import { faultName, outcomeName, shownPrediction } from '../text/fault-text.ts';
 import { withFixes } from '../text/fix-text.ts';
-import { beyondTheRun, type NoteSection } from '../text/projection-text.ts';
+import { type NoteSection, noteSections } from '../text/projection-text.ts';
 import { detailLines, detailsTitle, failoverLines } from '../text/statistics-lines.ts';
 import { stopModeLines } from '../text/stop-mode-lines.ts';
 import { answerCards } from './answer-cards.ts';
@@ -59,7 +59,7 @@ export function firstScreen(
 ${causes(report)}
 ${answerCards(answers(report, lastTime))}
 ${warningList(report.warnings)}
-${recoveries(report, drawn)}${beyondTheRun(report).map(noteSection)}
+${recoveries(report, drawn)}${noteSections(report).map(noteSection)}
 <p class="dim">${environmentText(report)}; run ${run.id}, seed ${run.seed}, took ${formatMs(run.wallMs)}</p>
 <details><summary>The verdict as text, to paste into an issue</summary><pre class="whole">${pastedText(report, lastTime)}</pre></details>
 </header>`;

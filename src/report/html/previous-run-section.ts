@@ -1,6 +1,6 @@
-import type { Comparison } from '../compare/compare.ts';
-import { amountText } from '../compare/comparison-text.ts';
-import { figureNames } from '../compare/figures.ts';
+import type { CheckChange, Comparison, FigureChange } from '../compare/compare.ts';
+import { amountText, outcomeOf } from '../compare/comparison-text.ts';
+import { figureName } from '../compare/figures.ts';
 import { wallClockText } from './document.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { foldedSection } from './section.ts';
@@ -14,16 +14,19 @@ export function previousRunSection({
   latest,
   runs,
 }: Comparison): Markup {
-  const mark = (regressed: boolean) =>
-    regressed ? html`<td class="fail">worse</td>` : html`<td class="pass">ok</td>`;
+  const mark = (change: FigureChange | CheckChange): Markup => {
+    const outcome = outcomeOf(change);
+    const tone = outcome === 'worse' ? 'fail' : outcome === 'ok' ? 'pass' : 'dim';
+    return html`<td class="${tone}">${outcome}</td>`;
+  };
   const rows = [
     ...figures.map(
       (figure) =>
-        html`<tr>${mark(figure.regressed)}<th scope="row">${figureNames[figure.id]}</th><td>${amountText(figure, 'base')}</td><td>${amountText(figure, 'head')}</td><td>${amountText(figure, 'limit')}</td></tr>`,
+        html`<tr>${mark(figure)}<th scope="row">${figureName(figure.id)}</th><td>${amountText(figure, 'base')}</td><td>${amountText(figure, 'head')}</td><td>${amountText(figure, 'limit')}</td></tr>`,
     ),
     ...checks.map(
       (check) =>
-        html`<tr>${mark(check.regressed)}<th scope="row">${check.id}</th><td>${check.base}</td><td>${check.head}</td><td>–</td></tr>`,
+        html`<tr>${mark(check)}<th scope="row">${check.id}</th><td>${check.base}</td><td>${check.head}</td><td>–</td></tr>`,
     ),
   ];
   const others = differences.map((line) => html`<li>${line}</li>`);

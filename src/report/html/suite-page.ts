@@ -9,6 +9,7 @@ import {
   heads,
   isExcused,
   lossText,
+  notJudgedRemarks,
   outcomeText,
   remarks,
 } from '../suite/suite-table.ts';
@@ -41,7 +42,7 @@ export function suitePage(report: SuiteReport): string {
     ...(worst && verdict !== 'pass'
       ? [html`<li><b>${nameOf(worst)}</b>: ${worst.headline ?? worst.detail}</li>`]
       : []),
-    ...remarks(report).map((reason) => html`<li>${reason}</li>`),
+    ...[...remarks(report), ...notJudgedRemarks(report)].map((reason) => html`<li>${reason}</li>`),
   ];
   const main = html`<header>
 <h1><span class="verdict ${loss === null ? verdict : 'lossy'}">${badge}</span> ${countsText(report)}</h1>

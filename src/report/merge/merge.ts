@@ -2,8 +2,10 @@ import { failoverStatistics } from '../../checker/availability/failover-statisti
 import { shortened } from '../../checker/evidence.ts';
 import { faultsText } from '../../model/fault-step.ts';
 import type { FailoverStatistics, OperationTotals, Report } from '../../model/report.ts';
+import type { NotJudged } from '../../model/verdict/exemption.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
+import { type AppOutageAnswer, appOutageAnswer } from '../answers/app-outage.ts';
 import { findingOfLoss } from '../answers/losses.ts';
 import { type Rto, rtoOf } from '../answers/rto.ts';
 import { duplicateTally, lostTally } from '../answers/tally.ts';
@@ -20,6 +22,8 @@ export interface MergedReport {
   /** Each warning once; its evidence names the runs that raised it. */
   readonly warnings: readonly Warning[];
   readonly runs: readonly MergedRun[];
+  /** The longest outages of the user's application in any run; absent when none measured it. */
+  readonly appOutage?: AppOutageAnswer;
   readonly counts: Readonly<Record<Verdict, number>>;
   /** How often each fault was injected, over all runs. */
   readonly faults: Readonly<Record<string, number>>;
@@ -60,6 +64,7 @@ interface MergedRun {
   readonly lostWrites: boolean | null;
   /** Set when `data-kept` found keys missing. */
   readonly otherKeysLost?: true;
+  readonly notJudged?: readonly NotJudged[];
   readonly reason: string | null;
 }
 
@@ -81,12 +86,14 @@ export function mergeReports(reports: readonly Report[]): MergedReport {
   );
   const sum = (of: Summed) => sorted.reduce((total, { operations }) => total + operations[of], 0);
   const count = (verdict: Verdict) => sorted.filter((report) => report.verdict === verdict).length;
+  const appOutage = appOutageAnswer(sorted);
   return {
     schemaVersion: 1,
     verdict: worst(sorted.map(({ verdict }) => verdict)),
     reasons: reasonsOf(sorted.filter(({ verdict }) => verdict !== 'pass')),
     warnings: mergeWarnings(sorted),
     runs: sorted.map(runOf),
+    ...(appOutage && { appOutage }),
     counts: {
       pass: count('pass'),
       fail: count('fail'),
@@ -183,6 +190,7 @@ function runOf(report: Report): MergedRun {
     lostExact: lostTally(report).exact,
     lostWrites: lostWrites(report),
     ...(findingOfLoss(report.checks, 'data-kept') && { otherKeysLost: true }),
+    ...(report.notJudged && { notJudged: report.notJudged }),
     reason: verdict === 'pass' ? null : (causesOf(report)[0]?.text ?? null),
   };
 }

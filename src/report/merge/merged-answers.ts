@@ -2,12 +2,14 @@ import { formatMs } from '../../model/duration.ts';
 import { formatBytes } from '../../model/size.ts';
 import { type Answer, answerLabels } from '../answers/answers.ts';
 import { lostWritesText } from '../answers/losses.ts';
+import { notJudgedClause } from '../text/not-judged-text.ts';
 import { plural } from '../text/plural.ts';
 import type { MergedReport } from './merge.ts';
 
 /** What a reader of many runs asks first. */
 export function mergedAnswers(merged: MergedReport): Answer[] {
-  const { verdict, runs, counts } = merged;
+  const { verdict, runs, counts, appOutage } = merged;
+  const notJudged = notJudgedClause(runs.flatMap((run) => run.notJudged ?? []));
   const allPassed = counts.pass === runs.length;
   const loss = lossOfPasses(merged);
   return [
@@ -15,11 +17,12 @@ export function mergedAnswers(merged: MergedReport): Answer[] {
       topic: 'verdict',
       label: answerLabels.verdict,
       answer: allPassed ? 'Passed' : verdict === 'fail' ? 'Failed' : 'Inconclusive',
-      more: `${counts.pass} of ${plural(runs.length, 'run')} passed${loss === null ? '' : `; ${loss}`}`,
+      more: `${counts.pass} of ${plural(runs.length, 'run')} passed${loss === null ? '' : `; ${loss}`}${notJudged}`,
       tone: allPassed && loss === null ? 'good' : verdict === 'fail' ? 'bad' : 'open',
     },
     { topic: 'target', label: answerLabels.target, ...faultTargets(merged) },
     { topic: 'outage', label: answerLabels.outage, ...writeOutage(merged) },
+    ...(appOutage ? [{ topic: 'app', label: answerLabels.app, ...appOutage } as const] : []),
     { topic: 'losses', label: answerLabels.losses, ...writesLost(merged) },
   ];
 }

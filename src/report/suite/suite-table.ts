@@ -10,6 +10,7 @@ import { tallyText } from '../answers/tally.ts';
 import { escapedCell, withinLimit } from '../markdown.ts';
 import { shellWord } from '../replay.ts';
 import { markdownTable, terminalTable } from '../tables/tables.ts';
+import { notJudgedText } from '../text/not-judged-text.ts';
 import { type Line, labelled, plainText, verdictTones } from '../text/terminal-lines.ts';
 import { shortWarningLines, warningLines, warningsMarkdown } from '../text/warning-text.ts';
 import { lossMark, verdictMarks } from '../verdict-marks.ts';
@@ -48,10 +49,12 @@ export function figureCells({ figures }: SuiteRow): readonly string[] {
   if (figures === null) return ['–', '–', '–'];
   const { outageMs, survivingGapMs, outageExact, heldMs = null, degradedMs, recovered } = figures;
   const ms = survivingGapMs ?? outageMs;
-  return [
+  const rto =
     ms === null
       ? notMeasured
-      : rtoText({ ms, atLeast: outageExact ? null : 'never-ended', heldMs }),
+      : rtoText({ ms, atLeast: outageExact ? null : 'never-ended', heldMs });
+  return [
+    figures.appOutage ? `${rto}; app ${figures.appOutage}` : rto,
     lostText(figures),
     degradedMs !== null ? formatMs(degradedMs) : recovered ? notMeasured : 'not recovered',
   ];
@@ -131,6 +134,14 @@ export function remarks({ reasons, rows }: SuiteReport): readonly string[] {
   ];
 }
 
+/** What the rows did not judge, with the rows that left out the same in one line. */
+export function notJudgedRemarks({ rows }: SuiteReport): readonly string[] {
+  return [...Map.groupBy(rows, ({ notJudged }) => notJudgedText(notJudged))].flatMap(
+    ([text, same]) =>
+      text === '' ? [] : `not judged in ${same.map(({ id }) => id).join(', ')}: ${text}`,
+  );
+}
+
 /** One row as it ends: `partition: passed; write outage 4.1s, lost writes 170`. */
 export function rowResult(row: SuiteRow): {
   readonly text: string;
@@ -184,6 +195,7 @@ export function suiteLines(
     }),
     ...remarks(report).map((text) => `  - ${text}`),
     ...detailsOf(deciding).flatMap((text, at) => note('  - ', text, at === 0 ? Infinity : 2)),
+    ...notJudgedRemarks(report).flatMap((text) => note('  - ', text)),
     '',
     `report: ${reportDir}/report.html, suite.json, summary.md`,
     ...(folder ? [`detail: redis-k8s-chaos check ${shellWord(`${reportDir}/${folder}`)}`] : []),
@@ -212,7 +224,7 @@ export function suiteMarkdown(report: SuiteReport): string {
     loss === null
       ? `## ${verdictMarks[report.verdict]} ${countsText(report)}`
       : `## ${lossMark} Pass, ${loss}: ${countsText(report)}`,
-    ...remarks(report).map(escapedCell),
+    ...[...remarks(report), ...notJudgedRemarks(report)].map(escapedCell),
     markdownTable([...heads, 'Details'], rows).join('\n'),
     ...contextLines(report).map(escapedCell),
     warningsMarkdown(report.warnings),

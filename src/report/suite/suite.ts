@@ -4,6 +4,7 @@ import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
 import { missingParts, partText, type SuiteHead } from '../../model/suite-part.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
+import { appOutageAnswer } from '../answers/app-outage.ts';
 import { headline } from '../answers/headline.ts';
 import { findingOfLoss } from '../answers/losses.ts';
 import { rtoOf } from '../answers/rto.ts';
@@ -61,6 +62,7 @@ export function rowOf(head: RowHead, report: Report): SuiteRow {
     ...unfinishedRow(head, outcome, text, report),
     ...((verdict === 'fail' || verdict === 'inconclusive') && { headline: headline(report) }),
     ...(!head.claimed && isBeyondExcuse(report) && { decides: true }),
+    ...(report.notJudged && { notJudged: report.notJudged }),
     figures: faults.length === 0 ? null : figuresOf(report),
   };
 }
@@ -91,11 +93,13 @@ function figuresOf(report: Report): RowFigures {
   const rto = isTimed ? rtoOf(report) : null;
   const lost = lostWrites(report);
   const { count, exact } = lostTally(report);
+  const app = isTimed ? appOutageAnswer([report]) : null;
   return {
     outageMs: isTimed ? operations.longestOutageMs : null,
     ...(rto && rto.ms > (operations.longestOutageMs ?? 0) && { survivingGapMs: rto.ms }),
     outageExact: rto === null || rto.atLeast === null,
     ...(rto?.heldMs != null && { heldMs: rto.heldMs }),
+    ...(app && { appOutage: app.answer.toLowerCase() }),
     // A loss that is proven but cannot be counted is at least one write.
     lost: lost === null ? null : Math.max(count, Number(lost)),
     lostExact: lost !== null && exact && lost === count > 0,

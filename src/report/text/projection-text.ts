@@ -1,11 +1,19 @@
 import { formatMs } from '../../model/duration.ts';
 import { notTestedPrefix, type Report, standInCaveat } from '../../model/report.ts';
 import { formatBytes } from '../../model/size.ts';
+import { notJudgedLines } from './not-judged-text.ts';
 
 /** A titled list that the terminal, the summary and the page each show in their own way. */
 export interface NoteSection {
   readonly title: string;
   readonly lines: readonly string[];
+}
+
+/** The notes of a whole report. The short result has the first of them beside its figures. */
+export function noteSections(report: Report): readonly NoteSection[] {
+  return [{ title: 'Not judged', lines: notJudgedLines(report) }, ...beyondTheRun(report)].filter(
+    ({ lines }) => lines.length > 0,
+  );
 }
 
 /** What lies beyond the run: what it left out, could not show or made up, and the projection. */

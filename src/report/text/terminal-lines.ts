@@ -71,7 +71,7 @@ export function laidOut(
   layout: Layout,
   columns: number = resultColumns,
 ): (string | MarkedLine)[] {
-  return lines.flatMap((line) => {
+  return lines.flatMap<string | MarkedLine>((line) => {
     if (typeof line === 'string' || 'mark' in line) return [line];
     if ('wide' in line)
       return line.wide.some((row) => row.length > columns) ? line.narrow : line.wide;

@@ -3,11 +3,14 @@ import { html, type Markup, nothing } from '../html/markup.ts';
 import { table } from '../html/table.ts';
 import { warningList } from '../html/warning-list.ts';
 import { plural } from '../text/plural.ts';
-import type { Night, Series, SeriesFigure, Trend } from './trend.ts';
+import type { SeriesFigure } from './follow-figure.ts';
+import type { Night, Series, Trend } from './trend.ts';
 import { shownNights } from './trend-table.ts';
 import {
   amountText,
-  columns,
+  type Column,
+  columnsOf,
+  figureIn,
   figureName,
   figureText,
   findingsOf,
@@ -36,7 +39,7 @@ const styles = `
 .nights :is(th,td){white-space:nowrap}.nights td:last-child{white-space:normal;overflow-wrap:anywhere;width:55%;font-size:.88rem}
 .nights .moved{background:var(--soft)}.nights .moved th{font-weight:700}.nights .out td:not(:nth-child(2)){color:var(--dim)}
 time{white-space:nowrap}.found li{margin:.3rem 0}
-@media(max-width:700px){.nights tr{display:grid;grid-template-columns:22fr 25fr 22fr 17fr 14fr;border-bottom:1px solid var(--line)}.nights :is(th,td){border:0;white-space:normal;padding:.25rem .1rem;font-size:.78rem;min-width:0;overflow-wrap:anywhere}.nights td:last-child{grid-column:1/-1;width:auto;padding-top:0;font-size:.82rem}.nights thead th{font-weight:400}.nights .moved th{font-weight:400}.nights th:has(a){grid-column:1/-1}.nights th:has(a)+td{grid-column:2}.nights td:empty,.nights thead th:last-child{display:none}}
+@media(max-width:700px){.nights tr{display:grid;grid-template-columns:22fr 25fr 22fr 17fr 14fr;border-bottom:1px solid var(--line)}.nights tr:has(>:nth-child(7)){grid-template-columns:22fr 16fr 20fr 15fr 15fr 12fr}.nights :is(th,td){border:0;white-space:normal;padding:.25rem .1rem;font-size:.78rem;min-width:0;overflow-wrap:anywhere}.nights td:last-child{grid-column:1/-1;width:auto;padding-top:0;font-size:.82rem}.nights thead th{font-weight:400}.nights .moved th{font-weight:400}.nights th:has(a){grid-column:1/-1}.nights th:has(a)+td{grid-column:2}.nights td:empty,.nights thead th:last-child{display:none}}
 `;
 
 const legend = html`<p class="dim">A dot is a night: red if it failed, hollow if it is not counted, above the chart if it is off the scale. Its line spans the night's failovers. Green is the usual range; while a figure is worse, it is the range from before. A dashed line is a move.</p>`;
@@ -50,8 +53,9 @@ export function trendPage(trend: Trend): string {
     ({ tone, night, series: of, text, changed }) =>
       html`<li><b>${night}</b>${of.label ? html`, ${link(of)}` : nothing}<br><b class="${tone}">${text}.</b> ${changed}.</li>`,
   );
+  const columns = columnsOf(series);
   const overview = series.flatMap((one) =>
-    one.nights.slice(-1).map((night) => row(night, link(one), [latestNote(trend, one)])),
+    one.nights.slice(-1).map((night) => row(night, columns, link(one), [latestNote(trend, one)])),
   );
   const charts = series.reduce((sum, { figures }) => sum + figures.length + 1, 0);
   const latest = Math.max(openNights, Math.min(180, Math.floor(maxPoints / charts)));
@@ -61,7 +65,7 @@ export function trendPage(trend: Trend): string {
 ${found.length > 0 ? html`<div class="why"><ul class="plain found">${found}</ul>${older > 0 ? html`<p>The tables have ${plural(older, 'earlier move')}.</p>` : nothing}</div>` : nothing}
 ${warningList(trend.warnings)}
 </header>
-${series.length > 1 ? nightsTable('The last night of each series', 'series', overview) : nothing}
+${series.length > 1 ? nightsTable('The last night of each series', 'series', columns, overview) : nothing}
 ${series.map((one, at) => seriesSection(one, at + 1, latest))}
 <h2>How to read this</h2>
 <p>${ruleText(trend)}</p>
@@ -87,17 +91,28 @@ function latestNote({ nights }: Trend, series: Series): string {
   ].join('; ');
 }
 
-function nightsTable(caption: string | null, first: string, rows: readonly Markup[]): Markup {
+function nightsTable(
+  caption: string | null,
+  first: string,
+  columns: readonly Column[],
+  rows: readonly Markup[],
+): Markup {
   const heads = [first, 'verdict', ...columns.map(figureName), 'notes'];
   return html`<div class="nights">${table(caption, heads, rows)}</div>`;
 }
 
-function row(night: Night, head: Markup, notes: readonly string[]): Markup {
-  const cells = columns.map((id) => {
+function row(
+  night: Night,
+  columns: readonly Column[],
+  head: Markup,
+  notes: readonly string[],
+): Markup {
+  const cells = columns.map((column) => {
+    const id = figureIn(night, column);
     const move = night.moves.find(({ figure }) => figure === id);
     const tone = move ? (move.worse ? 'fail' : 'pass') : 'inconclusive';
     const text = figureText(night, id);
-    const isMarked = move || night.unconfirmed.includes(id);
+    const isMarked = move || (id !== null && night.unconfirmed.includes(id));
     return isMarked ? html`<td><b class="${tone}">${text}</b></td>` : html`<td>${text}</td>`;
   });
   return html`<tr class="${night.moves.length > 0 ? 'moved' : night.counted ? '' : 'out'}"><th scope="row">${head}</th><td class="${night.verdict}">${verdictText(night)}</td>${cells}<td>${notes.map((note) => html`<div>${note}</div>`)}</td></tr>`;
@@ -105,11 +120,13 @@ function row(night: Night, head: Markup, notes: readonly string[]): Markup {
 
 function seriesSection(series: Series, number: number, latest: number): Markup {
   const nights = series.nights.slice(-latest);
+  const columns = columnsOf([series]);
   const rows = (some: readonly Night[]) =>
     nightsTable(
       null,
       'night',
-      some.map((night) => row(night, html`${night.name}`, nightNotes(night))),
+      columns,
+      some.map((night) => row(night, columns, html`${night.name}`, nightNotes(night))),
     );
   const [open, all] = [shownNights(series, openNights), shownNights(series, latest)];
   const isWhole = all.length === series.nights.length;

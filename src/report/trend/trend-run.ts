@@ -4,10 +4,12 @@ import type { TypeOf } from '../../model/schema/nodes.ts';
 import type { mergedRuns } from '../../model/schema/report.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
+import { type AppFigureId, appOutages } from '../answers/app-outage.ts';
 import { timedFaults } from '../attempts.ts';
 import { causesOf } from '../causes.ts';
 import { conditionsOf, probeTexts } from '../compare/compare.ts';
 import {
+  appSpreadMs,
   type Figure,
   figuresOf,
   isStarved,
@@ -19,7 +21,7 @@ import { settingsOf } from '../compare/side-by-side.ts';
 /** Named facts about a run, each a list of values. Null: this run does not know. */
 export type Facts = Readonly<Record<string, readonly string[] | null>>;
 
-export type TrendFigureId = 'promotion' | 'outage' | 'lost' | `client:${string}`;
+export type TrendFigureId = 'promotion' | 'outage' | 'lost' | `client:${string}` | AppFigureId;
 
 /** One measurement: a time of one fault, or the losses of one run. */
 export interface Sample {
@@ -28,6 +30,10 @@ export interface Sample {
   readonly kind: string;
   readonly value: number;
   readonly atLeast: boolean;
+  /** The smallest difference that this measurement can show, where it is coarser than the load. */
+  readonly resolutionMs?: number;
+  /** What a probe tried. */
+  readonly target?: string | undefined;
 }
 
 /** What a trend keeps of a report. */
@@ -133,6 +139,11 @@ function samplesOf(report: Report, figures: readonly Figure[]): readonly Sample[
       return sample('promotion', kind, ofFault.find(({ id }) => id === 'promotion')?.value);
     }),
     ...outages,
+    ...appOutages(report).flatMap(({ id, ms, atLeast, uncertainMs, verdict, target }) =>
+      verdict === 'inconclusive'
+        ? []
+        : { id, kind: '', value: ms, atLeast, target, resolutionMs: appSpreadMs + uncertainMs },
+    ),
     // A loss that is proven but cannot be counted is at least one write.
     ...(lost?.value === null && lostWrites(report)
       ? sample('lost', '', 1, true)

@@ -5,7 +5,9 @@ import { warningLines, warningsMarkdown } from '../text/warning-text.ts';
 import { verdictMarks } from '../verdict-marks.ts';
 import type { Night, Series, Trend } from './trend.ts';
 import {
-  columns,
+  type Column,
+  columnsOf,
+  figureIn,
   figureName,
   figureText,
   findingsOf,
@@ -35,7 +37,12 @@ function findingLines(trend: Trend): readonly string[] {
   ];
 }
 
-const heads = ['night', 'verdict', ...columns.map(figureName), 'notes'];
+const headsOf = (columns: readonly Column[]): string[] => [
+  'night',
+  'verdict',
+  ...columns.map(figureName),
+  'notes',
+];
 const markdownNights = 31;
 const terminalNights = 14;
 
@@ -46,16 +53,20 @@ const cutText = ({ series }: Trend, latest: number) =>
 
 /** One table of all series, for a job summary. */
 export function trendMarkdown(trend: Trend): string {
+  const columns = columnsOf(trend.series);
+  const heads = headsOf(columns);
   const isSeveral = trend.series.length > 1;
   const rows = trend.series.flatMap((series) =>
     shownNights(series, markdownNights).map((night) => {
       const bold = (text: string, isBold: boolean) => (isBold ? `**${text}**` : text);
-      const moved = (id: string) => night.moves.some(({ figure }) => figure === id);
+      const moved = (id: string | null) => night.moves.some(({ figure }) => figure === id);
       return [
         ...(isSeveral ? [escapedCell(series.label)] : []),
         bold(night.name, night.moves.length > 0),
         `${verdictMarks[night.verdict]} ${bold(verdictText(night), moved('verdict'))}`,
-        ...columns.map((id) => bold(figureText(night, id), moved(id))),
+        ...columns
+          .map((column) => figureIn(night, column))
+          .map((id) => bold(figureText(night, id), moved(id))),
         nightNotes(night).map(escapedCell).join('<br>'),
       ];
     }),
@@ -85,17 +96,18 @@ export function trendMarkdown(trend: Trend): string {
 /** For a terminal or a log; `quiet` leaves out the tables. */
 export function trendText(trend: Trend, reportDir: string, quiet = false): string {
   const tables = trend.series.flatMap((series) => {
+    const columns = columnsOf([series]);
     const rows = shownNights(series, terminalNights).map((night) => [
       night.name,
       verdictText(night),
-      ...columns.map((id) => figureText(night, id)),
+      ...columns.map((column) => figureText(night, figureIn(night, column))),
       nightNotes(night).join('. '),
     ]);
     return [
       '',
       `${series.name}${series.claimed ? '' : ' (not claimed)'}`,
       ...[tooFewText(series) ?? []].flat().map((text) => `  ${text}`),
-      ...terminalTable(heads, rows, '  '),
+      ...terminalTable(headsOf(columns), rows, '  '),
     ];
   });
   return `${[

@@ -1,17 +1,40 @@
 import { formatMs } from '../../model/duration.ts';
+import { appFigureName, isAppFigure, isOfReadiness } from '../answers/app-outage.ts';
 import { tallyText } from '../answers/tally.ts';
 import { plural } from '../text/plural.ts';
+import type { Change, Move } from './follow-figure.ts';
 import { confirmingNights, intermittent, maxBaselineNights, minBaselineNights } from './moves.ts';
-import type { Change, Move, Night, Series, Trend } from './trend.ts';
+import type { Night, Series, Trend } from './trend.ts';
 import type { TrendFigureId } from './trend-run.ts';
 
 /** What the terminal, the Markdown and the page all say. Nothing here is escaped. */
 
-export const columns = ['promotion', 'outage', 'lost'] as const;
+const names = {
+  promotion: 'promotion',
+  outage: 'write outage',
+  app: 'app outage',
+  lost: 'lost writes',
+};
 
-const names = { promotion: 'promotion', outage: 'write outage', lost: 'lost writes' };
+export type Column = keyof typeof names;
 
-export function figureName(id: TrendFigureId | 'verdict'): string {
+export function columnsOf(series: readonly Series[]): readonly Column[] {
+  const hasApp = series.some(({ figures }) => figures.some(({ id }) => isAppFigure(id)));
+  return hasApp ? ['promotion', 'outage', 'app', 'lost'] : ['promotion', 'outage', 'lost'];
+}
+
+/** The figure that a column shows on a night. That of the app is its longest; null without one. */
+export function figureIn({ figures }: Night, column: Column): TrendFigureId | null {
+  if (column !== 'app') return column;
+  const ms = (id: TrendFigureId): number => figures[id]?.value ?? 0;
+  const ids = Object.keys(figures)
+    .filter(isAppFigure)
+    .filter((id) => ms(id) > 0 || !isOfReadiness(id));
+  return ids.sort((a, b) => ms(b) - ms(a))[0] ?? null;
+}
+
+export function figureName(id: TrendFigureId | Column | 'verdict'): string {
+  if (isAppFigure(id)) return appFigureName(id);
   if (id in names) return names[id as keyof typeof names];
   return id === 'verdict' ? id : `write outage of ${id.slice('client:'.length)}`;
 }
@@ -23,8 +46,9 @@ export function amountText(id: TrendFigureId, value: number): string {
 /** The cell of a figure, with an arrow on the night on which it moved. */
 export function figureText(
   { figures, moves, unconfirmed, lost }: Night,
-  id: TrendFigureId,
+  id: TrendFigureId | null,
 ): string {
+  if (id === null) return '–';
   const figure = figures[id];
   const tally = id === 'lost' ? lost : figure && { count: figure.value, exact: !figure.atLeast };
   if (!tally) return '–';
@@ -191,5 +215,5 @@ export function latestText({ series, nights, regressed }: Trend): string {
 }
 
 export function ruleText({ thresholdPercent }: Trend): string {
-  return `A time is the median of the night's failovers; lost writes are those of its worst run. A figure has moved (▲ worse, ▼ better) when ${confirmingNights} nights in a row lie on one side of its usual range, or ${intermittent.high} of ${intermittent.of} above it. That range comes from up to ${maxBaselineNights} earlier nights: their median ± the largest of ${thresholdPercent} %, 0.5 s and 1.5 times their own variation. ? marks a night that is far worse but not confirmed yet. Inconclusive and starved runs are not counted.`;
+  return `A time is the median of the night's failovers, and for the app that of its runs' worst faults; lost writes are those of its worst run. A figure has moved (▲ worse, ▼ better) when ${confirmingNights} nights in a row lie on one side of its usual range, or ${intermittent.high} of ${intermittent.of} above it. That range comes from up to ${maxBaselineNights} earlier nights: their median ± the largest of ${thresholdPercent} %, 0.5 s and 1.5 times their own variation. ? marks a night that is far worse but not confirmed yet. Inconclusive and starved runs are not counted.`;
 }

@@ -1,8 +1,16 @@
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
+import { isOfReadiness } from '../answers/app-outage.ts';
 import type { Tally } from '../answers/tally.ts';
 import { worst } from '../compare/compare.ts';
-import { type Band, findSteps, median, type Step } from './moves.ts';
+import {
+  type Change,
+  changesBetween,
+  followFigure,
+  type Move,
+  type SeriesFigure,
+} from './follow-figure.ts';
+import { median } from './moves.ts';
 import { type PlacedRun, placeInNights, splitIntoSeries } from './series.ts';
 import type { Facts, Sample, TrendFigureId, TrendRun } from './trend-run.ts';
 
@@ -31,16 +39,6 @@ export interface Series {
   /** Oldest first. */
   readonly nights: readonly Night[];
   readonly figures: readonly SeriesFigure[];
-}
-
-export interface SeriesFigure {
-  readonly id: TrendFigureId;
-  /** How many nights measured it and count. */
-  readonly countedNights: number;
-  /** Null while there are too few nights to tell. */
-  readonly band: Band | null;
-  /** The band before a move for the worse that still lasts; left out without one. */
-  readonly bandBefore?: Band;
 }
 
 export interface Night {
@@ -73,23 +71,6 @@ export interface NightFigure {
   readonly atLeast: boolean;
 }
 
-export type Move = {
-  readonly worse: boolean;
-  readonly confirmedOn: string;
-  /** Since the last night before it that counts. */
-  readonly changes: readonly Change[];
-} & (
-  | ({ readonly figure: TrendFigureId } & Pick<Step, 'from' | 'to' | 'share'>)
-  | { readonly figure: 'verdict'; readonly from: Verdict; readonly to: Verdict }
-);
-
-/** The values of one fact that went and came. */
-export interface Change {
-  readonly name: string;
-  readonly was: readonly string[];
-  readonly is: readonly string[];
-}
-
 export interface TrendOptions {
   readonly thresholdPercent: number;
   readonly nightGapMs: number;
@@ -118,6 +99,7 @@ export function buildTrend(runs: readonly TrendRun[], options: TrendOptions): Tr
       own
         .flatMap(({ moves }) => moves)
         .filter(({ figure }) => figure !== 'verdict' && !informational.includes(figure))
+        .filter(({ figure }) => !isOfReadiness(figure))
         .some(({ worse, confirmedOn }) => worse && confirmedOn === nights.at(-1)),
   );
   const latest = placed.filter(({ night, decides }) => decides && night === nights.length - 1);
@@ -186,6 +168,7 @@ function followNights(
     for (const run of own) facts = withKnown(facts, { ...run.variant, ...run.conditions });
     return {
       facts,
+      runs: own,
       night: {
         ...nightOf(names[night] ?? '', own),
         moves: [] as Move[],
@@ -210,31 +193,19 @@ function followNights(
       changes: changesBetween(before.facts, now),
     });
   }
-  const measured = runs.flatMap(({ samples }) => samples.map(({ id }) => id));
+  const samples = runs.flatMap((run) => run.samples);
+  const measured = samples.flatMap(({ id, value }) => (value > 0 || !isOfReadiness(id) ? id : []));
   const ids = new Set<TrendFigureId>(['promotion', 'outage', 'lost', ...measured]);
   // That of the first nights, so that a raised timeout does not hide its own effect.
   const spreads = runs.flatMap(({ spreadMs }) => spreadMs || []);
   const figures = [...ids].map((id) => {
     const counted = nights.filter(({ night }) => night.counted && night.figures[id]);
-    const { steps, band, bandBefore, isUnconfirmed } = findSteps(
-      counted.map(({ night }) => night.figures[id]?.value ?? 0),
+    const floor = samples.find((one) => one.id === id && !one.atLeast)?.resolutionMs ?? floorMs;
+    const rule =
       id === 'lost'
         ? { thresholdPercent, floor: 0, spread: 0 }
-        : { thresholdPercent, floor: floorMs, spread: spreads[0] ?? 0 },
-    );
-    for (const { at, confirmedAt, from, to, share } of steps) {
-      counted[at]?.night.moves.push({
-        figure: id,
-        from,
-        to,
-        ...(share && { share }),
-        worse: to > from,
-        confirmedOn: counted[confirmedAt]?.night.name ?? '',
-        changes: changesBetween(counted[at - 1]?.facts ?? {}, counted[at].facts),
-      });
-    }
-    if (isUnconfirmed) counted.at(-1)?.night.unconfirmed.push(id);
-    return { id, countedNights: counted.length, band, ...(bandBefore && { bandBefore }) };
+        : { thresholdPercent, floor, spread: spreads[0] ?? 0 };
+    return followFigure(id, counted, rule);
   });
   return { nights: nights.map(({ night }) => night), figures };
 }
@@ -277,15 +248,4 @@ function nightFigure(samples: readonly Sample[], of: (values: number[]) => numbe
       };
     })
     .reduce((slowest, other) => (other.value > slowest.value ? other : slowest));
-}
-
-/** A fact that one side does not know has not changed. */
-function changesBetween(before: Facts, now: Facts): readonly Change[] {
-  return Object.entries(now).flatMap(([name, values]) => {
-    const earlier = before[name];
-    if (!earlier || !values) return [];
-    const was = earlier.filter((value) => !values.includes(value));
-    const is = values.filter((value) => !earlier.includes(value));
-    return was.length + is.length > 0 ? [{ name, was, is }] : [];
-  });
 }

@@ -105,7 +105,7 @@ test('a pass shows a shared note once, and the longest standstill', () => {
   const eventLines = { work: [work], complete: true };
   const text = resultText({ ...passed, checks, eventLines }, 'r');
   expect(text).toContain('a relapse (no-ghosts, sentinels-agree)');
-  expect(text).toMatch(/Longest standstill +13\.3s: Deployment\/worker/);
+  expect(text).toMatch(/App outage +Up to 13\.3s: Deployment\/worker stood still for 13\.3s/);
 });
 
 test('an undecided outage blames the host only if a stall explains it', () => {

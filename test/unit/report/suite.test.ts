@@ -165,15 +165,19 @@ describe('the table', () => {
     const lost = (count: number) => ({ operations: { ...operations, lost: count } });
     const allowed = suiteOf([ran('a', lost(80)), ran('b'), ran('c', lost(90))]);
     const mark = 'PASS, 170 writes lost in a, c';
-    expect(suiteLines(allowed, 'out')).toContainEqual({ mark, tone: 'open', rest: '  3 passed' });
+    expect(suiteLines(allowed, 'out')).toContainEqual({
+      label: `${mark}  `,
+      tone: 'open',
+      text: '3 passed',
+    });
     expect(suiteMarkdown(allowed)).toMatch(/^## ⚠️ Pass, 170 writes lost in a, c: 3 passed/);
     expect(suiteMarkdown(allowed)).toMatch(/\| a \| ⚠️ passed .*\n\| b \| ✅ passed/);
     expect(suitePage(allowed)).toContain(`<span class="verdict lossy">${mark}</span>`);
     const clean = suiteOf([ran('a')]);
     expect(suiteLines(clean, 'out')).toContainEqual({
-      mark: 'PASS',
+      label: 'PASS  ',
       tone: 'good',
-      rest: '  1 passed',
+      text: '1 passed',
     });
     expect(suitePage(clean)).toContain('<span class="verdict pass">PASS</span>');
   });
