@@ -8,7 +8,7 @@ import { escapedCell as cell, commentBytes, folded, joinBlocks, withinLimit } fr
 import { causeMarkdown, detailsMarkdown, summaryHeading } from './summary-markdown.ts';
 import { withDiagnostics } from './text/diagnostics-text.ts';
 import { patchOutlook, patchTitle, withFixes } from './text/fix-text.ts';
-import { beyondTheRun } from './text/projection-text.ts';
+import { beyondTheRun, loadPathLines } from './text/projection-text.ts';
 import { markedTitle, verdictMarks } from './verdict-marks.ts';
 
 export const commentFile = 'comment.md';
@@ -109,6 +109,10 @@ function caveats({ warnings = [] }: Result, reports: readonly Report[]): readonl
     {
       title: 'Tested on another version',
       lines: report.verdict === 'fail' ? [] : standInsOf(report.environment),
+    },
+    {
+      title: 'Path of the load',
+      lines: report.environment.redisService?.others?.length ? loadPathLines(report) : [],
     },
     ...beyondTheRun(report),
   ]);

@@ -7,6 +7,7 @@ import type { Report } from '../../model/report.ts';
 import { faultClasses } from '../../model/schema/names.ts';
 import { untimedCaveat } from '../attempts.ts';
 import { type Comparison, type FigureChange, isCompared } from '../compare/compare.ts';
+import { otherServiceCaveat } from '../compare/comparison-text.ts';
 import { type FigureId, outageDecided } from '../compare/figures.ts';
 import { escapedCell } from '../markdown.ts';
 import {
@@ -275,5 +276,9 @@ function slower(comparison: Comparison): Answered | null {
   if (!first) return null;
   return worse.length > 0
     ? { answer: 'Yes', tone: 'bad', more: worse.map(changeText).join('; ') }
-    : { answer: 'No', tone: 'good', more: changeText(first) };
+    : {
+        answer: 'No',
+        tone: 'good',
+        more: `${changeText(first)}${comparison.otherService ? otherServiceCaveat : ''}`,
+      };
 }

@@ -9,6 +9,7 @@ import type { CheckVerdict, Verdict } from '../../model/verdict/verdict.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { isAppFigure, isOfReadiness } from '../answers/app-outage.ts';
 import { type Figure, figuresOf, isStarved } from './figures.ts';
+import { dependsOnPath, loadPathOf, pathChange } from './load-path.ts';
 
 /** One figure of the new run next to those of the base. */
 export interface FigureChange {
@@ -47,6 +48,8 @@ export interface Comparison {
   readonly regressed: boolean;
   /** Set when no time was compared, because the new run or every run of the base was starved. */
   readonly starved?: true;
+  /** Set when the RTO was not compared, because no base run is known to have taken the same Service. */
+  readonly otherService?: true;
   /** The differences between the compared set-ups, one line each: versions, provider, image. */
   readonly differences: readonly string[];
 }
@@ -68,9 +71,11 @@ export function compareReports(
     figuresOf(isAlike ? report : withoutSurvivingGap(report)).map((figure) =>
       figure.unit === 'ms' && isStarved(report) ? { ...figure, value: null } : figure,
     );
+  const pathChanges = base.map((report) => pathChange(loadPathOf(report), loadPathOf(head)));
   // A target that is held down longer is back in sync later, through no fault of the set-up.
-  const baseFigures = base.map((report) =>
+  const baseFigures = base.map((report, at) =>
     figuresAlike(report)
+      .filter(({ id }) => !dependsOnPath(id) || pathChanges[at] === null)
       .filter(({ id }) => id !== 'redundancy' || awayText(report) === awayText(head))
       .filter(({ id }) => !growsWithData(id, head) || dataText(report) === dataText(head))
       .filter(({ id }) => probeTarget(id, report) === probeTarget(id, head)),
@@ -96,7 +101,12 @@ export function compareReports(
     checks,
     regressed,
     ...((isStarved(head) || base.every(isStarved)) && { starved: true }),
-    differences: [...starvedNotes(base, head), ...differencesOf(base[0], head)],
+    ...(!pathChanges.includes(null) && { otherService: true }),
+    differences: [
+      ...starvedNotes(base, head),
+      ...pathNotes(pathChanges),
+      ...differencesOf(base[0], head),
+    ],
   };
 }
 
@@ -106,6 +116,12 @@ function starvedNotes(base: readonly Report[], head: Report): readonly string[] 
   return [...(isStarved(head) ? ['the new run'] : []), ...(count > 0 ? [ofBase] : [])].map(
     (runs) =>
       `the times of ${runs} are left out, because the host was starved of CPU; lost writes and checks still count`,
+  );
+}
+
+function pathNotes(changes: readonly (string | null)[]): readonly string[] {
+  return [...new Set(changes)].flatMap((change) =>
+    change === null ? [] : `${change}, so their write outage and latency are not compared`,
   );
 }
 

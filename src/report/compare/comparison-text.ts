@@ -97,7 +97,18 @@ export function sideBySideMarkdown({ names, rows, caveats }: SideBySide): string
   ].join('\n');
 }
 
-function headlineOf({ regressed, runs, base, head, figures, checks, starved }: Comparison): string {
+export const otherServiceCaveat = '; RTO not compared (the Service may differ)';
+
+function headlineOf({
+  regressed,
+  runs,
+  base,
+  head,
+  figures,
+  checks,
+  starved,
+  otherService,
+}: Comparison): string {
   const worse = [
     ...figures.filter((figure) => figure.regressed).map(({ id }) => figureName(id)),
     ...checks.filter((check) => check.regressed).map(({ id }) => id),
@@ -106,7 +117,7 @@ function headlineOf({ regressed, runs, base, head, figures, checks, starved }: C
   const verdicts = base === head ? '' : ` (${base} → ${head})`;
   return regressed
     ? `Worse than ${against}${verdicts}: ${worse.join(', ')}`
-    : `Not worse than ${against}${verdicts}${starved ? '; times not compared (starved host)' : ''}`;
+    : `Not worse than ${against}${verdicts}${starved ? '; times not compared (starved host)' : ''}${otherService ? otherServiceCaveat : ''}`;
 }
 
 function limitText(figure: FigureChange): string {

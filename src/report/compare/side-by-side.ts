@@ -17,6 +17,7 @@ import {
   worst,
 } from './compare.ts';
 import { type Figure, figureName, figuresOf, isStarved } from './figures.ts';
+import { loadPathOf, pathChange } from './load-path.ts';
 
 type Runs = readonly [Report, ...Report[]];
 type Pair<T> = readonly [base: T, head: T];
@@ -262,6 +263,7 @@ function caveatsOf(base: Runs, head: Report, [first, second]: Pair<string>): rea
       ...[...differences, counts]
         .filter(([, was, is]) => was !== is)
         .map(([name, was, is]) => `${name}: ${was} for ${first}, ${is} for ${second}`),
+      ...base.flatMap((other) => pathChange(loadPathOf(other), loadPathOf(head)) ?? []),
       ...ofSide(base, first),
       ...ofSide([head], second),
     ]),

@@ -4,12 +4,13 @@ import { plural } from './plural.ts';
 
 /** `cluster on kind, Redis 7.4.1, Kubernetes v1.33.1`, without what the run never found out. */
 export function environmentText(report: Report): string {
-  const { topology, provider, redis, kubernetes } = report.environment;
+  const { topology, provider, redis, kubernetes, redisService } = report.environment;
   const known = (value: string) => value !== 'unknown';
   return [
     [topology, provider].filter(known).join(' on '),
     known(redis) ? `Redis ${redis}` : '',
     known(kubernetes) ? `Kubernetes ${kubernetes}` : '',
+    redisService ? `load through Service ${redisService.name}` : '',
     dataText(report),
     generatorsText(report),
   ]

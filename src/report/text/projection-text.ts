@@ -9,11 +9,21 @@ export interface NoteSection {
   readonly lines: readonly string[];
 }
 
-/** The notes of a whole report. The short result has the first of them beside its figures. */
+/** The notes of a whole report. The short result has only the gist of the first two. */
 export function noteSections(report: Report): readonly NoteSection[] {
-  return [{ title: 'Not judged', lines: notJudgedLines(report) }, ...beyondTheRun(report)].filter(
-    ({ lines }) => lines.length > 0,
-  );
+  return [
+    { title: 'Not judged', lines: notJudgedLines(report) },
+    { title: 'Path of the load', lines: loadPathLines(report) },
+    ...beyondTheRun(report),
+  ].filter(({ lines }) => lines.length > 0);
+}
+
+/** Which Service the built-in app used, and why. */
+export function loadPathLines({ environment: { redisService } }: Report): readonly string[] {
+  if (!redisService) return [];
+  const { name, port, reason, others = [] } = redisService;
+  const hint = others.length > 0 ? `; --through chooses another (${others.join(', ')})` : '';
+  return [`The load used Service ${name}:${port}, because ${reason}${hint}`];
 }
 
 /** What lies beyond the run: what it left out, could not show or made up, and the projection. */

@@ -1,4 +1,5 @@
 import type { Verdict } from '../../model/verdict/verdict.ts';
+import { dependsOnPath, pathChange } from '../compare/load-path.ts';
 import { type Band, findSteps, type Rule, type Step } from './moves.ts';
 import type { Facts, Sample, TrendFigureId, TrendRun } from './trend-run.ts';
 
@@ -78,7 +79,17 @@ function sampleOf(id: TrendFigureId, night: OpenNight | undefined): Sample | und
 }
 
 function isAlike(id: TrendFigureId, before: OpenNight, night: OpenNight): boolean {
+  if (dependsOnPath(id)) return pathChangeBetween(before.runs, night.runs) === null;
   return sampleOf(id, before)?.target === sampleOf(id, night)?.target;
+}
+
+/** Compares the last runs that count; null when a side has none. */
+export function pathChangeBetween(
+  before: readonly TrendRun[],
+  now: readonly TrendRun[],
+): string | null {
+  const [was, is] = [before, now].map((runs) => runs.findLast(({ leftOut }) => leftOut === null));
+  return was && is ? pathChange(was.path, is.path) : null;
 }
 
 /** A fact that one side does not know has not changed. */

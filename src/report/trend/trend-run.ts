@@ -16,6 +16,7 @@ import {
   lostWrites,
   outageDecided,
 } from '../compare/figures.ts';
+import { type LoadPath, loadPathOf } from '../compare/load-path.ts';
 import { settingsOf } from '../compare/side-by-side.ts';
 
 /** Named facts about a run, each a list of values. Null: this run does not know. */
@@ -51,6 +52,7 @@ export interface TrendRun {
   /** Why its figures do not describe the set-up; null when they do. */
   readonly leftOut: string | null;
   readonly samples: readonly Sample[];
+  readonly path: LoadPath;
   readonly spreadMs: number;
   /** The figures of clients that do not count for the verdict. */
   readonly informational: readonly TrendFigureId[];
@@ -90,6 +92,7 @@ export function trendRunOf(report: Report, claimed = true): TrendRun {
           ? null
           : 'inconclusive outage'),
     samples: samplesOf(report, figures),
+    path: loadPathOf(report),
     spreadMs: figures.find(({ id }) => id === 'outage')?.spread ?? 0,
     informational: clients.flatMap((one) =>
       one.informational ? (`client:${one.id}` as const) : [],
@@ -272,6 +275,7 @@ export function trendRunOfMerged(run: TypeOf<typeof mergedRuns>['runs'][number])
       ...sample('outage', longestOutageMs),
       ...sample('lost', lost > 0 || lostWrites === false ? lost : null, run.lostExact === false),
     ],
+    path: { service: null, hasAlternative: false },
     spreadMs: 0,
     informational: [],
     question: { fault: [run.fault], 'set-up': ['unknown set-up'], provider: [run.provider] },

@@ -87,6 +87,10 @@ function changesText(changes: readonly Change[]): string {
     .join('; ');
 }
 
+function newBaselineTexts({ pathChange }: Night): readonly string[] {
+  return pathChange ? [`New baseline for the write outage: ${pathChange}`] : [];
+}
+
 /** What moved on a night, what changed, and why it failed or is left out. */
 export function nightNotes(night: Night): string[] {
   const { moves, changes, runs, counted, reason, verdict, lost } = night;
@@ -97,6 +101,7 @@ export function nightNotes(night: Night): string[] {
   return [
     ...(moves.length > 0 ? [`Moved: ${moves.map(moveText).join(', ')}`] : []),
     ...(changes.length > 0 ? [`Changed: ${changesText(changes)}`] : []),
+    ...newBaselineTexts(night),
     ...(leftOut.length > 0 ? [`${whose} counted: ${[...new Set(leftOut)].join(', ')}`] : []),
     ...(verdict === 'pass' && lost?.count ? ['The fault is allowed this loss'] : []),
     ...(why ? [`Seed ${seeds[0]}: ${why}`] : []),
@@ -141,6 +146,7 @@ export function findingsOf({ series }: Trend): { shown: readonly Finding[]; olde
             moves.map(({ changes }) => changes).reduce((a, b) => (b.length > a.length ? b : a)),
           ),
         ),
+        ...newBaselineTexts(night).map((text) => finding('inconclusive', text, night.changes)),
         ...(open.length > 0
           ? [
               finding(

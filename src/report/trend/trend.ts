@@ -8,6 +8,7 @@ import {
   changesBetween,
   followFigure,
   type Move,
+  pathChangeBetween,
   type SeriesFigure,
 } from './follow-figure.ts';
 import { median } from './moves.ts';
@@ -57,6 +58,8 @@ export interface Night {
   readonly moves: readonly Move[];
   /** Figures that are far worse on this, the last night that counts, but have not moved yet. */
   readonly unconfirmed: readonly TrendFigureId[];
+  /** Why the baseline of the write outage begins again here: the load's Service changed, or may have. */
+  readonly pathChange?: string;
   /** Since the night before. */
   readonly changes: readonly Change[];
 }
@@ -165,6 +168,10 @@ function followNights(
   let facts: Facts = {};
   const nights = [...Map.groupBy(runs, ({ night }) => night)].map(([night, own]) => {
     const before = facts;
+    const pathChange = pathChangeBetween(
+      runs.filter((run) => run.night < night),
+      own,
+    );
     for (const run of own) facts = withKnown(facts, { ...run.variant, ...run.conditions });
     return {
       facts,
@@ -173,6 +180,7 @@ function followNights(
         ...nightOf(names[night] ?? '', own),
         moves: [] as Move[],
         unconfirmed: [] as TrendFigureId[],
+        ...(pathChange !== null && { pathChange }),
         changes: changesBetween(before, facts),
       },
     };

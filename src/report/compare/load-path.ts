@@ -1,0 +1,32 @@
+import type { Report } from '../../model/report.ts';
+
+/** The Service through which a run's load reached Redis. */
+export interface LoadPath {
+  /** Null when the report does not say, as those up to release 1.1.0 do only for `--through`. */
+  readonly service: string | null;
+  /** Whether a run that does not name its Service may have taken another one. */
+  readonly hasAlternative: boolean;
+}
+
+export function loadPathOf({ environment: { redisService }, plan: { load } }: Report): LoadPath {
+  return {
+    service: redisService?.name ?? load.through ?? null,
+    hasAlternative: load.through !== undefined || Boolean(redisService?.others?.length),
+  };
+}
+
+/** How the paths of two runs differ or may differ; null when their times can be compared. */
+export function pathChange(before: LoadPath, now: LoadPath): string | null {
+  if (before.service === now.service) return null;
+  if (before.service !== null && now.service !== null) {
+    return `the load took Service ${now.service} instead of ${before.service}`;
+  }
+  if (!before.hasAlternative && !now.hasAlternative) return null;
+  const [known, unknown] = now.service === null ? ['earlier', 'later'] : ['later', 'earlier'];
+  return `the ${known} load took Service ${now.service ?? before.service}, and the ${unknown} one may have taken another (its report does not say)`;
+}
+
+/** Whether the load measures this time. One Service may wait for readiness where another does not. */
+export function dependsOnPath(figureId: string): boolean {
+  return figureId === 'outage' || figureId === 'latency' || figureId.startsWith('client:');
+}
