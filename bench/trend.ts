@@ -1,4 +1,4 @@
-/** Prints the false-alarm and detection rates of `trend` on seeded series, as in docs/trend.md. */
+/** Prints the false-alarm and detection rates of `trend` on seeded series, as in docs/reference/trend.md. */
 import { detectionShares, falseAlarmShare, intermittentShare, sources } from './trend-series.ts';
 
 const percents = [30, 50, 100];

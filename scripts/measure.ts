@@ -1,6 +1,6 @@
 /**
  * `npm run measure -- NAME [--runs N] [--jobs N] [--seed N] [--keep DIR] [--page FILE] [-- FLAGS]` repeats one
- * measurement of docs/measurements.md. FLAGS go to every run and replace the measurement's own of the same name.
+ * measurement of docs/reference/measurements.md. FLAGS go to every run and replace the measurement's own of the same name.
  * The measurement's row is overwritten only when it ran as documented, or when `--page` names the file.
  * Exit 1 when a run did not end as expected; its report stays in the `--keep` folder.
  * `clients` and `examples` have tables and options of their own: measure/clients.ts and measure/examples.ts.
@@ -30,7 +30,8 @@ const jobs = wholeNumber('jobs', measurement.jobs ?? 1, 1);
 const firstSeed = wholeNumber('seed', 1, 0);
 const asDocumented = extraFlags.length === 0 && !(values.runs ?? values.jobs ?? values.seed);
 const page =
-  values.page ?? (asDocumented ? join(import.meta.dirname, '../docs/measurements.md') : null);
+  values.page ??
+  (asDocumented ? join(import.meta.dirname, '../docs/reference/measurements.md') : null);
 // Find out before the runs, which may take an hour, that there is no row to write to.
 if (
   page !== null &&

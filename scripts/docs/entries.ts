@@ -9,7 +9,7 @@ export function causeEntries(): string {
     entry(id, explanation, {
       Fix: prose(fix.summary),
       Evidence: prose(evidence),
-      Checks: checks.map((check) => `[\`${check}\`](checks.md#${check})`).join(', '),
+      Checks: checks.map((check) => `[\`${check}\`](reference/checks.md#${check})`).join(', '),
       ...(id in warningCatalogue && {
         'Same id': `[a warning](warnings.md#${id}), which has its own meaning`,
       }),

@@ -277,8 +277,8 @@ test('our own workflow runs npm test and every shard of the full tier, and a ski
   }
 });
 
-test('the example in docs/action.md is right too', () => {
-  const [, text = ''] = /```yaml\n(name: [\s\S]*?)```/.exec(read('docs/action.md')) ?? [];
+test('the example in docs/reference/action.md is right too', () => {
+  const [, text = ''] = /```yaml\n(name: [\s\S]*?)```/.exec(read('docs/reference/action.md')) ?? [];
   expect(text).toContain(`${toolRepository}@`);
   expect(complaints('example.yml', text)).toEqual([]);
 });

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
@@ -22,12 +22,7 @@ import { planFrom } from '../../../src/source/plan-from.ts';
  */
 const root = join(import.meta.dirname, '../../..');
 const read = (file: string) => readFileSync(join(root, file), 'utf8');
-const pages = [
-  'README.md',
-  ...readdirSync(join(root, 'docs'))
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => `docs/${name}`),
-];
+const pages = globSync(['README.md', 'docs/*.md', 'docs/reference/*.md'], { cwd: root });
 const program = /^(?:redis-k8s-chaos|npm|npx|node|act|docker|git) /;
 
 /** The commands of a page: lines of fences without a language, and code in the text. */
@@ -301,7 +296,8 @@ describe('every command of README and docs/', () => {
   test.each(planned)('%s can be planned', async (command) => {
     const invocation = parseArguments(words(command));
     if (invocation.command !== 'run') throw new Error(`${command} is no run`);
-    const path = invocation.planPath === null ? null : join(root, 'docs/plans/campaign.yaml');
+    const path =
+      invocation.planPath === null ? null : join(root, 'docs/reference/plans/campaign.yaml');
     await expect(planFrom(path, invocation.flags, 'auto')).resolves.toHaveProperty('seed');
   });
 

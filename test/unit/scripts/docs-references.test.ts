@@ -1,5 +1,5 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { causes } from '../../../src/checker/causes/catalogue.ts';
 import { warningCatalogue } from '../../../src/checker/warnings/catalogue.ts';
@@ -43,8 +43,9 @@ describe('links', () => {
   });
 
   test('a missing page or heading is a dead link', () => {
-    const text = '[a](docs/none.md) [b](docs/cli.md#none) [c](docs/cli.md#commands) [d](#limits)';
-    expect(deadLinks('README.md', text)).toEqual(['docs/none.md', 'docs/cli.md#none']);
+    const text =
+      '[a](docs/none.md) [b](docs/reference/cli.md#none) [c](docs/reference/cli.md#commands) [d](#limits)';
+    expect(deadLinks('README.md', text)).toEqual(['docs/none.md', 'docs/reference/cli.md#none']);
   });
 
   test.each([
@@ -65,8 +66,10 @@ describe('links', () => {
 
   test('docs/README.md links to every page of the manual', () => {
     const index = read('docs/README.md');
-    const isListed = (page: string) => index.includes(`](${basename(page)})`);
-    expect(files('docs/*.md').filter((page) => !isListed(page))).toEqual(['docs/README.md']);
+    const isListed = (page: string) => index.includes(`](${relative('docs', page)})`);
+    expect(files('docs/*.md', 'docs/reference/*.md').filter((page) => !isListed(page))).toEqual([
+      'docs/README.md',
+    ]);
   });
 });
 
@@ -84,7 +87,10 @@ test('every message in docs/troubleshooting.md is in the source', () => {
   expect(messages.filter((message) => !source.includes(message))).toEqual([]);
 });
 
-test.each(['docs/plan.md', 'docs/your-setup.md'])('the example plan in %s is valid', (page) => {
+test.each([
+  'docs/reference/plan.md',
+  'docs/reference/your-setup.md',
+])('the example plan in %s is valid', (page) => {
   const [, text = ''] = /^```yaml\n([\s\S]*?)^```/m.exec(read(page)) ?? [];
   const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
   const plan = resolvePlan(parsePlan(text, page), { values: {}, origins: {} }, defaults);

@@ -12,16 +12,16 @@ import { checkIds } from '../../../src/model/verdict/finding.ts';
 
 const sectionsOf = (page: string) =>
   [
-    ...readFileSync(join(import.meta.dirname, '../../../docs', page), 'utf8').matchAll(
+    ...readFileSync(join(import.meta.dirname, '../../../docs/reference', page), 'utf8').matchAll(
       /^## (.+)$/gm,
     ),
   ].map(([, name]) => name);
 
-test('docs/checks.md has a section for every check, in the report’s order, and for no other', () => {
+test('docs/reference/checks.md has a section for every check, in the report’s order, and for no other', () => {
   expect(sectionsOf('checks.md')).toEqual([...checkIds]);
 });
 
-test('docs/faults.md has a section for every fault, in the order of the help, and for no other', () => {
+test('docs/reference/faults.md has a section for every fault, in the order of the help, and for no other', () => {
   expect(sectionsOf('faults.md').slice(1)).toEqual(builtFaults);
 });
 

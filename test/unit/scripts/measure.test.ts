@@ -8,9 +8,12 @@ import { parseArguments } from '../../../src/cli/arguments.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../../docs/measurements.md'), 'utf8');
+const page = readFileSync(
+  join(import.meta.dirname, '../../../docs/reference/measurements.md'),
+  'utf8',
+);
 
-test('docs/measurements.md has one row for each measurement and for no other', () => {
+test('docs/reference/measurements.md has one row for each measurement and for no other', () => {
   const rows = [...page.matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name]) => name);
   expect(rows).toEqual([...measurements.keys()]);
 });

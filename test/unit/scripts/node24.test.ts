@@ -71,7 +71,7 @@ test('a failure of another package is not hidden', async () => {
 
 test.each([
   'scripts/build.ts',
-  'docs/api.md',
+  'docs/reference/api.md',
   'docs/getting-started.md',
   'docs/troubleshooting.md',
 ])('%s names the oldest Node of package.json', (file) => {

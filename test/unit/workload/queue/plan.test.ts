@@ -9,7 +9,7 @@ test('runs get the BullMQ that the tests use and the docs name', () => {
   const read = (file: string) =>
     readFileSync(new URL(`../../../../${file}`, import.meta.url), 'utf8');
   expect(JSON.parse(read('package.json')).devDependencies.bullmq).toBe(bullmqVersion);
-  expect(read('docs/workloads.md')).toContain(`BullMQ ${bullmqVersion}`);
+  expect(read('docs/reference/workloads.md')).toContain(`BullMQ ${bullmqVersion}`);
 });
 
 function resolve(flags: Partial<Record<PlanFieldId, string>>) {
