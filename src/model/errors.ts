@@ -1,11 +1,31 @@
 import { formatMs } from './duration.ts';
 
+/** A Kubernetes object that an error is about. */
+export interface ErrorSubject {
+  readonly kind: string;
+  readonly name: string;
+}
+
+export function podSubjects(...pods: readonly { readonly name: string }[]): ErrorSubject[] {
+  return pods.map(({ name }) => ({ kind: 'Pod', name }));
+}
+
+export interface ChaosErrorOptions extends ErrorOptions {
+  readonly subjects?: readonly ErrorSubject[];
+}
+
 /**
  * The base class of this tool's errors. A message says what was tried, on what, what was expected,
  * what happened, and the next step. The original error is the `cause`.
  */
 export class ChaosError extends Error {
   override readonly name: string = 'ChaosError';
+  /** The objects that did not start or were refused; empty for other errors. */
+  readonly subjects: readonly ErrorSubject[];
+  constructor(message?: string, options: ChaosErrorOptions = {}) {
+    super(message, options);
+    this.subjects = options.subjects ?? [];
+  }
 }
 
 /** A place in a user's file; line and column count from 1. */
@@ -19,6 +39,10 @@ export interface Position {
 export type UsageErrorKind =
   /** A YAML document is no Kubernetes object at all, as opposed to an invalid one. */
   | 'not-a-manifest'
+  /** A YAML text is too large or too deep. The message quotes none of it. */
+  | 'over-limit'
+  /** Helm refused to render, install or upgrade a release. */
+  | 'refused-by-helm'
   /** There are several Redis set-ups, and none is selected. */
   | 'several-setups';
 
@@ -27,6 +51,8 @@ export class UsageError extends ChaosError {
   override readonly name: string = 'UsageError';
   readonly position: Position | null;
   readonly kind: UsageErrorKind | null;
+  /** The message without the position. */
+  readonly problem: string;
   constructor(
     message: string,
     options: { position?: Position; cause?: unknown; kind?: UsageErrorKind } = {},
@@ -37,6 +63,7 @@ export class UsageError extends ChaosError {
       options.cause === undefined ? undefined : { cause: options.cause },
     );
     this.position = at ?? null;
+    this.problem = message;
     this.kind = options.kind ?? null;
   }
 }
@@ -55,7 +82,7 @@ export class InfrastructureError extends ChaosError {
 /** An image cannot be pulled, and a retry would not help. */
 export class ImageGoneError extends InfrastructureError {
   readonly image: string;
-  constructor(image: string, message: string, options?: ErrorOptions) {
+  constructor(image: string, message: string, options?: ChaosErrorOptions) {
     super(message, options);
     this.image = image;
   }

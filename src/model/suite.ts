@@ -152,6 +152,8 @@ export interface SuiteReport {
   readonly environment: string | null;
   readonly verdict: Verdict;
   readonly reasons: readonly string[];
+  /** With the verdict `error`: the reasons that belong to no row, such as a failed clean-up. */
+  readonly errors?: readonly string[];
   readonly rows: readonly SuiteRow[];
   /** Those of the rows that decide, each id once. */
   readonly warnings: readonly Warning[];

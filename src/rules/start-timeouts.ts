@@ -1,3 +1,4 @@
+import type { SetupFailure } from '../model/event/lifecycle.ts';
 import type { ContainerState } from '../model/kube/pod.ts';
 import type { ProviderName } from '../model/plan.ts';
 import { providerTraits } from '../model/provider-traits.ts';
@@ -34,4 +35,9 @@ export function pullFailure(
   if (!providerTraits[provider].runsImages || permanentReasons.includes(reason)) return never;
   if (accessDenied.test(message ?? '')) return { transient: false, lastsMs: kubeletRetryMs };
   return noSuchImage.test(message ?? '') ? never : { transient: true, lastsMs: transientPullMs };
+}
+
+/** The kind of failure that another program reports in these words: the kubelet, Helm, redis-cli. */
+export function reportedFailureKind(words: string): SetupFailure['kind'] {
+  return /time(d )?-?out|deadline exceeded/i.test(words) ? 'deadline' : 'defect';
 }

@@ -51,7 +51,11 @@ export async function assertExisting(context: RunContext, watching: Watching): P
   await phase(context, 'window', async () => {
     await Promise.all([observeWindow(observed), probeUnauthenticated(observed, 'before', null)]);
     for (const message of missingPods(context.setup, context.recorder.world)) {
-      context.recorder.record({ kind: 'broken', message });
+      context.recorder.record({
+        kind: 'broken',
+        message,
+        failure: { kind: 'defect', symptoms: [] },
+      });
     }
   });
   await recordProfiles(observed, 'before', null);

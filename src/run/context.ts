@@ -1,5 +1,7 @@
 import type { HistoryBuilder } from '../checker/history.ts';
 import type { WriteError } from '../model/errors.ts';
+import { type ChaosErrorOptions, DeadlineError, type ErrorSubject } from '../model/errors.ts';
+import type { SetupFailure } from '../model/event/lifecycle.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { PodState } from '../model/kube/pod.ts';
 import type { Plan } from '../model/plan.ts';
@@ -124,16 +126,22 @@ export class SetupBroken extends Error {
   override readonly name = 'SetupBroken';
   /** The last violations seen; empty when the set-up never got far enough to have any. */
   readonly violations: readonly Violation[];
+  /** Unless it is given, `deadline` when the cause is a DeadlineError. */
+  readonly kind: SetupFailure['kind'];
+  readonly symptoms: SetupFailure['symptoms'];
+  readonly subjects: readonly ErrorSubject[];
 
+  /** @param options may be another SetupBroken, to reword it */
   constructor(
     message: string,
-    {
-      violations = [],
-      ...options
-    }: ErrorOptions & { readonly violations?: readonly Violation[] } = {},
+    options: ChaosErrorOptions &
+      Partial<SetupFailure> & { readonly violations?: readonly Violation[] } = {},
   ) {
     super(message, options);
-    this.violations = violations;
+    this.violations = options.violations ?? [];
+    this.kind = options.kind ?? (options.cause instanceof DeadlineError ? 'deadline' : 'defect');
+    this.symptoms = options.symptoms ?? [];
+    this.subjects = options.subjects ?? [];
   }
 }
 

@@ -69,6 +69,9 @@ export function recordEnd(
     kind: eventKindOf(error),
     message,
     ...violationsField(error),
+    ...(error instanceof SetupBroken && {
+      failure: { kind: error.kind, symptoms: error.symptoms },
+    }),
     ...(error instanceof WorkloadBroken && { workload: error.workload }),
   });
   if (error instanceof SetupBroken) progress.say(`the set-up is broken: ${message}`);

@@ -4,6 +4,7 @@ import { observerManifests } from '../kube/shipped.ts';
 import { asList, asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../model/plan.ts';
+import type { Remark } from '../model/remark.ts';
 import { usualCondition } from '../plan/codec/setup-steps.ts';
 import { renderPlanChart } from './helm/render-plan-chart.ts';
 import { checkDeclaredProbes, refuseHiddenValues } from './probe-targets.ts';
@@ -29,7 +30,7 @@ export interface PreparedStep {
 
 interface Loaded {
   readonly objects: readonly KubeObject[];
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
   readonly rendered?: RenderedChart;
   readonly select?: StepChart['select'];
 }

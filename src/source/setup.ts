@@ -4,6 +4,7 @@ import type { PodEvent } from '../model/event/kube.ts';
 import type { AnchoredPlace } from '../model/event/places.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { SetupPlan, TopologyName } from '../model/plan.ts';
+import type { Remark } from '../model/remark.ts';
 import type { StandIn } from '../model/report.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import type { Credentials, OpenQuestions } from './login/credentials.ts';
@@ -110,7 +111,7 @@ export interface Setup {
   /** The labels that each worker gets besides its own; left out when there are none. */
   readonly nodeLabels?: readonly Readonly<Record<string, string>>[];
   /** Remarks of one line each: replaced images, ignored fields. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
 }
 
 /** Every chart that the run installs. */

@@ -11,6 +11,7 @@ import { shippedManifests, shippedNodeTimeoutMs } from '../kube/shipped.ts';
 import { asArgoHook } from '../kube/sync-annotations.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
+import type { Remark } from '../model/remark.ts';
 import { withoutDefinitions } from './helm/definitions.ts';
 import { renderPlanChart } from './helm/render-plan-chart.ts';
 import { passwordOf } from './login/password.ts';
@@ -41,7 +42,7 @@ export interface Where extends Surroundings {
 
 interface Manifests {
   readonly objects: readonly KubeObject[];
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
   /** The hooks that no installation runs. */
   readonly laterHooks?: readonly KubeObject[];
 }
@@ -146,7 +147,7 @@ function withSyncHooks(chart: RenderedChart): RenderedChart {
   // Hooks for different events may have the same name, and the later one is for the upgrade.
   const key = ({ kind, metadata }: KubeObject) => `${kind} ${metadata.name}`;
   const byName = new Map(hooks.map((hook) => [key(hook), asArgoHook(hook)]));
-  const outdated = hooks.map(skippedHookRemark);
+  const outdated: readonly Remark[] = hooks.map(skippedHookRemark);
   return {
     ...chart,
     objects: [...chart.objects.filter((one) => !byName.has(key(one))), ...byName.values()],

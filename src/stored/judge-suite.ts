@@ -6,6 +6,7 @@ import type { Report } from '../model/report.ts';
 import type { SuiteReport, SuiteRow } from '../model/suite.ts';
 import { buildSuite, type RowResult, rowOf } from '../report/suite/suite.ts';
 import { evidenceRemarks } from './judge-stored.ts';
+import { migrateSuite } from './migrate.ts';
 
 export function isSuiteFolder(folder: string): boolean {
   return existsSync(join(folder, 'suite.json')) && !existsSync(join(folder, 'report.json'));
@@ -17,7 +18,7 @@ export function hasResult(row: SuiteRow): row is SuiteRow & { readonly report: s
 }
 
 /**
- * suite.json as it was written.
+ * suite.json in today's shape.
  * @throws UsageError when this version cannot read it
  */
 export function readStoredSuite(folder: string): SuiteReport {
@@ -32,10 +33,11 @@ export function readStoredSuite(folder: string): SuiteReport {
     suite?.schemaVersion === 1 &&
     isMap(suite.suite) &&
     Array.isArray(suite.reasons) &&
+    Array.isArray(suite.errors ?? []) &&
     Array.isArray(suite.rows) &&
     suite.rows.every(isRow);
   if (!isSuite) throw new UsageError(`${path} is not a suite that this version can check`);
-  return suite;
+  return migrateSuite(suite);
 }
 
 /** A row's report is the folder of its name, so the file cannot point outside the suite. */
@@ -56,9 +58,7 @@ export function judgeSuiteAgain(folder: string, judge: (reportDir: string) => Re
     const isUntested = row.decides && report.verdict !== 'pass' && report.faults.length === 0;
     return { row: { ...rowOf(row, report), ...(isUntested && { decides: true }) }, report };
   });
-  const isOfRow = (reason: string) =>
-    reason.startsWith('not run: ') || stored.rows.some(({ id }) => reason.startsWith(`${id}: `));
-  const errors = stored.verdict === 'error' ? stored.reasons.filter((one) => !isOfRow(one)) : [];
+  const { errors = [] } = stored;
   const suite = buildSuite({ tool: stored.tool, suite: stored.suite, results, errors });
   const remarks = results.flatMap(({ row, report }) =>
     report ? evidenceRemarks(report).map((line) => `${row.id}: ${line}`) : [],

@@ -1,7 +1,10 @@
+import type { SetupFailure } from '../model/event/lifecycle.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
 import type { FailoverStatistics, Report } from '../model/report.ts';
+import type { SuiteReport } from '../model/suite.ts';
 import { type CheckId, checkIds } from '../model/verdict/finding.ts';
+import type { StartSymptom } from '../model/verdict/symptom.ts';
 
 /**
  * Brings what earlier releases stored into today's shape, in memory; the files stay as they are.
@@ -89,7 +92,60 @@ function migrateStatistics(statistics: FailoverStatistics): FailoverStatistics {
 
 /** The events of a stored report in today's shape. `stored` is report.json as it was written. */
 export function migrateEvents(stored: Report, events: readonly RunEvent[]): readonly RunEvent[] {
-  return isAa341914(stored) ? withHeartbeats(events.map(withExclusiveApp)) : events;
+  const typed = events.map(withKinds);
+  return isAa341914(stored) ? withHeartbeats(typed.map(withExclusiveApp)) : typed;
+}
+
+/** Up to 1.1.0, only an event's message said what had failed. */
+function withKinds(event: RunEvent): RunEvent {
+  if (event.kind === 'broken' && !event.failure) {
+    return { ...event, failure: failureInMessage(event.message) };
+  }
+  if (event.kind === 'formed' && !event.ok && !event.failure) {
+    return { ...event, failure: failureInMessage(`forming did not succeed: ${event.detail}`) };
+  }
+  if (event.kind === 'rollout' && event.refusal?.startsWith('helm upgrade')) {
+    return { byHelm: true, ...event };
+  }
+  return event;
+}
+
+function failureInMessage(message: string): SetupFailure {
+  const isLate = /^waited [\d.ms ]+ for |did not end within|time(d )?-?out/i.test(message);
+  return { kind: isLate ? 'deadline' : 'defect', symptoms: symptomsInMessage(message) };
+}
+
+/** The wording of those releases. The clearest pattern comes first. */
+const messagePatterns: readonly (readonly [pattern: RegExp, symptom: StartSymptom])[] = [
+  [/no replica in sync|no replicas|has its link to/, { kind: 'no-replicas' }],
+  [/crashed.*exit code 0\b|CrashLoopBackOff.*code 0\b/, { kind: 'crash-loop', how: 'ended' }],
+  [/OOMKilled/, { kind: 'crash-loop', how: 'memory' }],
+  [/code (137|143)\b/, { kind: 'crash-loop', how: 'stopped' }],
+  [/restarts|CrashLoopBackOff|crashed/, { kind: 'crash-loop', how: 'failed' }],
+  [/unknown command '?(cluster|info|ping|role)\b/i, { kind: 'command-missing' }],
+  [/needs at least 3 masters/, { kind: 'too-few-servers' }],
+  [/CLUSTER NODES line .* in '\w{40} [^ @]* [^@']*@/, { kind: 'space-in-address' }],
+  [/\b0 slots served; \S+ knows (?!1\b)/, { kind: 'no-slots-assigned' }],
+  [/sentinel/i, { kind: 'sentinels-unformed' }],
+  [/\bform(ed|ing)?\b|slots to have a master/i, { kind: 'unformed' }],
+];
+
+/** The symptoms in the message that a run wrote when it gave up on a start. */
+export function symptomsInMessage(message: string): readonly StartSymptom[] {
+  // An operator's own words would match by chance.
+  const [own = ''] = message.split(/; operator \S+ logs: /);
+  const found = messagePatterns.find(([pattern]) => pattern.test(own));
+  const symptoms = found ? [found[1]] : [];
+  const script = /; (\S+ in \w+ \S+) has CRLF line ends/.exec(message)?.[1];
+  return script === undefined ? symptoms : [{ kind: 'crlf-script', script }, ...symptoms];
+}
+
+/** Up to 1.1.0, a suite's own errors stood only among the reasons of its rows. */
+export function migrateSuite(stored: SuiteReport): SuiteReport {
+  if (stored.verdict !== 'error' || Array.isArray(stored.errors)) return stored;
+  const isOfRow = (reason: string) =>
+    reason.startsWith('not run: ') || stored.rows.some(({ id }) => reason.startsWith(`${id}: `));
+  return { ...stored, errors: stored.reasons.filter((reason) => !isOfRow(reason)) };
 }
 
 /** aa341914 did not measure others' traffic: it took the load for the only client of a user's app. */

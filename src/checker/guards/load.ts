@@ -5,7 +5,7 @@ import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import { firstFrom } from '../ascending.ts';
 import { type LoadCounts, loadCounts } from '../availability/load-counts.ts';
 import { failures, refusalIn, requestsIn } from '../availability/outage/failed-requests.ts';
-import { errorsInGap } from '../availability/outage/gap-errors.ts';
+import { errorsInGap, rankedErrors } from '../availability/outage/gap-errors.ts';
 import { countedRefusals, countedText } from '../diagnostics/servers.ts';
 import { unloadedKeys } from '../generators.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
@@ -142,7 +142,8 @@ function answersUntil(run: Pick<RunIndex, 'history'>, toUs: number): string {
 
 /** Whether the most frequent error is a time-out: `timeout`, `connect-timeout` and the like. */
 function mostlyLate(run: Pick<RunIndex, 'history'>, toUs: number): boolean {
-  return /^\S*timeout /i.test(answersUntil(run, toUs));
+  const [most] = rankedErrors(run, { key: null, fromUs: Number.NEGATIVE_INFINITY, toUs });
+  return /timeout$/i.test(most?.[0] ?? '');
 }
 
 /**

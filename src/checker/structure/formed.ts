@@ -24,10 +24,10 @@ import {
   logLines,
   otherPodCrashes,
   startFailureSymptoms,
-  startFailureTexts,
+  startFailures,
   symptomsOf,
 } from './start-evidence.ts';
-import { isLate, logSymptoms } from './start-symptoms.ts';
+import { logSymptoms } from './start-symptoms.ts';
 import { violationsBefore } from './violations-before.ts';
 
 /**
@@ -157,13 +157,15 @@ function refusingApp({ run }: StartPeriod): Finding | null {
 /** The run gave up waiting for the set-up. */
 function timedOut(start: StartPeriod): Finding | null {
   const { run, untilUs, world } = start;
-  const broken = startFailureTexts(run, untilUs);
+  const broken = startFailures(run, untilUs);
   if (broken.length === 0) return null;
   const crashed = crashes(world);
   const stopped = onlyStopped(livePods(world));
-  const late = broken.every(isLate) ? crashed.length === 0 || stopped : stopped;
-  const evidence = [...broken, ...crashed, ...otherPodCrashes(world), ...logLines(run)];
-  const symptoms = startFailureSymptoms(run, untilUs, broken[0] ?? '');
+  const isDeadline = broken.every(({ kind }) => kind === 'deadline');
+  const late = isDeadline ? crashed.length === 0 || stopped : stopped;
+  const texts = broken.map(({ text }) => text);
+  const evidence = [...texts, ...crashed, ...otherPodCrashes(world), ...logLines(run)];
+  const symptoms = startFailureSymptoms(run, untilUs);
   // Servers that crash cannot be joined, so the crash is the more specific symptom.
   const isUnspecific = symptoms.every(({ kind }) => kind === 'unformed');
   const withCrashes = isUnspecific ? [...symptoms, ...crashSymptoms(world)] : symptoms;

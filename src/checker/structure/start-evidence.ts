@@ -1,42 +1,43 @@
+import type { SetupFailure } from '../../model/event/lifecycle.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import type { Violation } from '../../model/verdict/violation.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { crashed, crashText } from './pod-trouble.ts';
-import { crashSymptom, symptomsInMessage, unreadySymptoms } from './start-symptoms.ts';
+import { crashSymptom, unreadySymptoms } from './start-symptoms.ts';
 
-/**
- * What went wrong first during the start: as data where it was recorded, otherwise from the
- * message.
- */
-export function startFailureSymptoms(
-  run: RunIndex,
-  untilUs: number,
-  text: string,
-): readonly Symptom[] {
+/** What went wrong first during the start. */
+export function startFailureSymptoms(run: RunIndex, untilUs: number): readonly Symptom[] {
   const [ended] = ofKind(run.events, 'broken').filter(
     ({ atUs }) => run.faults.length === 0 || atUs <= untilUs,
   );
   const owner = ofKind(run.events, 'formed').at(-1)?.owner;
   // Nodes that never met have no address or replica yet, which is no cause of its own.
   if (owner !== undefined) return [{ kind: 'operator-did-not-form', owner }];
-  return [...symptomsOf(ended?.wrong?.slice(0, 1) ?? []), ...symptomsInMessage(text)];
+  const [first] = startFailures(run, untilUs);
+  return [...symptomsOf(ended?.wrong?.slice(0, 1) ?? []), ...(first?.symptoms ?? [])];
 }
 
-export function startFailureTexts(run: RunIndex, untilUs: number): readonly string[] {
+export function startFailures(
+  run: RunIndex,
+  untilUs: number,
+): readonly (Partial<SetupFailure> & { readonly text: string })[] {
   // After a fault the other checks say what is broken; this one only judges the time before.
   const broken = ofKind(run.events, 'broken')
     .filter(({ atUs }) => run.faults.length === 0 || atUs <= untilUs)
-    .map(({ message }) => message);
+    .map(({ message, failure }) => ({ ...failure, text: message }));
   const unformed = ofKind(run.events, 'formed')
     .filter(({ ok, atUs }) => !ok && atUs <= untilUs)
-    .map(({ by, detail }) => `forming (by ${by}) did not succeed: ${detail}`);
+    .map(({ by, detail, failure }) => ({
+      ...failure,
+      text: `forming (by ${by}) did not succeed: ${detail}`,
+    }));
   return [...unformed, ...broken];
 }
 
 /** For a pod that is not ready, its reason tells the cause. */
 export function symptomsOf(found: readonly Violation[]): readonly Symptom[] {
-  return found.flatMap((violation) =>
+  return found.flatMap<Symptom>((violation) =>
     violation.kind === 'pod-not-ready'
       ? [violation, ...unreadySymptoms(violation.reason)]
       : [violation],

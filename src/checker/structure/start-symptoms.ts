@@ -1,5 +1,6 @@
 import type { ContainerState } from '../../model/kube/pod.ts';
-import type { StartSymptom, Symptom } from '../../model/verdict/symptom.ts';
+import type { StartSymptom } from '../../model/verdict/symptom.ts';
+import type { Violation } from '../../model/verdict/violation.ts';
 
 type Crash = Extract<StartSymptom, { kind: 'crash-loop' }>['how'];
 
@@ -20,38 +21,26 @@ export function crashSymptom({ reason, lastExit }: ContainerState): StartSymptom
 }
 
 /** The same for a pod that is only known not to be ready; empty when its reason is no crash. */
-export function unreadySymptoms(reason: string | null): readonly Symptom[] {
+export function unreadySymptoms(reason: string | null): readonly StartSymptom[] {
   if (reason === outOfMemory) return [{ kind: 'crash-loop', how: 'memory' }];
   return reason === looping ? [{ kind: 'crash-loop', how: 'failed' }] : [];
 }
 
-/**
- * Finds the cause in what the run wrote about a failed start. That message is evidence from
- * events.ndjson, of this version or an older one, and quotes the kubelet, redis-cli or a user's own
- * job. The clearest pattern comes first.
- */
-const messagePatterns: readonly (readonly [pattern: RegExp, symptom: StartSymptom])[] = [
-  [/no replica in sync|no replicas|has its link to/, { kind: 'no-replicas' }],
-  [/crashed.*exit code 0\b|CrashLoopBackOff.*code 0\b/, { kind: 'crash-loop', how: 'ended' }],
-  [/OOMKilled/, { kind: 'crash-loop', how: 'memory' }],
-  [/code (137|143)\b/, { kind: 'crash-loop', how: 'stopped' }],
-  [/restarts|CrashLoopBackOff|crashed/, { kind: 'crash-loop', how: 'failed' }],
-  [/unknown command '?(cluster|info|ping|role)\b/i, { kind: 'command-missing' }],
-  [/needs at least 3 masters/, { kind: 'too-few-servers' }],
-  [/CLUSTER NODES line .* in '\w{40} [^ @]* [^@']*@/, { kind: 'space-in-address' }],
-  [/\b0 slots served; \S+ knows (?!1\b)/, { kind: 'no-slots-assigned' }],
-  [/sentinel/i, { kind: 'sentinels-unformed' }],
-  [/form|slots to have a master/i, { kind: 'unformed' }],
-];
+/** What the last violations of a set-up that never settled show together. */
+export function unsettledSymptoms(violations: readonly Violation[]): readonly StartSymptom[] {
+  const unreplicated: readonly Violation['kind'][] = ['lonely-slots', 'lonely-master', 'link-down'];
+  if (violations.some(({ kind }) => unreplicated.includes(kind))) return [{ kind: 'no-replicas' }];
+  return violations.flatMap((one) =>
+    one.kind === 'pod-not-ready' ? unreadySymptoms(one.reason) : [],
+  );
+}
 
-/** The symptoms in the message that a run wrote when it gave up on a start. */
-export function symptomsInMessage(message: string): readonly StartSymptom[] {
-  // An operator's own words would match by chance.
-  const [own = ''] = message.split(/; operator \S+ logs: /);
-  const found = messagePatterns.find(([pattern]) => pattern.test(own));
-  const symptoms = found ? [found[1]] : [];
-  const script = /; (\S+ in \w+ \S+) has CRLF line ends/.exec(message)?.[1];
-  return script === undefined ? symptoms : [{ kind: 'crlf-script', script }, ...symptoms];
+/** The symptoms in texts that quote a server's reply. */
+export function replySymptoms(texts: readonly string[]): readonly StartSymptom[] {
+  const has = (pattern: RegExp) => texts.some((text) => pattern.test(text));
+  if (has(/unknown command '?(cluster|info|ping|role)\b/i)) return [{ kind: 'command-missing' }];
+  // A line of CLUSTER NODES begins with `ID IP:PORT@BUS`.
+  return has(/\b\w{40} [^ @]* [^@']*@/) ? [{ kind: 'space-in-address' }] : [];
 }
 
 /** Log lines with which a program says why it does not start. */
@@ -67,12 +56,4 @@ export function logSymptoms(lines: readonly string[]): readonly StartSymptom[] {
   return logPatterns
     .filter(([pattern]) => lines.some((line) => pattern.test(line)))
     .map(([, symptom]) => symptom);
-}
-
-/**
- * Whether the message speaks of a deadline that passed, in the run or inside the pods. A slow
- * machine causes that too.
- */
-export function isLate(message: string): boolean {
-  return /^waited [\d.ms ]+ for |did not end within|time(d )?-?out/i.test(message);
 }

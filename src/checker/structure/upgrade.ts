@@ -35,7 +35,7 @@ export function upgradeFinding(
     return { ...stopped, expected, symptoms: [{ kind: 'upgrade-hook-failed' }] };
   }
   if (refusal !== null) {
-    const who = refusal.startsWith('helm upgrade') ? 'Helm' : 'the API server';
+    const who = upgrade.byHelm ? 'Helm' : 'the API server';
     const refused = result('fail', `${who} refused the change: ${refusal}`);
     const headline = `${who === 'Helm' ? who : 'The API server'} refused the upgrade`;
     return { ...refused, headline, symptoms: [{ kind: 'change-refused' }] };

@@ -2,7 +2,7 @@ import { ChaosError, InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { withoutRepeatedVariables } from '../repeated-variables.ts';
 import type { KubeConnection } from './connection.ts';
-import { isNotFound, lacksAccount, objectRefusal } from './errors.ts';
+import { isNotFound, KubeApiError, lacksAccount, objectRefusal } from './errors.ts';
 import { findResource, type Resource, resourcePath } from './resource.ts';
 
 export const fieldManager = 'redis-k8s-chaos';
@@ -106,6 +106,7 @@ async function applyOne(
 ): Promise<void> {
   const target = object.metadata.namespace ?? namespace;
   const { managedFields: _, ...metadata } = object.metadata; // the API refuses it in an apply
+  const what = `apply ${object.kind} ${metadata.name}`;
   try {
     await connection.sendPersistently(
       {
@@ -122,12 +123,17 @@ async function applyOne(
           metadata: resource.namespaced ? { ...metadata, namespace: target } : metadata,
         },
         contentType: 'application/apply-patch+yaml', // JSON is YAML
-        what: `apply ${object.kind} ${object.metadata.name}`,
+        what,
       },
       signal,
     );
   } catch (error) {
-    throw objectRefusal(error, object) ?? error;
+    if (!(error instanceof KubeApiError)) throw error;
+    const { status, reason, detail } = error;
+    const subjects = [{ kind: object.kind, name: metadata.name }];
+    throw (
+      objectRefusal(error, object) ?? new KubeApiError(what, status, reason, detail, { subjects })
+    );
   }
 }
 

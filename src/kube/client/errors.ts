@@ -1,4 +1,8 @@
-import { InfrastructureError, type UsageError } from '../../model/errors.ts';
+import {
+  type ChaosErrorOptions,
+  InfrastructureError,
+  type UsageError,
+} from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { firstWords } from '../../model/text/text-ends.ts';
 import { objectError } from '../manifest-source.ts';
@@ -14,8 +18,14 @@ export class KubeApiError extends InfrastructureError {
   readonly reason: string;
   /** The message of the Status object, without what we were trying to do. */
   readonly detail: string;
-  constructor(what: string, status: number, reason: string, detail: string) {
-    super(`${what}: ${detail} (${[`HTTP ${status}`, reason].filter(Boolean).join(' ')})`);
+  constructor(
+    what: string,
+    status: number,
+    reason: string,
+    detail: string,
+    options?: ChaosErrorOptions,
+  ) {
+    super(`${what}: ${detail} (${[`HTTP ${status}`, reason].filter(Boolean).join(' ')})`, options);
     this.status = status;
     this.reason = reason;
     this.detail = detail;

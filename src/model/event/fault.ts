@@ -100,6 +100,8 @@ export interface UpgradeEvent {
   readonly refusal: string | null;
   /** The refusal is about a hook or a recreated Job that failed. */
   readonly hookFailed?: true;
+  /** The refusal came from `helm upgrade`. */
+  readonly byHelm?: true;
   /** What differs between the two set-ups, one line each and without values. */
   readonly changes: readonly string[];
   /** The workloads that the run restarted although their pod template is the same. */

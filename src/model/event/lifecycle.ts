@@ -1,5 +1,6 @@
 import type { TopologyName } from '../plan.ts';
 import type { Place } from '../verdict/fix.ts';
+import type { StartSymptom } from '../verdict/symptom.ts';
 import type { Violation } from '../verdict/violation.ts';
 
 /** How the run itself went, and what ended it. */
@@ -61,6 +62,15 @@ interface FormedEvent {
   /** Set when no node met another and forming was left to an operator: its resource, `KIND/NAME`. */
   readonly owner?: string;
   readonly detail: string;
+  /** Set unless `ok`. */
+  readonly failure?: SetupFailure;
+}
+
+/** Why the run gave up on a set-up. For old reports, stored/migrate.ts derives it from the message. */
+export interface SetupFailure {
+  /** A `deadline` passed, in the run or in a pod. A slow machine causes that too, but no `defect`. */
+  readonly kind: 'deadline' | 'defect';
+  readonly symptoms: readonly StartSymptom[];
 }
 
 /** A note for the user that is kept with the evidence. */
@@ -81,6 +91,7 @@ interface UncountableEvent {
  */
 interface BrokenEvent {
   readonly kind: 'broken';
+  readonly failure?: SetupFailure;
   readonly message: string;
   /** The last violations; left out when the run gave up for another reason, and by old versions. */
   readonly wrong?: readonly Violation[];

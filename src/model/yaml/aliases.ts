@@ -35,13 +35,13 @@ export function expandAliases(
     total.values += values;
     total.characters += characters;
     deepest = Math.max(deepest, depth);
-    if (depth > inputLimits.depth) throw refuse(at.range[0], tooDeep);
+    if (depth > inputLimits.depth) throw refuse(at.range[0], tooDeep, 'over-limit');
     if (total.values <= inputLimits.values && total.characters <= inputLimits.fileBytes) return;
     if (!total.hasAliases && total.values > inputLimits.values)
-      throw refuse(at.range[0], tooManyValues);
+      throw refuse(at.range[0], tooManyValues, 'over-limit');
     const limit = `${inputLimits.values} values or ${mebibytes(inputLimits.fileBytes)}`;
     const how = total.hasAliases ? 'with its aliases expanded, ' : '';
-    throw refuse(at.range[0], `${how}the file exceeds the limit of ${limit}`);
+    throw refuse(at.range[0], `${how}the file exceeds the limit of ${limit}`, 'over-limit');
   }
 
   function expand(node: ParsedNode, depth: number): ParsedNode {

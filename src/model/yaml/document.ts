@@ -53,8 +53,11 @@ export function parseYaml(text: string, file: string, dialect: YamlDialect): Yam
     const { line, col } = lineCounter.linePos(offset);
     return { file, line: Math.max(1, line), column: Math.max(1, col) };
   };
-  const refuse: Refuse = (offset, message) =>
-    new UsageError(message.slice(0, maxMessageLength), { position: at(offset) });
+  const refuse: Refuse = (offset, message, kind) =>
+    new UsageError(message.slice(0, maxMessageLength), {
+      position: at(offset),
+      ...(kind && { kind }),
+    });
   const composer = new Composer({
     logLevel: 'silent',
     uniqueKeys: false, // expandAliases checks them

@@ -1,9 +1,10 @@
 import { CST, Lexer, Parser } from 'yaml';
+import type { UsageErrorKind } from '../errors.ts';
 import { inputLimits } from '../input-limits.ts';
 import { firstExcess, markers } from './size.ts';
 
 /** Makes the error for a problem at an offset of the text. */
-export type Refuse = (offset: number, message: string) => Error;
+export type Refuse = (offset: number, message: string, kind?: UsageErrorKind) => Error;
 
 export const tooDeep = `maps and lists are nested deeper than the limit of ${inputLimits.depth} levels`;
 
@@ -30,7 +31,7 @@ export function* syntaxTree(
   if (excess) {
     // The error's position needs the lines before it.
     for (let at = 0; at < excess.offset; at++) if (text[at] === '\n') onNewLine(at + 1);
-    throw refuse(excess.offset, excess.message);
+    throw refuse(excess.offset, excess.message, 'over-limit');
   }
   const parser = new Parser(onNewLine);
   const isWellFormed = text.isWellFormed();
@@ -50,7 +51,7 @@ export function* syntaxTree(
       if (token.type === 'error') return; // only the first error is reported
     }
     // Besides the collections, the stack holds the document and one scalar.
-    if (parser.stack.length > inputLimits.depth + 2) throw refuse(offset, tooDeep);
+    if (parser.stack.length > inputLimits.depth + 2) throw refuse(offset, tooDeep, 'over-limit');
     if (!isWellFormed && !lexeme.startsWith('#') && !lexeme.isWellFormed()) {
       throw refuse(offset, 'this text is neither UTF-8 nor UTF-16; save the file as UTF-8');
     }

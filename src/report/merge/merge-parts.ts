@@ -60,11 +60,8 @@ function resultIn({ folder, report, runs }: PartResult, { id }: AssignedRow): Ro
 }
 
 /** What went wrong outside any row, such as a clean-up that failed. */
-function ownErrors({ part, report: { verdict, reasons, rows } }: PartResult): readonly string[] {
-  if (verdict !== 'error') return [];
-  const isOfRow = (reason: string) =>
-    reason.startsWith('not run: ') || rows.some(({ id }) => reason.startsWith(`${id}: `));
-  return reasons.flatMap((reason) => (isOfRow(reason) ? [] : `${partText(part)}: ${reason}`));
+function ownErrors({ part, report: { errors = [] } }: PartResult): readonly string[] {
+  return errors.map((error) => `${partText(part)}: ${error}`);
 }
 
 const common: Readonly<Record<string, (result: PartResult) => unknown>> = {

@@ -78,7 +78,7 @@ export async function applyWithFallback(
     const isRefused =
       error instanceof KubeApiError &&
       error.status < 500 &&
-      error.message.startsWith(`apply Service ${setup.app.service}:`);
+      error.subjects.some(({ kind, name }) => kind === 'Service' && name === setup.app.service);
     if (!inside || !isRefused || !objects.some(isOurs)) throw error;
     if ((await inside.missingRights([generatorJob(setup, plan, 1)], signal)).length > 0)
       throw error;

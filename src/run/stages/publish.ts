@@ -2,6 +2,7 @@ import { cpus } from 'node:os';
 import type { Evaluation } from '../../checker/evaluate.ts';
 import { WriteError } from '../../model/errors.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
+import { remarkTexts } from '../../model/remark.ts';
 import type { Environment, Report } from '../../model/report.ts';
 import { formatPlan } from '../../plan/format.ts';
 import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';
@@ -150,7 +151,7 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
     images: imagesUnderTest(recorder.events, setup.app.own),
     manifests: manifestDigests(setup, input.runId, input.redact),
     fidelity: [
-      ...setup.remarks,
+      ...remarkTexts(setup.remarks),
       ...tooFewFaultsRemarks(topology, plan.faults.failovers),
       ...(environment?.fidelity ?? []),
     ],

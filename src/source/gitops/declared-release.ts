@@ -2,6 +2,7 @@ import type { ChartSource } from '../../kube/helm/chart-source.ts';
 import type { ReleaseActions } from '../../kube/helm/release.ts';
 import type { Position } from '../../model/errors.ts';
 import type { JsonMap } from '../../model/json-value.ts';
+import { type Remark, remarksOfKind } from '../../model/remark.ts';
 
 /** A Helm release as a file of a GitOps repository declares it. */
 export interface DeclaredRelease {
@@ -45,7 +46,7 @@ export interface DeclaredRelease {
   readonly inputs: readonly string[];
   readonly problems: readonly Problem[];
   /** What was assumed, and what is not applied; one line each. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
 }
 
 /** What keeps a release from being rendered. */
@@ -81,9 +82,7 @@ export function fileAndLine({ file, line }: Position): string {
   return `${file}:${line}`;
 }
 
-export const notAppliedText = 'is not applied, so the tested objects may differ from yours';
-
 /** The remarks on what production applies and a run does not, as warnings. */
-export function notAppliedWarnings(remarks: readonly string[]): string[] {
-  return remarks.filter((one) => one.endsWith(notAppliedText)).map((one) => `warning: ${one}`);
+export function notAppliedWarnings(remarks: readonly Remark[]): string[] {
+  return remarksOfKind(remarks, 'not-applied').map((one) => `warning: ${one}`);
 }

@@ -2,12 +2,12 @@ import { posix } from 'node:path';
 import { assignments, keyExcess, suggestsSecret } from '../../kube/helm/chart-values.ts';
 import { type Position, UsageError } from '../../model/errors.ts';
 import { asMap, isMap, type JsonMap } from '../../model/json-value.ts';
+import type { Remark, RemarkKind } from '../../model/remark.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import {
   type DeclaredRelease,
   fileAndLine,
   markerOf,
-  notAppliedText,
   type Problem,
   type Unknown,
   unknownsIn,
@@ -45,7 +45,7 @@ export class Reading {
   readonly #secrets = new Set<string>();
   readonly #inputs = new Set<string>();
   readonly #problems: Problem[] = [];
-  readonly #remarks = new Set<string>();
+  readonly #remarks = new Map<string, Remark>();
 
   constructor(repository: Repository, unpackedChart: Repository | null) {
     this.repository = repository;
@@ -60,12 +60,17 @@ export class Reading {
     this.#problems.push({ position, message, suppliedBy });
   }
 
-  remark(position: Position, text: string): void {
-    this.#remarks.add(`${fileAndLine(position)}: ${this.#shown(text)}`);
+  remark(position: Position, words: string, kind?: RemarkKind): void {
+    const text = `${fileAndLine(position)}: ${this.#shown(words)}`;
+    this.#remarks.set(text, kind ? { kind, text } : text);
   }
 
   notApplied(position: Position, what: string): void {
-    this.remark(position, `${what} ${notAppliedText}`);
+    this.remark(
+      position,
+      `${what} is not applied, so the tested objects may differ from yours`,
+      'not-applied',
+    );
   }
 
   /** @returns the marker that stands for the text */
@@ -275,7 +280,7 @@ export class Reading {
       needsChartFiles: this.#needsChartFiles,
       inputs: [...new Set([release.file, ...this.#inputs])],
       problems: this.#problems.map((one) => ({ ...one, message: this.#shown(one.message) })),
-      remarks: [...this.#remarks],
+      remarks: [...this.#remarks.values()],
     };
   }
 

@@ -4,6 +4,7 @@ import { chartOriginOf, rememberChartOrigin } from '../../kube/manifest-source.t
 import { UsageError } from '../../model/errors.ts';
 import { asMap, fieldAt, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { remarkTexts } from '../../model/remark.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { type Chart, type RenderedChart, renderChart } from '../render/chart.ts';
@@ -141,7 +142,7 @@ export async function renderRelease(
     release: {
       ...rendered.release,
       passwords,
-      remarks: [...(rendered.release.remarks ?? []), ...remarks],
+      remarks: [...(rendered.release.remarks ?? []), ...remarkTexts(remarks)],
       ...(namespace !== null && { namespace }),
       ...(release.actions && { actions: release.actions }),
     },

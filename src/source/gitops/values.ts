@@ -29,8 +29,7 @@ export function valuesOrProblem(text: string): JsonMap | string {
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     // The parser's other messages could quote a secret.
-    const limit = /the limit of \d[\w ]+/.exec(error.message);
-    if (limit) return `exceeds ${limit[0]}`;
+    if (error.kind === 'over-limit') return `is too large (${error.problem})`;
   }
   return 'is not a YAML map';
 }

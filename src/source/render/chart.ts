@@ -16,6 +16,7 @@ import { parseManifests } from '../../kube/manifest-text.ts';
 import { checkedObjects } from '../../kube/validate.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Remark } from '../../model/remark.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { checkoutsAround } from '../gitops/repository.ts';
 import { rememberChartOrigins } from '../helm/chart-origin.ts';
@@ -53,7 +54,7 @@ export interface RenderedChart {
   /** What it had before `--only-redis` chose among it. */
   readonly whole?: Pick<RenderedChart, 'objects' | 'crds' | 'laterHooks'>;
   /** Which chart it is, and how the result differs from an installation; one line each. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
 }
 
 /**
@@ -228,7 +229,7 @@ export function releaseName(path: string): string {
 export function chartError(command: string, release: Release, words: string): UsageError {
   const message = `helm ${command} ${release.name} ${release.given}: ${words}`;
   const file = release.values.values?.find((one) => words.includes(`parse ${one}`));
-  if (file === undefined) return new UsageError(message);
+  if (file === undefined) return new UsageError(message, { kind: 'refused-by-helm' });
   const line = Number(/line (\d+)/.exec(words)?.[1] ?? 1);
   return new UsageError(message, { position: { file, line: Math.max(1, line), column: 1 } });
 }

@@ -9,6 +9,8 @@ import { baseName } from '../server/trace.ts';
 export interface CrlfScript {
   readonly workload: string;
   readonly container: string;
+  /** `start.sh in ConfigMap redis` */
+  readonly name: string;
   /** `start.sh in ConfigMap redis has CRLF line ends` */
   readonly problem: string;
 }
@@ -34,6 +36,7 @@ export function crlfScripts(objects: readonly KubeObject[]): readonly CrlfScript
       crlfFiles(container).map(({ key, origin }) => ({
         workload: workload.metadata.name,
         container: container.name,
+        name: `${key} in ${objectName(origin.object)}`,
         problem: `${key} in ${objectName(origin.object)} has CRLF line ends`,
       })),
     ),

@@ -10,6 +10,7 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
+import { type Remark, remarksOfKind } from '../../model/remark.ts';
 import { closestName } from '../../model/text/suggestion.ts';
 import { probedObjects } from '../probe-targets.ts';
 import type { RenderedChart } from '../render/chart.ts';
@@ -34,7 +35,7 @@ interface PlanSelection {
   readonly beside: readonly KubeObject[];
   readonly chart: RenderedChart | null;
   readonly leftOut: readonly KubeObject[];
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
 }
 
 /**
@@ -74,7 +75,9 @@ export function selectForPlan(
   const others = new Set(own.filter((object) => !isKept(object)).map(objectName));
   const beside = checkedObjects([...inherited, ...manifests.filter(isKept)]);
   const needsNamespace = chart === null && plan.provider.namespace === null && !plan.setup.steps;
-  const hookRemarks = hooks.filter((hook) => !isKept(hook)).map(skippedHookRemark);
+  const hookRemarks: readonly Remark[] = hooks
+    .filter((hook) => !isKept(hook))
+    .map(skippedHookRemark);
   const label = previous === undefined ? '' : ', of the set-up to upgrade to,';
   const isSame = leftOutText(previous?.leftOut ?? []) === leftOutText(leftOut);
   return {
@@ -91,7 +94,7 @@ export function selectForPlan(
     remarks: [
       ...(isSame && previous ? [] : [`--only-redis leaves out${label} ${leftOutText(leftOut)}`]),
       ...selection.remarks,
-    ],
+    ].map((text) => ({ kind: 'selection', text })),
   };
 }
 
@@ -112,8 +115,8 @@ export function wouldLeaveOut(plan: Plan, objects: readonly KubeObject[]): reado
 }
 
 /** Those of a set-up's remarks that say what was selected. */
-export function selectionRemarks(remarks: readonly string[]): readonly string[] {
-  return remarks.filter((remark) => /^--only-redis (leaves out|keeps)\b/.test(remark));
+export function selectionRemarks(remarks: readonly Remark[]): readonly string[] {
+  return remarksOfKind(remarks, 'selection');
 }
 
 function namesNextSetup({ faults }: Plan): boolean {

@@ -1,9 +1,11 @@
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError, UsageError } from '../../model/errors.ts';
+import type { SetupFailure } from '../../model/event/lifecycle.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import type { ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { type Address, authorityOf } from '../../redis/address.ts';
+import { reportedFailureKind } from '../../rules/start-timeouts.ts';
 import { ownLine } from './owner.ts';
 import { type Located, spreadOrder } from './pairing.ts';
 
@@ -36,6 +38,8 @@ export interface FormOptions {
 export interface FormResult {
   readonly ok: boolean;
   readonly detail: string;
+  /** Set unless `ok`. */
+  readonly failure?: SetupFailure;
 }
 
 /** A cluster needs three masters to elect (cluster-spec, "majority of masters"). */
@@ -84,6 +88,7 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
     return {
       ok: false,
       detail: `${quantity(options.members.length, 'Redis pod')}: a cluster needs at least ${minMasters} masters`,
+      failure: { kind: 'defect', symptoms: [{ kind: 'too-few-servers' }] },
     };
   }
   // The shell reads the password from stdin into its environment, so that no process list shows it.
@@ -122,13 +127,21 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
       : {
           ok: false,
           detail: `--cluster create exited ${result.exitCode}: ${lastLines(output, 4)}`,
+          failure: {
+            kind: reportedFailureKind(lastLines(output, 4)),
+            symptoms: [{ kind: 'unformed' }],
+          },
         };
   } catch (error) {
     options.signal.throwIfAborted();
     if (error instanceof DeadlineError) {
       const last = lastLines(error.lastSeen, 2).replaceAll(/\.{4,}/g, '…');
       const limit = formatMs(options.timeoutMs);
-      return { ok: false, detail: `--cluster create did not end within ${limit}: ${last}` };
+      return {
+        ok: false,
+        detail: `--cluster create did not end within ${limit}: ${last}`,
+        failure: { kind: 'deadline', symptoms: [{ kind: 'unformed' }] },
+      };
     }
     throw error;
   }

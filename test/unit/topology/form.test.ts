@@ -54,6 +54,7 @@ describe('a cluster is formed', () => {
     expect(result).toEqual({
       ok: false,
       detail: '2 Redis pods: a cluster needs at least 3 masters',
+      failure: { kind: 'defect', symptoms: [{ kind: 'too-few-servers' }] },
     });
   });
 });
@@ -68,6 +69,7 @@ describe('the command', () => {
     expect(await formed(3, ending(1, '1\n2\n3\n4\n5'))).toEqual({
       ok: false,
       detail: '--cluster create exited 1: 2 | 3 | 4 | 5',
+      failure: { kind: 'defect', symptoms: [{ kind: 'unformed' }] },
     });
   });
   test('reports a timeout as a result and throws any other error', async () => {
@@ -75,6 +77,7 @@ describe('the command', () => {
     expect(await formed(3, late)).toEqual({
       ok: false,
       detail: '--cluster create did not end within 9.0s: b | Waiting…',
+      failure: { kind: 'deadline', symptoms: [{ kind: 'unformed' }] },
     });
     const gone = new Error('the pod is gone');
     await expect(formed(3, () => Promise.reject(gone))).rejects.toBe(gone);

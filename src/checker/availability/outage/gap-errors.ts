@@ -9,11 +9,16 @@ import type { Gap } from './longest-gaps.ts';
  * What the requests that started in a gap got instead of acknowledgements, the most frequent answer first: `NOREPLICAS
  * 440, timeout 3`. Empty when all were acknowledged.
  */
-export function errorsInGap({ history }: Pick<RunIndex, 'history'>, gap: Gap): string {
+export function errorsInGap(run: Pick<RunIndex, 'history'>, gap: Gap): string {
+  const worst = rankedErrors(run, gap).slice(0, 5);
+  return worst.map(([name, count]) => `${name} ${count}`).join(', ');
+}
+
+/** Each error in a gap with its count, the most frequent first. */
+export function rankedErrors({ history }: Pick<RunIndex, 'history'>, gap: Gap): [string, number][] {
   const counts = new Map<string, number>();
   for (const { error } of errorsIn(history, gap)) counts.set(error, (counts.get(error) ?? 0) + 1);
-  const worst = [...counts].sort(([, a], [, b]) => b - a).slice(0, 5);
-  return worst.map(([name, count]) => `${name} ${count}`).join(', ');
+  return [...counts].sort(([, a], [, b]) => b - a);
 }
 
 /**

@@ -79,7 +79,8 @@ export async function injectAndRecordUpgrade(
       throw new NoFaultTarget(`a hook failed and stopped the upgrade: ${error.message}`);
     }
     if (!(error instanceof UpgradeRefused)) throw error;
-    recorder.record({ ...event, refusal: error.message });
+    const byHelm = error.cause instanceof UsageError && error.cause.kind === 'refused-by-helm';
+    recorder.record({ ...event, refusal: error.message, ...(byHelm && { byHelm }) });
     throw new NoFaultTarget(
       `${installation?.upgrade ? 'Helm' : 'the API server'} refused the upgrade: ${error.message}`,
     );

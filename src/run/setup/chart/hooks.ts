@@ -3,8 +3,10 @@ import { type Release, timeoutSeconds } from '../../../kube/helm/release.ts';
 import { withSourceOf } from '../../../kube/manifest-source.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
+import type { SetupFailure } from '../../../model/event/lifecycle.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { reportedFailureKind } from '../../../rules/start-timeouts.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { throwIfStepBlocked, watchStuckPods } from '../steps/stuck-pods.ts';
@@ -76,10 +78,12 @@ export async function awaitEnd(
     await throwIfBlocked();
     return { done: false, seen: 'it has not ended' };
   }).catch((error: unknown) => {
-    if (error instanceof DeadlineError) return error.message;
+    if (error instanceof DeadlineError) return error;
     throw error;
   });
-  if (failure !== null) throw new SetupBroken(await hookFailure(context, failure, [hook]));
+  if (failure instanceof DeadlineError)
+    throw await hookFailure(context, 'deadline', failure.message, [hook]);
+  if (failure !== null) throw await hookFailure(context, 'defect', failure, [hook]);
 }
 
 export function endOf(hook: KubeObject): 'succeeded' | 'failed' | null {
@@ -103,14 +107,15 @@ export function watchBlockedPods(context: ChartContext): () => Promise<void> {
 }
 
 /**
- * The message about a failed hook, with the last line that one of these hooks logged.
+ * The error about a failed hook, with the last line that one of these hooks logged.
  * @throws InfrastructureError when it is the cluster that kept a pod from starting
  */
 export async function hookFailure(
   context: ChartContext,
+  kind: SetupFailure['kind'],
   message: string,
   hooks: readonly KubeObject[],
-): Promise<string> {
+): Promise<SetupBroken> {
   const { provider, signal, redact } = context;
   const names = hooks
     .filter(({ kind }) => kind === 'Job' || kind === 'Pod')
@@ -126,9 +131,16 @@ export async function hookFailure(
     ({ metadata, status }) => metadata.name === ofHook?.name && asMap(status).phase === 'Failed',
   );
   if (!hasFailed) await throwIfStepBlocked(context);
-  if (ofHook === undefined) return redact(message);
+  const subjects = hooks
+    .map((hook) => ({ kind: hook.kind, name: hook.metadata.name }))
+    .filter(({ name }) => hooks.length === 1 || name === (ofHook?.owner?.name ?? ofHook?.name));
+  if (ofHook === undefined) return new SetupBroken(redact(message), { kind, subjects });
   const container = ofHook.containers.at(-1)?.name ?? '';
   const log = await provider.logs(ofHook.name, container, {}, signal).catch(() => '');
   const line = log.trim().split('\n').at(-1);
-  return redact(line ? `${message}; log of ${ofHook.name}: ${line}` : message);
+  const text = redact(line ? `${message}; log of ${ofHook.name}: ${line}` : message);
+  return new SetupBroken(text, {
+    kind: kind === 'deadline' ? kind : reportedFailureKind(line ?? ''),
+    subjects,
+  });
 }

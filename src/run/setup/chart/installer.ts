@@ -12,9 +12,9 @@ import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { waitFor } from '../../../platform/wait.ts';
+import { reportedFailureKind } from '../../../rules/start-timeouts.ts';
 import { rememberChartOrigins } from '../../../source/helm/chart-origin.ts';
 import { chartError, type RenderedChart, renderedChart } from '../../../source/render/chart.ts';
-import { SetupBroken } from '../../context.ts';
 import { type ChartContext, hookFailure, watchBlockedPods } from './hooks.ts';
 import { runWithWait } from './readiness-wait.ts';
 
@@ -110,9 +110,9 @@ export async function openInstaller(
           // Helm 4 says so of a hook that does not end.
           const rest = isOfHook ? error.replaceAll('context deadline exceeded', '') : error;
           if (isForbidden(error) || isClusterTrouble(rest)) throw new InfrastructureError(message);
-          if (!isOfHook) throw new UsageError(message);
+          if (!isOfHook) throw new UsageError(message, { kind: 'refused-by-helm' });
           const hooks = finished.filter((object) => hookEvents(object).length > 0);
-          throw new SetupBroken(await hookFailure(context, message, hooks));
+          throw await hookFailure(context, reportedFailureKind(error), message, hooks);
         },
         async [Symbol.asyncDispose]() {
           stop.abort();

@@ -2,6 +2,7 @@ import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { Remark } from '../../../model/remark.ts';
 import type { StepChart } from '../../../source/prepare-steps.ts';
 import type { RenderedChart } from '../../../source/render/chart.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
@@ -19,7 +20,7 @@ export async function installStepChart(
   chart: StepChart,
   objects: readonly KubeObject[],
   replace: (old: readonly KubeObject[], live: readonly KubeObject[]) => void,
-): Promise<readonly string[]> {
+): Promise<readonly Remark[]> {
   const { provider, signal } = context;
   const { rendered: offline, finish } = chart;
   const ofChart = among(objects, offline.objects);

@@ -1,6 +1,9 @@
+import { unsettledSymptoms } from '../../../checker/structure/start-symptoms.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError, InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { domainOf } from '../../../model/kube/placement.ts';
+import type { StartSymptom } from '../../../model/verdict/symptom.ts';
+import type { Violation } from '../../../model/verdict/violation.ts';
 import { type Address, authorityOf } from '../../../redis/address.ts';
 import { cliTlsArguments, tlsFilesQuestion } from '../../../redis/cli-tls.ts';
 import { formedWithinMs } from '../../../rules/green-within.ts';
@@ -52,7 +55,7 @@ export async function form(context: TopologyContext): Promise<FormedBy> {
         ? 'waiting for the set-up to form itself'
         : 'already formed',
   );
-  const result =
+  const result: Awaited<ReturnType<Former['form']>> =
     by === 'tool' && former !== null
       ? await createCluster(context, former)
       : { ok: true, detail: `formed by ${by}` };
@@ -65,21 +68,37 @@ export async function form(context: TopologyContext): Promise<FormedBy> {
       const owner =
         by === 'self' && former?.met(world) === false ? operatorResource(context) : null;
       const ownerField = owner === null ? {} : { owner };
+      const violations = context.topology.violations(world, context.topology.expect(world));
+      const ofServers = violations.filter(isOfServers).map((violation) => violation.violation);
+      const symptoms = [unformedSymptom(context, former, ofServers)];
+      const failure = { kind: 'deadline', symptoms } as const;
       context.recorder.record({
         kind: 'formed',
         ok: false,
         by,
         detail: error.message + (owner === null ? '' : await operatorErrorText(context)),
+        failure,
         ...ownerField,
       });
-      const violations = context.topology.violations(world, context.topology.expect(world));
-      const ofServers = violations.filter(isOfServers).map((violation) => violation.violation);
-      throw new SetupBroken(error.message, { cause: error, violations: ofServers });
+      throw new SetupBroken(error.message, { ...failure, cause: error, violations: ofServers });
     });
   }
-  context.recorder.record({ kind: 'formed', ok: result.ok, by, detail: result.detail });
-  if (!result.ok) throw new SetupBroken(result.detail);
+  context.recorder.record({ kind: 'formed', by, ...result });
+  if (!result.ok) throw new SetupBroken(result.detail, result.failure);
   return by;
+}
+
+function unformedSymptom(
+  { topology, recorder: { world } }: TopologyContext,
+  former: Former | null,
+  violations: readonly Violation[],
+): StartSymptom {
+  if (world.sentinels.size > 0)
+    return unsettledSymptoms(violations)[0] ?? { kind: 'sentinels-unformed' };
+  const lacksSlots = topology
+    .unmetPreconditions(world)
+    .some(({ kind }) => kind === 'no-slots-owned');
+  return { kind: lacksSlots && former?.met(world) ? 'no-slots-assigned' : 'unformed' };
 }
 
 async function chooseFormer(context: TopologyContext, former: Former | null): Promise<FormedBy> {
@@ -164,7 +183,7 @@ async function throwIfServerExited(context: ObservedContext, cause: Error): Prom
     const ended = endedServer(pod);
     if (ended === null) continue;
     await recordLogs(context, pod);
-    throw new SetupBroken(`pod ${pod.name}: ${ended}`, { cause });
+    throw new SetupBroken(`pod ${pod.name}: ${ended.text}`, { ...ended.ofSetup, cause });
   }
 }
 

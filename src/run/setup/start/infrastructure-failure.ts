@@ -1,5 +1,5 @@
 import { formatMs } from '../../../model/duration.ts';
-import { InfrastructureError } from '../../../model/errors.ts';
+import { InfrastructureError, podSubjects } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
@@ -38,11 +38,13 @@ export async function throwIfInfrastructureFailed(
     if (delay !== null) {
       throw new InfrastructureError(
         `pod ${pod.name} has not started after ${formatMs(ageMs(pod))}: ${delay}`,
+        { subjects: podSubjects(pod) },
       );
     }
     if (pod.nodeName !== null || pod.reason !== null || ageMs(pod) < schedulingTimeoutMs) continue;
     throw new InfrastructureError(
       `pod ${pod.name} cannot start: for ${formatMs(ageMs(pod))} the scheduler has neither given it a node nor refused it; check the provisioner of its claim's storage class, and the scheduler (kubectl describe pod ${pod.name})`,
+      { subjects: podSubjects(pod) },
     );
   }
   await throwRefusedPods(context, workloads).catch((error: unknown) => {

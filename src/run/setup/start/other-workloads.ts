@@ -1,7 +1,7 @@
 /** Names the workload that held a run up, where that is none of Redis's servers. */
 import { objectName } from '../../../kube/manifest-source.ts';
 import { placeOf } from '../../../kube/place.ts';
-import { InfrastructureError } from '../../../model/errors.ts';
+import { type ErrorSubject, InfrastructureError } from '../../../model/errors.ts';
 import type { BlockingWorkload } from '../../../model/event/lifecycle.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
@@ -15,7 +15,7 @@ export class WorkloadBroken extends SetupBroken {
   readonly workload: BlockingWorkload;
 
   constructor(message: string, cause: SetupBroken, workload: BlockingWorkload) {
-    super(message, { cause: cause.cause, violations: cause.violations });
+    super(message, cause);
     this.workload = workload;
   }
 }
@@ -31,7 +31,7 @@ export function withBlockingWorkload(
 ): unknown {
   const isKnown = error instanceof SetupBroken || error instanceof InfrastructureError;
   if (!isKnown || setup.shipped || setup.existing !== null) return error;
-  const named = workloadsNamed(error.message, setup.objects.filter(isWorkload));
+  const named = workloadsNamed(error.subjects, setup.objects.filter(isWorkload));
   const [first] = named;
   if (first === undefined || named.some((one) => (markedPart(one) ?? 'other') !== 'other')) {
     return error;
@@ -54,10 +54,6 @@ export function withBlockingWorkload(
   });
 }
 
-/** How the messages about a start name a workload, a pod, or each of the pods that are not ready. */
-const subject =
-  /(?:^|hook |pods of )(\w+) ([a-z\d][a-z\d.-]*)(?=[: ])|; ([a-z\d][a-z\d.-]*) (?:Pending|Running|Failed|Succeeded|Unknown)\b/g;
-
 /** What Kubernetes adds to a workload's name for its pods. */
 const podSuffixes: Readonly<Record<string, RegExp>> = {
   StatefulSet: /-\d+$/,
@@ -67,16 +63,16 @@ const podSuffixes: Readonly<Record<string, RegExp>> = {
   Pod: /$/,
 };
 
-function workloadsNamed(message: string, workloads: readonly KubeObject[]): readonly KubeObject[] {
-  // What a pod has logged may name any other pod.
-  const [own = ''] = message.split(/; log(?: of \S+)?: /);
-  const found = [...own.matchAll(subject)].flatMap(([, kind = 'pod', name, listed]) => {
-    const pod = name ?? listed ?? '';
-    return workloads.filter((workload) =>
-      /^pod$/i.test(kind)
-        ? pod.replace(podSuffixes[workload.kind] ?? /-[a-z\d]{5}$/, '') === workload.metadata.name
+function workloadsNamed(
+  subjects: readonly ErrorSubject[],
+  workloads: readonly KubeObject[],
+): readonly KubeObject[] {
+  const found = subjects.flatMap(({ kind, name }) =>
+    workloads.filter((workload) =>
+      kind === 'Pod'
+        ? name.replace(podSuffixes[workload.kind] ?? /-[a-z\d]{5}$/, '') === workload.metadata.name
         : workload.kind === kind && workload.metadata.name === name,
-    );
-  });
+    ),
+  );
   return [...new Set(found)];
 }

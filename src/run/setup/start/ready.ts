@@ -1,4 +1,10 @@
-import { DeadlineError, describeError, InfrastructureError } from '../../../model/errors.ts';
+import { unreadySymptoms } from '../../../checker/structure/start-symptoms.ts';
+import {
+  DeadlineError,
+  describeError,
+  InfrastructureError,
+  podSubjects,
+} from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
 import { quantity } from '../../../model/text/quantity.ts';
@@ -18,6 +24,7 @@ import { watchRefusedPods } from './refused-pods.ts';
 import {
   cannotStart,
   crashedSince,
+  crashFailure,
   exitText,
   type StartFailure,
   startFailureOf,
@@ -99,7 +106,15 @@ async function awaitPods(
       startingPods(context, part),
       workloadsIn(context, part),
     );
-    throw new SetupBroken(error.message, { cause: error });
+    const unready = startingPods(context, part).filter(({ ready }) => !ready);
+    const symptoms = unready
+      .flatMap(({ containers }) => containers)
+      .flatMap(({ reason }) => unreadySymptoms(reason));
+    throw new SetupBroken(error.message, {
+      cause: error,
+      symptoms,
+      subjects: podSubjects(...unready),
+    });
   }
 }
 
@@ -197,13 +212,14 @@ export function watchStarts(context: RunContext, part: Part): StartWatch {
 async function failedStart(
   context: RunContext,
   pod: PodState,
-  { kind, text }: Pick<StartFailure, 'kind' | 'text'>,
+  { kind, text, ofSetup }: Pick<StartFailure, 'kind' | 'text' | 'ofSetup'>,
 ): Promise<Error> {
   const lines = await recordLogs(context, pod);
   const packageError = kind === 'crash' ? missingPackage(lines, context.provider.name) : null;
+  const subjects = podSubjects(pod);
   return packageError === null
-    ? new SetupBroken(`pod ${pod.name}: ${text}`)
-    : new InfrastructureError(`pod ${pod.name}: ${packageError}`);
+    ? new SetupBroken(`pod ${pod.name}: ${text}`, { ...ofSetup, subjects })
+    : new InfrastructureError(`pod ${pod.name}: ${packageError}`, { subjects });
 }
 
 /** Throws when the log of a server or Sentinel has shown twice that it can never start. */
@@ -213,9 +229,12 @@ export async function throwIfNeverStarts(context: RunContext): Promise<void> {
     const proof = neverStarts(events, pod);
     const container = pod.containers.find(({ name }) => name === proof?.container);
     if (!container) continue;
-    // The checker searches this message for symptoms, so it does not quote the directive.
     const text = `${container.name} crashed: ${exitText(container)}; its log says that it can never start`;
-    throw await failedStart(context, pod, { kind: 'crash', text });
+    throw await failedStart(context, pod, {
+      kind: 'crash',
+      text,
+      ofSetup: crashFailure(container),
+    });
   }
 }
 
@@ -230,7 +249,7 @@ export async function throwIfSentinelFailed(context: RunContext): Promise<void> 
     if (failure === null) continue;
     if (failure.kind === 'infrastructure') throw cannotStart(pod, failure);
     await recordLogs(context, pod);
-    throw new SetupBroken(`pod ${pod.name}: ${failure.text}`);
+    throw new SetupBroken(`pod ${pod.name}: ${failure.text}`, failure.ofSetup);
   }
 }
 

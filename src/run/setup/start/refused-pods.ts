@@ -62,8 +62,11 @@ export async function throwRefusedPods(
 }
 
 function errorOf({ workload, message }: Refusal, workloads: readonly KubeObject[]): Error {
+  const subjects = workloads
+    .map(({ kind, metadata: { name } }) => ({ kind, name }))
+    .filter(({ kind, name }) => `${kind} ${name}` === workload);
   if (manifestFault.test(message)) {
-    return new SetupBroken(`${workload} cannot create its pods: ${message}`);
+    return new SetupBroken(`${workload} cannot create its pods: ${message}`, { subjects });
   }
   const isOwn = workloads.some(
     (one) => `${one.kind} ${one.metadata.name}` === workload && isOwnPod(one),
@@ -73,6 +76,7 @@ function errorOf({ workload, message }: Refusal, workloads: readonly KubeObject[
     patch === null ? '' : `; or lower the limits of our pods with --pod-patch FILE: ${patch}`;
   return new InfrastructureError(
     `the cluster refuses the pods of ${workload}: ${message}; change the quota or admission policy, or choose another --namespace${smaller}`,
+    { subjects },
   );
 }
 

@@ -21,7 +21,8 @@ export function withScriptCause(
   );
   if (script === undefined) return error;
   return new SetupBroken(`${error.message}; ${script.problem}`, {
+    ...error,
     cause: error.cause,
-    violations: error.violations,
+    symptoms: [{ kind: 'crlf-script', script: script.name }, ...error.symptoms],
   });
 }

@@ -1,5 +1,6 @@
 import { coverageOf, spansWithin } from '../../../checker/guards/coverage.ts';
 import { permanentCodes } from '../../../checker/structure/judgement.ts';
+import { unsettledSymptoms } from '../../../checker/structure/start-symptoms.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';
@@ -72,6 +73,7 @@ export async function awaitSettled(context: TopologyContext): Promise<Expectatio
         ) {
           throw new SetupBroken(
             `the ${topology.displayName} has no replicas, so nothing can be promoted`,
+            { symptoms: [{ kind: 'no-replicas' }] },
           );
         }
         return { done: false, seen };
@@ -84,7 +86,8 @@ export async function awaitSettled(context: TopologyContext): Promise<Expectatio
     for (const pod of podsOf(recorder.world, 'redis')) {
       if (!pod.ready) await recordLogs(context, pod);
     }
-    throw new SetupBroken(error.message, { cause: error, violations: lastViolations });
+    const symptoms = unsettledSymptoms(lastViolations);
+    throw new SetupBroken(error.message, { cause: error, violations: lastViolations, symptoms });
   }
 }
 

@@ -1,10 +1,12 @@
+import { crashSymptom } from '../../../checker/structure/start-symptoms.ts';
 import { parseImageName } from '../../../kube/image-name.ts';
-import { ImageGoneError, InfrastructureError } from '../../../model/errors.ts';
+import { ImageGoneError, InfrastructureError, podSubjects } from '../../../model/errors.ts';
+import type { SetupFailure } from '../../../model/event/lifecycle.ts';
 import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
 import type { ProviderName } from '../../../model/plan.ts';
 import { providerTraits } from '../../../model/provider-traits.ts';
 import { quantity } from '../../../model/text/quantity.ts';
-import { kubeletRetryMs, pullFailure } from '../../../rules/start-timeouts.ts';
+import { kubeletRetryMs, pullFailure, reportedFailureKind } from '../../../rules/start-timeouts.ts';
 
 /** Why a pod does not start. */
 export interface StartFailure {
@@ -18,13 +20,16 @@ export interface StartFailure {
   readonly transientPull?: boolean;
   /** The image that its registry refuses or lacks, or whose registry no longer exists. */
   readonly goneImage?: string;
+  /** Set where the set-up is to blame. */
+  readonly ofSetup?: SetupFailure;
 }
 
 export function cannotStart(pod: PodState, failure: StartFailure, cause?: Error): Error {
   const message = `pod ${pod.name} cannot start: ${failure.text}${failure.next}`;
+  const options = { cause, subjects: podSubjects(pod) };
   return failure.goneImage === undefined
-    ? new InfrastructureError(message, { cause })
-    : new ImageGoneError(failure.goneImage, message, { cause });
+    ? new InfrastructureError(message, options)
+    : new ImageGoneError(failure.goneImage, message, options);
 }
 
 /** A wrong configuration: a ConfigMap, Secret or command that the manifests name does not exist. */
@@ -114,12 +119,19 @@ function containerFailure(container: ContainerState): StartFailure | null {
       text: waitingText(container),
       next: '',
       lastsMs: kubeletRetryMs,
+      ofSetup: { kind: reportedFailureKind(container.message ?? ''), symptoms: [] },
     };
   }
   if (container.restarts >= crashLoopRestarts && !container.ready) {
     const crashed = `${container.name} crashed: ${exitText(container)}`;
     const mayGetReady = container.state === 'running' && container.restarts === crashLoopRestarts;
-    return { kind: 'crash', text: crashed, next: '', lastsMs: mayGetReady ? thirdStartMs : 0 };
+    return {
+      kind: 'crash',
+      text: crashed,
+      next: '',
+      lastsMs: mayGetReady ? thirdStartMs : 0,
+      ofSetup: crashFailure(container),
+    };
   }
   return null;
 }
@@ -141,13 +153,23 @@ export function crashedSince(first: PodState, now: PodState): boolean {
  * Says which server in a pod that was ready is down now, and why; null when all run. A server that
  * was restarted and runs again is not to blame for what failed meanwhile.
  */
-export function endedServer(pod: PodState): string | null {
+export function endedServer(pod: PodState): Pick<StartFailure, 'text' | 'ofSetup'> | null {
   const ended = pod.containers.find(
     // An init container that did its work has ended too.
     ({ state, exitCode, restarts }) =>
       state === 'waiting' || (state === 'terminated' && (exitCode !== 0 || restarts > 0)),
   );
-  return ended ? `${ended.name} crashed after it had been ready: ${exitText(ended)}` : null;
+  if (!ended) return null;
+  const text = `${ended.name} crashed after it had been ready: ${exitText(ended)}`;
+  return { text, ofSetup: crashFailure(ended) };
+}
+
+/** The exit that `exitText` describes. */
+export function crashFailure(container: ContainerState): SetupFailure {
+  const { reason, exitCode } = container;
+  const lastExit =
+    container.lastExit ?? (exitCode === null ? null : { reason: reason ?? '', exitCode });
+  return { kind: 'defect', symptoms: [crashSymptom({ ...container, reason: null, lastExit })] };
 }
 
 export function exitText(container: ContainerState): string {

@@ -1,3 +1,4 @@
+import { replySymptoms } from '../../../checker/structure/start-symptoms.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import { gotSentinel } from '../../../pod/observer/server-view.ts';
@@ -138,7 +139,11 @@ export async function whyUnobservable(context: ObservedContext, timeout: Error):
     const isSilent = view?.status === 'unreachable' || view?.status === 'refused';
     return isSilent ? [unseenViolation(name, view, ready).violation] : [];
   });
-  return new SetupBroken(timeout.message, { cause: timeout, violations });
+  const errors = [...world.views.values(), ...world.sentinels.values()].flatMap(
+    ({ error }) => error ?? [],
+  );
+  const symptoms = replySymptoms(errors);
+  return new SetupBroken(timeout.message, { cause: timeout, violations, symptoms });
 }
 
 /** The error when a mesh keeps the observer from a ready server that listens; null otherwise. */

@@ -81,8 +81,7 @@ export async function withOperatorLog(
   context: Context & Pick<RunContext, 'redact'>,
 ): Promise<SetupBroken> {
   const text = await operatorErrorText(context);
-  const { message, cause, violations } = error;
-  return text === '' ? error : new SetupBroken(message + text, { cause, violations });
+  return text === '' ? error : new SetupBroken(error.message + text, error);
 }
 
 /** How much of a line is shown before and after the word that marks it, characters. */

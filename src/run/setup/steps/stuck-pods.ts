@@ -1,5 +1,5 @@
 import { podState } from '../../../kube/pod-state.ts';
-import { describeError, InfrastructureError } from '../../../model/errors.ts';
+import { describeError, InfrastructureError, podSubjects } from '../../../model/errors.ts';
 import { partOf } from '../../../source/parts/part.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { clusterDelay } from '../start/infrastructure-failure.ts';
@@ -37,7 +37,10 @@ export function watchStuckPods({
       const log = await provider
         .logs(pod.name, pod.containers[0]?.name ?? '', { previous: true }, signal)
         .catch(describeError);
-      throw new SetupBroken(`${text}; log: ${errorLine(log)}`);
+      throw new SetupBroken(`${text}; log: ${errorLine(log)}`, {
+        ...failure.ofSetup,
+        subjects: podSubjects(pod),
+      });
     }
   };
 }
@@ -57,7 +60,10 @@ export async function throwIfStepBlocked(
     const failure = pod.terminating ? null : startFailureOf(pod, provider.name);
     const stuck = failure?.kind === 'infrastructure' ? failure.text + failure.next : null;
     const delay = pod.terminating ? null : (stuck ?? clusterDelay(pod, events));
-    if (delay !== null) throw new InfrastructureError(`pod ${pod.name} has not started: ${delay}`);
+    if (delay !== null)
+      throw new InfrastructureError(`pod ${pod.name} has not started: ${delay}`, {
+        subjects: podSubjects(pod),
+      });
   }
   // Our Role may not cover a kind that the manifests do not use.
   const lists = await Promise.all(

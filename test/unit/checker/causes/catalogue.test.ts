@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { CauseContext } from '../../../../src/checker/causes/context.ts';
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
-import { symptomsInMessage } from '../../../../src/checker/structure/start-symptoms.ts';
 import type { CheckId, Finding } from '../../../../src/model/verdict/finding.ts';
 import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
 import type { Violation } from '../../../../src/model/verdict/violation.ts';
+import { symptomsInMessage } from '../../../../src/stored/migrate.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { sentinelView } from '../../topology/replication-world.ts';
 import { viewEvent } from '../script-cluster.ts';

@@ -16,7 +16,12 @@ function failure(workload?: BlockingWorkload): Finding | undefined {
       kind: 'places',
       places: [{ anchor: 'server-workload', workload: 'redis', place: ofRedis }],
     }),
-    at(1, { kind: 'broken', message, ...(workload && { workload }) }),
+    at(1, {
+      kind: 'broken',
+      message,
+      failure: { kind: 'defect', symptoms: [{ kind: 'crash-loop', how: 'failed' }] },
+      ...(workload && { workload }),
+    }),
   ]);
   const { findings } = evaluate({ plan, topology: 'cluster', events, operations: [] });
   return findings.find(({ id }) => id === 'topology-formed');

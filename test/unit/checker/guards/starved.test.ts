@@ -120,18 +120,17 @@ describe('before the fault', () => {
       operations: [],
     });
   };
-  const broken = (message: string): [number, EventBody] => [95, { kind: 'broken', message }];
-  test.each<[string, string, string]>([
-    [
-      'a deadline',
-      'waited 90000 ms for 6 Redis pods to be ready; last seen: 5 of 6',
-      'inconclusive',
-    ],
-    ['a refusal', '--cluster create exited 1: [ERR] Node is not empty', 'fail'],
-    ['too few pods', '4 Redis pods: a cluster needs at least 3 masters', 'fail'],
-  ])('%s', (_, message, verdict) => {
-    expect(check(run([broken(message)], true), 'topology-formed').verdict).toBe(verdict);
-    expect(check(run([broken(message)], false), 'topology-formed').verdict).toBe('fail');
+  const broken = (
+    message: string,
+    kind: 'deadline' | 'defect' = 'deadline',
+  ): [number, EventBody] => [95, { kind: 'broken', message, failure: { kind, symptoms: [] } }];
+  test.each([
+    ['deadline', 'step 2: no pod was ready after 90 s', 'inconclusive'],
+    ['defect', '--cluster create exited 1: [ERR] Node is not empty', 'fail'],
+    ['defect', 'timeout-store-0 listens on 127.0.0.1 only', 'fail'],
+  ] as const)('the kind decides, not the words: %s, %s', (kind, message, verdict) => {
+    expect(check(run([broken(message, kind)], true), 'topology-formed').verdict).toBe(verdict);
+    expect(check(run([broken(message, kind)], false), 'topology-formed').verdict).toBe('fail');
   });
   test('a stall is reported as a share of the whole start, not of one wait in it', () => {
     const waited = broken('waited 90000 ms for 6 Redis pods to be ready; last seen: 5 of 6');
@@ -173,6 +172,7 @@ describe('before the fault', () => {
     ];
     const message = broken(
       `pod redis-0: redis crashed: ${reason}, exit code ${exitCode}, 3 restarts`,
+      'defect',
     );
     const found = (starving: boolean) =>
       check(run([crashing, message], starving), 'topology-formed').verdict;

@@ -16,7 +16,13 @@ const pod = (ms: number, index: number, change: Partial<PodState> = {}): RunEven
 const view = (ms: number, index: number, change?: ViewChange): RunEvent =>
   at(ms, viewEvent(index, ms, now, change));
 const formed = (ms: number, ok = true): RunEvent =>
-  at(ms, { kind: 'formed', ok, by: 'tool', detail: ok ? 'in 2 s' : 'create hangs' });
+  at(ms, {
+    kind: 'formed',
+    ok,
+    by: 'tool',
+    detail: ok ? 'in 2 s' : 'create hangs',
+    ...(!ok && { failure: { kind: 'defect', symptoms: [{ kind: 'unformed' }] } }),
+  });
 const injection = (ms: number): RunEvent =>
   at(ms, {
     kind: 'fault',
@@ -137,7 +143,11 @@ describe('topology-formed', () => {
               runDelay: 0.05,
             }),
           ),
-          at(31_000, { kind: 'broken', message: 'waited 30.0s for 6 Redis pods to be started' }),
+          at(31_000, {
+            kind: 'broken',
+            message: 'waited 30.0s for 6 Redis pods to be started',
+            failure: { kind: 'deadline', symptoms: [] },
+          }),
         ]);
       expect(waited(1, { containers: [] })).toMatchObject({
         verdict: 'inconclusive',

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import {
   crashSymptom,
-  symptomsInMessage,
+  replySymptoms,
   unreadySymptoms,
 } from '../../../../src/checker/structure/start-symptoms.ts';
 import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
+import { symptomsInMessage } from '../../../../src/stored/migrate.ts';
 import { idOf } from '../script-plan.ts';
 
 const crash = (how: 'ended' | 'stopped' | 'memory' | 'failed'): Symptom => ({
@@ -47,8 +48,13 @@ describe('a start that failed', () => {
     ],
     [`CLUSTER NODES line 1: cut off in '${idOf(0)} 10.0.0.1:6379@16379 myself,master'`],
     ['hm'],
-  ])('%s', (message, ...symptoms) => {
+    ['platform-redis-0 is not ready'],
+  ])('an old report: %s', (message, ...symptoms) => {
     expect(symptomsInMessage(message)).toEqual(symptoms);
+    const ofReply = symptoms.filter(({ kind }) =>
+      ['command-missing', 'space-in-address'].includes(kind),
+    );
+    expect(replySymptoms([message])).toEqual(ofReply);
   });
 
   const container = (reason: string | null, exit: string | null, code = 1): ContainerState => ({

@@ -46,6 +46,7 @@ async function routeOf({ load, expose = [], why, missingRights = [], hasQuota }:
             403,
             'Forbidden',
             'exceeded quota',
+            { subjects: [{ kind: 'Service', name: 'hit-counter-lb' }] },
           );
         }
         live = objects;

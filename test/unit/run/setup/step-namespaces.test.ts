@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { symptomsInMessage } from '../../../../src/checker/structure/start-symptoms.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { SetupPlan } from '../../../../src/model/plan.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
@@ -15,6 +14,7 @@ import {
 } from '../../../../src/run/setup/steps/operator-logs.ts';
 import { runSteps } from '../../../../src/run/setup/steps/run-steps.ts';
 import { prepareSteps } from '../../../../src/source/prepare-steps.ts';
+import { symptomsInMessage } from '../../../../src/stored/migrate.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { plan as basePlan } from '../../checker/script-plan.ts';
 

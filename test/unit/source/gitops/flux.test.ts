@@ -1,5 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are Flux's variables
+
 import { describe, expect, test } from 'vitest';
+import { remarkTexts } from '../../../../src/model/remark.ts';
 import {
   dataObject,
   encrypted,
@@ -125,7 +127,9 @@ describe('the values of a HelmRelease', () => {
       ['base/release.yaml', { replicas: 1, size: 'small' }],
       ['live/patch.yaml', { replicas: 5, size: 'small' }],
     ]);
-    expect(releases[0]?.remarks.join()).toContain('this patch of HelmRelease store is not applied');
+    expect(remarkTexts(releases[0]?.remarks ?? []).join()).toContain(
+      'this patch of HelmRelease store is not applied',
+    );
   });
 });
 
@@ -196,7 +200,10 @@ describe("Flux's variables", () => {
 test('a post-renderer is named as not applied', async () => {
   const files = { ...source, 'release.yaml': helmRelease({ postRenderers: [{ kustomize: {} }] }) };
   expect((await releaseOf(files)).remarks).toEqual([
-    expect.stringMatching(/release.yaml:\d+: postRenderers is not applied/),
+    {
+      kind: 'not-applied',
+      text: expect.stringMatching(/release.yaml:\d+: postRenderers is not applied/),
+    },
   ]);
 });
 
@@ -285,7 +292,7 @@ describe("a patch's target", () => {
     '(?i)STORE',
   ])('%s cannot be evaluated, and a remark says so', async (name) => {
     expect((await patchedBy({ name })).remarks).toEqual([
-      expect.stringContaining('is not applied'),
+      { kind: 'not-applied', text: expect.stringContaining('is not applied') },
     ]);
   });
 });

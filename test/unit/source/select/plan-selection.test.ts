@@ -5,6 +5,7 @@ import { lint } from '../../../../src/lint/lint.ts';
 import { lintText } from '../../../../src/lint/text.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
+import { remarksOfKind } from '../../../../src/model/remark.ts';
 import { readPlanOptions } from '../../../../src/plan/plan-source.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
@@ -46,7 +47,7 @@ async function sourceOf(objects: readonly unknown[], setup: object = {}, rest: o
 test('what is left out is listed, and by default nothing is', async () => {
   const source = await sourceOf([...redis, ...shop]);
   expect(namesOf(source.objects)).toEqual(namesOf(redis));
-  expect(source.remarks).toEqual([
+  expect(remarksOfKind(source.remarks, 'selection')).toEqual([
     '--only-redis leaves out Deployment shop; Service shop (--include KIND/NAME brings one back)',
   ]);
   expect((await sourceOf([...redis, ...shop], { onlyRedis: false })).objects).toHaveLength(4);

@@ -77,7 +77,9 @@ describe('a pre-install hook', () => {
   });
   test('that fails breaks the set-up, with its last log line', async () => {
     await expect(install('Failed')).rejects.toEqual(
-      new SetupBroken('pre-install hook Pod migrate failed; log of migrate: no such table'),
+      new SetupBroken('pre-install hook Pod migrate failed; log of migrate: no such table', {
+        subjects: [{ kind: 'Pod', name: 'migrate' }],
+      }),
     );
   });
 });

@@ -25,22 +25,18 @@ async function explained(error: Error, values: PlanValues = {}): Promise<unknown
   return withBlockingWorkload(error, plan, setup);
 }
 
+const about = (...pods: string[]) => ({ subjects: pods.map((name) => ({ kind: 'Pod', name })) });
+
 test.each([
-  ['pod shop-6d5f7c9b8-x2k4p: main crashed: Error, exit code 1, 2 restarts', 'Deployment shop', 5],
-  ['pod shop-db-0: main: CreateContainerConfigError', 'StatefulSet shop-db', 9],
-  ['Deployment shop cannot create its pods: serviceaccount "a" not found', 'Deployment shop', 5],
-  [
-    'waited 2m for 4 app pods to be ready; last seen: 3 of 4 ready; shop-db-0 Running: main running',
-    'StatefulSet shop-db',
-    9,
-  ],
-  [
-    'pre-install hook Job migrate failed; log of migrate-x2k4p: waits; store-0 Pending',
-    'Job migrate',
-    11,
-  ],
-])('"%s" is blamed on %s', async (message, name, line) => {
-  expect(await explained(new SetupBroken(message))).toMatchObject({
+  ['Pod', 'shop-6d5f7c9b8-x2k4p', 'Deployment shop', 5],
+  ['Pod', 'shop-db-0', 'StatefulSet shop-db', 9],
+  ['Deployment', 'shop', 'Deployment shop', 5],
+  ['Job', 'migrate', 'Job migrate', 11],
+])('an error about %s %s is blamed on %s', async (kind, subject, name, line) => {
+  const message = 'it waits; store-0 Pending';
+  const error = new SetupBroken(message, { kind: 'deadline', subjects: [{ kind, name: subject }] });
+  expect(await explained(error)).toMatchObject({
+    kind: 'deadline',
     message: `${message}; Redis does not need ${name}: --only-redis leaves it out`,
     workload: { name, isNeeded: false, place: { line } },
   });
@@ -48,7 +44,10 @@ test.each([
 
 test('an image that cannot be pulled stays an error of the infrastructure', async () => {
   const error = await explained(
-    new InfrastructureError('pod shop-db-0 cannot start: image a cannot be pulled'),
+    new InfrastructureError(
+      'pod shop-db-0 cannot start: image a cannot be pulled',
+      about('shop-db-0'),
+    ),
   );
   expect(error).toBeInstanceOf(InfrastructureError);
   expect(String(error)).toContain('StatefulSet shop-db: --only-redis');
@@ -56,17 +55,19 @@ test('an image that cannot be pulled stays an error of the infrastructure', asyn
 
 test('the app under load has the place, but cannot be left out', async () => {
   const message = 'pod shop-6d5f7c9b8-x2k4p: main crashed';
-  expect(await explained(new SetupBroken(message), { service: 'shop' })).toMatchObject({
+  expect(
+    await explained(new SetupBroken(message, about('shop-6d5f7c9b8-x2k4p')), { service: 'shop' }),
+  ).toMatchObject({
     message,
     workload: { name: 'Deployment shop', isNeeded: true },
   });
 });
 
 test.each([
-  'pod store-0: main crashed',
-  'waited 2m; 0 of 2 ready; store-0 Pending; shop-db-0 Pending',
-  'the cluster did not form',
-])('"%s" is not blamed on another workload', async (message) => {
-  const error = new SetupBroken(message);
+  [['store-0']],
+  [['store-0', 'shop-db-0']],
+  [[]],
+])('an error about %j is not blamed on another workload', async (pods) => {
+  const error = new SetupBroken('pod shop-db-0: not ready', about(...pods));
   expect(await explained(error)).toBe(error);
 });

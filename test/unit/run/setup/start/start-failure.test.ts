@@ -120,7 +120,7 @@ describe('a server that has ended since it was ready', () => {
       'OOMKilled, exit code 137',
     ],
   ])('%s', (_, container, words) => {
-    expect(endedServer(pod({ nodeName: 'n' }, container))).toContain(words);
+    expect(endedServer(pod({ nodeName: 'n' }, container))?.text).toContain(words);
   });
 
   test('ignores a running server and a completed init container', () => {

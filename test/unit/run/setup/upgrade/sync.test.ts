@@ -100,7 +100,11 @@ describe('hooks of Argo CD', () => {
     const { context, calls, objects } = cluster([], next);
     await expect(
       startSync(context, objects, healthy).then(() => finishSync(context, objects, healthy)),
-    ).rejects.toThrow(new SetupBroken(`Argo CD's ${type} hook Job bad failed`));
+    ).rejects.toThrow(
+      new SetupBroken(`Argo CD's ${type} hook Job bad failed`, {
+        subjects: [{ kind: 'Job', name: 'bad' }],
+      }),
+    );
     expect(calls).not.toContain('apply later');
   });
 
