@@ -24,6 +24,8 @@ export interface Workspace extends Disposable {
   readonly env: NodeJS.ProcessEnv;
   /** What is run: the tool as it was built for the tests, or its source. */
   readonly program: string;
+  /** The command that starts Node; left out for this process's own. */
+  readonly node?: readonly string[];
   /** Whether a default run keeps its informational client, which most tests need not pay for. */
   readonly withDefaultClient?: boolean;
   /** Leaves out `--verbose`, whose lines most tests read or wait for. */
@@ -52,7 +54,10 @@ export interface ToolResult {
  * in the session of the tests have one run's share together, and starve while all others have enough.
  */
 export function startTool(
-  workspace: Pick<Workspace, 'program' | 'dir' | 'env' | 'withDefaultClient' | 'withDefaultOutput'>,
+  workspace: Pick<
+    Workspace,
+    'program' | 'node' | 'dir' | 'env' | 'withDefaultClient' | 'withDefaultOutput'
+  >,
   args: readonly string[],
 ): { child: ChildProcess; result: Promise<ToolResult> } {
   const [command, ...rest] = args;
@@ -64,7 +69,8 @@ export function startTool(
     workspace.program === toolProgram() &&
     ['run', 'suite', 'check', 'merge'].includes(command ?? '');
   const words = isVerbose ? all.toSpliced(1, 0, '--verbose') : all;
-  const child = spawn(process.execPath, [workspace.program, ...words], {
+  const [node = process.execPath, ...nodeArgs] = workspace.node ?? [];
+  const child = spawn(node, [...nodeArgs, workspace.program, ...words], {
     env: workspace.env,
     cwd: workspace.dir,
     stdio: ['ignore', 'pipe', 'pipe'],

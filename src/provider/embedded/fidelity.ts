@@ -4,7 +4,7 @@ import { isRootless } from './namespaces.ts';
 
 /** What always differs from a real cluster here. */
 const alwaysMissing: readonly string[] = [
-  'pods are processes in Linux namespaces; resources are not limited',
+  'pods are processes in Linux namespaces; resources are not limited, and the limit of open files may be lower than on a node',
   "the host's /usr is every image's /usr, read-only; there is no registry",
   'through the Kubernetes API, pods read and write the objects of their namespace, but of pods they change only labels and annotations',
   'there is no network outside the cluster',

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
+import { podSettings } from './agent/image/sandbox.ts';
 import { findProgram, findTools, requiredTools } from './agent/image/tools.ts';
 import { inNewNode, isRootless } from './namespaces.ts';
 import { explainFailure, explainPlatform, type HostFacts, type RehearsalStep } from './remedy.ts';
@@ -16,9 +17,12 @@ export type EmbeddedProbe =
 
 const probeTimeoutMs = 5000;
 
-/** A small test of everything that a node does: mounts, a second namespace, a link, a DNAT rule. */
+/**
+ * A small test of everything that a node does: mounts, a pod's namespaces and settings, the list of
+ * children in which it finds a container's process, a link, a DNAT rule.
+ */
 const rehearsal = `set -e
-mount=$0; ip=$1; nft=$2; unshare=$3
+mount=$0; ip=$1; nft=$2; unshare=$3; sh=$4; hostname=$5
 trap '[ $? = 0 ] || echo "step $step" >&2' EXIT
 step=mounts
 "$mount" -t tmpfs tmpfs /run
@@ -26,7 +30,8 @@ mkdir -p /run/netns /run/root/usr
 "$mount" --rbind -o ro /usr /run/root/usr
 step=pod
 : > /run/netns/probe
-"$unshare" --net=/run/netns/probe --mount --pid --fork true
+"$unshare" --net=/run/netns/probe --uts --mount --pid --fork "$sh" -c '${podSettings}' probe "$hostname"
+: < /proc/1/task/1/children
 step=forwarding
 echo 1 > /proc/sys/net/ipv4/ip_forward
 step=link
@@ -73,6 +78,10 @@ function missingPackages(): { packages: string[]; programs: string[] } {
     programs.push(name);
     packages.add(requiredTools[name]);
   }
+  if (isRootless() && findProgram('hostname') === null) {
+    programs.push('hostname');
+    packages.add('hostname');
+  }
   const servers = ['redis-server', 'valkey-server', 'redis-check-rdb', 'valkey-check-rdb'];
   if (servers.every((name) => findProgram(name) === null)) {
     programs.push('redis-server');
@@ -92,7 +101,13 @@ interface RehearsalFailure {
 /** Null when everything worked; otherwise the first step that failed, with its message. */
 function rehearse(signal: AbortSignal): Promise<RehearsalFailure | null> {
   const { tools } = findTools();
-  const [command, args] = inNewNode(tools, rehearsal, [tools.ip, tools.nft, tools.unshare]);
+  const [command, args] = inNewNode(tools, rehearsal, [
+    tools.ip,
+    tools.nft,
+    tools.unshare,
+    tools.sh,
+    findProgram('hostname') ?? 'hostname',
+  ]);
   args[args.indexOf('embedded-node')] = tools.mount; // $0 of the script
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {

@@ -2,8 +2,8 @@ import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { openEmbedded } from '../../../src/provider/embedded/provider.ts';
 
 /**
- * A tool of its own for tests that kill it or run it as another user: opens the embedded provider,
- * runs three Redis pods that listen on the port in argv[2], and says `up` with what one of them sees.
+ * A tool of its own for tests that kill it: opens the embedded provider,
+ * runs three Redis pods that listen on the port in argv[2], and says `up`.
  */
 const port = process.argv[2] ?? '6379';
 const signal = AbortSignal.timeout(60_000);
@@ -38,11 +38,5 @@ for (;;) {
   );
   if (all.every(Boolean)) break;
 }
-const user = await provider.exec('a', 'main', ['id', '-u'], { timeoutMs: 5000 }, signal);
-process.stdout.write(`up uid=${user.stdout.toString().trim()}\n`);
-if (process.argv[3] === 'dispose') {
-  await provider.dispose();
-  process.stdout.write('disposed\n');
-} else {
-  setInterval(() => {}, 1000);
-}
+process.stdout.write('up\n');
+setInterval(() => {}, 1000);

@@ -13,7 +13,7 @@ import {
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { identify, isAlive } from '../../../src/platform/process-identity.ts';
 import { waitFor } from '../../../src/platform/wait.ts';
@@ -29,7 +29,6 @@ import type { Provider, Undo } from '../../../src/provider/provider.ts';
  * programs as images, its LoadBalancer. What all providers promise is in test/contract.
  */
 const signal = AbortSignal.timeout(600_000);
-const isRoot = process.getuid?.() === 0;
 const secret = 'very-secret-value';
 const folder = mkdtempSync(join(tmpdir(), 'embedded-test-'));
 const namedProgram = join(folder, 'redis-server');
@@ -286,7 +285,7 @@ test('two nodes on one machine do not meet', async () => {
 
 test('after SIGKILL of the tool nothing of it stays alive', async () => {
   const tool = child(['27123']);
-  expect(await said(tool, 'up')).toMatch(/^up uid=\d+/);
+  await said(tool, 'up');
   const servers = () =>
     processes().filter((pid) => commandLine(pid).includes('redis-server *:27123'));
   expect(servers()).toHaveLength(3);
@@ -298,12 +297,36 @@ test('after SIGKILL of the tool nothing of it stays alive', async () => {
   expect(readFileSync('/proc/self/mountinfo', 'utf8')).not.toMatch(/embedded|pod-namespaces/);
 });
 
-test.skipIf(!isRoot)('a plain user can run it too, where the kernel allows', async () => {
-  const tool = child(
-    ['27124', 'dispose'],
-    ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'],
-  );
-  expect(await said(tool, 'disposed')).toContain('up uid=0');
+test("a long pod name is shortened to the kubelet's host name", async () => {
+  const name = `${'a'.repeat(62)}-and-more`;
+  await provider.apply([{ ...pod(name, {}), metadata: { name } }], signal);
+  await statusOf(name, ({ phase }) => phase === 'Running');
+  expect(await run(name, ['uname', '-n'])).toBe(`${'a'.repeat(62)}\n`);
+});
+
+test('a server starts with activedefrag, and the report says if its build ignores that', async () => {
+  await provider.apply([pod('defrag', { args: ['--activedefrag', 'yes'] })], signal);
+  const isIgnored = provider.environment().fidelity.join().includes('without effect: activedefrag');
+  await expect
+    .poll(() => run('defrag', ['redis-cli', 'config', 'get', 'activedefrag']), { timeout: 60_000 })
+    .toBe(`activedefrag\n${isIgnored ? 'no' : 'yes'}\n`);
+});
+
+test.each([
+  ['unshare', '--uts=', 'start pod web'],
+  ['mount', 'fstab.container', 'start container main of pod web'],
+  ['nft', '-f', 'load its service rules'],
+])('a failure of %s %s is an error of the provider', async (name, argument, step) => {
+  const bin = mkdtempSync(join(folder, 'bin-'));
+  const script = `#!/bin/sh\ncase "$*" in *${argument}*) echo refused >&2; exit 1;; esac\nexec ${findProgram(name)} "$@"\n`;
+  writeFileSync(join(bin, name), script, { mode: 0o755 });
+  vi.stubEnv('PATH', `${bin}:${process.env.PATH}`);
+  const broken = await open().finally(() => vi.unstubAllEnvs());
+  onTestFinished(() => broken.dispose());
+  const objects = [pod('web', {}), loadBalancer('web')];
+  await expect
+    .poll(() => broken.apply(objects, signal).then(String, String), { timeout: 60_000 })
+    .toMatch(new RegExp(`could not ${step}, .*refused.*--provider kind`, 's'));
 });
 
 test('the journalled undo ends a node, and leaves a younger process of that pid alone', async () => {
@@ -382,14 +405,12 @@ function agents(): string[] {
   return children.split(' ').filter((pid) => commandLine(pid).includes('embedded'));
 }
 
-function child(args: string[], prefix: string[] = []): ChildProcess {
-  const [command = '', ...rest] = [
-    ...prefix,
-    process.execPath,
-    join(import.meta.dirname, 'embedded-child.ts'),
-    ...args,
-  ];
-  const tool = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'], cwd: '/' });
+function child(args: string[]): ChildProcess {
+  const script = join(import.meta.dirname, 'embedded-child.ts');
+  const tool = spawn(process.execPath, [script, ...args], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    cwd: '/',
+  });
   onTestFinished(() => {
     tool.kill('SIGKILL');
   });

@@ -96,11 +96,16 @@ async function startNode(options: AgentOptions): Promise<CallHandlers> {
     disks: new Disks(store),
     machines: new Machines(options.nodeLoss, () => performance.now()),
     nextSerial: () => ++serial,
+    fail: (step, error) =>
+      tell({
+        kind: 'fatal',
+        reason: `the embedded provider could not ${step}, so it cannot test this set-up (${describeError(error)}); run with --provider kind`,
+      }),
     log: (line) => tell({ kind: 'log', line }),
   };
   const kubelet = new Kubelet(node);
-  startServiceProxy(store, tools, node.log);
-  startNetworkPolicies(store, tools, node.log);
+  startServiceProxy(node);
+  startNetworkPolicies(node);
   startControlLoop(store, {
     machines: node.machines,
     nowMs: Date.now,

@@ -68,7 +68,8 @@ export function callHandlers(
         if (image.standIn) images.add(`${standInPrefix}${image.standIn.text}`);
         if (image.younger === null) continue;
         for (const name of youngerOptionsIn(objects, image.younger, image.description)) {
-          ignored.add(`${name}, for which the local server is too old`);
+          const lack = image.younger.unbuilt?.includes(name) ? 'was not built' : 'is too old';
+          ignored.add(`${name}, for which the local server ${lack}`);
         }
       }
       const lines = [...ignored].map((field) => `accepted without effect: ${field}`);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
+import { featureMissingIn } from '../../../../src/provider/embedded/agent/image/build-features.ts';
 import { failurePipe } from '../../../../src/provider/embedded/agent/image/busybox.ts';
 import {
   isAnotherVersion,
@@ -90,6 +91,19 @@ describe('a server that does not start', () => {
     ['redis', 'no pod is behind 10.244.0.5', 'judged'],
   ])('for %s, %j is: %s', (image, text, expected) => {
     expect(outcome(standIn(image), refusalInLog(standIn(image), text))).toBe(expected);
+  });
+
+  test.each([
+    [
+      log('activedefrag yes', 'Active defragmentation cannot be enabled: it requires'),
+      'active defragmentation',
+    ],
+    [log('activedefrag on', "argument must be 'yes' or 'no'"), null],
+    [log('tls-port "6380"'), 'TLS'],
+    [log('tls-port 6380 # clients'), null],
+    [log('tls-prot 6380'), null],
+  ])('with %j, its build lacks: %s', (text, feature) => {
+    expect(featureMissingIn(text)).toBe(feature);
   });
 
   test('is found in the list of Redis 8', () => {

@@ -1,6 +1,9 @@
 import { spawn } from 'node:child_process';
 import { InfrastructureError } from '../../../../model/errors.ts';
 
+/** How often the node tries a step that can be repeated, because a host stall may time it out. */
+export const stepAttempts = 3;
+
 /**
  * Runs one of the node's own short commands (ip, nft, mount…) to its end.
  * @throws InfrastructureError with the command and its stderr when it fails or takes over 10 s

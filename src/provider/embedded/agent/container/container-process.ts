@@ -11,6 +11,7 @@ import {
 import { Socket } from 'node:net';
 import { constants as osConstants } from 'node:os';
 import { join } from 'node:path';
+import { InfrastructureError } from '../../../../model/errors.ts';
 import type { FifoPool } from '../fifo-pool.ts';
 import type { RootFilesystem } from '../image/root-filesystem.ts';
 import type { Sandbox } from '../image/sandbox.ts';
@@ -47,7 +48,7 @@ export interface RunningContainer {
   signal(name: NodeJS.Signals): void;
 }
 
-/** The container could not be started at all: reason StartError, exit code 128. */
+/** No container runtime could start the container: reason StartError, exit code 128. */
 export class StartError extends Error {
   override readonly name = 'StartError';
 }
@@ -96,7 +97,7 @@ let serial = 0;
  * the new PID namespace; its first child is PID 1 there, and the shell passes on its exit status
  * (the `--fork` of util-linux 2.38 loses the status of a killed child). If the pod's containers
  * share one PID namespace, `nsenter --pid` forks and passes on the status itself.
- * @throws StartError when the set-up fails or the command does not exist
+ * @throws StartError when the command cannot be run; InfrastructureError when a step before it fails
  */
 export async function startContainer(request: ContainerRequest): Promise<RunningContainer> {
   const { tools, sandbox, root, credentials } = request;
@@ -207,10 +208,13 @@ function started(child: ChildProcess, exited: Promise<number>): Promise<void> {
   });
   return new Promise((resolve, reject) => {
     child.stdout?.once('data', () => resolve());
-    child.once('error', (cause) => reject(new StartError(cause.message, { cause })));
-    void exited.then((code) =>
-      reject(new StartError(errors.trim() || `the container's set-up ended with ${code}`)),
-    );
+    child.once('error', reject);
+    void exited.then((code) => {
+      const said = errors.trim();
+      // The script exits with 128 for the user's command, and a signal gives a higher code.
+      if (code < 128 && said !== '') reject(new InfrastructureError(said));
+      else reject(new StartError(said || `the container's set-up ended with ${code}`));
+    });
   });
 }
 

@@ -135,7 +135,7 @@ export class ContainerRunner {
     this.#starting = new Promise((resolve) => {
       begun = resolve;
     });
-    const { node } = this.#options;
+    const { node, pod } = this.#options;
     const startedAt = node.store.now();
     try {
       const instance = await this.#launch(image);
@@ -146,15 +146,15 @@ export class ContainerRunner {
       const exitCode = await instance.process.exited;
       this.#instance = null;
       this.#probes?.stop();
-      if (exitCode > 0 && exitCode < 128)
-        image.standIn?.inspect(this.#log?.text().slice(-4000) ?? '');
+      if (exitCode > 0 && exitCode < 128) image.inspect(this.#log?.text().slice(-4000) ?? '');
       this.#record.terminated(exitCode, startedAt, node.store.now());
       return exitCode;
     } catch (error) {
-      const { store, log } = node;
+      const { store, fail } = node;
       const message = error instanceof Error ? error.message : String(error);
-      if (!(error instanceof StartError)) log(`container ${this.status.name}: ${message}`);
-      recordEvent(store, this.#options.pod, 'Warning', 'Failed', `Error: ${message}`);
+      if (!(error instanceof StartError) && !this.#stopping.signal.aborted)
+        fail(`start container ${this.status.name} of pod ${pod.metadata.name}`, error);
+      recordEvent(store, pod, 'Warning', 'Failed', `Error: ${message}`);
       this.#record.terminated(128, startedAt, node.store.now(), { reason: 'StartError', message });
       return 128;
     } finally {

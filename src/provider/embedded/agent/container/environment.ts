@@ -1,4 +1,5 @@
 import { accountOf } from '../kubelet/account-tokens.ts';
+import { hostnameOf } from '../kubelet/pod-facts.ts';
 import { apiServiceIp, nodeIp } from '../network/addresses.ts';
 import type { Container, EnvVar, KeyRef, Pod } from '../store/pod-objects.ts';
 import type { ObjectStore } from '../store/store.ts';
@@ -26,7 +27,7 @@ export function containerEnvironment(
   const variables: Record<string, string> = {
     PATH: imagePath,
     HOME: uid === 0 ? '/root' : uid === 1000 ? '/home/node' : '/',
-    HOSTNAME: pod.spec.hostname ?? pod.metadata.name,
+    HOSTNAME: hostnameOf(pod),
     ...serviceVariables(store, pod.spec.enableServiceLinks !== false),
   };
   for (const source of container.envFrom ?? []) {

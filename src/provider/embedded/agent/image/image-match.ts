@@ -109,5 +109,5 @@ export function whyUnknown(reference: string): string {
   if (/(^|\/)bitnami\w*\/(redis|valkey)(-cluster|-sentinel)?$/.test(imageName(reference))) {
     return `the embedded provider has no registry, and no local program can stand in, because this image needs scripts of its own; run with --provider kind`;
   }
-  return `the embedded provider has no registry; it knows ${Object.keys(publicNames).join(', ')} (local programs): map it with --image ${imageName(reference)}=NAME, or run with --provider kind`;
+  return `the embedded provider has no registry; it knows ${Object.keys(publicNames).join(', ')} (local programs): map it with --image ${imageName(reference)}=/PATH/TO/PROGRAM to a program on this machine, or to one of those names, or run with --provider kind`;
 }

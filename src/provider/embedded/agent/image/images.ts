@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { mappedImageText } from '../../../../model/report.ts';
 import { runCommand } from '../container/command.ts';
 import { folders, mountAll } from '../kubelet/node-files.ts';
+import { featureMissingIn } from './build-features.ts';
 import { failurePipe, toolFailures } from './busybox.ts';
 import { type ImageBase, type Match, matchImage, whyUnknown } from './image-match.ts';
 import { launcherScript } from './launcher.ts';
@@ -39,9 +40,9 @@ export interface Image {
   readonly standIn?: {
     /** `Redis 7.0.15 runs in place of redis:8.0`. */
     readonly text: string;
-    /** Takes the last output of a container that failed, and ends the run if the stand-in is why. */
-    readonly inspect: (log: string) => void;
   };
+  /** Takes the last output of a container that failed, and ends the run if the local server is why. */
+  readonly inspect: (log: string) => void;
 }
 
 interface ImageOptions {
@@ -113,9 +114,16 @@ export class ImageStore {
       ...(standIn && {
         standIn: {
           text: `${version} runs in place of ${standIn.chosen ? `${mappedImageText} ${reference}` : reference}`,
-          inspect: (log) => refused(refusalInLog(standIn, log)),
         },
       }),
+      inspect: (log) => {
+        const feature = featureMissingIn(log);
+        if (feature !== null) {
+          this.#options.onToolFailure(
+            `${description}, which was built without ${feature}. The public images have it, so the set-up is not at fault; name another build with --image NAME=/PATH/redis-server, or run with --provider kind`,
+          );
+        } else if (standIn) refused(refusalInLog(standIn, log));
+      },
     };
   }
 

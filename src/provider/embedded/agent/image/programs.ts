@@ -2,6 +2,7 @@ import { execFile, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { projectFolder } from '../../../../kube/shipped-files.ts';
+import { unbuiltOptions } from './build-features.ts';
 import { busyboxPrograms } from './busybox.ts';
 import { type Entrypoint, entrypoints, onlyProgram } from './entrypoints.ts';
 import type { Match } from './image-match.ts';
@@ -191,7 +192,10 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
     local: { family: family === 'Valkey' ? 'valkey' : 'redis', version: number ?? null },
     chosen: match.program !== null,
   };
-  const younger = youngerOptions(standIn.named, standIn.local);
+  // A program that the user names may be a script, which is not run on the host to try an option.
+  const unbuilt = standIn.chosen ? [] : await unbuiltOptions(server);
+  const ofVersion = youngerOptions(standIn.named, standIn.local);
+  const younger = { ...ofVersion, leftOut: [...ofVersion.leftOut, ...unbuilt], unbuilt };
   const help = cli && isAnotherVersion(standIn) ? await helpOf(cli) : null;
   const files: Record<string, { file: string; script?: string }> = {};
   // The Valkey image has the redis-* names too.

@@ -166,7 +166,11 @@ function volumeMounts(
     const path = posix.normalize(`/${mount.mountPath}`).replace(/(.)\/$/, '$1');
     const inner = mount.subPathExpr ? expand(mount.subPathExpr, environment) : mount.subPath;
     const source = inner ? subPathOf(volume, inner) : volume.folder;
-    createMountPoint(backingOf(path, backings), statSync(source).isDirectory());
+    const [target, isDirectory] = [backingOf(path, backings), statSync(source).isDirectory()];
+    createMountPoint(target, isDirectory);
+    if (statSync(target).isDirectory() !== isDirectory) {
+      throw new Error(`error mounting volume "${mount.name}" at ${path}: not a directory`);
+    }
     backings.push({ path, folder: source });
     const mode = mount.readOnly || volume.readOnly ? 'bind,ro' : 'bind';
     return `${fstabPath(source)} ${fstabPath(join(root, path))} none ${mode} 0 0`;

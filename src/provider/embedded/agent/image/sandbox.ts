@@ -4,7 +4,7 @@ import { describeError } from '../../../../model/errors.ts';
 import { runCommand } from '../container/command.ts';
 import { startPodInit } from '../kubelet/pod-init.ts';
 import { gatewayMac, podGateway, podMac } from '../network/addresses.ts';
-import type { Tools } from './tools.ts';
+import { findProgram, type Tools } from './tools.ts';
 
 /** What outlives a container's restart: the pod's network, host name and IPC namespaces. */
 export interface Sandbox {
@@ -55,7 +55,7 @@ export async function createSandbox(request: SandboxRequest): Promise<Sandbox> {
   const ipcFile = join(namespaceFolder, `${name}.ipc`);
   for (const file of [netFile, utsFile, ipcFile]) writeFileSync(file, '');
   const script = `set -e
-"$1" --net="$2" --uts="$3" --ipc="$4" "$0" -c '${inside}' "$5"
+"$1" --net="$2" --uts="$3" --ipc="$4" "$0" -c '${podSettings}' "$5" "$7"
 "$6" -batch - <<NODE
 ${nodeSide(ip, hostInterface, name)}
 NODE
@@ -72,6 +72,7 @@ POD`;
     ipcFile,
     request.hostname,
     tools.ip,
+    findProgram('hostname') ?? 'hostname',
   ]);
   const init = request.sharedProcesses ? await startPodInit(tools) : null;
   return {
@@ -96,9 +97,13 @@ POD`;
   };
 }
 
-/** Sets the host name and lets any user bind any port, as containerd and Docker do. */
-const inside =
-  'echo "$0" > /proc/sys/kernel/hostname; echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start';
+/**
+ * Sets the host name `$0` and lets any user bind any port, as containerd and Docker do. Only the
+ * machine's root may write the name to /proc; a plain user needs the program `hostname`, `$1`.
+ */
+export const podSettings = `set -e
+echo "$0" 2>/dev/null > /proc/sys/kernel/hostname || "$1" -- "$0"
+echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start`;
 
 function nodeSide(ip: string, hostInterface: string, namespace: string): string {
   return `link add ${hostInterface} type veth peer name eth0 address ${podMac(ip)} netns ${namespace}

@@ -14,6 +14,8 @@ export interface ServerVersion {
 export interface YoungerOptions {
   /** Options that do not affect the test: encodings, logs, statistics, speed. They are removed. */
   readonly leftOut: readonly string[];
+  /** Those of `leftOut` that the local version knows, but that its build refuses. */
+  readonly unbuilt?: readonly string[];
   /** Options that only have a new name; the old one is used. */
   readonly renamed: Readonly<Record<string, string>>;
   /** Options that change what clients or peers see, so they cannot be removed. */

@@ -21,6 +21,8 @@ export interface NodeContext {
   readonly rootless: boolean;
   /** Returns a number that no other pod of this run has had. */
   nextSerial(): number;
+  /** Ends the run with an error, so that the set-up is not blamed for a step of the node itself. */
+  fail(step: string, error: unknown): void;
   /** For lines that only help to debug the provider. */
   log(line: string): void;
 }

@@ -2,12 +2,13 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { dnsIp } from '../network/addresses.ts';
 import type { Pod } from '../store/pod-objects.ts';
+import { hostnameOf } from './pod-facts.ts';
 
 /**
  * Writes a container's own /etc with names, users and the resolver; nothing comes from the host.
  */
 export function writeEtc(pod: Pod, etc: string): void {
-  const hostname = pod.spec.hostname ?? pod.metadata.name;
+  const hostname = hostnameOf(pod);
   const namespace = pod.metadata.namespace;
   const ip = pod.status.podIP ?? '';
   const fqdn = pod.spec.subdomain

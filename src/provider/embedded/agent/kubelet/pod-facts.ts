@@ -101,3 +101,8 @@ export function claimNames({ spec }: Pod): string[] {
     persistentVolumeClaim ? [persistentVolumeClaim.claimName] : [],
   );
 }
+
+/** The kubelet shortens a pod's name to the 63 characters of a DNS label. */
+export function hostnameOf(pod: Pod): string {
+  return (pod.spec.hostname ?? pod.metadata.name).slice(0, 63).replace(/[-.]+$/, '');
+}

@@ -1,28 +1,31 @@
 import { describeError } from '../../../../model/errors.ts';
+import { stepAttempts } from '../container/command.ts';
 import { createSandbox, type Sandbox } from '../image/sandbox.ts';
 import { recordEvent } from '../store/kube-events.ts';
 import type { Pod } from '../store/pod-objects.ts';
 import { type NodeContext, pause } from './node-context.ts';
+import { hostnameOf } from './pod-facts.ts';
 
 /**
- * Creates the pod's sandbox with a new address. Tries until it works, as the kubelet does; null
- * when told to stop.
+ * Creates the pod's sandbox with a new address; null when told to stop.
+ * @throws InfrastructureError when the last attempt fails too
  */
 export async function sandboxFor(
   node: NodeContext,
   pod: Pod,
   stop: AbortSignal,
 ): Promise<Sandbox | null> {
-  while (!stop.aborted) {
+  for (let attempt = 1; !stop.aborted; attempt++) {
     try {
       return await createSandbox({
         tools: node.tools,
-        hostname: pod.spec.hostname ?? pod.metadata.name,
+        hostname: hostnameOf(pod),
         ip: node.podAddresses.take(),
         serial: node.nextSerial(),
         sharedProcesses: pod.spec.shareProcessNamespace === true,
       });
     } catch (error) {
+      if (attempt === stepAttempts) throw error;
       const message = `Failed to create pod sandbox: ${describeError(error)}`;
       recordEvent(node.store, pod, 'Warning', 'FailedCreatePodSandBox', message);
       await pause(1000, stop);

@@ -50,7 +50,6 @@ export class PodWorker {
     this.ended = this.#run().catch((error: unknown) => {
       const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
       node.log(`pod ${pod.metadata.name}: ${message}`);
-      recordEvent(node.store, pod, 'Warning', 'FailedCreatePodSandBox', message);
     });
   }
 
@@ -110,6 +109,9 @@ export class PodWorker {
   async #run(): Promise<void> {
     try {
       if (await this.#schedule()) await this.#runContainers();
+    } catch (error) {
+      if (this.#terminating.signal.aborted) throw error;
+      this.#node.fail(`start pod ${this.pod.metadata.name}`, error);
     } finally {
       await this.#tearDown();
     }

@@ -1,9 +1,10 @@
-import { runCommand } from '../container/command.ts';
-import type { Tools } from '../image/tools.ts';
-import type { ObjectStore } from '../store/store.ts';
+import { runCommand, stepAttempts } from '../container/command.ts';
+import type { NodeContext } from '../kubelet/node-context.ts';
+
+export type RulesNode = Pick<NodeContext, 'store' | 'tools' | 'fail'>;
 
 interface KeptRules {
-  /** What they are for, as it stands in the log. */
+  /** What they are for, as it stands in an error. */
   readonly what: string;
   /** The objects that they follow from. */
   readonly kinds: readonly string[];
@@ -13,14 +14,12 @@ interface KeptRules {
 
 /** Loads the kernel's table anew whenever its objects changed, one load at a time. */
 export function keepLoaded(
-  store: ObjectStore,
-  tools: Tools,
-  log: (line: string) => void,
+  { store, tools, fail }: RulesNode,
   { what, kinds, rules }: KeptRules,
 ): void {
   let loaded = '';
   let loading = false;
-  const sync = async () => {
+  const sync = async (attempt = 1) => {
     if (loading) return;
     loading = true;
     try {
@@ -31,7 +30,8 @@ export function keepLoaded(
         loaded = wanted;
       }
     } catch (error) {
-      log(`${what}: ${error instanceof Error ? error.message : String(error)}`);
+      if (attempt < stepAttempts) setImmediate(() => void sync(attempt + 1));
+      else fail(`load its ${what}`, error);
     } finally {
       loading = false;
     }

@@ -1,10 +1,9 @@
 import { matchesSelector } from '../../../../model/kube/label-selector.ts';
-import type { Tools } from '../image/tools.ts';
 import { isFinished } from '../kubelet/pod-facts.ts';
 import type { Pod } from '../store/pod-objects.ts';
 import type { ObjectStore } from '../store/store.ts';
 import { dnsIp, nodeIp } from './addresses.ts';
-import { keepLoaded } from './loaded-rules.ts';
+import { keepLoaded, type RulesNode } from './loaded-rules.ts';
 import { type Direction, type PolicyRule, rulesOf } from './policy-objects.ts';
 
 /**
@@ -171,13 +170,10 @@ function portsOf(ports: PolicyRule['ports'], target: Party | null): string[] {
 }
 
 /** Updates the kernel's table whenever policies or pods change, once there is a policy. */
-export function startNetworkPolicies(
-  store: ObjectStore,
-  tools: Tools,
-  log: (line: string) => void,
-): void {
+export function startNetworkPolicies(node: RulesNode): void {
+  const { store } = node;
   let hasPolicies = false;
-  keepLoaded(store, tools, log, {
+  keepLoaded(node, {
     what: 'network policies',
     kinds: ['NetworkPolicy', 'Pod'],
     rules: () => {

@@ -1,9 +1,8 @@
-import type { Tools } from '../image/tools.ts';
 import type { Service } from '../store/objects.ts';
 import type { ObjectStore } from '../store/store.ts';
 import { loadBalancerCidr, serviceCidr } from './addresses.ts';
 import { readyTargets } from './endpoints.ts';
-import { keepLoaded } from './loaded-rules.ts';
+import { keepLoaded, type RulesNode } from './loaded-rules.ts';
 
 interface Forward {
   readonly address: string;
@@ -127,12 +126,9 @@ export function forwardsOf(store: ObjectStore): Forward[] {
 export const serviceRoutes: readonly string[] = [serviceCidr, loadBalancerCidr];
 
 /** Updates the kernel's table whenever Services or EndpointSlices change, one change at a time. */
-export function startServiceProxy(
-  store: ObjectStore,
-  tools: Tools,
-  log: (line: string) => void,
-): void {
-  keepLoaded(store, tools, log, {
+export function startServiceProxy(node: RulesNode): void {
+  const { store } = node;
+  keepLoaded(node, {
     what: 'service rules',
     kinds: ['Service', 'EndpointSlice'],
     rules: () => serviceRules(forwardsOf(store)),
