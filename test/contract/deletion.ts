@@ -92,6 +92,34 @@ export function deletionContract(bench: Workbench): void {
     expect(await bench.sh('words-0', 'cat /tmp/found')).toBe('last');
   });
 
+  test("a Deployment's new pod finds what the old one writes at once on SIGTERM", async () => {
+    const labels = bench.owns('saving');
+    const script =
+      'cat /data/seen > /tmp/found; trap "sleep 0.1; echo last > /data/seen; exit 0" TERM; while :; do sleep 3600 & wait $!; done';
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'saving' } }];
+    const containers = [shell(script, { volumeMounts: [dataMount] })];
+    const metadata = { name: 'saving', labels };
+    await bench.apply(
+      { ...dataClaim(labels), apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata },
+      deployment('saving', labels, { pod: { containers, volumes } }),
+    );
+    const readyOtherThan = async (old: string) => {
+      let name = '';
+      await bench.until('a new pod', async () => {
+        const names = (await bench.pods('saving')).map((pod) => pod.metadata.name);
+        name = names.find((one) => one !== old) ?? '';
+        return name !== '' || 'none';
+      });
+      return bench.ready(name);
+    };
+    const first = await readyOtherThan('');
+    // A kubelet that has only just started the pod hears of its end up to a second later.
+    await bench.throughout(4000, async () => expect(await bench.pods('saving')).toHaveLength(1));
+    await bench.deletePod(first, null);
+    const second = await readyOtherThan(first.metadata.name);
+    expect(await bench.sh(second.metadata.name, 'cat /tmp/found')).toBe('last');
+  });
+
   test('with its claims: they go with the pod, and its successor starts with an empty one', async (context) => {
     const { provider } = bench;
     if (!provider.capabilities.has('claim-delete')) context.skip();

@@ -24,6 +24,7 @@ import {
 } from './detectors.ts';
 import { emptyMasterServices, unpromotableReplicas } from './failover.ts';
 import { generatorLosses } from './generators.ts';
+import { replacementBeforeSave } from './last-save.ts';
 import { oldValueWarnings } from './old-values.ts';
 import { notSpread } from './placement.ts';
 import { projectionWarnings } from './projection.ts';
@@ -47,6 +48,7 @@ const entries = {
         'Turn on appendonly on a volume that outlives the pod, unless the start script makes an empty master wait for the failover',
     },
   },
+  'replacement-before-save': replacementBeforeSave,
   'any-loss-with-persistence': {
     summary: 'the plan allows any loss, although a server persists its data to a claim',
     detect: persistenceWithAnyLoss,

@@ -2,10 +2,11 @@
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { inContainer, inNamedContainer, inSpecOf } from '../../checker/fixes/forms.ts';
+import { replacementBeforeSave } from '../../checker/warnings/last-save.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Snippet } from '../../model/verdict/fix.ts';
-import { ephemeralFolder } from '../../source/server/mistakes.ts';
+import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { below, type Container, mountAt } from '../../source/server/pod.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import type { LintRule } from '../rule.ts';
@@ -185,6 +186,31 @@ export const claimRules: readonly LintRule[] = [
       return {
         origin: { object: workload, path: ['spec', 'strategy'] },
         message: `a rollout starts the new pod while the old one has the ${isForOnePod ? 'ReadWriteOncePod' : 'ReadWriteOnce'} claim ${claim.metadata.name}: ${effect}`,
+      };
+    },
+  },
+  {
+    id: 'replacement-before-save',
+    description:
+      "a Deployment's new server can start before the old one has saved its last snapshot",
+    severity: 'warning',
+    fix: { summary: replacementBeforeSave.fix.summary },
+    confirm: '--fault master-delete --hold none --data 256Mi',
+    of: 'data',
+    check(server) {
+      const { workload } = server;
+      const folder = persistentFolder(server);
+      const hasOnlySnapshots =
+        settingValue(server, 'appendonly', 'no') === 'no' &&
+        /^\d/.test(settingValue(server, 'save', '3600') ?? '');
+      if (workload.kind !== 'Deployment' || folder === null || !hasOnlySnapshots) return null;
+      // The scheduler holds back the second pod of such a claim.
+      const claim = exclusiveClaim(server);
+      if (claim && accessModesOf(claim).includes('ReadWriteOncePod')) return null;
+      if (isOnlyReplica(server)) return null;
+      return {
+        origin: { object: workload, path: ['kind'] },
+        message: `after a delete or an eviction, the new server can start before the old one has saved to ${folder}, and then loses every write since the previous snapshot`,
       };
     },
   },

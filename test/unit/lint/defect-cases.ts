@@ -31,8 +31,12 @@ export function claimAt(path: string, ...more: object[]) {
   return { volumeMounts: [mounts[0], { name: 'data', mountPath: path }, ...more] };
 }
 
-export function deployment(spec: object, mode: string | null = 'ReadWriteOnce'): Parts {
-  const container = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+export function deployment(
+  spec: object,
+  mode: string | null = 'ReadWriteOnce',
+  args?: readonly string[],
+): Parts {
+  const container = { ...(args && { args }), volumeMounts: [{ name: 'data', mountPath: '/data' }] };
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'kv' } }];
   const claim = {
     apiVersion: 'v1',
@@ -176,6 +180,19 @@ export const defectCases: Readonly<Record<string, { wrong: Parts[]; right: Parts
       rolling({ maxUnavailable: '100%' }),
       deployment({}, 'ReadWriteMany'),
       deployment({}, null),
+    ],
+  },
+  'replacement-before-save': {
+    wrong: [
+      deployment({}),
+      deployment({ strategy: { type: 'Recreate' } }, null, ['--save', '900 1']),
+    ],
+    right: [
+      {},
+      deployment({}, 'ReadWriteOncePod'),
+      deployment({}, null, ['--appendonly', 'yes']),
+      deployment({}, null, ['--save', '']),
+      deployment({}, null, ['--replicaof', 'main', '6379']),
     ],
   },
   'liveness-needs-master': {

@@ -7,6 +7,7 @@ import {
   restartedFromDisk,
 } from '../../../../../src/checker/causes/data/persistence.ts';
 import { persistenceWithAnyLoss } from '../../../../../src/checker/warnings/detectors.ts';
+import { replacementBeforeSave } from '../../../../../src/checker/warnings/last-save.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { FaultName } from '../../../../../src/model/fault.ts';
 import { victim } from '../../script-plan.ts';
@@ -74,6 +75,8 @@ function replaced({
   save = '900 1',
   dataClaim = 'disk' as string | null,
   goneUs = 4,
+  owner = 'ReplicaSet',
+  appendonly = 'no',
   loss = 'any' as 'any' | 'window',
 }) {
   const profile = {
@@ -81,13 +84,17 @@ function replaced({
     faultId: 'f1',
     shard: victim.shard,
     master: true,
-    settings: { save, appendonly: 'no' },
+    settings: { save, appendonly },
     container: { dataClaim },
   };
   const events = [
     { ...profile, atUs: 0, stage: 'before', pod: victim.pod },
     { kind: 'pod', atUs: 1, pod: { uid: victim.uid, graceSeconds: 30 } },
-    { kind: 'pod', atUs: 3, pod: { name: 'next', uid: 'next', phase: 'Running' } },
+    {
+      kind: 'pod',
+      atUs: 3,
+      pod: { name: 'next', uid: 'next', phase: 'Running', owner: { kind: owner } },
+    },
     { kind: 'pod-gone', atUs: goneUs, uid: victim.uid },
     { ...profile, atUs: 5, stage: 'after', pod: 'next' },
   ] as unknown as RunEvent[];
@@ -114,4 +121,16 @@ test.each([
   [{ loss: 'window' }, false],
 ] as const)('a run with %j warns of persistence under --loss any: %s', (change, expected) => {
   expect(persistenceWithAnyLoss(replaced(change)).length > 0).toBe(expected);
+});
+
+test.each([
+  [{}, true],
+  [{ owner: 'StatefulSet' }, false],
+  [{ appendonly: 'yes' }, false],
+  [{ save: '' }, false],
+  [{ dataClaim: null }, false],
+  [{ loss: 'any' }, false],
+] as const)('a run with %j warns of a replacement before the save: %s', (change, expected) => {
+  const run = replaced({ loss: 'window', ...change });
+  expect(replacementBeforeSave.detect(run, []).length > 0).toBe(expected);
 });

@@ -1,0 +1,36 @@
+import type { Finding } from '../../model/verdict/finding.ts';
+import { allowsAnyLoss } from '../data/allowed-loss.ts';
+import { inWorkload } from '../fixes/advice.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
+import type { Occurrence, WarningEntry } from './warning.ts';
+
+/** The run's small data set is saved before a new pod starts, so a pass says little about more data. */
+function mastersRacingLastSave(run: RunIndex, findings: readonly Finding[]): readonly Occurrence[] {
+  const hasFailedSo = findings.some(({ cause }) => cause?.id === 'replacement-started-early');
+  if (hasFailedSo || allowsAnyLoss(run)) return [];
+  const ofDeployments = new Set(
+    ofKind(run.events, 'pod').flatMap(({ pod }) =>
+      pod.owner?.kind === 'ReplicaSet' ? pod.name : [],
+    ),
+  );
+  return ofKind(run.events, 'server-profile').flatMap(({ pod, master, settings, container }) => {
+    const hasOnlySnapshots = settings.save && settings.appendonly === 'no';
+    if (!master || !hasOnlySnapshots || !container?.dataClaim || !ofDeployments.has(pod)) return [];
+    return {
+      message:
+        "A Deployment's new server can start before the old one has saved, unless their claim is ReadWriteOncePod. With more data it then loses every write since the previous snapshot. Test your size with --data",
+      evidence: [`${pod} writes only snapshots to claim ${container.dataClaim}`],
+    };
+  });
+}
+
+export const replacementBeforeSave = {
+  summary: 'a master in a Deployment keeps its data on a claim by snapshots alone',
+  detect: mastersRacingLastSave,
+  fix: {
+    summary:
+      'Run the server in a StatefulSet with the same claim, which waits for the old pod to end; the strategy Recreate waits only in a rollout',
+    snippet: null,
+    at: inWorkload,
+  },
+} satisfies WarningEntry;
