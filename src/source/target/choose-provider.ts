@@ -30,7 +30,7 @@ export async function chooseProvider(
     say(`using kind, because embedded cannot run this set-up: ${obstacle.split('; ')[0]}`);
     return 'kind';
   }
-  if (name === 'auto' && plan.setup.images.length === 0) return 'kind';
+  if (name === 'auto' && !mapsToProgram(plan)) return 'kind';
   throw new InfrastructureError(
     `the embedded provider cannot run here: ${probe.reason}; ${probe.remedy}; or use --provider kind`,
   );
