@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, open, readFile, rename, rm } from 'node:fs/promises';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import { cacheDir } from '../../platform/state-dir.ts';
 
@@ -36,7 +36,7 @@ export async function pinnedNode(pin: NodePin, signal: AbortSignal): Promise<str
   const cache = [cacheDir(), cacheDir({})].find(isAbsolute);
   if (cache === undefined) throw new Error('there is no cache folder; set XDG_CACHE_HOME');
   const program = join(cache, `${name}-${pin.version}`, 'node');
-  if (existsSync(program)) return program;
+  if (existsSync(program) && (await isIntact(program, signal))) return program;
 
   process.stderr.write(
     `redis-k8s-chaos: this is Node ${process.versions.node}; fetching Node ${pin.version} once with npm into ${dirname(program)}\n`,
@@ -56,6 +56,8 @@ export async function pinnedNode(pin: NodePin, signal: AbortSignal): Promise<str
     await runIn(work, 'tar', ['-xzf', archive, '--no-same-owner', packedProgram], signal);
     // A program that cannot run here, as without glibc, must stay out of the cache.
     await runIn(work, join(work, packedProgram), ['--version'], signal);
+    const file = await open(join(work, packedProgram));
+    await file.sync().finally(() => file.close());
     await rename(join(work, packedProgram), program);
     return program;
   } finally {
@@ -63,16 +65,23 @@ export async function pinnedNode(pin: NodePin, signal: AbortSignal): Promise<str
   }
 }
 
+/** A crash can leave a file short, and an empty one would run as a script that always succeeds. */
+async function isIntact(program: string, signal: AbortSignal): Promise<boolean> {
+  const version = await runIn(dirname(program), program, ['--version'], signal).catch(() => '');
+  signal.throwIfAborted();
+  return /^v\d/.test(version);
+}
+
 function runIn(
   cwd: string,
   command: string,
   args: readonly string[],
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string> {
   const options = { cwd, env: userEnvironment(), signal, timeout: stepTimeoutMs };
   return new Promise((resolve, reject) => {
     const child = execFile(command, args, { ...options, killSignal: 'SIGKILL' }, (error, out) => {
-      if (error === null) return resolve();
+      if (error === null) return resolve(out);
       // An abort sends only SIGTERM, which npm may outlive.
       child.kill('SIGKILL');
       // Only the code is shown, because npm's text can hold the registry's credentials.

@@ -99,6 +99,15 @@ test('two first starts at once each say one line, and a later one fetches nothin
   expect([tool.calls().length, tool.cache()]).toEqual([2, ['node']]);
 });
 
+test.each([
+  ['is empty', ':'],
+  ['crashes', "printf '#!/bin/sh\\nexit 139'"],
+])('a cached Node that %s is fetched again', async (_name, write) => {
+  const tool = await install({});
+  expect(tool.run(`"$@"; ${write} > ~/.cache/${cached}/node; "$@"`).stdout).toBe('ran\nran\n');
+  expect(tool.calls()).toHaveLength(2);
+});
+
 test('arguments, standard input, a named descriptor and the exit code pass through', async () => {
   const tool = await install({
     main: `const read = (file) => require('fs').readFileSync(file, 'utf8');
