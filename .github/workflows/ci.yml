@@ -22,8 +22,6 @@ jobs:
           - npm run test:full -- integration --shard 3/3
           - npm run test:full -- browser --shard 1/1
     runs-on: ${{ matrix.os }}
-    # The embedded provider has not yet run on 26.04's coreutils and AppArmor profiles.
-    continue-on-error: ${{ matrix.os == 'ubuntu-26.04' }}
     timeout-minutes: 60
     permissions:
       contents: read
@@ -92,7 +90,11 @@ jobs:
           git status --porcelain dist
           test -z "$(git status --porcelain dist)"
   action-passes:
-    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, ubuntu-26.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     permissions:
       contents: read
@@ -116,7 +118,7 @@ jobs:
       - if: always()
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
-          name: report-passes
+          name: report-passes-${{ matrix.os }}
           path: ${{ steps.chaos.outputs.report-dir }}
           if-no-files-found: ignore
   action-fails:

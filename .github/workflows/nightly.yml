@@ -27,8 +27,8 @@ jobs:
           sudo apt-get install -y -qq --no-install-recommends redis-tools iproute2 nftables util-linux-extra busybox-static
       - name: Let the pods read the checkout
         run: chmod o+x "$HOME"
-      - name: Pull the two versions for the upgrade test
-        run: docker pull redis:7.0 && docker pull redis:8.0
+      - name: Pull the two versions for the upgrade test, and Valkey
+        run: docker pull redis:7.0 && docker pull redis:8.0 && docker pull valkey/valkey:8.1
       - name: The tests, as root for the namespaces of the embedded provider
         run: sudo env "PATH=$PATH" npm run test:nightly -- nightly-runs --no-skip
   test-kind:

@@ -104,7 +104,12 @@ jobs:
           TAG: ${{ github.ref_name }}
           COMMIT: ${{ github.sha }}
         run: |
-          gh release create "$TAG" redis-k8s-chaos-*.tgz --verify-tag --generate-notes
+          gh release view "$TAG" >/dev/null 2>&1 ||
+            gh release create "$TAG" redis-k8s-chaos-*.tgz --verify-tag --generate-notes
           major="${TAG%%.*}"
+          [ "$(gh api "repos/$GH_REPO/git/ref/tags/$major" --jq .object.sha)" != "$COMMIT" ] || exit 0
           gh api --method PATCH "repos/$GH_REPO/git/refs/tags/$major" -f sha="$COMMIT" -F force=true ||
-            gh api --method POST "repos/$GH_REPO/git/refs" -f ref="refs/tags/$major" -f sha="$COMMIT"
+            gh api --method POST "repos/$GH_REPO/git/refs" -f ref="refs/tags/$major" -f sha="$COMMIT" || {
+            echo "::error::$TAG is released, but $major was not moved. A job's token may not tag a commit whose workflows differ from main's. Run 'git push origin +$COMMIT:refs/tags/$major', and then this job again."
+            exit 1
+          }

@@ -68,7 +68,7 @@ const reads: Readonly<Record<string, readonly string[]>> = { 'workflows/nightly.
 
 /** Scopes and runner labels that GitHub has and this actionlint does not know yet. */
 const isTooNew = (message: string) =>
-  /^unknown permission scope "(attestations|artifact-metadata)"|^label "ubuntu-2[46]\.04" is unknown/.test(
+  /^unknown permission scope "(attestations|artifact-metadata)"|^label "ubuntu-2[46]\.04(-arm)?" is unknown/.test(
     message,
   );
 
@@ -189,6 +189,20 @@ test('a release is refused in a repository that package.json does not name', () 
     status: 1,
     stdout: expect.stringContaining('npm run rename -- some/fork'),
   });
+});
+
+test.each([
+  ['a first run', '"release view"*', 'old', 0, /^release create .*\napi --method PATCH .*\n$/],
+  ['a rerun', 'none', 'old', 0, /^api --method PATCH .*\n$/],
+  ['a refused tag', '*--method*', 'old', 1, /git push origin \+new:refs\/tags\/v1'/],
+  ['a rerun after the tag was pushed', '*--method*', 'new', 0, /^$/],
+])('publishing a release: %s', (_name, failing, majorAt, status, output) => {
+  const { jobs } = parse(read('.github/workflows/release.yml')) as Workflow;
+  const gh = `gh() { case "$*" in ${failing}) return 1;; *--jq*) echo ${majorAt};; *) echo "$*";; esac; }`;
+  const script = `${gh}\n${jobs.publish?.steps.at(-1)?.run}`;
+  const env = { PATH: process.env.PATH, TAG: 'v1.2.3', COMMIT: 'new' };
+  const ran = spawnSync('bash', ['-e', '-c', script], { env, stdio, encoding: 'utf8' });
+  expect(ran).toMatchObject({ status, stdout: expect.stringMatching(output) });
 });
 
 const hasJq = spawnSync('jq', ['--version'], { stdio: 'ignore' }).status === 0;
