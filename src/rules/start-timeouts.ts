@@ -16,6 +16,11 @@ const noSuchImage = /code = NotFound|: not found|(manifest|name) unknown|no matc
 /** It refused access, which a pull secret that was created along with the pod may still grant. */
 const accessDenied = /access denied|denied:|unauthorized|403 Forbidden/i;
 
+/** Whether a failed pull's message is a registry's HTTP 429. */
+export function isRateLimited(message: string | null): boolean {
+  return /too ?many ?requests/i.test(message ?? '');
+}
+
 /** A failed image pull. */
 export interface PullFailure {
   /** Whether the kubelet's next attempt may succeed: a reset, a timeout, HTTP 429 or 5xx. */

@@ -148,3 +148,6 @@ export async function nodeContainers(
     return { id, name, running: /^(running|Up)$/.test(state) }; // older Podman says `Up`
   });
 }
+
+/** kind's node image contains kubectl, and the control plane has the credentials. */
+export const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';

@@ -1,5 +1,6 @@
 import { InfrastructureError } from '../../model/errors.ts';
 import { diskScript, ext4MountOptions, mkfsOptions } from '../disk.ts';
+import { kubectl } from './container-runtime.ts';
 
 /** Where kind's storage provisioner creates a folder for each claim. */
 const claimsFolder = '/var/local-path-provisioner';
@@ -8,6 +9,8 @@ const claimsFolder = '/var/local-path-provisioner';
  * sees only `root/data`, so that our own files are hidden from it.
  */
 const disksFolder = '/var/lib/rkc-disks';
+/** While this folder exists, a new claim is not bound before it has a file of its name here. */
+const gateFolder = `${claimsFolder}/.rkc-gate`;
 const actionsFile = `${disksFolder}/disk.pl`;
 const unit = 'rkc-disks.service';
 /** The node lacks something that disks need. */
@@ -59,8 +62,31 @@ detach() {
 `;
 
 /**
- * Tries one disk, and starts the service that gives each new claim its own. The service has the
- * seconds in which Kubernetes binds the claim. After a node's restart, it mounts the disks again
+ * The script of the provisioner's helper pod: it makes the claim's folder, and waits up to a minute at
+ * the gate. Without the gate it does what kind's own does, so it needs no undo. kind's helper image
+ * has Bash and no `sleep`, so there a read from a silent pipe passes the time.
+ */
+const claimSetup = `#!/bin/sh
+mkdir -p -m 0777 "$VOL_DIR" || exit
+polls=0
+while [ -d ${gateFolder} ] && [ ! -e "${gateFolder}/\${VOL_DIR##*/}" ] && [ $polls -lt 600 ]; do
+  sleep 0.1 2>/dev/null || read -r -t 0.1 line <> ${gateFolder}/silent
+  polls=$((polls + 1))
+done
+`;
+
+/** Only the control plane has credentials. A provisioner without VOL_DIR keeps its script. */
+const installGate = `mkdir -p ${gateFolder}
+[ -p ${gateFolder}/silent ] || mkfifo ${gateFolder}/silent
+config() { ${kubectl} --namespace local-path-storage "$@" configmap/local-path-config; }
+if [ -e /etc/kubernetes/admin.conf ]; then
+  setup=$(config get --ignore-not-found -o 'jsonpath={.data.setup}')
+  [[ $setup != *VOL_DIR* ]] || config patch --patch '${JSON.stringify({ data: { setup: claimSetup } })}'
+fi`;
+
+/**
+ * Tries one disk, and starts the service that gives each new claim its own before Kubernetes binds
+ * it. After a node's restart, it mounts the disks again
  * before the kubelet may start, because a server on an empty folder would seem to have lost its data.
  */
 export function provideScript(sizeBytes: number): string {
@@ -94,6 +120,7 @@ while sleep 0.1; do
     # A mount would hide the files of a pod that was faster.
     format "$disk" ${sizeBytes} && ! grep -qsF "\${claim##*/} " /proc/[0-9]*/mountinfo &&
       [ -z "$(ls -A "$claim")" ] && publish "$disk" || echo "$claim got no disk"
+    : > "${gateFolder}/\${claim##*/}"
   done
 done
 SERVICE
@@ -107,6 +134,7 @@ ExecStart=/bin/bash ${disksFolder}/service.sh watch
 RequiredBy=kubelet.service
 UNIT
 systemctl enable --quiet --now ${unit}
+${installGate}
 `;
 }
 
@@ -118,6 +146,7 @@ export const removeScript = `${functions}if [ -e /etc/systemd/system/${unit} ]; 
   systemctl stop ${unit}
   rm /etc/systemd/system/${unit}
 fi
+rm -rf ${gateFolder}
 for disk in ${disksFolder}/*/; do detach "$disk"; done
 rm -rf --one-file-system ${disksFolder}
 `;

@@ -27,8 +27,10 @@ import {
 } from './container-runtime.ts';
 import { emptyCluster, type Inventory, takeInventory } from './empty-cluster.ts';
 import { reachCluster } from './host-access.ts';
+import { startHostPulls } from './host-pulls.ts';
 import { type InnerUndos, innerUndos } from './inner-undos.ts';
 import { findKind, type KindProgram } from './kind-program.ts';
+import { removeKindnetLimits } from './kindnet.ts';
 import { createLoadBalancing, mappedNodePorts } from './load-balancer.ts';
 import { loadImages, refuseMissingImages } from './load-images.ts';
 import { releaseLock, takeLock } from './name-lock.ts';
@@ -229,6 +231,10 @@ export async function attach(
     await attachment.prepare?.(connection);
     await ensureNamespace(connection, namespace, options.runId, signal);
     if (nodes > 1) await nodesReady(connection, nodes, signal);
+    const { applied = [], released = [] } = options;
+    const hasPolicy = [...applied, ...released].some(({ kind }) => kind === 'NetworkPolicy');
+    if (hasPolicy && (await removeKindnetLimits(runtime.program, clusterName, signal)))
+      log('removed the resource limits of kindnet, which enforces the NetworkPolicies');
     const inner = innerUndos(undo);
     const providerOn = (
       api: KubeConnection,
@@ -276,7 +282,9 @@ export async function attach(
         },
       });
     };
+    const pulls = startHostPulls({ ...host, connection, clusterName, log });
     const owner = providerOn(connection, async (kept, during) => {
+      await pulls[Symbol.asyncDispose]();
       await attachment.end({ connection, kept, inner }, during).finally(() => access.end(during));
     });
     let inventory: Inventory | null = null;

@@ -9,6 +9,15 @@ import type { KindProgram } from './kind-program.ts';
 const inspectTimeoutMs = 20_000;
 const copyTimeoutMs = 300_000;
 
+export async function hasImage(
+  { program }: ContainerRuntime,
+  image: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const options = { timeoutMs: inspectTimeoutMs, signal };
+  return (await runProcess(program, ['image', 'inspect', image], options)).exitCode === 0;
+}
+
 /** @throws UsageError for a local image that does not exist */
 export async function refuseMissingImages(
   runtime: ContainerRuntime,
@@ -16,9 +25,7 @@ export async function refuseMissingImages(
   signal: AbortSignal,
 ): Promise<void> {
   for (const image of images) {
-    const options = { timeoutMs: inspectTimeoutMs, signal };
-    const { exitCode } = await runProcess(runtime.program, ['image', 'inspect', image], options);
-    if (exitCode === 0) continue;
+    if (await hasImage(runtime, image, signal)) continue;
     throw new UsageError(
       `image ${image} should be loaded into the cluster, but ${runtime.program} does not have it: build or pull it first`,
     );

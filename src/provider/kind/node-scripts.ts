@@ -1,9 +1,7 @@
 import { type Cut, cutTable, type Disturbance, tableOf, witnessTimeoutMs } from '../disturbance.ts';
+import { kubectl } from './container-runtime.ts';
 import { fillParts } from './disk-scripts.ts';
 import type { PodOnNode } from './pod-on-node.ts';
-
-/** kind's node image contains kubectl, and the control plane has the credentials. */
-const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 
 /** The processes of an id, found by their cgroups (v1 and v2), the oldest first. */
 const processesOf = 'pids_of() { grep -lsE "$1" /proc/[0-9]*/cgroup | cut -d/ -f3 | sort -n; }\n';

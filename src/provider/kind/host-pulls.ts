@@ -1,0 +1,96 @@
+import type { KubeConnection } from '../../kube/client/connection.ts';
+import { describeError } from '../../model/errors.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { systemClock } from '../../platform/clock.ts';
+import { runOrThrow } from '../../platform/process.ts';
+import { isRateLimited } from '../../rules/start-timeouts.ts';
+import type { ContainerRuntime } from './container-runtime.ts';
+import type { KindProgram } from './kind-program.ts';
+import { hasImage, loadImages } from './load-images.ts';
+
+interface HostPulls {
+  readonly connection: Pick<KubeConnection, 'sendPersistently'>;
+  readonly runtime: ContainerRuntime;
+  readonly kind: KindProgram;
+  readonly clusterName: string;
+  readonly log: (line: string) => void;
+}
+
+/** An older kubelet shows the registry's answer only for the 10 s until its back-off. */
+const pollMs = 3000;
+const pullTimeoutMs = 300_000;
+
+/**
+ * Until it is disposed of, loads from the host each image that a registry refuses to a node with
+ * HTTP 429. The nodes pull anonymously, while the host may have a login, a mirror or the image.
+ * If that fails too, the kubelet keeps trying, and the run reports the kubelet's error.
+ */
+export function startHostPulls(options: HostPulls): AsyncDisposable {
+  const stop = new AbortController();
+  const { signal } = stop;
+  const tried = new Set<string>();
+  const watch = async () => {
+    while (!signal.aborted) {
+      // The run itself reports an API server that is down.
+      const pods = await pendingPods(options, signal).catch(() => []);
+      for (const image of pods.flatMap(rateLimitedImages)) {
+        if (tried.has(image)) continue;
+        tried.add(image);
+        await loadFromHost(options, image, signal).catch((error: unknown) => {
+          if (!signal.aborted)
+            options.log(`warning: ${image} was not loaded: ${describeError(error)}`);
+        });
+      }
+      await systemClock.sleep(pollMs, signal).catch(() => {});
+    }
+  };
+  const watching = watch();
+  return {
+    [Symbol.asyncDispose]() {
+      stop.abort();
+      return watching;
+    },
+  };
+}
+
+async function pendingPods(
+  { connection }: HostPulls,
+  signal: AbortSignal,
+): Promise<readonly unknown[]> {
+  const query = { fieldSelector: 'status.phase=Pending' };
+  const request = {
+    method: 'GET',
+    path: '/api/v1/pods',
+    query,
+    what: 'list pending pods',
+  } as const;
+  return asList(asMap(JSON.parse(await connection.sendPersistently(request, signal))).items);
+}
+
+/** The kubelet uses no loaded image under the policy Always, and an archive keeps no digest. */
+function rateLimitedImages(pod: unknown): readonly string[] {
+  const listed = (part: string, ...fields: readonly string[]) =>
+    fields.flatMap((field) => asList(valueAt(pod, [part, field]))).map(asMap);
+  const refused = listed('status', 'initContainerStatuses', 'containerStatuses')
+    .filter((status) => isRateLimited(String(valueAt(status, ['state', 'waiting', 'message']))))
+    .map(({ name }) => name);
+  return listed('spec', 'initContainers', 'containers')
+    .filter(({ name, imagePullPolicy }) => refused.includes(name) && imagePullPolicy !== 'Always')
+    .map(({ image }) => String(image))
+    .filter((image) => /^\w[\w.:/-]*$/.test(image));
+}
+
+async function loadFromHost(
+  { runtime, kind, clusterName, log }: HostPulls,
+  image: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { program } = runtime;
+  // A pull would move a tag of the user's.
+  const isThere = await hasImage(runtime, image, signal);
+  log(
+    `warning: a node's pull of ${image} was rate-limited; ${isThere ? `loading the copy that ${program} has` : `pulling it with ${program}`}`,
+  );
+  if (!isThere) await runOrThrow(program, ['pull', image], { timeoutMs: pullTimeoutMs, signal });
+  await loadImages(kind, runtime, clusterName, [image], () => {}, signal);
+}
