@@ -23,10 +23,11 @@ export function losesDataOnRestart(
 /**
  * The number of the fault that runs without a hold in a default plan; null when there is none. A
  * master that restarts empty loses nothing while it is held down. Without a hold it may return
- * before the failover, and its replicas then copy its empty data set. With Sentinels this is the
- * first fault, because often only the initial master restarts as a master; elsewhere it is an extra
- * fault. Plans that choose their own faults are left as they are, and so is an existing set-up,
- * whose data is real.
+ * before the failover, and its replicas then copy its empty data set. With Sentinels, one that keeps
+ * its data is at risk too: it may take writes while a replica is being promoted. There the plain
+ * delete is always the first fault, because often only the initial master restarts as a master;
+ * elsewhere it is an extra fault. Plans that choose their own faults are left as they are, and so is
+ * an existing set-up, whose data is real.
  */
 export function plainDelete(
   { faults, setup }: Pick<Plan, 'faults'> & { readonly setup: Pick<Plan['setup'], 'existing'> },
@@ -39,10 +40,10 @@ export function plainDelete(
     name === defaultFault && hold === 'auto' && failovers === null && minutes === null;
   if (!isDefaultPlan || steps.length > 0) return null;
   if (topology.timing(topology.defaults).promotion === null) return null;
+  if (topology.failovers > 1) return 1;
   // Versions that did not record it held every victim.
   const isRecorded = events.some((event) => event.kind === 'snapshot' && event.mayForget === true);
-  if (!isRecorded || !losesDataOnRestart(events, faultId(1))) return null;
-  return topology.failovers > 1 ? 1 : 2;
+  return isRecorded && losesDataOnRestart(events, faultId(1)) ? 2 : null;
 }
 
 /** The least number of faults of a run, with the plain delete that may be one more. */

@@ -19,9 +19,14 @@ test('is the first fault with Sentinels and an extra one in a cluster', () => {
   expect(plainDelete(usual, clusterTopology, events)).toBe(2);
 });
 
-test('is skipped with persistence, unknown settings or no failover', () => {
-  expect(plainDelete(usual, sentinelTopology, [snapshot(false)])).toBeNull();
-  expect(plainDelete(usual, sentinelTopology, [snapshot(null)])).toBeNull();
+test.each([false, null])('is one of the three with Sentinels when mayForget is %s', (mayForget) => {
+  expect(plainDelete(usual, sentinelTopology, [snapshot(mayForget)])).toBe(1);
+  expect(wantedFaults(usual, sentinelTopology, [snapshot(mayForget)])).toBe(3);
+});
+
+test('is skipped in a cluster with persistence or unknown settings, and without failover', () => {
+  expect(plainDelete(usual, clusterTopology, [snapshot(false)])).toBeNull();
+  expect(plainDelete(usual, clusterTopology, [snapshot(null)])).toBeNull();
   expect(plainDelete(usual, standaloneTopology, [snapshot(true)])).toBeNull();
 });
 

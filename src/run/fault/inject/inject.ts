@@ -44,7 +44,7 @@ export async function injectFault(
   const isPlain = number === plainDelete(plan, context.topology, recorder.events);
   const step = isPlain ? { ...planned, hold: 'none' as const } : planned;
   if (isPlain) {
-    progress.say('plain delete (like `kubectl delete pod`): the pod may lose its data');
+    progress.say('plain delete (like `kubectl delete pod`): the pod may return before a failover');
   }
   const timing = faultTiming(context, fault.name, targets);
   const predicted = promotionAfter(fault.name, targets, timing);
