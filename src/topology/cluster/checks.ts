@@ -31,7 +31,7 @@ const evidenceOf: Readonly<Record<keyof typeof expected, EvidenceOf>> = {
   'identity-kept': (snapshot, { expectation }) =>
     snapshot.seen.map(({ pod, id, server }) => {
       const before = expectation.ids.get(snapshot.replaces.get(pod.name) ?? pod.name);
-      const kept = before === id ? 'as before' : `${before ?? 'unknown'} before`;
+      const kept = before === id ? 'as before' : `${before || 'unknown'} before`;
       return `${pod.name} is node ${id ?? '(none)'}, ${kept}, and knows ${quantity(server.nodes.length, 'node')}`;
     }),
   'topology-converged': (snapshot) =>
@@ -80,7 +80,8 @@ function replacedNodesNote({ after, expectation }: Observation): string | null {
   const [first, ...others] = snapshot.seen.flatMap(({ pod, id }) => {
     const before = snapshot.replaces.get(pod.name);
     const previousId = before === undefined ? undefined : expectation.ids.get(before);
-    return previousId === undefined || id === previousId || !wasReplaced(snapshot, pod, previousId)
+    // A pod that an upgrade adds has an empty id in the expectation.
+    return !previousId || id === previousId || !wasReplaced(snapshot, pod, previousId)
       ? []
       : [{ pod, before }];
   });

@@ -84,6 +84,10 @@ describe('a node that replaces a lost one', () => {
     expect(note(replaced(4, 5))).toContain('created to replace redis-4 (and 1 more); ');
     expect(check('slots-covered')?.note).toBeUndefined();
   });
+  test('gets no note when an upgrade added the pod', () => {
+    const expectation = { ...expected, ids: new Map([...expected.ids, ['redis-5', '']]) };
+    expect(check('identity-kept')?.note?.({ after: replaced(5), expectation })).toBeNull();
+  });
   test('gets no note when the pod is new or a node still lists the old id', () => {
     const ids = new Map([...expected.ids].filter(([name]) => name !== 'redis-5'));
     const before = { ...expected, ids, owners: new Map() };
