@@ -53,8 +53,22 @@ export interface RunContext {
   readonly state: RunState;
 }
 
-/** Key names by database number. */
-export type KeySample = ReadonlyMap<string, readonly string[]>;
+/** Some key names of each database. `weight` is how many keys each of them stands for. */
+export type KeySample = readonly {
+  readonly database: string;
+  readonly keys: readonly string[];
+  readonly weight: number;
+}[];
+
+/** The sample of a shard's master. */
+interface ShardSample {
+  /** Null for a control sample, which is read again before any fault. */
+  readonly faultId: string | null;
+  readonly shard: string;
+  readonly members: readonly string[];
+  readonly runId: string;
+  readonly sample: KeySample;
+}
 
 /** What one step leaves for a later one, apart from evidence. Copies of a context share it. */
 interface RunState {
@@ -64,7 +78,9 @@ interface RunState {
    */
   extensionLeftMs: number;
   /** The sampled keys by fault and shard. Key names are sensitive, so they stay in memory. */
-  readonly keySamples: Map<string, KeySample>;
+  readonly keySamples: Map<string, ShardSample>;
+  /** The patterns of sampled keys that went without a fault. */
+  transientKeys?: ReadonlySet<string>;
   /** What the servers ran with between the steps of an upgrade. It may be secret too. */
   valuesBeforeRestart?: readonly ServerValues[];
 }

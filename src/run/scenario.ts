@@ -17,7 +17,7 @@ import { verifyDataSet } from './data/verify.ts';
 import { recordServers } from './evidence/around-fault.ts';
 import { audit } from './evidence/audit.ts';
 import { keepLogsBeforeFault } from './evidence/collect-logs.ts';
-import { recordKeyspaces } from './evidence/keyspace.ts';
+import { recordKeyspaces, takeControlSamples } from './evidence/keyspace.ts';
 import { campaign } from './fault/campaign.ts';
 import { followFault } from './fault/follow-fault.ts';
 import { aimFault } from './fault/inject/inject.ts';
@@ -108,6 +108,7 @@ async function runPhases(context: RunContext): Promise<void> {
       ),
     );
     await using applications = watchApplications(observed);
+    await takeControlSamples(observed);
     // After the search for the app's counter, which scans every key, and before the canaries: a
     // server that still has its canary must then have the data set too.
     await phase(context, 'fill', () => fillDataSet(observed, data, keys));
@@ -117,6 +118,7 @@ async function runPhases(context: RunContext): Promise<void> {
       await clients.startLoad();
       return { ...(await steadyLoad(observed, keys, session)), ofClients: clients.acknowledged };
     });
+    await takeControlSamples(observed);
     await using churn = startChurn(observed, data);
     const verify: VerifyData = async (faultId, recovered) => {
       if (data.every(({ blocks }) => blocks.length === 0)) return;

@@ -1,5 +1,6 @@
 import { allOf, isOrAre, quantity, wasOrWere } from '../../model/text/quantity.ts';
 import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
+import { allowedLoss } from '../data/allowed-loss.ts';
 import { acknowledgedBy } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { spansWithin } from '../guards/coverage.ts';
@@ -83,7 +84,12 @@ export function continuityResult(
   const observed = `${losses.allowed.size} of ${total} were lost${whyAllowed(losses)}`;
   if (losses.allowsAny) {
     const note = `${losses.allowed.size} of ${quantity(total, 'acknowledged increment')} ${wasOrWere(losses.allowed.size)} lost${whyAllowed(losses)}`;
-    return { ...result.pass(observed, lines), note, dataLoss: 'allowed' };
+    return {
+      ...result.pass(observed, lines),
+      note,
+      dataLoss: 'allowed',
+      exemptions: [allowedLoss],
+    };
   }
   const allowed = losses.windows.map(({ faultId, text }) => `${faultId}: allowed ${text}`);
   return result.pass(observed, [...lines, ...allowed]);

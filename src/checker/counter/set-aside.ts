@@ -1,6 +1,6 @@
 import { quantity, wasOrWere } from '../../model/text/quantity.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { allowedByPlan, allowsAnyLoss, howToAllow } from '../data/allowed-loss.ts';
+import { allowedByPlan, allowedLoss, allowsAnyLoss, howToAllow } from '../data/allowed-loss.ts';
 import { cacheOf } from '../data/evictions.ts';
 import { shortened } from '../evidence.ts';
 import { isAcknowledged } from '../history.ts';
@@ -49,7 +49,14 @@ export function withoutLostCounters(
           ? `${quantity(count, 'acknowledged increment')} ${wasOrWere(count)} lost: ${text}`
           : text;
       const note = `${observed}; ${allowedByPlan}`;
-      return { ...finding, observed, evidence, note, dataLoss: 'allowed' };
+      return {
+        ...finding,
+        observed,
+        evidence,
+        note,
+        dataLoss: 'allowed',
+        exemptions: [allowedLoss],
+      };
     }
     const skipped = `the order of ${lines.length} of ${quantity(accounts.length, 'key')} was not judged, because they lost their values`;
     const observed = rest.length > 0 ? `${finding.observed}; ${skipped}` : skipped;

@@ -1,8 +1,11 @@
 import type { Finding } from '../../model/verdict/finding.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
+import { dataExemption } from './exemptions.ts';
 
 /** What a finding says when `--loss any` is why it passes. */
 export const allowedByPlan = '--loss any allows that';
+
+export const allowedLoss = dataExemption('loss-allowed', 'lost data', allowedByPlan);
 
 /** What a finding says when missing data may be no fault of the set-up. */
 export const howToAllow = 'if this data may be lost, as in a cache, add --loss any';
@@ -15,7 +18,16 @@ export function allowsAnyLoss({ plan }: Pick<RunIndex, 'plan'>): boolean {
 /** A finding that saw nothing but a loss, as a pass that says what was lost. */
 export function asAllowedLoss({ id, observed, evidence }: Finding, expected: string): Finding {
   const note = `${observed}; ${allowedByPlan}`;
-  return { id, verdict: 'pass', expected, observed, evidence, note, dataLoss: 'allowed' };
+  return {
+    id,
+    verdict: 'pass',
+    expected,
+    observed,
+    evidence,
+    note,
+    dataLoss: 'allowed',
+    exemptions: [allowedLoss],
+  };
 }
 
 /**

@@ -6,6 +6,7 @@ import { ofKind, type RunIndex } from '../run-index.ts';
 import { mostSevere, storageOf } from '../structure/storage.ts';
 import { agreedText, nodeOf, readText } from './canary-reads.ts';
 import { cacheOf } from './evictions.ts';
+import { evictedKeys } from './exemptions.ts';
 
 /** `data-kept`: the canaries, which are never written again, are still there and unchanged. */
 export function dataKeptFinding(run: RunIndex): Finding {
@@ -76,7 +77,7 @@ export function dataKeptFinding(run: RunIndex): Finding {
       : caches.some(({ hasEvicted }) => !hasEvicted) && 'but no eviction was counted';
     if (doubt === false) {
       const explained = result('pass', 'no key is missing that eviction does not explain', lines);
-      return { ...explained, note: text };
+      return { ...explained, note: text, exemptions: [evictedKeys] };
     }
     const undecided = result('inconclusive', `${text}, ${doubt}`, lines);
     return { ...undecided, dataLoss: 'unexplained' };

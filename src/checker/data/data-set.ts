@@ -8,6 +8,7 @@ import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { mostSevere, storageOf } from '../structure/storage.ts';
 import { evictedByMasters, evictedUnseen } from './evictions.ts';
+import { dataExemption, evictedKeys, withExemptions } from './exemptions.ts';
 import { isFull, keyspaceChanges } from './keyspace-changes.ts';
 import { clockErrorUs, type LossWindow } from './loss-window.ts';
 
@@ -68,7 +69,10 @@ export function withDataSet(finding: Finding, run: RunIndex, windows: Windows): 
     const why = damages[0] ? `${damageText(damages[0])}, before any recovery` : unread.at(-1);
     const text = `the data set was not verified${why === undefined ? '' : `: ${why}`}`;
     // Nobody asked for the default set, so it does not take a verdict away.
-    if (!filled.requested) return withNotes(finding, [text]);
+    if (!filled.requested) {
+      const exemption = dataExemption('unread-data', 'the data set', why ?? 'it was not read');
+      return withExemptions(withNotes(finding, [text]), [exemption]);
+    }
     const { note: _, ...rest } = base;
     return { ...rest, verdict: 'inconclusive', observed: text, evidence: shortened(unread) };
   }
@@ -78,9 +82,16 @@ export function withDataSet(finding: Finding, run: RunIndex, windows: Windows): 
   const summary = `of ${set}, ${count(evicted)} are missing and 0 changed`;
   const copies = answered.filter(({ master }) => !master).length;
   const where = `the data set was read ${quantity(answered.length - copies, 'time')} from a master and ${quantity(copies, 'time')} from a replica`;
+  const exemptions = [
+    ...(evicted > 0 ? [evictedKeys] : []),
+    // A master that was read after the last fault has shown what the earlier ones left.
+    ...reads.flatMap(({ master, pod, error }) =>
+      master || error === null ? [] : dataExemption('unread-data', `the data set on ${pod}`, error),
+    ),
+  ];
   return withNotes(
     {
-      ...base,
+      ...withExemptions(base, exemptions),
       observed: `${finding.observed}; ${summary}`,
       evidence: shortened([where, ...unread, ...finding.evidence]),
     },
@@ -131,7 +142,8 @@ function damageOf(run: RunIndex, read: DataVerifiedEvent & { atUs: number }, win
 function evictableKeys(run: RunIndex, read: DataVerifiedEvent & { atUs: number }): number {
   const servers = ofKind(run.events, 'keyspace').filter(
     ({ shard, atUs, stage, faultId }) =>
-      shard === read.shard &&
+      // Keys whose slots moved may have been evicted by any master on their way.
+      (shard === read.shard || read.movedTo !== undefined) &&
       (atUs <= read.atUs || (stage === 'verified' && faultId === read.faultId)),
   );
   const evicting = servers.filter(({ maxmemoryPolicy }) => maxmemoryPolicy !== 'noeviction');
@@ -167,7 +179,11 @@ function evictableKeys(run: RunIndex, read: DataVerifiedEvent & { atUs: number }
 function isOwnDamage({ read }: Damage, reads: readonly DataVerifiedEvent[]): boolean {
   const wrong = (one: DataVerifiedEvent) => one.missing + one.changed + staleKeys(one);
   const master = reads.find(
-    (one) => one.master && one.shard === read.shard && one.faultId === read.faultId,
+    (one) =>
+      one.master &&
+      one.shard === read.shard &&
+      one.movedTo === read.movedTo &&
+      one.faultId === read.faultId,
   );
   return read.master || (master !== undefined && wrong(read) > wrong(master));
 }
@@ -188,13 +204,15 @@ function countsText(first: Damage, damages: readonly Damage[]): string {
   const of = (name: 'missing' | 'changed' | 'stale') => sum(all.map((one) => one[name]));
   const counts = { missing: of('missing'), changed: of('changed'), stale: of('stale') };
   const keys = sum(all.map(({ read }) => read.keys));
-  return `after fault ${faultId}, ${wrongText(counts, keys)} on ${all.length} masters`;
+  return `after fault ${faultId}, ${wrongText(counts, keys)} on ${quantity(new Set(all.map(({ read }) => read.pod)).size, 'master')}`;
 }
 
 function damageText(damage: Damage): string {
-  const { faultId, keys, pod, master, shard } = damage.read;
+  const { faultId, keys, pod, master, shard, movedTo } = damage.read;
+  const slots =
+    movedTo === undefined ? shard : `${movedTo} (written to ${shard} before slots moved)`;
   const role = master ? 'the master' : 'a caught-up replica';
-  return `after fault ${faultId}, ${wrongText(damage, keys)} on ${pod}, ${role} of ${shard}`;
+  return `after fault ${faultId}, ${wrongText(damage, keys)} on ${pod}, ${role} of ${slots}`;
 }
 
 function wrongText({ missing, changed, stale }: Omit<Damage, 'read'>, keys: number): string {

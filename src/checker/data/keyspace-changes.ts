@@ -22,7 +22,10 @@ const fullShare = 0.9;
 
 /** Empty for evidence that has no keyspace events. */
 export function keyspaceChanges({ events }: Pick<RunIndex, 'events'>): readonly KeyspaceChange[] {
-  const groups = Map.groupBy(ofKind(events, 'keyspace'), (one) => `${one.faultId} ${one.shard}`);
+  const groups = Map.groupBy(
+    ofKind(events, 'keyspace'),
+    (one) => `${one.faultId} ${one.formerly ?? one.shard}`,
+  );
   return [...groups.values()].flatMap((group) => {
     const earlier = group.filter(({ stage }) => stage === 'before');
     const later = group.filter(({ stage }) => stage === 'after');

@@ -1,11 +1,13 @@
-import type { KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
+import type { DatabaseSample, KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
 import { quantity, wasOrWere } from '../../model/text/quantity.ts';
+import type { Exemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import { shortened } from '../evidence.ts';
 import { isClaimed } from '../expectations.ts';
 import type { RunIndex } from '../run-index.ts';
 import { evictedUnseen, evictsAnyKey } from './evictions.ts';
+import { dataExemption, evictedKeys, withExemptions } from './exemptions.ts';
 import { isEvicting, type KeyspaceChange, keyspaceChanges } from './keyspace-changes.ts';
 
 /** A handful of keys, such as locks and the lists of a queue, all come and go in a healthy app. */
@@ -15,7 +17,7 @@ const minSampleKeys = 20;
  * Extends `data-kept` from our canaries to the user's keys. It fails when a master evicted keys
  * that the one before had room for, or when sampled keys without a TTL vanished while no other
  * client wrote. If others did, a sample that has mostly vanished is inconclusive. Any other drop in
- * a shard's key count is a note.
+ * a shard's key count is a note. Keys that came and went before the fault count only by their number.
  */
 export function withUserKeys(canaries: Finding, run: RunIndex): Finding {
   const changes = keyspaceChanges(run);
@@ -80,13 +82,68 @@ export function withUserKeys(canaries: Finding, run: RunIndex): Finding {
   const read = changes.reduce((sum, { after }) => sum + (after?.sample?.read ?? 0), 0);
   const missing = changes.reduce((sum, { after }) => sum + (after?.sample?.missing ?? 0), 0);
   const sampled = `${read - missing} of ${quantity(read, 'sampled key')} without a TTL ${wasOrWere(read - missing)} kept`;
-  return {
+  const finding: Finding = {
     ...canaries,
     expected,
     evidence: shortened([...notes, ...(read > 0 ? [sampled] : []), ...canaries.evidence]),
     ...(emptied.length > 0 && canaries.verdict === 'pass' && { dataLoss: 'allowed' }),
     ...(notes.length > 0 && canaries.verdict === 'pass' ? { note: `${notes[0]}${more}` } : {}),
   };
+  return withExemptions(finding, changes.flatMap(exemptionsOf));
+}
+
+/** The keys that are missing or unread in a change that decided nothing. */
+function exemptionsOf(change: KeyspaceChange): readonly Exemption[] {
+  const { shard, after } = change;
+  if (after === null)
+    return [
+      dataExemption(
+        'unread-data',
+        `the app's keys in ${shard}`,
+        'no master of that shard was read after the fault',
+      ),
+    ];
+  if (!after.sample?.missing) return [];
+  const name = "some of the app's keys";
+  if (mostlyVanished(change) !== null)
+    return [dataExemption('unclaimed-loss', name, 'the plan does not claim to survive the fault')];
+  if (after.sample.missing <= evictedWithoutTtl(change)) return [evictedKeys];
+  const { missing } = lastingKeys(after.sample);
+  return [
+    ...(missing < after.sample.missing
+      ? [
+          dataExemption(
+            'transient-keys',
+            "the app's short-lived keys",
+            'they came and went before the fault',
+          ),
+        ]
+      : []),
+    ...(missing > 0
+      ? [dataExemption('keys-in-use', name, 'they are gone, and a client may have removed them')]
+      : []),
+  ];
+}
+
+type Sample = NonNullable<KeyspaceEvent['sample']>;
+
+/** A sample without the keys that come and go, unless their number fell by more than half. */
+function lastingKeys(sample: Sample): Sample {
+  if (!sample.databases) return sample;
+  const lasting = ({ read, missing, transient }: DatabaseSample): SampleCounts =>
+    transient && !hasCollapsed(transient)
+      ? { read: read - transient.read, missing: missing - transient.missing }
+      : { read, missing };
+  const all = Object.entries(sample.databases).map(([name, one]) => [name, lasting(one)] as const);
+  const total = (name: keyof SampleCounts) => all.reduce((sum, [, one]) => sum + one[name], 0);
+  return { read: total('read'), missing: total('missing'), databases: Object.fromEntries(all) };
+}
+
+function hasCollapsed({
+  keysBefore,
+  keysAfter,
+}: NonNullable<DatabaseSample['transient']>): boolean {
+  return keysBefore >= minSampleKeys && 2 * keysAfter < keysBefore;
 }
 
 interface Loss {
@@ -133,7 +190,7 @@ function goneAtRestart(change: KeyspaceChange): Loss | null {
 function mostlyVanished(change: KeyspaceChange): string | null {
   const { before, after } = change;
   if (!after?.sample) return null;
-  const { sample } = after;
+  const sample = lastingKeys(after.sample);
   const isGone = ({ read, missing }: SampleCounts) => read >= minSampleKeys && 2 * missing > read;
   const database = Object.entries(sample.databases ?? {}).find(([, one]) => isGone(one));
   if (!database && !isGone(sample)) return null;
@@ -172,9 +229,10 @@ function noteOf({ shard, before, after, evicted }: KeyspaceChange, ownKeys: numb
   if (after === null) {
     return `the keys of ${shard} could not be counted after fault ${before.faultId}`;
   }
-  const { sample } = after;
+  const sample = after.sample && lastingKeys(after.sample);
   const seen = [
-    ...(after.keys + ownKeys < before.keys
+    // Keys leave a shard with their slots.
+    ...(after.keys + ownKeys < before.keys && after.formerly === undefined
       ? [`the key count went from ${before.keys} to ${after.keys}`]
       : []),
     ...(evicted > 0 ? [`${after.pod} evicted ${keysText(evicted)}`] : []),

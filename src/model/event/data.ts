@@ -24,7 +24,10 @@ interface DataChurnedEvent {
 export interface DataVerifiedEvent {
   readonly kind: 'data-verified';
   readonly faultId: string;
+  /** The shard to which these keys were written. */
   readonly shard: string;
+  /** The shard that has them now, if slots have moved. A shard's keys may then take several events. */
+  readonly movedTo?: string;
   /** Null when the shard had no master. */
   readonly pod: string | null;
   readonly master: boolean;

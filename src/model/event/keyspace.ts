@@ -5,6 +5,8 @@ export interface KeyspaceEvent {
   readonly stage: 'before' | 'after' | 'verified';
   readonly faultId: string;
   readonly shard: string;
+  /** The shard's name before this fault, if it has gained or lost slots since. */
+  readonly formerly?: string;
   readonly pod: string;
   readonly master: boolean;
   /** Changes at a restart, when INFO's counters start again at 0. */
@@ -26,11 +28,20 @@ export interface KeyspaceEvent {
   /** For a master after the fault: keys without a TTL that were sampled before it and read again. */
   readonly sample?: SampleCounts & {
     /** The same by database number; left out by earlier versions. */
-    readonly databases?: Readonly<Record<string, SampleCounts>>;
+    readonly databases?: Readonly<Record<string, DatabaseSample>>;
   };
 }
 
 export interface SampleCounts {
   readonly read: number;
   readonly missing: number;
+}
+
+export interface DatabaseSample extends SampleCounts {
+  /** Those of the keys that are named like keys that went before the fault, such as waiting jobs. */
+  readonly transient?: SampleCounts & {
+    /** How many such keys the database had before and after the fault, estimated from samples. */
+    readonly keysBefore: number;
+    readonly keysAfter: number;
+  };
 }

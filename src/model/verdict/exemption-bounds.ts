@@ -15,6 +15,14 @@ export const exemptionBounds = {
   'channel-replaced': 'Only if a new channel has a like name and stays; never one in --subscribers',
   'loss-allowed': 'Only with --loss any; changed values and duplicates still fail',
   'transient-keys': 'Only keys that came and went before the fault; the key count is still judged',
+  'keys-in-use':
+    'Only up to half of a sample, or one of fewer than 20 keys, that other clients may have removed',
+  'evicted-keys': 'Only as many keys as a server may have evicted; changed values still fail',
+  'unclaimed-loss': 'Only after a fault that the plan does not claim to survive',
+  'unread-data':
+    'Never the canary keys, the load, or the masters of a data set that --data asks for',
+  'stand-in-password':
+    'Only whether its password is right; one from another place in a secret store is inconclusive',
 } as const satisfies Readonly<Record<string, string>>;
 
 export type ExemptionType = keyof typeof exemptionBounds;

@@ -215,7 +215,8 @@ export async function removeDataSet(
   shards: readonly ShardData[],
 ): Promise<readonly string[]> {
   const errors: string[] = [];
-  for (const { shard, key, touched } of shards) {
+  const parts = shards.flatMap((data) => byOwner(context, data, data.touched));
+  for (const { shard, key, blocks: touched } of parts) {
     for (const blocks of batchesOf(touched, batching.requested.blocks)) {
       const master = serversOf(context, key)?.master;
       const { error } = await askData(context, master?.address, { action: 'remove', blocks });
@@ -225,6 +226,28 @@ export async function removeDataSet(
     }
   }
   return errors;
+}
+
+/** Blocks that one shard has now. */
+export type DataPart = Omit<ShardData, 'touched'>;
+
+/** Groups blocks that were written to one shard by the shards that own their slots now. */
+export function byOwner(
+  { topology, recorder }: TopologyContext,
+  written: Pick<ShardData, 'shard' | 'key'>,
+  blocks: readonly Block[],
+): readonly DataPart[] {
+  const shards = topology.shards(recorder.world).map(({ name }) => name);
+  // A shard is named after its slots, so one that keeps its name has all of them.
+  const others = shards.includes(written.shard) ? [] : shards;
+  const groups = Map.groupBy(blocks, ({ name }) =>
+    others.find((one) => topology.covers(one, name)),
+  );
+  return [...groups].map(([shard = written.shard, own]) => ({
+    shard,
+    key: own[0]?.name ?? written.key,
+    blocks: own,
+  }));
 }
 
 /** `address` is undefined for a shard without a master. */

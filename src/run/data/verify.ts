@@ -7,7 +7,15 @@ import { isOfServers } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
 import { isAnswered } from '../watch/until-answered.ts';
 import type { RewriteLog } from './churn.ts';
-import { askData, batchesOf, batching, progressBar, type ShardData } from './fill.ts';
+import {
+  askData,
+  batchesOf,
+  batching,
+  byOwner,
+  type DataPart,
+  progressBar,
+  type ShardData,
+} from './fill.ts';
 import {
   catchesUp,
   type Position,
@@ -38,31 +46,35 @@ export async function verifyDataSet(
 ): Promise<void> {
   // A set-up that has not recovered may have no master to wait for.
   const untilUs = context.clock.nowUs() + (occasion.recovered ? maxExtensionMs * 1000 : 0);
-  for (const data of shards.filter(({ blocks }) => blocks.length > 0)) {
-    const record = (pod: string | null, master: boolean, reading: Reading) =>
-      context.recorder.record({
-        kind: 'data-verified',
-        ...occasion,
-        shard: data.shard,
-        pod,
-        master,
-        keys: data.blocks.length * keysPerBlock,
-        ...countsOf(reading, rewrites),
-      });
-    const { servers, position, reading: ofMaster } = await readMaster(context, data, untilUs);
-    record(servers?.master.pod ?? null, true, ofMaster);
-    if (!occasion.recovered || !servers || !position || 'error' in ofMaster) continue;
-    for (const replica of servers.replicas) {
-      const reading = (await catchesUp(context, replica, position))
-        ? await read(context, replica, data, position)
-        : { error: 'it did not catch up with its master' };
-      record(replica.pod, false, reading);
+  for (const data of shards) {
+    for await (const found of readMasters(context, data, untilUs)) {
+      const { part, servers, position, reading: ofMaster } = found;
+      const record = (pod: string | null, master: boolean, reading: Reading) =>
+        context.recorder.record({
+          kind: 'data-verified',
+          ...occasion,
+          shard: data.shard,
+          ...(part.shard !== data.shard && { movedTo: part.shard }),
+          pod,
+          master,
+          keys: part.blocks.length * keysPerBlock,
+          ...countsOf(reading, rewrites),
+        });
+      record(servers?.master.pod ?? null, true, ofMaster);
+      if (!occasion.recovered || !servers || !position || 'error' in ofMaster) continue;
+      for (const replica of servers.replicas) {
+        const reading = (await catchesUp(context, replica, position))
+          ? await read(context, replica, part, position)
+          : { error: 'it did not catch up with its master' };
+        record(replica.pod, false, reading);
+      }
+      for (const [block, state] of ofMaster) rewrites.settle(block, state);
     }
-    for (const [block, state] of ofMaster) rewrites.settle(block, state);
   }
 }
 
 interface MasterReading {
+  readonly part: DataPart;
   readonly servers: ShardServers | null;
   readonly position: Position | null;
   readonly reading: Reading;
@@ -71,41 +83,53 @@ interface MasterReading {
 const readAgainAfterMs = 1000;
 
 /**
- * Reads a shard from its master, and again until `untilUs` while that gets no answer. A reading that
- * was completed stands, whatever it found.
+ * Reads what was written to a shard from the masters that own it now, and again until `untilUs` while
+ * that gets no answer or a redirection. A reading that was completed stands, whatever it found.
  */
-async function readMaster(
+async function* readMasters(
   context: TopologyContext,
   data: ShardData,
   untilUs: number,
-): Promise<MasterReading> {
-  const { clock, signal, progress, topology, recorder } = context;
-  let last = await readMasterOnce(context, data);
-  while ('error' in last.reading && !last.reading.isFinal && clock.nowUs() < untilUs) {
-    progress.status(`reading the data set again: ${last.reading.error}`);
+): AsyncGenerator<MasterReading> {
+  const pending = [...byOwner(context, data, data.blocks)];
+  for (let part = pending.shift(); part; part = pending.shift()) {
+    const found = await readMaster(context, part);
+    if ('error' in found.reading && (await mayReadAgain(context, found.reading, untilUs))) {
+      pending.unshift(...byOwner(context, data, part.blocks));
+    } else yield found;
+  }
+}
+
+/** Waits for the next attempt; false when there is none. */
+async function mayReadAgain(
+  { clock, signal, progress, topology, recorder }: TopologyContext,
+  { error, isFinal }: Unread,
+  untilUs: number,
+): Promise<boolean> {
+  while (!isFinal && clock.nowUs() < untilUs) {
+    progress.status(`reading the data set again: ${error}`);
     await clock.sleep(readAgainAfterMs, signal);
     // During a relapse, the server that answers may not be the master that stays.
     const { world } = recorder;
-    if (topology.violations(world, topology.expect(world)).some(isOfServers)) continue;
-    last = await readMasterOnce(context, data);
+    if (!topology.violations(world, topology.expect(world)).some(isOfServers)) return true;
   }
-  return last;
+  return false;
 }
 
-async function readMasterOnce(context: TopologyContext, data: ShardData): Promise<MasterReading> {
+async function readMaster(context: TopologyContext, data: DataPart): Promise<MasterReading> {
   const servers = serversOf(context, data.key);
   const position = servers && (await positionOf(context, servers.master));
   const reading =
     servers && position?.master
       ? await read(context, servers.master, data, position)
       : { error: 'no master answers' };
-  return { servers, position, reading };
+  return { part: data, servers, position, reading };
 }
 
 async function read(
   context: TopologyContext,
   server: Server,
-  data: ShardData,
+  data: DataPart,
   position: Position,
 ): Promise<Reading> {
   const states = new Map<Block, BlockState>();
@@ -113,7 +137,8 @@ async function read(
     const reply = await askData(context, server.address, { action: 'verify', blocks });
     if (reply.error !== null) {
       const error = reply.error.message;
-      return { error, isFinal: isAnswered(reply) && !isPassingRefusal(error) };
+      const mayPass = isPassingRefusal(error) || ['MOVED', 'ASK'].includes(reply.error.class);
+      return { error, isFinal: isAnswered(reply) && !mayPass };
     }
     for (const [index, block] of blocks.entries()) {
       const state = reply.blocks?.[index];

@@ -1,24 +1,24 @@
 import { describeError, WriteError } from '../../model/errors.ts';
-import type { KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
+import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
-import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { parseInfo } from '../../redis/info.ts';
 import { streamKey } from '../../redis/queue-keys.ts';
 import type { KeySample, TopologyContext } from '../context.ts';
+import { type Observer, patternOf, readSample, sampleCounts, sampleKeys } from './key-sample.ts';
 
-type Observer = Pick<TopologyContext['observer'], 'ask' | 'askAll'>;
 type Counts = Omit<KeyspaceEvent, 'kind' | 'stage' | 'faultId' | 'shard' | 'pod' | 'master'>;
 
-const keysPerDatabase = 500;
-const maxDatabases = 16;
-/** SCAN may return an empty page in a sparse table. */
-const maxScanPages = 4;
-/** Pages that a SCAN may spend on the run's own data set, and their size. */
-const maxOwnPages = 8;
-const ownPageKeys = 2500;
-/** Keeps a request to the observer below its size limit. */
-const maxNameLength = 256;
-const ownKey = /^\{?rkc:/;
+interface Keyspace {
+  readonly counts: Counts;
+  /** The key count of each database that has keys. */
+  readonly databases: ReadonlyMap<string, number>;
+}
+
+interface DataServer extends Pick<KeyspaceEvent, 'shard' | 'pod' | 'master'> {
+  readonly address: string;
+  readonly members: readonly string[];
+}
+
 /** What our load and probes write with. None of these commands can remove a key. */
 const ownWrites: ReadonlySet<string> = new Set([
   'incr',
@@ -39,49 +39,115 @@ export async function recordKeyspaces(
   when: KeyspaceEvent['stage'],
   faultId: string,
 ): Promise<void> {
-  const { topology, recorder, observer, signal } = context;
-  const shards = topology.shards(recorder.world);
-  const kept = context.state.keySamples;
+  const { recorder, observer, state } = context;
+  const servers = dataServers(context);
+  const masters = servers.filter(({ master }) => master).map(({ address }) => address);
+  const samples = [...state.keySamples].filter(([, one]) => one.faultId === faultId);
+  await askEach(context, servers, async (server) => {
+    const { pod, address, shard, master, members } = server;
+    // A shard that gains or loses slots changes its name, but not its servers.
+    const [, earlier] =
+      samples.find(([, one]) => one.shard === shard) ??
+      samples.find(([, one]) => one.members.some((id) => members.includes(id))) ??
+      [];
+    // Sampled keys are read inside the period that the counters cover, so no write is missed.
+    const readings =
+      earlier && master && when === 'after'
+        ? await readSample(observer, [...new Set([address, ...masters])], earlier.sample)
+        : null;
+    const read = await readKeyspace(observer, address);
+    if (read === null) return;
+    const patterns = state.transientKeys ?? new Set();
+    const now = readings && patterns.size > 0 ? await sampleOf(context, server, read) : [];
+    recorder.record({
+      kind: 'keyspace',
+      ...{ stage: when, faultId, shard, pod, master },
+      ...(earlier && earlier.shard !== shard && { formerly: earlier.shard }),
+      ...read.counts,
+      ...(readings && { sample: sampleCounts(readings, patterns, now) }),
+    });
+    if (master && when === 'before') await keepSample(context, server, read, faultId);
+  });
+  if (when === 'after') for (const [name] of samples) state.keySamples.delete(name);
+}
+
+/** Samples each master while no fault is in force, to learn which keys the app itself removes. */
+export async function takeControlSamples(context: TopologyContext): Promise<void> {
+  const masters = dataServers(context).filter(({ master }) => master);
+  await askEach(context, masters, async (server) => {
+    const read = await readKeyspace(context.observer, server.address);
+    if (read !== null) await keepSample(context, server, read, null);
+  });
+}
+
+/** Notes which keys of the last control sample have gone, and takes the next sample. */
+async function keepSample(
+  context: TopologyContext,
+  server: DataServer,
+  read: Keyspace,
+  faultId: string | null,
+): Promise<void> {
+  const { observer, state } = context;
+  const { address, shard, members } = server;
+  const { runId } = read.counts;
+  const nameOf = (id: string | null) => `${id ?? 'control'} ${shard}`;
+  const control = state.keySamples.get(nameOf(null));
+  state.keySamples.delete(nameOf(null));
+  // Keys that went with a restart or a failover were not removed by the app.
+  if (control?.runId === runId) {
+    const gone = (await readSample(observer, [address], control.sample)).flatMap(
+      ({ database, missing }) => missing.map((key) => patternOf(database, key)),
+    );
+    state.transientKeys = new Set([...(state.transientKeys ?? []), ...gone]);
+  }
+  const sample = await sampleOf(context, server, read);
+  state.keySamples.set(nameOf(faultId), { faultId, shard, members, runId, sample });
+}
+
+function sampleOf(
+  { topology, recorder, observer, plan }: TopologyContext,
+  { address }: DataServer,
+  { databases }: Keyspace,
+): Promise<KeySample> {
   const filled = recorder.events.find((event) => event.kind === 'data-filled');
-  const ownKeys = (filled?.keys ?? 0) / Math.max(1, shards.length);
+  const ownKeys = (filled?.keys ?? 0) / Math.max(1, topology.shards(recorder.world).length);
   // A shipped set-up's load has the key `hits`, whose queue lacks the run's prefix.
   const ownPrefixes = recorder.events.flatMap((event) =>
-    event.kind === 'initial' && hasJobs(context.plan.load.workload) ? [streamKey(event.key)] : [],
+    event.kind === 'initial' && hasJobs(plan.load.workload) ? [streamKey(event.key)] : [],
   );
-  const servers = [...recorder.world.views.values()].flatMap((view) => {
+  return sampleKeys(observer, address, databases, ownKeys, ownPrefixes);
+}
+
+function dataServers({ topology, recorder: { world } }: TopologyContext): readonly DataServer[] {
+  const shards = topology.shards(world);
+  return [...world.views.values()].flatMap((view) => {
     const id = topology.identityOf(view);
     const shard = shards.find(({ members }) => id !== null && members.includes(id));
-    return shard ? [{ ...view, shard: shard.name, master: shard.masterId === id }] : [];
+    if (!shard) return [];
+    return { ...view, shard: shard.name, members: shard.members, master: shard.masterId === id };
   });
+}
+
+/** A server that cannot be asked gets a note. */
+async function askEach(
+  { recorder, signal }: TopologyContext,
+  servers: readonly DataServer[],
+  ask: (server: DataServer) => Promise<void>,
+): Promise<void> {
   await Promise.all(
-    servers.map(async ({ pod, address, shard, master }) => {
-      const name = `${faultId} ${shard}`;
-      try {
-        // Sampled keys are read inside the period that the counters cover, so no write is missed.
-        const earlier = master && when === 'after' ? kept.get(name) : undefined;
-        const sample = earlier ? { sample: await readSample(observer, address, earlier) } : {};
-        const read = await readKeyspace(observer, address);
-        if (read === null) return;
-        const where = { stage: when, faultId, shard, pod, master };
-        recorder.record({ kind: 'keyspace', ...where, ...read.counts, ...sample });
-        if (earlier) kept.delete(name);
-        if (master && when === 'before') {
-          kept.set(name, await sampleKeys(observer, address, read.databases, ownKeys, ownPrefixes));
-        }
-      } catch (error) {
+    servers.map((server) =>
+      ask(server).catch((error: unknown) => {
         signal.throwIfAborted();
         if (error instanceof WriteError) throw error;
-        recorder.record({ kind: 'note', text: `keyspace of ${pod}: ${describeError(error)}` });
-      }
-    }),
+        const text = `keyspace of ${server.pod}: ${describeError(error)}`;
+        recorder.record({ kind: 'note', text });
+      }),
+    ),
   );
 }
 
-/** A server's counters and the databases that have keys; null when INFO does not give them. */
-export async function readKeyspace(
-  observer: Observer,
-  address: string,
-): Promise<{ readonly counts: Counts; readonly databases: readonly string[] } | null> {
+/** Null when INFO does not give the counters. */
+async function readKeyspace(observer: Observer, address: string): Promise<Keyspace | null> {
   const answer = await observer.ask(address, ['INFO', 'all']);
   if (!answer.ok) return null;
   const info = parseInfo(String(answer.reply));
@@ -89,8 +155,13 @@ export async function readKeyspace(
   const runId = info.get('server')?.get('run_id');
   const keyspace = info.get('keyspace');
   if (runId === undefined || keyspace === undefined) return null;
+  const databases = new Map(
+    [...keyspace]
+      .filter(([name]) => /^db\d+$/.test(name))
+      .map(([name, line]) => [name.slice(2), Number(/\bkeys=(\d+)/.exec(line)?.[1] ?? 0)]),
+  );
   const numbers = {
-    keys: sum([...keyspace.values()].map((line) => Number(/\bkeys=(\d+)/.exec(line)?.[1] ?? 0))),
+    keys: sum([...databases.values()]),
     evictedKeys: number('stats', 'evicted_keys'),
     usedMemoryBytes: number('memory', 'used_memory'),
     maxmemoryBytes: number('memory', 'maxmemory'),
@@ -106,7 +177,7 @@ export async function readKeyspace(
       otherWrites: await otherWrites(observer, address, commandStats),
       ...(commandStats && { deletes: sum(deletes) }),
     },
-    databases: [...keyspace.keys()].flatMap((name) => /^db(\d+)$/.exec(name)?.[1] ?? []),
+    databases,
   };
 }
 
@@ -132,76 +203,6 @@ async function otherWrites(
     return !Array.isArray(flags) || flags.includes('write');
   });
   return sum(writes.map(({ calls }) => calls));
-}
-
-/**
- * Some keys without a TTL of each database. SCAN goes by hash, so its first pages are a random
- * sample. Neither it nor PTTL or EXISTS counts as a use of a key for eviction. The `ownKeys` of the
- * data set dilute database 0, so more of it is scanned.
- */
-export async function sampleKeys(
-  observer: Observer,
-  address: string,
-  databases: readonly string[],
-  ownKeys = 0,
-  ownPrefixes: readonly string[] = [],
-): Promise<KeySample> {
-  const isOwn = (key: string) => ownKey.test(key) || ownPrefixes.some((one) => key.startsWith(one));
-  const sample = new Map<string, readonly string[]>();
-  for (const database of databases.slice(0, maxDatabases)) {
-    const ask = (argvs: readonly string[][]) => askIn(observer, address, database, argvs);
-    const found = new Set<string>();
-    let cursor = '0';
-    const ownPages = database === '0' ? Math.min(maxOwnPages, Math.ceil(ownKeys / ownPageKeys)) : 0;
-    const pageKeys = ownPages > 0 ? ownPageKeys : keysPerDatabase;
-    for (let page = 0; page < maxScanPages + ownPages && found.size < keysPerDatabase; page++) {
-      const [answer] = await ask([['SCAN', cursor, 'COUNT', String(pageKeys)]]);
-      if (!answer?.ok) break;
-      const [next, keys] = answer.reply as readonly [string, readonly string[]];
-      for (const key of keys) if (key.length <= maxNameLength && !isOwn(key)) found.add(key);
-      cursor = next;
-      if (cursor === '0') break;
-    }
-    const keys = [...found].slice(0, keysPerDatabase);
-    // A name that is not UTF-8 does not survive the way here, gets -2 and is left out too.
-    const ttls = await ask(keys.map((key) => ['PTTL', key]));
-    const lasting = keys.filter((_, index) => {
-      const ttl = ttls[index];
-      return ttl?.ok === true && ttl.reply === -1;
-    });
-    sample.set(database, lasting);
-  }
-  return sample;
-}
-
-/** A key that is answered with an error, such as MOVED, counts as neither read nor missing. */
-export async function readSample(
-  observer: Observer,
-  address: string,
-  sample: KeySample,
-): Promise<NonNullable<KeyspaceEvent['sample']>> {
-  const databases: Record<string, SampleCounts> = {};
-  for (const [database, keys] of sample) {
-    const argvs = keys.map((key) => ['EXISTS', key]);
-    const answers = await askIn(observer, address, database, argvs);
-    const replies = answers.flatMap((answer) => (answer.ok ? [answer.reply] : []));
-    const missing = replies.filter((reply) => reply === 0).length;
-    databases[database] = { read: replies.length, missing };
-  }
-  const total = (name: keyof SampleCounts) => sum(Object.values(databases).map((one) => one[name]));
-  return { read: total('read'), missing: total('missing'), databases };
-}
-
-/** No replies when the database cannot be selected. */
-async function askIn(
-  observer: Observer,
-  address: string,
-  database: string,
-  argvs: readonly string[][],
-): Promise<readonly AskReply[]> {
-  if (database === '0' || argvs.length === 0) return observer.askAll(address, argvs);
-  const [selected, ...replies] = await observer.askAll(address, [['SELECT', database], ...argvs]);
-  return selected?.ok ? replies : [];
 }
 
 function callsOf(commandStat = ''): number {

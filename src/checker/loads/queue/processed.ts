@@ -5,7 +5,7 @@ import type { Finding } from '../../../model/verdict/finding.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import { type Losses, lossesOf, lossHeadline, whyAllowed } from '../../counter/losses.ts';
 import { repeatedIds } from '../../counter/unread.ts';
-import { howToAllow } from '../../data/allowed-loss.ts';
+import { allowedLoss, howToAllow } from '../../data/allowed-loss.ts';
 import { cacheOf } from '../../data/evictions.ts';
 import { clockErrorUs, isDuring, type LossWindow } from '../../data/loss-window.ts';
 import { shortened } from '../../evidence.ts';
@@ -188,7 +188,12 @@ export function processedFinding(
       : `${losses.allowed.size} of ${quantity(total, 'job')} ${wasOrWere(losses.allowed.size)} lost${whyAllowed(losses)}`;
   if (losses.allowsAny && losses.allowed.size > 0) {
     const evidence = taken > 0 ? [takenText(taken), ...lines] : lines;
-    return { ...finding('pass', observed, evidence), note: observed, dataLoss: 'allowed' };
+    return {
+      ...finding('pass', observed, evidence),
+      note: observed,
+      dataLoss: 'allowed',
+      exemptions: [allowedLoss],
+    };
   }
   return { ...finding('pass', observed, lines), ...(taken > 0 && { note: takenText(taken) }) };
 }

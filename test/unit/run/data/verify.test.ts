@@ -10,7 +10,7 @@ import { verifyDataSet } from '../../../../src/run/data/verify.ts';
  */
 async function verified(
   answers: readonly (string | number)[],
-  { recovered = true, relapsed = false } = {},
+  { recovered = true, relapsed = false, splitAtMs = Number.POSITIVE_INFINITY, names = ['b'] } = {},
 ) {
   let nowMs = 0;
   let reads = 0;
@@ -27,8 +27,13 @@ async function verified(
     progress: { status: () => {} },
     recorder: { world: { views: new Map() }, record: (event: EventBody) => events.push(event) },
     topology: {
-      ownerOf: () => ({ id: 'a', view: { pod: 'redis-0', address: 'a:6379' } }),
-      shards: () => [],
+      // After the split, each block has a shard and a master of its own name.
+      ownerOf: (_: unknown, key: string) => ({
+        id: 'a',
+        view: { pod: nowMs < splitAtMs ? 'redis-0' : key, address: 'a:6379' },
+      }),
+      shards: () => (nowMs < splitAtMs ? ['s'] : names).map((name) => ({ name })),
+      covers: (shard: string, key: string) => shard === key,
       identityOf: () => null,
       expect: () => ({}),
       violations: () =>
@@ -44,7 +49,12 @@ async function verified(
       },
     },
   } as unknown as TopologyContext;
-  const shard = { shard: 's', key: 'k', blocks: [{ name: 'b', number: 0 }], touched: [] };
+  const shard = {
+    shard: 's',
+    key: 'k',
+    blocks: names.map((name, number) => ({ name, number })),
+    touched: [],
+  };
   await verifyDataSet(context, [shard], new RewriteLog(), { faultId: 'f1', recovered });
   return { events, waitedMs: nowMs };
 }
@@ -74,4 +84,15 @@ test.each([
   { relapsed: true },
 ])('an unhealthy set-up is not read again: %j', async (state) => {
   expect((await verified(['timeout', 3], state)).events).toMatchObject([{ error: 'timeout' }]);
+});
+
+test.each([
+  ['before the reading', 0, [0, 128]],
+  ['during the reading', 1500, ['ASK', 'MOVED', 0, 128]],
+])('reads each block from its owner when slots moved %s', async (_, splitAtMs, answers) => {
+  const { events } = await verified(answers, { splitAtMs, names: ['b', 'c'] });
+  expect(events).toMatchObject([
+    { shard: 's', movedTo: 'b', pod: 'b', keys: 128, missing: 0, error: null },
+    { shard: 's', movedTo: 'c', pod: 'c', keys: 128, missing: 128, error: null },
+  ]);
 });

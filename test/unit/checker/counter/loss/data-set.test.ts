@@ -183,3 +183,32 @@ test.each([
     note: expect.stringContaining('the data set was not verified'),
   });
 });
+
+test('judges the keys whose slots moved on their new master', () => {
+  const moved = (missing: number) => {
+    const part = { movedTo: '0-99', keys: 128, missing };
+    const reads = [
+      master({ movedTo: '100-16383', keys: 10_112 }),
+      master({ ...part, pod: 'kv-6' }),
+      replica(part),
+    ];
+    return judged(reads, { requested: false }).finding;
+  };
+  expect(moved(0).observed).toContain('10,240 keys of the data set (10 MiB), 0 are missing');
+  expect(moved(128)).toMatchObject({
+    verdict: 'fail',
+    evidence: [
+      expect.stringContaining('128 are missing and 0 changed on kv-6, the master of 0-99'),
+    ],
+  });
+});
+
+test.each<[string, RunEvent[], string[]]>([
+  ['nothing when all is read', [master(), replica()], []],
+  ['an unread master', [master({ error: 'NOPERM' })], ['unread-data']],
+  ['an unread replica', [master(), replica({ error: 'timeout' })], ['unread-data']],
+  ['evicted keys', [evicting('before'), master({ missing: 7 })], ['evicted-keys']],
+])('a pass declares %s as not judged', (_, events, types) => {
+  const { verdict, exemptions = [] } = judged(events, { requested: false }).finding;
+  expect([verdict, exemptions.map(({ type }) => type)]).toEqual(['pass', types]);
+});

@@ -218,3 +218,43 @@ test("BullMQ's finished jobs are no falling key count", () => {
   expect(judged({ promoted: { keys: 19_997 } }, withJobs).note).toBeUndefined();
   expect(judged({ promoted: { keys: 19_000 } }, withJobs).note).toContain('key count went');
 });
+
+describe('keys that came and went before the fault', () => {
+  function queue(keysAfter: number, lastingMissing = 0, change: Change = {}) {
+    const counts = { read: 430, missing: 400 + lastingMissing };
+    const transient = { read: 400, missing: 400, keysBefore: 400, keysAfter };
+    const sample = { ...counts, databases: { 0: { ...counts, transient } } };
+    return judged({ promoted: { otherWrites: 900, sample, ...change } });
+  }
+
+  test('are not judged one by one, and the finding declares that', () => {
+    expect(queue(380)).toMatchObject({ verdict: 'pass', exemptions: [{ type: 'transient-keys' }] });
+    expect(judged({}).exemptions).toBeUndefined();
+  });
+
+  test('count when their number collapses', () => {
+    expect(queue(10)).toMatchObject({ verdict: 'inconclusive', dataLoss: 'unexplained' });
+  });
+
+  test('count when no other client wrote', () => {
+    expect(queue(380, 0, { otherWrites: 7, keys: 19_980 }).verdict).toBe('fail');
+  });
+
+  test('do not hide the loss of the other keys', () => {
+    expect(queue(400, 30)).toMatchObject({
+      verdict: 'inconclusive',
+      observed: expect.stringContaining('30 of 30 sampled keys'),
+    });
+    expect(queue(400, 2).exemptions).toMatchObject([
+      { type: 'transient-keys' },
+      { type: 'keys-in-use' },
+    ]);
+  });
+});
+
+test('judges the sample of a shard that has lost slots', () => {
+  const smaller = { shard: '0-9999', formerly: '0-16383', keys: 12_000 };
+  expect(judged({ promoted: smaller }).note).toBeUndefined();
+  const sample = { read: 500, missing: 200 };
+  expect(judged({ promoted: { ...smaller, sample } }).verdict).toBe('fail');
+});
