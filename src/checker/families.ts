@@ -1,5 +1,6 @@
 import type { EventLines } from '../model/application/event-lines/event-lines.ts';
 import type { Finding } from '../model/verdict/finding.ts';
+import { assumedLoginFindings } from './applications/assumed-logins.ts';
 import { judgeLines } from './applications/event-lines/judge-lines.ts';
 import { withFirstStepDowntime } from './applications/first-step-downtime.ts';
 import { judgeApplications } from './applications/judge-applications.ts';
@@ -76,6 +77,7 @@ const families: Readonly<Record<string, CheckFamily>> = {
     wasReached: (run) => hasFaults(run) || isExisting(run),
     check: ({ run }) => authFinding(run),
   },
+  logins: { live: false, wasReached: hasInjected, check: ({ run }) => assumedLoginFindings(run) },
   metrics: { live: false, wasReached: hasFaults, check: ({ run }) => metricsFinding(run) },
   clients: {
     live: false,

@@ -1,3 +1,4 @@
+import type { AssumedLoginEvent } from './application/assumed-login.ts';
 import type { ConnectionsEvent } from './application/connections.ts';
 import type { ProbeTriesEvent } from './application/probes/events.ts';
 import type { WatcherFailedEvent } from './application/watcher.ts';
@@ -42,6 +43,7 @@ export type EventBody =
   | WatcherFailedEvent
   | DeliveriesEvent
   | WorkloadEvent
+  | AssumedLoginEvent
   | ConnectionsEvent
   | ProbeTriesEvent
   | DataEvent

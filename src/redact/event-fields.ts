@@ -32,15 +32,15 @@ type Kept =
   | 'announced' | 'answeredId' | 'appendfsync' | 'as' | 'astray' | 'boot' | 'by' | 'changes'
   | 'cli' | 'clusterState' | 'command' | 'configFile' | 'configPath' | 'container' | 'containers'
   | 'cronJob' | 'dataClaim' | 'delivered' | 'dialled' | 'diskMyselfIp' | 'drawn' | 'entries'
-  | 'expected' | 'faultId' | 'fields' | 'file' | 'finalizers' | 'flags' | 'folder'
+  | 'expected' | 'faultId' | 'fields' | 'file' | 'finalizers' | 'flags' | 'folder' | 'formerly'
   | 'functionLibraries' | 'hops' | 'id' | 'image' | 'imageDigest' | 'info' | 'instance' | 'ip'
   | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'master'
   | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'maxmemoryPolicy' | 'members'
-  | 'modules' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
+  | 'modules' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
   | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'own' | 'owner' | 'path'
   | 'pattern' | 'permissions' | 'phase' | 'pod' | 'podIpVariable' | 'pods' | 'probe'
   | 'rejectedUsers' | 'removed' | 'repeats' | 'restarted' | 'right' | 'role' | 'runId' | 'save'
-  | 'script' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'shard' | 'silent'
+  | 'script' | 'secret' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'shard' | 'silent'
   | 'size' | 'slots' | 'spreadKeys' | 'state' | 'status' | 'summary' | 'template' | 'uid'
   | 'untried' | 'value' | 'variable' | 'version' | 'was' | 'who' | 'working' | 'workload' | 'zone';
 

@@ -1,5 +1,6 @@
 import type { Release } from '../kube/helm/release.ts';
 import type { PodPatch } from '../kube/own-pods/pod-patch.ts';
+import type { AssumedLogin } from '../model/application/assumed-login.ts';
 import type { PodEvent } from '../model/event/kube.ts';
 import type { AnchoredPlace } from '../model/event/places.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
@@ -108,6 +109,8 @@ export interface Setup {
   readonly leftOut?: readonly KubeObject[];
   /** What is made up in place of what production supplies; the Secrets are among the objects. */
   readonly standIns?: readonly StandIn[];
+  /** The workloads whose password may be right only thanks to those. */
+  readonly assumedLogins?: readonly AssumedLogin[];
   /** The labels that each worker gets besides its own; left out when there are none. */
   readonly nodeLabels?: readonly Readonly<Record<string, string>>[];
   /** Remarks of one line each: replaced images, ignored fields. */

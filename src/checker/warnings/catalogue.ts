@@ -1,5 +1,6 @@
 import { shell } from '../../model/verdict/fix.ts';
 import type { Risk } from '../../model/verdict/warning.ts';
+import { howToShareLogin, uncomparedPasswords } from '../applications/assumed-logins.ts';
 import { missingConnections } from '../applications/connections/rows.ts';
 import { evictionBeforeFault } from '../data/data-set.ts';
 import { inConfig, inWorkload } from '../fixes/advice.ts';
@@ -57,6 +58,12 @@ const entries = {
       snippet: null,
       at: [],
     },
+  },
+  'password-assumed-equal': {
+    summary:
+      "a stand-in gave a client the servers' password, and the source does not show that the real ones are equal",
+    detect: uncomparedPasswords,
+    fix: { summary: `Let the client ${howToShareLogin}`, snippet: null, at: [] },
   },
   'no-automatic-failover': {
     summary: 'the master has replicas, but no Sentinel watches it and nothing else promoted one',

@@ -17,6 +17,8 @@ export interface SecretUse {
   readonly reader: KubeObject;
   /** Left out for an operator's resource. */
   readonly container?: string;
+  /** The variable that gets a single key. */
+  readonly variable?: string;
   readonly path: YamlPath;
   readonly optional: boolean;
   /** Whether the reader gets every key, as with `envFrom`. */
@@ -110,6 +112,7 @@ function variableUses({ reader, container, text }: Reading): readonly SecretUse[
     return {
       name,
       reader,
+      variable,
       path: [...container.origin.path, 'env', index, 'valueFrom', 'secretKeyRef'],
       optional: optional === true,
       isWhole: false,

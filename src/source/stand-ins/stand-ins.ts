@@ -7,6 +7,7 @@ import { isUsersCluster } from '../../model/provider-traits.ts';
 import type { StandIn } from '../../model/report.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
 import type { Setup } from '../setup.ts';
+import { assumedLogins } from './assumed-logins.ts';
 import { blankPasswordStandIns } from './blank-passwords.ts';
 import { type DeclaredSecret, declaredSecrets, isEncryptedSecret } from './declared-secrets.ts';
 import { nodeLabelsFor, withLabelAliases } from './node-labels.ts';
@@ -23,6 +24,8 @@ export interface Completed {
   /** The declarations of Secrets that are not deployed. */
   readonly declared: readonly DeclaredSecret[];
   readonly secrets: readonly SecretStandIn[];
+  /** The workloads of the servers and the Sentinels. */
+  readonly servers: readonly KubeObject[];
   readonly classes: readonly StandIn[];
   /** For the set-up to upgrade to: its changes that the run's nodes and volumes cannot follow. */
   readonly withheld: readonly HiddenChanges[];
@@ -95,6 +98,7 @@ export function withStandIns(
     given: plain,
     declared: declaredSecrets(leftOut),
     secrets: [...secrets, ...filled],
+    servers: [...redis, ...sentinels],
     classes: storage.standIns,
     withheld: [sized, placed],
     password,
@@ -108,7 +112,7 @@ export function withStandIns(
 export function standInFields(
   { provider }: Plan,
   sides: readonly (Completed | null)[],
-): Pick<Setup, 'standIns' | 'nodeLabels'> {
+): Pick<Setup, 'standIns' | 'nodeLabels' | 'assumedLogins'> {
   const completed = sides.filter((side) => side !== null);
   const labels = nodeLabelsFor(
     completed.flatMap(({ objects }) => objects),
@@ -117,7 +121,9 @@ export function standInFields(
   const all = completed.flatMap(({ secrets, classes }) => [...secrets, ...classes]);
   const byText = new Map([...all, ...labels.standIns].map((one) => [one.text, one]));
   const standIns = [...byText.values()].map(({ kind, name, text }) => ({ kind, name, text }));
+  const logins = completed.slice(-1).flatMap(assumedLogins);
   return {
+    ...(logins.length > 0 && { assumedLogins: logins }),
     ...(standIns.length > 0 && { standIns }),
     ...(labels.standIns.length > 0 && { nodeLabels: labels.nodeLabels }),
   };

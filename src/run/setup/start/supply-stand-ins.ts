@@ -15,8 +15,9 @@ export async function supplyStandIns({
   setup,
   provider,
   progress,
+  recorder,
   signal,
-}: Pick<RunContext, 'setup' | 'provider' | 'progress' | 'signal'>): Promise<Setup> {
+}: Pick<RunContext, 'setup' | 'provider' | 'progress' | 'recorder' | 'signal'>): Promise<Setup> {
   if (setup.standIns === undefined) return setup;
   const hasClasses = provider.traits.hasStorageClasses;
   const classes = hasClasses ? await provider.list('StorageClass', null, signal) : [];
@@ -30,6 +31,10 @@ export async function supplyStandIns({
   const real = setup.standIns.filter((one) => existing.some((object) => isFor(one, object)));
   const standIns = setup.standIns.filter((one) => !real.includes(one));
   for (const { text } of standIns) progress.say(`stand-in: ${text}`, 'detail');
+  for (const login of setup.assumedLogins ?? []) {
+    const isReal = real.some(({ kind, name }) => kind === 'secret' && name === login.secret);
+    if (!isReal) recorder.record({ kind: 'assumed-login', ...login });
+  }
   const names = standIns.filter(({ kind }) => kind === 'storage-class').map(({ name }) => name);
   const copies = classesLike(classes, [...new Set(names)]);
   if (hasClasses && names.length > 0 && copies.length === 0) {

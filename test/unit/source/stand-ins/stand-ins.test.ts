@@ -526,3 +526,66 @@ describe('an upgrade', () => {
     expect(upgraded([tied], [free])).toMatchObject(nothing);
   });
 });
+
+describe("a client's password beside that of the servers", () => {
+  const from = (key: string, secretKey = 'password') => ({
+    secretKey,
+    remoteRef: { key, property: 'password' },
+  });
+  const login = external('login', { data: [from('redis'), from('postgres', 'db')] });
+  function loginsOf(uses: readonly ReturnType<typeof reading>[], leftOut: KubeObject[]) {
+    const app = workload('shop', { env: uses.flatMap(({ env }) => env) });
+    return standInFields(planOf(), [complete([server, app], leftOut)]).assumedLogins ?? [];
+  }
+
+  test("is from another place if the database's and Redis's keys are swapped", () => {
+    const keys = (redis: string, db: string) => [
+      reading('login', redis),
+      reading('login', db, 'DB_PASSWORD'),
+    ];
+    expect(loginsOf(keys('password', 'db'), [login])).toEqual([]);
+    expect(loginsOf(keys('db', 'password'), [login])).toMatchObject([
+      {
+        workload: 'StatefulSet/shop',
+        namesRedis: true,
+        isFromOtherPlace: true,
+        text: expect.stringMatching(/postgres.*servers.*redis/),
+      },
+    ]);
+  });
+
+  test('may be any of its passwords if none is named after Redis', () => {
+    const db = reading('login', 'db', 'DB_PASSWORD');
+    expect(loginsOf([db, reading('login', 'password', 'CACHE_PASSWORD')], [login])).toEqual([]);
+    expect(loginsOf([db], [login])).toMatchObject([{ namesRedis: false }]);
+  });
+
+  test.each<[string, object, boolean[]]>([
+    ['the same entry', { data: [from('redis')] }, []],
+    ['the same entry by dataFrom', { dataFrom: [{ extract: { key: 'redis' } }] }, []],
+    [
+      'the same entry by a template',
+      { data: [from('redis', 'a')], target: { template: { data: { password: '{{ .a }}' } } } },
+      [],
+    ],
+    ['another entry by dataFrom', { dataFrom: [{ extract: { key: 'shop' } }] }, [true]],
+    [
+      'the same path of another store',
+      { data: [from('redis')], secretStoreRef: { name: 'b' } },
+      [false],
+    ],
+    ['a search', { dataFrom: [{ find: { path: 'shop' } }] }, [false]],
+  ])('is compared when its own Secret fetches %s', (_, spec, expected) => {
+    const found = loginsOf([reading('app', 'password')], [login, external('app', spec)]);
+    expect(found.map(({ isFromOtherPlace }) => isFromOtherPlace)).toEqual(expected);
+  });
+
+  test('is only assumed if the ciphertexts differ, which no line shows', () => {
+    const spec = { encryptedData: { password: 'AgAA', copy: 'AgBB' } };
+    const sealed = object('bitnami.com/v1alpha1', 'SealedSecret', 'login', { spec });
+    expect(loginsOf([reading('login', 'password')], [sealed])).toEqual([]);
+    expect(loginsOf([reading('login', 'copy')], [sealed])).toMatchObject([
+      { isFromOtherPlace: false, text: expect.not.stringContaining('Ag') },
+    ]);
+  });
+});
