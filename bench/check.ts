@@ -38,7 +38,7 @@ export function measureCheck(cli: string, reportDir: string): Checked {
 
 const rounds = 3;
 
-// `npm run bench:check -- [COUNT]`: dist/ beside an earlier release, in turns on the same folder.
+// `npm run bench -- check [COUNT]`: dist/ beside an earlier release, in turns on the same folder.
 if (import.meta.main) {
   const count = Number(process.argv[2] ?? 10_000_000);
   const cli = join(import.meta.dirname, '..', 'dist', 'cli.cjs');

@@ -20,7 +20,7 @@ export function measure(count: number): Measured {
   }
 }
 
-// `npm run bench:checker -- [COUNT…]`: the CPU time of judging, relative to parsing the same files.
+// `npm run bench -- checker [COUNT…]`: the CPU time of judging, relative to parsing the same files.
 if (import.meta.main) {
   const given = process.argv.slice(2).map(Number);
   const counts = given.length > 0 ? given : [10_000, 100_000, 1_000_000, 10_000_000];

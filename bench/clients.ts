@@ -1,5 +1,5 @@
 /**
- * `npm run bench:clients -- [FLAGS]`: the wall time of a run with every `:tuned` client, relative to the same faults
+ * `npm run bench -- clients [FLAGS]`: the wall time of a run with every `:tuned` client, relative to the same faults
  * without a client, at `--rate 60` on the embedded provider. The clients are built first, outside the measurement.
  * Exits with 1 above the limit, or when a client was left out or not measured.
  */

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:default`: the median wall time of five default runs on embedded, relative to the last
+ * `npm run bench -- default`: the median wall time of five default runs on embedded, relative to the last
  * release. A seed's two runs go side by side. Needs an otherwise idle machine; exits with 1 above the limit.
  */
 import { median } from '../test/support/performance/figure.ts';

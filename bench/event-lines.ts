@@ -84,7 +84,7 @@ function medianMs(runs: readonly Checked[], of: 'wallMs' | 'cpuMs'): number {
   return runs.map((one) => one[of]).sort((a, b) => a - b)[runs.length >> 1] ?? Number.NaN;
 }
 
-// `npm run bench:lines -- [CLI]`: `check` on stored runs with few and with many event lines, in turns.
+// `npm run bench -- lines [CLI]`: `check` on stored runs with few and with many event lines, in turns.
 const cli = process.argv[2] ?? join(import.meta.dirname, '..', 'dist', 'cli.cjs');
 const dir = mkdtempSync(join(tmpdir(), 'rkc-bench-'));
 try {

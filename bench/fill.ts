@@ -1,5 +1,5 @@
 /**
- * `npm run bench:fill -- [SMALL LARGE]`: the rate of `--data` relative to `redis-cli --pipe` with the same data, each
+ * `npm run bench -- fill [SMALL LARGE]`: the rate of `--data` relative to `redis-cli --pipe` with the same data, each
  * against one standalone server without persistence, and the tool's peak memory at both sizes (100Mi and 1Gi unless
  * given). The fill is that of a whole run on the embedded provider.
  */

@@ -68,7 +68,7 @@ function ratioTo(commit: string, count: number): number {
   }
 }
 
-// `npm run bench:init`: the CPU time of init's search, relative to a tenth of the input, and the
+// `npm run bench -- init`: the CPU time of init's search, relative to a tenth of the input, and the
 // time of dist/cli.cjs, relative to a release.
 await measure(200); // the compiler's warm-up belongs to neither size
 const [small, large] = [await measure(200), await measure(2000)];

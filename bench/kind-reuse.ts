@@ -1,5 +1,5 @@
 /**
- * `npm run bench:kind`: the wall time of a default run on kind: the baseline release and this source on a new cluster,
+ * `npm run bench -- kind`: the wall time of a default run on kind: the baseline release and this source on a new cluster,
  * and this source on a reused one. All have one seed, and neither a data set nor a client library, which the release
  * lacks. Exits with 1 unless the reused cluster saves at least the time of its creation.
  */

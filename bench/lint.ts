@@ -50,7 +50,7 @@ export function measure(count: number) {
   };
 }
 
-// `npm run bench:lint`: the CPU time of lint, relative to parsing alone and to a tenth of the input.
+// `npm run bench -- lint`: the CPU time of lint, relative to parsing alone and to a tenth of the input.
 if (import.meta.main) {
   measure(1000); // the compiler's warm-up belongs to neither size
   const [small, large] = [measure(1000), measure(10_000)] as const;

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:load -- [SECONDS]`: the load generator's closed-loop throughput relative to autocannon's against the
+ * `npm run bench -- load [SECONDS]`: the load generator's closed-loop throughput relative to autocannon's against the
  * same server, and how late its requests start in open loop. A round takes 4 s unless SECONDS is given.
  * Exits with 1 when too few requests are acknowledged at 5,000 a second.
  */

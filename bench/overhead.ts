@@ -1,5 +1,5 @@
 /**
- * `npm run bench:overhead`: the time that the tool adds, each figure as a ratio to a reference of the
+ * `npm run bench -- overhead`: the time that the tool adds, each figure as a ratio to a reference of the
  * same run: an embedded pod's start, `--help`, and a default run beside the time that Redis needs.
  * Exits with 1 when the embedded node needs more memory than its target.
  */

@@ -10,7 +10,7 @@ import { type CounterSample, type SampleShape, sampleHistory } from './counter-h
 
 /**
  * The same counter histories through porcupine (Go, bench/porcupine) and through our checker: the same
- * verdict wherever porcupine has one, and how long each took. `npm run bench:porcupine`.
+ * verdict wherever porcupine has one, and how long each took. `npm run bench -- porcupine`.
  */
 export interface Answer {
   readonly verdict: 'legal' | 'illegal' | 'unknown';

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:probes`: an embedded run with two healthy probes, a URL and a command, beside the
+ * `npm run bench -- probes`: an embedded run with two healthy probes, a URL and a command, beside the
  * same run of the last release. Exits with 1 when it takes more than 1.15 times as long.
  */
 

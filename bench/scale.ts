@@ -1,5 +1,5 @@
 /**
- * `npm run bench:scale -- [SERVERS…]`: what the observer, the tool and `check` use in one run of the shipped cluster on the
+ * `npm run bench -- scale [SERVERS…]`: what the observer, the tool and `check` use in one run of the shipped cluster on the
  * embedded provider, at 6 and at 30 servers unless given, and the ratio of the last size to the first. With
  * `KEEP=DIR` the report folders stay in DIR.
  */

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:starved -- [SEEDS]`: the set-ups of `measure starved` beside its eight busy loops, each
+ * `npm run bench -- starved [SEEDS]`: the set-ups of `measure starved` beside its eight busy loops, each
  * seed with this checkout's bundle and with the last release, six runs at a time. The reports of our
  * runs without the expected verdict stay in reports/starved/.
  * Exits with 1 when one of ours is wrong, or more of ours than of the release's are inconclusive.
@@ -19,7 +19,7 @@ const jobs = 6;
 const busyLoops = 8;
 const seeds = Number(process.argv[2] ?? 24);
 if (!Number.isInteger(seeds) || seeds < 1) {
-  console.error('bench:starved: expected a number of seeds, such as 24');
+  console.error('bench starved: expected a number of seeds, such as 24');
   process.exit(64);
 }
 

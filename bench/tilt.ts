@@ -1,5 +1,5 @@
 /**
- * `node bench/tilt.ts [MILLICORES...]`: which CPU limits throttle a Sentinel into TILT. One kind cluster runs a Sentinel
+ * `npm run bench -- tilt [MILLICORES...]`: which CPU limits throttle a Sentinel into TILT. One kind cluster runs a Sentinel
  * for each limit, with and without exec probes. It needs kind, Docker and an idle machine, and takes about three minutes.
  * KIND_NODE_IMAGE and REDIS_IMAGE choose the images. Exits with 1 if a Sentinel without a limit enters TILT, because
  * the machine then stalled.
@@ -14,7 +14,7 @@ const observedSeconds = 120;
 const image = process.env.REDIS_IMAGE ?? 'redis:8.0';
 const given = process.argv.slice(2).map(Number);
 if (!given.every((one) => Number.isInteger(one) && one > 0))
-  throw new Error('usage: node bench/tilt.ts [MILLICORES...]');
+  throw new Error('usage: npm run bench -- tilt [MILLICORES...]');
 /** The limit 0 stands for none. */
 const limits = [...new Set(given.length > 0 ? given : [10, 25, 50, 100, 200]), 0];
 const sentinels = limits.flatMap((millicores) =>

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:tutorial`: the wall time of the tutorial's failing run on embedded, side by side with
+ * `npm run bench -- tutorial`: the wall time of the tutorial's failing run on embedded, side by side with
  * the last release. The target is for a busy host, where the release doubled the recovery deadline.
  * On an idle host both wait for one deadline. An argument starts that many busy loops.
  */

@@ -19,7 +19,7 @@ import { writeScaledCampaign } from '../support/performance/scaled-campaign.ts';
 /**
  * Goal: the oracle stays usable on long runs, and says what an independent checker says. Method: reports
  * of two sizes judged by a process of their own; porcupine on the same histories. Their times are in
- * `npm run bench:checker` and `npm run bench:porcupine`.
+ * `npm run bench -- checker` and `npm run bench -- porcupine`.
  */
 test('a million requests are judged in 600 MB', () => {
   const large = measure(1_000_000);

@@ -7,7 +7,7 @@ import { drive, type LoadServer, startLoadServer } from '../../support/performan
 
 /**
  * Goal: at 5,000 requests a second the generator leaves none out of its record, also when it is late.
- * How late it is belongs to `npm run bench:load`.
+ * How late it is belongs to `npm run bench -- load`.
  */
 const fullRate = 5000;
 /** Below the scheduler's slice no lateness tells of the generator. */

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { writeScaledReport } from '../../../bench/scaled-report.ts';
+import { benchmarks } from '../../../scripts/bench.cjs';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 
@@ -73,11 +74,6 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/unit/scripts/examples.test.ts',
     '`plan` accepts',
   ],
-  'npm run bench:check': ['test/bundle/dist.test.ts', 'bench/check.ts'],
-  'npm run bench:checker': ['test/integration/checker-scale.test.ts', 'bench/checker.ts'],
-  'npm run bench:porcupine': ['test/integration/checker-scale.test.ts', 'bench/porcupine.ts'],
-  'node bench/trend.ts': ['test/unit/report/trend/moves.test.ts', 'bench/trend-series.ts'],
-  'npm run bench:lint': ['test/unit/lint/shipped.test.ts', 'bench/lint.ts'],
   init: ['test/unit/init/init.test.ts', "'init'"],
   'lint --manifests k8s/': ['test/unit/lint/command.test.ts', "'--manifests'"],
   'lint --chart charts/redis --values prod.yaml --fail-on error --sarif lint.sarif': [
@@ -88,12 +84,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/unit/lint/next-release.test.ts',
     "'--to-manifests'",
   ],
-  'npm run bench:load': ['test/integration/workload/open-loop-rate.test.ts', 'bench/lateness.ts'],
   'npm run test:known-bad -- --jobs 4': [
-    'test/integration/faults/known-bad.test.ts',
-    'testKnownBad',
-  ],
-  'npm run test:known-bad -- --provider kind --jobs 2 --one-cluster': [
     'test/integration/faults/known-bad.test.ts',
     'testKnownBad',
   ],
@@ -151,17 +142,6 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/unit/run/setup/upgrade/prepare-upgrade.test.ts',
     'to-set',
   ],
-  // Takes minutes, so only the script's name is checked.
-  'npm run bench:fill -- 100Mi 1Gi': ['package.json', '"bench:fill"'],
-  'npm run bench:overhead': ['package.json', '"bench:overhead"'],
-  'npm run bench:probes': ['package.json', '"bench:probes"'],
-  'npm run bench:default': ['package.json', '"bench:default"'],
-  'npm run bench:tutorial': ['package.json', '"bench:tutorial"'],
-  'npm run bench:lines': ['package.json', '"bench:lines"'],
-  'npm run bench:starved': ['package.json', '"bench:starved"'],
-  'npm run bench:scale': ['package.json', '"bench:scale"'],
-  'npm run bench:kind': ['package.json', '"bench:kind"'],
-  'npm run bench:clients': ['package.json', '"bench:clients"'],
   'run --client ioredis --client ioredis:tuned': [
     'test/integration/applications/clients.test.ts',
     "'ioredis:tuned'",
@@ -281,6 +261,9 @@ describe('every command of README and docs/', () => {
   test('is run here, or has a test that runs it', () => {
     const known = (command: string) => {
       const [first = ''] = words(command);
+      // A benchmark takes minutes, so only its name is checked.
+      const benchmark = /^npm run bench -- (\S+)/.exec(command)?.[1];
+      if (benchmark !== undefined) return Object.hasOwn(benchmarks, benchmark);
       if (!command.startsWith('redis-k8s-chaos ')) return command in tested;
       return cheap.has(first) || ofReports.has(first) || words(command).join(' ') in tested;
     };

@@ -12,7 +12,7 @@ import { resolvePlan } from '../../../src/plan/resolve.ts';
 const root = join(import.meta.dirname, '../../..');
 const read = (file: string) => readFileSync(join(root, file), 'utf8');
 const files = (...patterns: string[]) => globSync(patterns, { cwd: root });
-const pages = files('*.md', 'docs/**/*.md', 'manifests/**/*.md');
+const pages = files('*.md', 'docs/**/*.md', 'bench/*.md', 'manifests/**/*.md');
 const withoutFences = (text: string) => text.replaceAll(/^```[\s\S]*?^```/gm, '');
 
 /** The anchors that GitHub gives a page's headings. */

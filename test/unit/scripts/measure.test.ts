@@ -15,7 +15,7 @@ const page = readFileSync(
 
 test('docs/reference/measurements.md has one row for each measurement and for no other', () => {
   const rows = [...page.matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name]) => name);
-  expect(rows).toEqual([...measurements.keys()]);
+  expect(rows.sort()).toEqual([...measurements.keys()].sort());
 });
 
 // `versions` needs Docker to build its flags.

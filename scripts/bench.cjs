@@ -1,0 +1,38 @@
+'use strict';
+// `npm run bench -- NAME [ARGUMENTS]` runs one benchmark. bench/README.md describes them.
+const { join } = require('node:path');
+const { ensureNodeModules, root, runOnNode24 } = require('./node24.cjs');
+
+/** Each benchmark's file in bench/. */
+const benchmarks = {
+  check: 'check.ts',
+  checker: 'checker.ts',
+  clients: 'clients.ts',
+  default: 'default-run.ts',
+  fill: 'fill.ts',
+  init: 'init.ts',
+  kind: 'kind-reuse.ts',
+  lines: 'event-lines.ts',
+  lint: 'lint.ts',
+  load: 'load.ts',
+  overhead: 'overhead.ts',
+  porcupine: 'porcupine.ts',
+  probes: 'probes.ts',
+  scale: 'scale.ts',
+  starved: 'starved.ts',
+  tilt: 'tilt.ts',
+  trend: 'trend.ts',
+  tutorial: 'tutorial.ts',
+};
+
+if (require.main === module) {
+  const [name, ...args] = process.argv.slice(2);
+  if (!Object.hasOwn(benchmarks, name)) {
+    console.error(`bench: name one of: ${Object.keys(benchmarks).join(', ')}`);
+    process.exit(64);
+  }
+  ensureNodeModules();
+  runOnNode24([join(root, 'bench', benchmarks[name]), ...args]);
+}
+
+module.exports = { benchmarks };
