@@ -12,7 +12,7 @@ import { type ChartOrigin, chartOriginOf, objectName, positionOf } from './manif
 export function placeOf(object: KubeObject, path: YamlPath = [], textLine?: number): Place {
   const name = { object: objectName(object) };
   const chart = chartOriginOf(object);
-  if (chart) return placeInChart(object, chart, null);
+  if (chart) return placeInChart(object, chart, null, path, textLine);
   const position = positionOf(object, path, textLine);
   return position && isFile(position.file)
     ? { ...name, file: position.file, line: position.line }
@@ -23,11 +23,20 @@ export function placeOf(object: KubeObject, path: YamlPath = [], textLine?: numb
  * The template, where the user has it, and otherwise their values file. `value` is the chart's
  * value that was shown to set the place.
  */
-export function placeInChart(object: KubeObject, chart: ChartOrigin, value: string | null): Place {
+export function placeInChart(
+  object: KubeObject,
+  chart: ChartOrigin,
+  value: string | null,
+  path: YamlPath = [],
+  textLine?: number,
+): Place {
   const { template, templateFile } = chart;
+  const position = templateFile === null ? null : positionOf(object, path, textLine);
+  const line = position && chart.templateLine(position.line);
   return {
     object: objectName(object),
     ...(templateFile === null ? { ...chart.valuesFile(value), template } : { file: templateFile }),
+    ...(line !== null && { line }),
     ...(value !== null && { value }),
   };
 }

@@ -37,7 +37,12 @@ export async function lintWithChartValues(
       stateOf(finding, result, resultOf(rendered));
     const candidate = place.value ?? null;
     const value = isShown ? await provenValue({ chart, candidate, isDefect: true, stateIn }) : null;
-    return { ...finding, fix: { ...finding.fix, place: placeInChart(object, chart, value) } };
+    const { value: _, ...inTemplate } = place;
+    const proven =
+      chart.templateFile === null
+        ? placeInChart(object, chart, value)
+        : { ...inTemplate, ...(value !== null && { value }) };
+    return { ...finding, fix: { ...finding.fix, place: proven } };
   };
   const findings: LintFinding[] = [];
   for (const finding of result.findings) findings.push(await withValue(finding, true));

@@ -52,7 +52,7 @@ export function placesOf(
     );
     if (owner) return placeOf(owner);
     const chart = chartOriginOf(object);
-    return chart ? placeInChart(object, chart, value) : placeOf(object, path, line);
+    return chart ? placeInChart(object, chart, value, path, line) : placeOf(object, path, line);
   };
   const all = originsOf(setup).map((anchored) => {
     const { origin, ...rest } = anchored;

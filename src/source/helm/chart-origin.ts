@@ -23,6 +23,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
+import { templateLineOf } from './template-line.ts';
 import type { ValuesByName } from './value-match.ts';
 
 interface Rendered {
@@ -54,12 +55,27 @@ export async function rememberChartOrigins(
   );
   for (const object of objects) {
     const line = positionOf(object)?.line ?? 0;
-    const name = documents.findLast(({ index }) => index < line)?.name;
+    const at = documents.findLastIndex(({ index }) => index < line);
+    const { name, index: start = 0 } = documents[at] ?? {};
     if (name === undefined || line > lines.length) continue;
     const local = join(release.given, ...name.split('/').slice(1));
     const isLocal = (await pathKind(local).catch(() => null)) === 'file';
     const templateFile = isLocal ? local : null;
-    rememberChartOrigin(object, { template: name, templateFile, values, valuesFile, renderWith });
+    const template = isLocal ? await readTextOrNull(local) : null;
+    const templateLine = (renderedLine: number) =>
+      templateLineOf(
+        template ?? '',
+        lines.slice(start, documents[at + 1]?.index),
+        renderedLine - 1 - start,
+      );
+    rememberChartOrigin(object, {
+      template: name,
+      templateFile,
+      templateLine,
+      values,
+      valuesFile,
+      renderWith,
+    });
   }
 }
 

@@ -78,7 +78,7 @@ describe.skipIf(!hasHelm)('a value of a chart', () => {
   test('is named where the template uses it', async () => {
     const path = chartWith('used', '{{ .Values.appendonly }}');
     const file = join(path, 'templates/redis.yaml');
-    const place = { object: 'ConfigMap redis', file, value: 'appendonly' };
+    const place = { object: 'ConfigMap redis', file, line: 8, value: 'appendonly' };
     const { lint, run } = await placesIn(path, 'appendonly-off');
     expect(lint).toContainEqual(place);
     expect(run).toEqual(place);
@@ -86,7 +86,7 @@ describe.skipIf(!hasHelm)('a value of a chart', () => {
 
   test('is not named where the template ignores it, although name and content match', async () => {
     const path = chartWith('ignored', 'no');
-    const place = { object: 'ConfigMap redis', file: join(path, 'templates/redis.yaml') };
+    const place = { object: 'ConfigMap redis', line: 8, file: join(path, 'templates/redis.yaml') };
     const { lint, run } = await placesIn(path, 'appendonly-off');
     expect(lint).toContainEqual(place);
     expect(run).toEqual(place);

@@ -1,0 +1,68 @@
+/** Which line of a Helm template wrote a line of its output, where the two texts prove it. */
+
+interface TemplateLine {
+  /** From 1. */
+  readonly number: number;
+  /** The text before its first action. */
+  readonly literal: string;
+  readonly hasAction: boolean;
+  /** The branches of `if`, `with`, `range` and `define` that it is in, by their offsets. */
+  readonly branches: readonly number[];
+}
+
+/** A comment or an action. Strings in an action may hold braces. */
+const action = /\{\{(?:- )?\/\*.*?\*\/(?: -)?\}\}|\{\{(?:"(?:\\.|[^"\\])*"|`[^`]*`|[^"`])*?\}\}/gs;
+const actionMark = '\0';
+
+/**
+ * A line that is under no other condition than the object's `kind` was surely rendered. If only one
+ * line of the object begins as it does, that line is its output.
+ * @param rendered the lines of one rendered document
+ * @param index of the wanted line among them
+ * @returns null for what a helper, a value or a further condition wrote
+ */
+export function templateLineOf(
+  template: string,
+  rendered: readonly string[],
+  index: number,
+): number | null {
+  const outputsOf = ({ literal, hasAction }: TemplateLine): number[] =>
+    rendered.flatMap((line, at) =>
+      (hasAction ? line.startsWith(literal) : line.trimEnd() === literal) ? at : [],
+    );
+  const [document, ...others] = documentsOf(template).flatMap((lines) =>
+    lines
+      .filter((line) => line.literal.startsWith('kind:') && outputsOf(line).length > 0)
+      .map((kind) =>
+        lines.filter(({ branches }) => branches.every((one) => kind.branches.includes(one))),
+      ),
+  );
+  if (document === undefined || others.length > 0) return null;
+  return document.find((line) => outputsOf(line).join() === `${index}`)?.number ?? null;
+}
+
+/** The lines that begin with literal text, for each YAML document. */
+function documentsOf(template: string): TemplateLine[][] {
+  const actions = [...template.matchAll(action)];
+  const masked = template.replaceAll(action, (text) => text.replaceAll(/[^\n]/g, actionMark));
+  const documents: TemplateLine[][] = [[]];
+  const branches: number[] = [];
+  let offset = 0;
+  for (const [at, line] of masked.split('\n').entries()) {
+    const [start = '', ...rest] = line.split(actionMark, 2);
+    const literal = start.trimEnd();
+    if (literal === '---') documents.push([]);
+    else if (literal !== '') {
+      const hasAction = rest.length > 0;
+      documents.at(-1)?.push({ number: at + 1, literal, hasAction, branches: [...branches] });
+    }
+    offset += line.length + 1;
+    for (let next = actions[0]; next && next.index < offset; next = actions[0]) {
+      actions.shift();
+      const word = /^\{\{-?\s*(if|with|range|define|block|else|end)\b/.exec(next[0])?.[1];
+      if (word === 'end' || word === 'else') branches.pop();
+      if (word !== undefined && word !== 'end') branches.push(next.index);
+    }
+  }
+  return documents;
+}
