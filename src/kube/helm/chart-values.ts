@@ -5,6 +5,7 @@ import { UsageError } from '../../model/errors.ts';
 import { inputLimits } from '../../model/input-limits.ts';
 import type { JsonMap } from '../../model/json-value.ts';
 import { cautiousPasswordWord, surePasswordWord } from '../../model/text/password-names.ts';
+import { refusePasted } from '../../model/yaml/tokens.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { readYamlOrEmpty, tooLarge } from '../../platform/input-text.ts';
 
@@ -99,6 +100,12 @@ export async function checkValues(chart: ChartValues): Promise<void> {
     if ((await stat(file)).size > inputLimits.fileBytes)
       throw new UsageError(`${what}: ${tooLarge}`);
   }
+  for (const file of chart.values ?? []) await checkValuesText(file);
+}
+
+/** Helm takes a no-break space for a part of a key, and then ignores the value or fails elsewhere. */
+export async function checkValuesText(file: string): Promise<void> {
+  refusePasted(await readYamlOrEmpty(file), file);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { CST, Lexer, Parser } from 'yaml';
-import type { UsageErrorKind } from '../errors.ts';
+import { UsageError, type UsageErrorKind } from '../errors.ts';
 import { inputLimits } from '../input-limits.ts';
 import { firstExcess, markers } from './size.ts';
 
@@ -16,6 +16,31 @@ const pasted: readonly (readonly [start: RegExp, message: string])[] = [
     'this line has a no-break space (U+00A0); replace it with a plain space',
   ],
 ];
+
+/** Returns a function that takes a text's lexemes in order, and names what pasting left in each. */
+function pastingFinder(): (lexeme: string) => string | null {
+  let isLineStart = true;
+  return (lexeme) => {
+    const mistake = isLineStart ? pasted.find(([start]) => start.test(lexeme)) : undefined;
+    if (!markers.has(lexeme) && !/^ *$/.test(lexeme)) isLineStart = lexeme.endsWith('\n');
+    return mistake?.[1] ?? null;
+  };
+}
+
+/**
+ * Looks for those mistakes alone, in a text which another program parses.
+ * @throws UsageError with the line
+ */
+export function refusePasted(text: string, file: string): void {
+  if (!/\u00a0|```/.test(text)) return;
+  const mistakeIn = pastingFinder();
+  let line = 1;
+  for (const lexeme of new Lexer().lex(text)) {
+    const mistake = mistakeIn(lexeme);
+    if (mistake) throw new UsageError(mistake, { position: { file, line, column: 1 } });
+    line += lexeme.split('\n').length - 1;
+  }
+}
 
 /**
  * The syntax tree of a text. It feeds the library's parser token by token, to stop at a limit before
@@ -36,12 +61,11 @@ export function* syntaxTree(
   const parser = new Parser(onNewLine);
   const isWellFormed = text.isWellFormed();
   let isAfterRootMap = false;
-  let isLineStart = true;
+  const mistakeIn = pastingFinder();
   for (const lexeme of new Lexer().lex(text)) {
     const { offset } = parser;
-    const mistake = isLineStart && pasted.find(([start]) => start.test(lexeme));
-    if (mistake) throw refuse(offset, mistake[1]);
-    if (!markers.has(lexeme) && !/^ *$/.test(lexeme)) isLineStart = lexeme.endsWith('\n');
+    const mistake = mistakeIn(lexeme);
+    if (mistake) throw refuse(offset, mistake);
     if (isAfterRootMap && lexeme === '{') {
       yield* parser.end();
       yield* parser.next(CST.DOCUMENT);

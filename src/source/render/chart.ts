@@ -1,5 +1,5 @@
 import { realpath } from 'node:fs/promises';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Capabilities } from '../../kube/client/capabilities.ts';
 import { byHooks, hookEvents, skippedHookRemark } from '../../kube/helm/chart-hooks.ts';
 import {
@@ -9,7 +9,12 @@ import {
   isRemote,
   withDependencies,
 } from '../../kube/helm/chart-source.ts';
-import { type ChartValues, checkValues, passwordsIn } from '../../kube/helm/chart-values.ts';
+import {
+  type ChartValues,
+  checkValues,
+  checkValuesText,
+  passwordsIn,
+} from '../../kube/helm/chart-values.ts';
 import { networkTrouble } from '../../kube/helm/helm-program.ts';
 import { type Release, runOnChart } from '../../kube/helm/release.ts';
 import { parseManifests } from '../../kube/manifest-text.ts';
@@ -120,7 +125,11 @@ export async function renderChart(
       `chart ${given}: Helm cannot download a part of its values schema: ${result.error}`,
     );
   }
-  if (result.error !== null) throw chartError('template', release, result.error);
+  if (result.error !== null) {
+    // A chart's defaults may be another party's, so they are checked only when it does not render.
+    if (!(await isRemote(source))) await checkValuesText(join(given, 'values.yaml'));
+    throw chartError('template', release, result.error);
+  }
   const rendered = renderedChart(release, result.stdout);
   await rememberChartOrigins(helm, release, result.stdout, rendered.objects, flags);
   const assumed = `chart ${given} is rendered for helm's default Kubernetes version: ${unknown}`;
