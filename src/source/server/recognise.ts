@@ -31,7 +31,7 @@ export interface Recognised extends Start {
 
 /** Images whose entry point only starts the server, in /data. */
 export const plainImage =
-  /^(docker\.io\/)?(redis|valkey\/valkey)(:|@|$)|(^|\/)library\/redis(:|@|$)/;
+  /^((docker\.io\/|mirror\.gcr\.io\/)?redis|(.*\/)?(library\/redis|valkey(-io)?\/valkey))(:|@|$)/;
 /** Matches a command that starts a server or a Sentinel, and not a host or a file of that name. */
 const startCommand =
   /(?:^[ \t]*|\bexec[ \t]+|[;&|][ \t]*|(?<!\/)\/)(?:redis|valkey|keydb|redis-stack)-(?:server|sentinel)(?![\w.:/-]|["']? +(?:-v|--version)\b).*/gm;
