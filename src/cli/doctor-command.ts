@@ -4,7 +4,7 @@ import { runProcess } from '../platform/process.ts';
 import { findProgram } from '../provider/embedded/agent/image/tools.ts';
 import { probeDisks } from '../provider/embedded/disk-probe.ts';
 import { probeEmbedded } from '../provider/embedded/probe.ts';
-import { needsDisks } from '../run/setup/disks.ts';
+import { needsDisks } from '../source/target/fault-fit.ts';
 
 interface Diagnosis {
   readonly provider: 'embedded' | 'kind';

@@ -246,10 +246,10 @@ export interface Fault extends FaultTraits {
   /** It takes down a whole node, so there must be several. */
   readonly takesNode?: true;
   /**
-   * What the set-up must have for this fault: Redis Cluster, a proxy in front of the servers, or
-   * a replica that can be promoted.
+   * What the set-up must have for this fault: Redis Cluster, a proxy in front of the servers,
+   * a replica that can be promoted, or a server or Sentinel in another pod.
    */
-  readonly only?: 'cluster' | 'proxy' | 'failover-capable';
+  readonly only?: 'cluster' | 'proxy' | 'failover-capable' | 'peers';
   /**
    * Why the workloads or the plan do not suit this fault, as the rest of a sentence that starts
    * with its name; null when they do.

@@ -5,6 +5,7 @@ import {
   chartOriginOf,
   formatPosition,
   objectError,
+  objectName,
   positionOf,
   withSourceOf,
 } from './manifest-source.ts';
@@ -68,10 +69,10 @@ export function namespaceOf(objects: readonly KubeObject[]): string | null {
     if (namespace === undefined) continue;
     first ??= object;
     if (namespace === first.metadata.namespace) continue;
-    throw objectError(
-      object,
-      ['metadata', 'namespace'],
-      `is in namespace ${namespace}, but ${formatPosition(positionOf(first, ['metadata', 'namespace']))} is in ${first.metadata.namespace}; a run works in one namespace`,
+    const position = positionOf(object, ['metadata', 'namespace']);
+    throw new UsageError(
+      `${objectName(object)}: is in namespace ${namespace}, but ${formatPosition(positionOf(first, ['metadata', 'namespace']))} is in ${first.metadata.namespace}; a run works in one namespace`,
+      { kind: 'several-namespaces', ...(position && { position }) },
     );
   }
   return first?.metadata.namespace ?? null;

@@ -27,7 +27,8 @@ import { objectsOf, type Source, type Where } from '../source/source.ts';
 import { capabilitiesFor } from './capabilities.ts';
 import { isComparison, isOfRelease } from './catalogue.ts';
 import { lintWithChartValues } from './chart-values.ts';
-import { confirmCommand, type LintInput } from './confirm-command.ts';
+import type { LintInput } from './confirm-command.ts';
+import { confirmWriter } from './confirm-fit.ts';
 import { comparing, type LintContext } from './findings.ts';
 import { targetValues, withNextRelease } from './next-release.ts';
 import type { LintFinding, LintResult } from './result.ts';
@@ -103,9 +104,10 @@ export async function lintSource(
     rest: { leftOut },
     ...(base && { ...comparing(read, base.read), previousSelector: base.plan.setup.selector }),
   });
+  const commandFor = confirmWriter(input, plan, objects);
   const withCommand = (finding: LintFinding) => {
     if (isOfRelease(finding)) return finding;
-    const command = confirmCommand(input, finding.confirm.trim());
+    const command = commandFor(finding.confirm.trim());
     const note = ' # in a checkout of the base, with --to-manifests or --to-chart for this release';
     return { ...finding, confirm: isComparison(finding) ? command + note : command };
   };
@@ -145,7 +147,11 @@ export async function lintSource(
     ...(!isNamed && { isDefaultSource: true }),
   };
   const commandWith = (ruleFlags: string, next: readonly KubeObject[]) =>
-    confirmCommand({ ...input, shown: shownValues(plan, [...objects, ...next]) }, ruleFlags);
+    confirmWriter(
+      { ...input, shown: shownValues(plan, [...objects, ...next]) },
+      plan,
+      objects,
+    )(ruleFlags);
   const first = { plan, source: read, where, result: whole, commandWith };
   return withNextRelease(first, locatorOf, signal);
 }

@@ -43,6 +43,10 @@ export type UsageErrorKind =
   | 'over-limit'
   /** Helm refused to render, install or upgrade a release. */
   | 'refused-by-helm'
+  /** Every server is scaled to zero. */
+  | 'no-server-pods'
+  /** The objects are in more than one namespace. */
+  | 'several-namespaces'
   /** There are several Redis set-ups, and none is selected. */
   | 'several-setups';
 

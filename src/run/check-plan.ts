@@ -1,4 +1,4 @@
-import type { Plan } from '../model/plan.ts';
+import type { Plan, ProviderName } from '../model/plan.ts';
 import { requireReferences } from '../source/login/secret-references.ts';
 import { checkOneSetup } from '../source/parts/declared-setups.ts';
 import { serversIn } from '../source/parts/redis-service.ts';
@@ -8,8 +8,10 @@ import { checkScheduling } from '../source/scheduling/unschedulable.ts';
 import { unsupportedRemarks } from '../source/server/unsupported.ts';
 import type { Setup } from '../source/setup.ts';
 import { withStepStandIns } from '../source/stand-ins/steps.ts';
-import { obstacleOf } from '../source/target/choose-provider.ts';
+import { chooseProvider, obstacleOf } from '../source/target/choose-provider.ts';
+import { refuseUnfitFaults } from '../source/target/fault-fit.ts';
 import { whereOf } from '../source/target/where.ts';
+import { disksOf, refuseMissingDisks } from './setup/disks.ts';
 import { prepareSetup } from './setup/prepare.ts';
 
 export interface CheckedPlan {
@@ -34,22 +36,35 @@ export async function checkPlan(plan: Plan, signal: AbortSignal): Promise<Checke
     : { steps: null, setup: await prepareSetup(plan, 'r0', where, { signal }) };
   if (steps !== null) requireReferences(plan, setup.objects, { namespace: setup.namespace, where });
   const warnings = [...crlfWarnings(setup.objects), ...(await checkStart(plan, setup, signal))];
+  await refuseMissingDisks(plan, await providerOfFaults(plan, setup, signal), signal);
   return { setup, steps, warnings, needsKind: await obstacleOf(plan, setup) };
 }
 
 /**
  * Looks in the manifests for what a run would otherwise find only on its cluster.
  * @returns warnings, where they do not decide
- * @throws UsageError for several set-ups, and for pods that no node takes
+ * @throws UsageError for several set-ups, for a fault that cannot run, and for pods that no node takes
  */
 export async function checkStart(
   plan: Plan,
   setup: Setup,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  return [
-    ...unsupportedRemarks(setup.objects, serversIn(setup.objects)),
-    ...checkOneSetup(plan, setup),
-    ...(await checkScheduling(plan, setup, signal)),
-  ];
+  const { objects } = setup;
+  const servers = serversIn(objects);
+  const warnings = [...unsupportedRemarks(objects, servers), ...checkOneSetup(plan, setup)];
+  const provider = await providerOfFaults(plan, setup, signal);
+  refuseUnfitFaults(plan, { provider, servers, objects });
+  return [...warnings, ...(await checkScheduling(plan, setup, signal))];
+}
+
+/** The two providers of `auto` differ only in their disks, so no other fault probes the machine. */
+async function providerOfFaults(
+  plan: Plan,
+  setup: Setup,
+  signal: AbortSignal,
+): Promise<ProviderName> {
+  const { name } = plan.provider;
+  if (name !== 'auto') return name;
+  return disksOf(plan) === null ? 'kind' : chooseProvider(plan, signal, setup);
 }

@@ -11,7 +11,6 @@ import { type RunPatched, requireVerifiable } from './patch/verify.ts';
 import { runPlan } from './run.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
 import { refuseMissingDisks } from './setup/disks.ts';
-import { refuseUnsupportedFault } from './setup/fault-needs.ts';
 import { openProvider } from './setup/open-provider.ts';
 import { journalDir } from './undo/journal.ts';
 import type { Progress } from './watch/progress.ts';
@@ -76,7 +75,6 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
       const name = await chooseProvider(plan, signal, context.needs, say);
       context.chose(name);
       progress.say(`provider ${name}`, 'detail');
-      refuseUnsupportedFault(plan, name);
       if (providerTraits[name].imitatesKubernetes) {
         await refuseObstacle(plan, await obstacleOf(plan, context.needs ?? {}), signal);
       }

@@ -1,6 +1,6 @@
 import type { Fault } from '../fault.ts';
 import { aimedServer } from '../targets.ts';
-import { disturbAll, halfTimeoutMs, requirePeers } from './disturb.ts';
+import { disturbAll, halfTimeoutMs } from './disturb.ts';
 
 /** Packet loss in each direction: noticeable, but too little for a failure to be detected. */
 const percent = 10;
@@ -26,7 +26,7 @@ export const loss: Fault = {
   choose: (choice) => [aimedServer(choice, 'loss')],
   inject: (injection) =>
     disturbAll(injection, (target) => {
-      const [{ pod }] = requirePeers(injection, target);
+      const pod = injection.peersOf(target)[0]?.pod ?? injection.observerPod();
       const witness = { pod, ip: target.ip, port: injection.portOf(target) };
       return { how: 'cut', from: null, ports: null, percent, witness };
     }),

@@ -19,6 +19,7 @@ export const partition: Fault = {
   shownBy: 'cut-off',
   overlaps: 'held',
   needs: () => ['node-access'],
+  only: 'peers',
   aims: 'either',
   choose: (choice) => [aimedServer(choice, 'partition')],
   inject: (injection) => disturbAll(injection, (target) => cutFromPeers(injection, target)),

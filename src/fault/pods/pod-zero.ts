@@ -21,6 +21,10 @@ export const podZero: Fault = {
   shownBy: 'uid-gone',
   aims: 'itself',
   needs: deleteNeeds,
+  unmetRequirement: ({ workloads }) =>
+    workloads.length > 0 && workloads.every(({ kind }) => kind === 'Deployment')
+      ? 'deletes the pod with ordinal 0, and only a StatefulSet numbers its pods'
+      : null,
   choose(choice) {
     const pods = livePods(choice.world);
     const zero = pods.find(({ name }) => name.endsWith('-0'));

@@ -10,6 +10,9 @@ import { persists } from './storage.ts';
 
 /** The rest of the limit is for copy-on-write, buffers and fragmentation. */
 const maxShareOfLimit = 0.8;
+/** All copies of the data together. A fork may double them, and a hosted runner has 7 GiB or more. */
+const maxRunnerDataMib = 3072;
+const sampleMib = 256;
 const limitPath = ['resources', 'limits', 'memory'];
 
 function limitBytes({ container }: Subject): number {
@@ -20,11 +23,20 @@ export function shardsOf({ isCluster, replicas }: Subject): number {
   return isCluster ? Math.max(1, Math.floor(Number(replicas) / 2)) : 1;
 }
 
-/** `--data` with the wanted size, or with the largest that a run admits on these servers. */
-export function dataFlag(wantedMib: number, server: Subject): string {
+/** The wanted size, or the largest that a run admits on these servers. */
+function admittedMib(wantedMib: number, server: Subject): number {
   const shareMib = largestShareOfEmptyMib(maxmemoryBytes(server) ?? 0, limitBytes(server));
-  const mib = Math.min(wantedMib, shareMib * shardsOf(server));
-  return `--data ${sizeArgument(Math.max(1, mib) * 2 ** 20)}`;
+  return Math.max(1, Math.min(wantedMib, shareMib * shardsOf(server)));
+}
+
+/** `--data` with that size. What a hosted runner cannot hold is projected from a sample. */
+export function dataFlag(wantedMib: number, server: Subject): string {
+  const size = (mib: number) => sizeArgument(mib * 2 ** 20);
+  const mib = admittedMib(wantedMib, server);
+  const copies = (Number(server.replicas) || 1) / shardsOf(server);
+  return mib <= sampleMib || mib * copies <= maxRunnerDataMib
+    ? `--data ${size(mib)}`
+    : `--data ${size(sampleMib)} --project-to ${size(mib)}`;
 }
 
 /** The flags that fill each shard nearly to `bytes`, with Redis's overhead, and keep it changing. */

@@ -3,6 +3,7 @@ import { UnsuitableFaultError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import type { Capability, DiskOptions } from '../../provider/provider.ts';
+import { needsDisks } from '../../source/target/fault-fit.ts';
 
 const gibibyte = 2 ** 30;
 
@@ -43,8 +44,4 @@ export async function refuseMissingDisks(
     const lack = await diskObstacle(findFault(fault).needs(hold), provider, signal);
     if (lack !== null) throw new UnsuitableFaultError(`fault ${fault}: ${lack}`);
   }
-}
-
-export function needsDisks(needs: readonly Capability[]): boolean {
-  return needs.includes('disk-space') || needs.includes('disk-power');
 }

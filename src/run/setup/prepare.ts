@@ -27,9 +27,9 @@ import { refuseUnsupported, unsupportedRemarks } from '../../source/server/unsup
 import type { Setup } from '../../source/setup.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
 import { standInFields, withStandIns } from '../../source/stand-ins/stand-ins.ts';
+import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 import { changesByToImages, serverImages } from '../../source/upgrade/image-changes.ts';
 import { hasUpgrade, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
-import { refuseUnsuitableFault, withoutUnsupportedHolds } from './fault-needs.ts';
 import { newAccess } from './harness/access.ts';
 import { appUnderLoad, defaultAppService } from './harness/app-under-load.ts';
 import { withBullmq } from './harness/bullmq-app.ts';

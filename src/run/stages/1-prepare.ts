@@ -5,13 +5,13 @@ import { type PreparedStep, prepareSteps } from '../../source/prepare-steps.ts';
 import type { Setup } from '../../source/setup.ts';
 import { withStepStandIns } from '../../source/stand-ins/steps.ts';
 import { chooseProvider } from '../../source/target/choose-provider.ts';
+import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 import {
   type PreparedClients,
   packingNeedsProvider,
   prepareClients,
 } from '../clients/prepare-clients.ts';
 import type { RunOptions } from '../run-options.ts';
-import { withoutUnsupportedHolds } from '../setup/fault-needs.ts';
 import { explainingFallback } from '../setup/no-provider.ts';
 import { prepareSetup } from '../setup/prepare.ts';
 

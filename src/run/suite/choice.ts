@@ -3,21 +3,13 @@ import { formatMs } from '../../model/duration.ts';
 import { UsageError } from '../../model/errors.ts';
 import { defaultFault } from '../../model/fault.ts';
 import { stepsOf } from '../../model/fault-step.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { Plan, ProviderName } from '../../model/plan.ts';
+import type { Plan } from '../../model/plan.ts';
 import { type BatteryEntry, battery } from '../../model/suite.ts';
 import type { RowResult } from '../../report/suite/suite.ts';
-import {
-  refuseUnsuitableFault,
-  refuseUnsupportedFault,
-  withoutUnsupportedHolds,
-} from '../setup/fault-needs.ts';
+import { type DeclaredFacts, faultObstacle } from '../../source/target/fault-fit.ts';
+import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 
-/** What is known of the set-up before anything runs. */
-export interface SetupFacts {
-  readonly provider: ProviderName;
-  /** The servers' workloads; empty when an operator creates them. */
-  readonly servers: readonly KubeObject[];
+export interface SetupFacts extends DeclaredFacts {
   /** How many faults in a row its topology needs. */
   readonly failovers: number;
   /** Whether a replica can take over; null or left out when only the running servers can tell. */
@@ -137,15 +129,8 @@ function whyOnlyByName(entry: BatteryEntry, claimed: boolean): string | null {
 }
 
 /** The reason with which `run` would refuse the plan, or would not hold the pod. */
-function obstacleOf(plan: Plan, { provider, servers }: SetupFacts): string | null {
-  try {
-    refuseUnsupportedFault(plan, provider);
-    refuseUnsuitableFault(plan, servers, []);
-    return withoutUnsupportedHolds(plan, servers).remark;
-  } catch (error) {
-    if (error instanceof UsageError) return error.message;
-    throw error;
-  }
+function obstacleOf(plan: Plan, facts: SetupFacts): string | null {
+  return faultObstacle(plan, facts) ?? withoutUnsupportedHolds(plan, facts.servers).remark;
 }
 
 /** How long a row took, without the creation of the shared cluster. */

@@ -1,5 +1,5 @@
-import { valueAt } from '../../model/json-value.ts';
 import type { Plan } from '../../model/plan.ts';
+import { declaredPodCount } from '../../source/parts/declared-pods.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
 import { wantedPods, workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { serversUnderTest } from '../../source/places.ts';
@@ -35,13 +35,6 @@ export function canFailOver(
 
 /** Whether the servers have one pod, and no autoscaler may add another. */
 function hasOnePod(setup: Pick<Setup, 'objects' | 'selector'>): boolean {
-  const workloads = workloadsOf(setup);
-  const isScaled = setup.objects.some((object) =>
-    workloads.some(
-      ({ metadata }) => metadata.name === valueAt(object, ['spec', 'scaleTargetRef', 'name']),
-    ),
-  );
-  const others = serversIn(setup.objects).filter((object) => !workloads.includes(object));
-  if (isScaled || others.some(({ kind }) => kind !== 'Pod')) return false;
-  return wantedPods(setup, 'redis') + others.length === 1;
+  const workloads = new Set([...workloadsOf(setup), ...serversIn(setup.objects)]);
+  return declaredPodCount(setup.objects, [...workloads]) === 1;
 }

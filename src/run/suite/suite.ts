@@ -158,6 +158,7 @@ async function readFacts(
   return {
     provider: await chooseProvider(plan, signal, setup),
     setup,
+    objects: setup.objects,
     servers: serversIn(setup.objects),
     failovers: topologyOf(topology).failovers,
     canFailOver: canFailOver(plan.setup, setup),

@@ -26,3 +26,29 @@ export function missingVolumes(objects: readonly KubeObject[], workload: KubeObj
         : [];
     });
 }
+
+/** Whether the workloads have claims, and each binds to a PersistentVolume of the manifests. */
+export function hasOnlyStaticVolumes(
+  objects: readonly KubeObject[],
+  workloads: readonly KubeObject[],
+): boolean {
+  const ofKind = (wanted: string) => objects.filter(({ kind }) => kind === wanted);
+  const claims = workloads.flatMap((workload) => {
+    const names = asList(podSpecOf(workload).volumes).map(
+      (volume) => asMap(asMap(volume).persistentVolumeClaim).claimName,
+    );
+    return [
+      ...asList(asMap(workload.spec).volumeClaimTemplates),
+      ...ofKind('PersistentVolumeClaim').filter(({ metadata }) => names.includes(metadata.name)),
+    ];
+  });
+  const isStatic = (claim: unknown): boolean => {
+    const { volumeName, storageClassName } = asMap(asMap(claim).spec);
+    // A claim without a class gets the default one, whereas a volume without a class has none.
+    return ofKind('PersistentVolume').some(
+      ({ metadata, spec }) =>
+        metadata.name === volumeName || (asMap(spec).storageClassName ?? '') === storageClassName,
+    );
+  };
+  return claims.length > 0 && claims.every(isStatic);
+}

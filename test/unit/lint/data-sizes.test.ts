@@ -47,11 +47,11 @@ test.each([
   expect(refusals).toEqual(sizes.map(() => null));
 });
 
-test('a server with room gets the full sizes', () => {
+test('a server with room gets the full sizes, as far as a hosted runner holds them', () => {
   expect(sizesFor(4000, 4096)).toEqual({
     'claim-too-small': 32,
     'liveness-kills-loading': 1024,
     'ready-before-sync': 256,
-    'no-room-for-fork': 2800,
+    'no-room-for-fork': 256,
   });
 });

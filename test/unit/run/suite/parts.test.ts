@@ -20,7 +20,7 @@ const object = (kind: string): KubeObject => ({
 const rowsOf = (values: PlanValues, failovers: number) =>
   chooseRows(
     planOf(values),
-    { provider: 'embedded', servers: [object('StatefulSet')], failovers },
+    { provider: 'embedded', servers: [object('StatefulSet')], objects: [], failovers },
     null,
   );
 

@@ -20,14 +20,18 @@ const workload = (kind: string, spec: object = {}): KubeObject => ({
   apiVersion: 'apps/v1',
   kind,
   metadata: { name: 'redis' },
-  spec: { volumeClaimTemplates: [{}], ...spec },
+  spec: { volumeClaimTemplates: [{}], replicas: 6, ...spec },
 });
 
 function rowsOf(values: PlanValues = {}, facts: Partial<SetupFacts> = {}, only?: string[]) {
   const defaults = { seed: 7, provider: 'embedded', traits: {} } as const;
   const plan = resolvePlan(null, { values, origins: {} }, defaults);
   const servers = [workload('StatefulSet')];
-  return chooseRows(plan, { provider: 'embedded', servers, failovers: 1, ...facts }, only ?? null);
+  return chooseRows(
+    plan,
+    { provider: 'embedded', servers, objects: [], failovers: 1, ...facts },
+    only ?? null,
+  );
 }
 
 const obstacles = (rows: readonly PlannedRow[]) =>

@@ -1,0 +1,44 @@
+/** The servers' pods, where the manifests decide them. */
+import { objectName, positionOf } from '../../kube/manifest-source.ts';
+import { UsageError } from '../../model/errors.ts';
+import { valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+
+/** How many pods the workloads have; null where the nodes, an autoscaler or an operator decide. */
+export function declaredPodCount(
+  objects: readonly KubeObject[],
+  workloads: readonly KubeObject[],
+): number | null {
+  const names: readonly unknown[] = workloads.map(({ metadata }) => metadata.name);
+  const mayAddPods = (object: KubeObject): boolean =>
+    /Redis|Valkey/.test(object.kind) ||
+    names.includes(valueAt(object, ['spec', 'scaleTargetRef', 'name']));
+  if (workloads.some(({ kind }) => kind === 'DaemonSet') || objects.some(mayAddPods)) return null;
+  return workloads.reduce((sum, workload) => sum + replicasOf(workload), 0);
+}
+
+function replicasOf({ spec }: KubeObject): number {
+  return Number(valueAt(spec, ['replicas']) ?? 1);
+}
+
+/** The names that a workload's pods will have. A Deployment's are random, so it has none. */
+export function declaredPodNames(workload: KubeObject): readonly string[] {
+  const { kind, metadata, spec } = workload;
+  if (kind !== 'StatefulSet') return kind === 'Pod' ? [metadata.name] : [];
+  const start = Number(valueAt(spec, ['ordinals', 'start']) ?? 0);
+  return Array.from({ length: replicasOf(workload) }, (_, at) => `${metadata.name}-${start + at}`);
+}
+
+/** @throws UsageError when every server is scaled to zero */
+export function requireServerPods(
+  objects: readonly KubeObject[],
+  servers: readonly KubeObject[],
+): void {
+  const [first] = servers;
+  if (first === undefined || declaredPodCount(objects, servers) !== 0) return;
+  const position = positionOf(first, ['spec', 'replicas']);
+  throw new UsageError(
+    `there is no Redis pod: ${objectName(first)} asks for none (replicas: 0); set replicas to the number to test`,
+    { kind: 'no-server-pods', ...(position && { position }) },
+  );
+}

@@ -1,0 +1,132 @@
+/** Whether a plan's faults can run: the one test of `plan`, `run`, `suite` and lint's commands. */
+import { findFault } from '../../fault/catalogue.ts';
+import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
+import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Plan, ProviderName } from '../../model/plan.ts';
+import { providerTraits } from '../../model/provider-traits.ts';
+import { roleOf } from '../../model/target.ts';
+import type { Capability } from '../../provider/provider.ts';
+import { declaredPodCount, declaredPodNames, requireServerPods } from '../parts/declared-pods.ts';
+import { declaredSentinel } from '../parts/declared-servers.ts';
+import { proxyOf } from '../parts/proxy.ts';
+import { markedPart } from '../parts/redis-service.ts';
+import { hasOnlyStaticVolumes } from '../scheduling/missing-volumes.ts';
+import { containersIn } from '../server/pod.ts';
+import { serversOf, settingValue } from '../server/server.ts';
+import {
+  refuseUnsuitableFault,
+  refuseUnsupportedFault,
+  withoutUnsupportedHolds,
+} from './fault-needs.ts';
+
+/** What is known of a set-up before anything runs. */
+export interface DeclaredFacts {
+  readonly provider: ProviderName;
+  /** The servers' workloads; empty when an operator creates them. */
+  readonly servers: readonly KubeObject[];
+  /** All objects, with the labels of their parts. */
+  readonly objects: readonly KubeObject[];
+}
+
+/** The reason with which a run would refuse the plan's faults; null when it would start. */
+export function faultObstacle(plan: Plan, facts: DeclaredFacts): string | null {
+  try {
+    refuseUnfitFaults(plan, facts);
+    // A run checks these two while it reads the set-up, and again after the plan's steps.
+    refuseUnsuitableFault(plan, facts.servers, []);
+    withoutUnsupportedHolds(plan, facts.servers);
+    return null;
+  } catch (error) {
+    if (error instanceof UsageError) return error.message;
+    throw error;
+  }
+}
+
+/**
+ * Refuses a fault that the provider cannot inject, or for which the manifests surely have no target.
+ * @throws UsageError naming the fault and what is missing
+ */
+export function refuseUnfitFaults(plan: Plan, facts: DeclaredFacts): void {
+  refuseUnsupportedFault(plan, facts.provider);
+  // Only the cluster shows what exists already, and what a step creates.
+  if (plan.setup.existing || plan.setup.steps || facts.servers.length === 0) return;
+  requireServerPods(facts.objects, facts.servers);
+  for (const step of stepsOf(plan.faults)) {
+    const { harmless, rollsTo } = findFault(step.fault);
+    const why = harmless ? null : (missingPart(step, facts) ?? missingPod(step, facts));
+    if (why !== null) throw new UnsuitableFaultError(`fault ${step.fault} ${why}`);
+    if (rollsTo === 'to-setup') return; // Later faults meet other manifests.
+  }
+}
+
+export function needsDisks(needs: readonly Capability[]): boolean {
+  return needs.includes('disk-space') || needs.includes('disk-power');
+}
+
+function missingPart({ fault, hold, target }: FaultStep, facts: DeclaredFacts): string | null {
+  const { provider, servers, objects } = facts;
+  const { only, needs } = findFault(fault);
+  const hasSlot = target !== null && 'slot' in target;
+  if ((only === 'cluster' || hasSlot) && allSay(facts, 'cluster-enabled', 'no')) {
+    return `${hasSlot ? 'of a slot ' : ''}needs a Redis Cluster, and no server has cluster-enabled yes`;
+  }
+  if (only === 'proxy' && proxyOf(objects) === null) {
+    return 'needs a proxy, and no Service on port 6379 leads to anything but the servers';
+  }
+  const usesProvisioner = needsDisks(needs(hold)) && providerTraits[provider].hasStorageClasses;
+  if (usesProvisioner && hasOnlyStaticVolumes(objects, servers)) {
+    return `needs a volume that ${provider} provisions, and the servers' claims bind to PersistentVolumes of the manifests; test with the default StorageClass, or use --provider embedded`;
+  }
+  return null;
+}
+
+function missingPod({ fault, target }: FaultStep, facts: DeclaredFacts): string | null {
+  const { servers, objects } = facts;
+  const count = declaredPodCount(objects, servers);
+  if (count === null) return null;
+  if (target?.kind === 'pod') {
+    const names = servers.flatMap(declaredPodNames);
+    if (!names.includes(target.name)) {
+      const known =
+        names.length > 0
+          ? `are ${names.join(', ')}`
+          : 'get random names; choose a target by its role';
+      return `cannot hit pod:${target.name}: the pods with a data server ${known}`;
+    }
+  }
+  const { only, aims } = findFault(fault);
+  const role = target && roleOf(target);
+  const hasSentinelPods = objects.some((object) => markedPart(object) === 'sentinel');
+  if (
+    role === 'sentinel' &&
+    !hasSentinelPods &&
+    !servers.some((one) => mayHoldSentinel(objects, one))
+  ) {
+    return 'of a Sentinel: the set-up has none';
+  }
+  if (count > 1) return null;
+  if (only === 'failover-capable' || aims === 'replica' || role === 'replica') {
+    return 'needs a replica, and the set-up has one server';
+  }
+  return only === 'peers' && !hasSentinelPods
+    ? 'cuts a server off from the others, and it has no peer; --fault blackhole cuts it off from its clients'
+    : null;
+}
+
+/** Whether every server surely has this value of a setting that is off by default. */
+export function allSay(
+  { objects, servers }: DeclaredFacts,
+  setting: string,
+  value: 'yes' | 'no',
+): boolean {
+  const saying = serversOf(objects).filter(
+    (server) => server.kind === 'data' && settingValue(server, setting, 'no') === value,
+  );
+  return servers.every((one) => saying.some(({ workload }) => workload === one));
+}
+
+/** Only its replies tell for sure what a second container runs. */
+function mayHoldSentinel(objects: readonly KubeObject[], workload: KubeObject): boolean {
+  return containersIn(workload).length > 1 || declaredSentinel(objects, workload) !== null;
+}
