@@ -14,6 +14,11 @@ const abort = new AbortController();
 
 async function main(argv: readonly string[]): Promise<number> {
   const invocation = parseArguments(argv);
+  if ('planPath' in invocation && invocation.planPath === null) {
+    const { unusedPlansNote } = await import('./init/plan/plan-file.ts');
+    const note = unusedPlansNote('.', invocation.command, invocation.flags.values);
+    if (note !== null) process.stderr.write(printable(`${note}\n`));
+  }
   switch (invocation.command) {
     case 'help': {
       const { helpText } = await import('./cli/help.ts');

@@ -16,7 +16,7 @@ const choosingFields = ['selector', 'releaseName', 'helmfileEnvironment'] as con
 
 /** A set-up to write a plan for. */
 export interface Choice
-  extends Pick<Candidate, 'name' | 'paths' | 'source' | 'description' | 'copies'> {
+  extends Pick<Candidate, 'name' | 'paths' | 'inputs' | 'source' | 'description' | 'copies'> {
   /** The source and its Redis, in words. */
   readonly found: string;
   readonly advice: readonly string[];
@@ -92,6 +92,7 @@ function choiceOf(candidates: readonly Candidate[], source: PlanValues): Choice 
   return {
     name: candidates[0]?.name ?? releaseName(named),
     paths: candidates.flatMap(({ paths }) => paths),
+    inputs: candidates.flatMap(({ inputs }) => inputs),
     source,
     description: candidates.map(({ description }) => description).join('; '),
     found: found.join('; ') || `${named}, as given`,

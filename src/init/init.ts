@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { UsageError } from '../model/errors.ts';
 import { isReleaseFile } from '../model/release-file.ts';
@@ -21,7 +23,7 @@ import { type InitResult, type LeftOut, skippedLines } from './init-text.ts';
 import { requireAbsent, writeNew } from './new-files.ts';
 import { type CheckPlan, type CompletedPlan, completePlan } from './plan/complete-plan.ts';
 import { namedPlanPath, planPath, planText } from './plan/plan-file.ts';
-import { repositoryFiles, requireRepositoryRoot } from './repository-files.ts';
+import { repositoryFiles, requireRepositoryRoot, submodulesOf } from './repository-files.ts';
 import { findCandidates, type InvalidFile, isBelow } from './search/candidates.ts';
 import { requiredCheck, type WorkflowPlan, workflowPath, workflowText } from './workflow-file.ts';
 
@@ -66,10 +68,21 @@ export async function init(
     planRepository(root, options, signal),
   );
   const names = uniqueNames(planned.map(({ choice }) => choice.name));
+  const submodules = await submodulesOf(root);
   const files = planned.map((one, index) => {
     const name = names[index] ?? one.choice.name;
     const path = planned.length === 1 ? planPath : namedPlanPath(name);
-    return { ...one, name, path, needsHelmfile: needsHelmfile(root, one.plan.values) };
+    const inputs = [...one.choice.inputs, ...withCheckedPaths(root, one.plan.values).paths];
+    const needsSubmodules = submodules.some((folder) =>
+      inputs.some((input) => input === folder || isBelow(input, folder)),
+    );
+    return {
+      ...one,
+      name,
+      path,
+      needsSubmodules,
+      needsHelmfile: needsHelmfile(root, one.plan.values),
+    };
   });
   const texts = {
     ...Object.fromEntries(
@@ -116,6 +129,12 @@ async function planRepository(
   const skipped = search.unsupported
     .filter(isNamed)
     .map(({ file, description }) => `${file}: ${description}`);
+  for (const folder of await submodulesOf(root)) {
+    if (existsSync(join(root, folder, '.git'))) continue;
+    skipped.push(
+      `${folder}: this submodule is not checked out, so it was not searched; run: git submodule update --init --recursive`,
+    );
+  }
   const found = choicesOf(root, flags.values, search, all);
   const skipsArchives = all && found.some(({ isArchived }) => !isArchived);
   const isSkipped = ({ isArchived }: Choice) => skipsArchives && isArchived;
@@ -139,7 +158,8 @@ async function planRepository(
       const around = { operators: search.operators, commonValues: choice.commonValues };
       const plan = await completePlan(root, values, around, checkPlan, signal);
       const parts = splitChoice(choice, plan.setups ?? []);
-      if (parts === null) planned.push({ choice, plan });
+      if (plan.needsOtherSource) skipped.push(`${flagsOf(choice.source)}: ${plan.problem}`);
+      else if (parts === null) planned.push({ choice, plan });
       else await planEach(parts);
     }
   };
@@ -189,6 +209,11 @@ function nextSteps(plans: readonly PlanFile[], defaultAction: string | null): st
     ...(defaultAction === null
       ? []
       : [`In the workflow, replace ${defaultAction} by the repository and commit that you trust.`]),
+    ...(plans.some(({ needsSubmodules }) => needsSubmodules)
+      ? [
+          'The workflow fetches the submodules. If one is private, give both checkouts a token that can read it.',
+        ]
+      : []),
     `Commit ${plans.length === 1 ? 'both' : 'these'} files and open a pull request.`,
     `To block pull requests that fail, require the check ${requiredCheck} in the branch's rules.`,
   ];

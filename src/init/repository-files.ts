@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
-import { lstat, readdir } from 'node:fs/promises';
+import { lstat, readdir, readFile, realpath } from 'node:fs/promises';
 import { dirname, join, posix, resolve } from 'node:path';
 import { UsageError } from '../model/errors.ts';
 import { mebibytes } from '../model/input-limits.ts';
 import { confinedPath } from '../platform/confined-path.ts';
 import { findOnPath } from '../platform/find-on-path.ts';
 import { runProcess } from '../platform/process.ts';
-import { foldersAbove } from './search/repository.ts';
+import { foldersAbove, pathFrom } from './search/repository.ts';
 
 const skippedFolders = ['.git', 'node_modules'];
 /** Marks a report folder, which holds copies of manifests. */
@@ -15,6 +15,8 @@ const reportMarker = '.redis-k8s-chaos';
 const maxFileBytes = 3 * 1024 * 1024;
 /** What a plan can name. */
 export const sourceFile = /\.(ya?ml|json|tpl|gotmpl)$|(^|\/)Kustomization$/i;
+/** Manifests in which a script replaces a few words, such as an image's tag, before it applies them. */
+export const templateFile = /\.(tmpl|template)$/i;
 /** Scripts and generators, which the search can only point to. */
 const generatorFile =
   /\.(sh|bash|mk|tf|jsonnet|libsonnet|cue|dhall|pkl|j2)$|(^|\/)(Make|just)file$/i;
@@ -34,8 +36,8 @@ export function requireRepositoryRoot(root: string): void {
 }
 
 /**
- * The YAML and JSON files, templates and scripts of a checkout, sorted, by their paths from `root`.
- * Links, ignored files and report folders are left out.
+ * The YAML and JSON files, templates and scripts of a checkout and its submodules, sorted, by their
+ * paths from `root`. Links, ignored files and report folders are left out.
  * @param onTooLarge is told of each YAML file that is left out for its size
  */
 export async function repositoryFiles(
@@ -52,7 +54,8 @@ export async function repositoryFiles(
     /\.(ts|js|py|go)$/.test(file) && foldersAbove(file).some((folder) => projects.has(folder));
   const wanted = [...new Set(all)].filter(
     (file) =>
-      (sourceFile.test(file) || generatorFile.test(file) || isProgram(file)) &&
+      ([sourceFile, templateFile, generatorFile].some((name) => name.test(file)) ||
+        isProgram(file)) &&
       !file.split('/').some((part) => skippedFolders.includes(part)) &&
       !reports.some((folder) => file.startsWith(folder)),
   );
@@ -84,7 +87,27 @@ async function gitFiles(root: string, signal: AbortSignal): Promise<string[] | n
   const env = { ...process.env, GIT_ALLOW_PROTOCOL: 'none', GIT_NO_LAZY_FETCH: '1' };
   const args = [...command, '-z', '--cached', '--others', '--exclude-standard'];
   const { exitCode, stdout } = await runProcess(git, args, { timeoutMs: 60_000, signal, env });
-  return exitCode === 0 ? stdout.toString('utf8').split('\0') : null;
+  if (exitCode !== 0) return null;
+  const files = [stdout.toString('utf8').split('\0')];
+  // Git's --recurse-submodules cannot be combined with --others.
+  for (const folder of await submodulesOf(root)) {
+    // Only a real folder is entered, because a link could lead back here.
+    const path = join(await realpath(root), folder);
+    const isReal = (await realpath(path).catch(() => null)) === path;
+    const inner = isReal ? await gitFiles(path, signal) : null;
+    files.push((inner ?? []).map((file) => posix.join(folder, file)));
+  }
+  return files.flat();
+}
+
+/** The folders below `root` that its .gitmodules names, whether or not they are checked out. */
+export async function submodulesOf(root: string): Promise<string[]> {
+  const file = join(root, '.gitmodules');
+  const found = await lstat(file).catch(() => null);
+  if (!found?.isFile() || found.size > maxFileBytes) return [];
+  const paths = (await readFile(file, 'utf8')).matchAll(/^[ \t]*path[ \t]*=[ \t]*"?([^"\r\n]+)/gm);
+  const folders = [...paths].flatMap(([, path = '']) => pathFrom('.', path.trim()) ?? []);
+  return [...new Set(folders)].filter((folder) => folder !== '.');
 }
 
 async function filesBelow(root: string, folder: string, signal: AbortSignal): Promise<string[]> {

@@ -16,6 +16,7 @@ export interface WorkflowPlan {
   readonly path: string;
   /** Whether only the helmfile program can read its set-up. */
   readonly needsHelmfile?: boolean;
+  readonly needsSubmodules?: boolean;
 }
 
 /** The index of the Action among the example's steps. The upload follows it. */
@@ -56,6 +57,7 @@ export function workflowText(action: string, plans: readonly WorkflowPlan[]): st
   const plan = isSeveral ? expression('matrix.plan') : plans[0]?.path;
   document.setIn([...step, 'with'], { plan, base });
   const steps = document.getIn(step.slice(0, -1)) as YAMLSeq;
+  if (plans.some(({ needsSubmodules }) => needsSubmodules)) fetchSubmodules(steps);
   if (isSeveral) makeMatrix(document, plans);
   if (plans.some(({ needsHelmfile }) => needsHelmfile)) {
     steps.items.splice(actionStep, 0, document.createNode(installHelmfile));
@@ -65,6 +67,24 @@ export function workflowText(action: string, plans: readonly WorkflowPlan[]): st
     ` upgrade from the base branch. Any other passes without a run. Require the check ${requiredCheck}.`,
   ].join('\n');
   return document.toString({ lineWidth: 0, nullStr: '' });
+}
+
+/** A worktree has no submodules and no token to fetch them, so actions/checkout makes every base. */
+function fetchSubmodules(steps: YAMLSeq): void {
+  const [head, parent, base] = steps.items as [YAMLMap, YAMLMap, YAMLMap];
+  const printParent = 'echo "sha=$(git rev-parse HEAD^1)" >> "$GITHUB_OUTPUT"';
+  parent.set('name', 'Find the first parent of the merge commit');
+  parent.set(
+    'run',
+    String(parent.get('run')).replace(/git worktree .*/, () => printParent),
+  );
+  parent.set('id', 'parent');
+  base.delete('if');
+  base.setIn(
+    ['with', 'ref'],
+    expression('steps.parent.outputs.sha || github.event.merge_group.base_ref'),
+  );
+  for (const checkout of [head, base]) checkout.setIn(['with', 'submodules'], 'recursive');
 }
 
 function makeMatrix(document: Document, plans: readonly WorkflowPlan[]): void {

@@ -35,6 +35,8 @@ export interface CompletedPlan {
   readonly problem: string | null;
   /** What was chosen and left out, and warnings; one line each. */
   readonly notes: readonly string[];
+  /** Whether the source itself cannot run, so that there is nothing to supply. */
+  readonly needsOtherSource?: boolean;
   /** Whether the embedded provider is known not to run it. */
   readonly needsKind?: boolean;
   /** Where the source has several set-ups and the plan selects none. */
@@ -121,9 +123,13 @@ export async function completePlan(
     const plan = await planOf(draft.values);
     const checked = await checkPlan(plan, signal).catch(usageError);
     if (checked instanceof UsageError) {
-      const isAmbiguous = checked.message.includes('separate Redis set-ups');
-      const setups = isAmbiguous && { setups: separateSetups(objects) };
-      return { ...draft, status: 'refused', problem: checked.message, ...setups };
+      if (checked.kind !== 'several-setups') throw checked;
+      return {
+        ...draft,
+        status: 'refused',
+        problem: checked.message,
+        setups: separateSetups(objects),
+      };
     }
     const warnings = checked.warnings.map((warning) => `warning: ${warning}`);
     const needsKind = checked.needsKind !== null;
@@ -131,8 +137,10 @@ export async function completePlan(
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof UsageError || error instanceof InfrastructureError)) throw error;
-    const status = error instanceof UsageError ? 'refused' : 'unchecked';
-    return { ...draft, status, problem: error.message };
+    const problem = error.message;
+    if (error instanceof InfrastructureError) return { ...draft, status: 'unchecked', problem };
+    const needsOtherSource = error.kind === 'no-server-pods' || error.kind === 'several-namespaces';
+    return { ...draft, status: 'refused', problem, needsOtherSource };
   }
 }
 

@@ -4,7 +4,7 @@ import { UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
-import { type Demand, demandOf, keyInMissingMap } from './required-values.ts';
+import { type Demand, demandOf, keyInMissingMap, unsetTextError } from './required-values.ts';
 
 /** Long enough for a schema that wants a key of 32 characters, and a valid name of an object. */
 export const placeholder = 'placeholder-that-redis-never-reads';
@@ -74,7 +74,9 @@ async function answer(
     const result = await attempt(render, keys);
     if (!(result instanceof UsageError)) return { keys, result };
     // A value of the wrong type breaks a template, which is no progress.
-    const isBroken = /executing ".*" at <|YAML parse error/.test(result.message);
+    const isBroken =
+      /executing ".*" at <|YAML parse error/.test(result.message) &&
+      !unsetTextError.test(result.message);
     if (result.message !== refusal.message && !isBroken) return { keys, result };
   }
   return null;

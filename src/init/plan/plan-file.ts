@@ -1,13 +1,27 @@
+import { globSync } from 'node:fs';
 import { Document, isMap, isScalar } from 'yaml';
 import { apiVersion, planField, planFieldIds } from '../../plan/fields.ts';
 import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
+import { shellWord } from '../../report/replay.ts';
 
 /** Not in the root, which may be the folder of the manifests or the chart. */
 export const planPath = '.github/redis-chaos.yaml';
 
+const plansFolder = '.github/redis-chaos';
+
 /** Where one of several plans goes. */
 export function namedPlanPath(name: string): string {
-  return `.github/redis-chaos/${name}.yaml`;
+  return `${plansFolder}/${name}.yaml`;
+}
+
+/** For a command that names no set-up: the plans that `init` wrote in `root`; null without any. */
+export function unusedPlansNote(root: string, command: string, flags: PlanValues): string | null {
+  const { manifests, chart, topology, existing, assertOnly } = flags;
+  if (manifests || chart || topology || existing || assertOnly) return null;
+  const [first, ...others] = globSync([planPath, namedPlanPath('*')], { cwd: root }).sort();
+  if (first === undefined) return null;
+  const more = others.length > 0 ? ` (${others.length} more in ${plansFolder})` : '';
+  return `note: without a plan, this uses the tool's own manifests; for yours: redis-k8s-chaos ${command} ${shellWord(first)}${more}`;
 }
 
 /** The line above a setting. */

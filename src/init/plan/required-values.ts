@@ -17,6 +17,9 @@ export interface Demand {
 
 /** From `required` and `fail`: the template that was being rendered, and the author's words. */
 const templateError = /execution error at \(([^()]+?):\d+:\d+\): +(.*)/s;
+/** From a function that wants a text and gets an unset value: the innermost template and its line. */
+export const unsetTextError =
+  /([^\s:]+):(\d+):\d+:?\s+executing "[^"]*" at <([^>]*)>:\s+(?:invalid value; expected string|wrong type for value; expected string; got interface \{\})/;
 const schemaError = /values don't meet the specifications of the schema[^:]*:(.*)/s;
 const saysMissing = /required|missing|empty|provide|specify|supply|mandatory|\bset\b/i;
 const dottedKey = /[A-Za-z_][\w-]*(?:\.[A-Za-z_][\w-]*)+/g;
@@ -30,7 +33,8 @@ export async function demandOf(message: string, source: PlanValues): Promise<Dem
   if (violations !== undefined) {
     return { keys: schemaKeys(violations, await subchartsOf(source)), needs: 'all' };
   }
-  const [, template, words = ''] = templateError.exec(message) ?? [];
+  const [, piped, line, expression = ''] = unsetTextError.exec(message) ?? [];
+  const [, template = piped, words = ''] = templateError.exec(message) ?? [];
   if (template === undefined) return null;
   const subcharts = subchartsIn(template);
   const folder = join(source.chart ?? '.', ...subcharts.flatMap((name) => ['charts', name]));
@@ -41,6 +45,11 @@ export async function demandOf(message: string, source: PlanValues): Promise<Dem
   const own = isReadable
     ? [...(await keysNear(words.trim(), folder)), ...inWords]
     : inWords.filter(() => saysMissing.test(words)); // we cannot see whether they have a value
+  if (piped !== undefined) {
+    const file = join(source.chart ?? '.', ...piped.split('/').slice(1));
+    const text = isReadable ? await readTextOrNull(file) : null;
+    own.push(...keysIn(`${expression} ${text?.split('\n')[Number(line) - 1] ?? ''}`));
+  }
   const keys = own.flatMap((key) =>
     key.startsWith('global.') || key.startsWith(`${subcharts.join('.')}.`)
       ? [key]
@@ -82,10 +91,14 @@ async function keysNear(words: string, folder: string): Promise<string[]> {
       if (words === '' || !line.includes(words) || !/\b(required|fail)\b/.test(line)) continue;
       // The condition of a `fail` is usually on the line before it.
       const near = [line.replace(words, ''), /\bfail\b/.test(line) ? lines[index - 1] : ''];
-      keys.push(...[...near.join('\n').matchAll(/\.Values\.([\w.]+)/g)].map(([, key = '']) => key));
+      keys.push(...keysIn(near.join('\n')));
     }
   }
   return keys;
+}
+
+function keysIn(template: string): string[] {
+  return [...template.matchAll(/\.Values\.([\w.]+)/g)].map(([, key = '']) => key);
 }
 
 /** Tells whether a key has a value already, which a placeholder must never replace. */

@@ -7,7 +7,7 @@ import { Charts } from './charts.ts';
 import { type Found, type Refused, withAdvice } from './found.ts';
 import { joinServers } from './join-servers.ts';
 import { Kustomizations } from './kustomizations.ts';
-import { findManifests } from './manifests.ts';
+import { findManifests, isPlainTemplate } from './manifests.ts';
 import { namesOf, ranked, stageOfFound, withCopies } from './ranking.ts';
 import { followReferences } from './references.ts';
 import { findRedisReleases } from './releases.ts';
@@ -77,8 +77,8 @@ export async function findCandidates(
   const kustomizations = new Kustomizations(repository, charts);
   const manifests = files.filter(
     (file) =>
-      /\.(ya?ml|json)$/i.test(file) &&
-      (kustomizations.isResource(file) || !(kustomizations.owns(file) || charts.owns(file))),
+      (kustomizations.isResource(file) || !(kustomizations.owns(file) || charts.owns(file))) &&
+      (/\.(ya?ml|json)$/i.test(file) || isPlainTemplate(repository, file)),
   );
   const plain = manifests.filter((file) => !kustomizations.isResource(file));
   const releases = findRedisReleases(repository, charts);

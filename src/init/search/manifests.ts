@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { eachOnce } from '../../kube/manifest-text.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
+import { templateFile } from '../repository-files.ts';
 import type { Found } from './found.ts';
 import { type Repository, unlessInvalid } from './repository.ts';
 import { redisIn, redisWord } from './signs.ts';
@@ -13,8 +14,22 @@ export function findManifests(repository: Repository, files: readonly string[]):
     .filter(([, own]) => own.some((file) => redisWord.test(repository.text(file))))
     .flatMap(([folder, own]) => {
       const all = siblings.get(folder)?.filter((file) => /\.(ya?ml|json)$/i.test(file));
-      return manifestsIn(repository, own, folder !== '.' && all?.length === own.length);
+      // A run reads no template of a folder, so those are named one by one.
+      const isAll = all?.length === own.length && !own.some((file) => templateFile.test(file));
+      return manifestsIn(repository, own, folder !== '.' && isAll);
     });
+}
+
+/** Whether a template is a server's manifest as it is, and its output is not beside it. */
+export function isPlainTemplate(repository: Repository, file: string): boolean {
+  if (!isUnrenderedTemplate(repository, file) || repository.text(file).includes('{{')) return false;
+  // Others, such as the sample of a Secret, are not meant to be applied as they are.
+  return redisIn(repository.objects(file) ?? []) !== null;
+}
+
+export function isUnrenderedTemplate(repository: Repository, file: string): boolean {
+  const stem = file.replace(templateFile, '');
+  return stem !== file && !['', '.yaml', '.yml'].some((suffix) => repository.has(stem + suffix));
 }
 
 function hasRedis({ objects }: { readonly objects: readonly KubeObject[] }): boolean {
@@ -35,7 +50,10 @@ function manifestsIn(repository: Repository, files: readonly string[], isAll: bo
   // Set-ups with the same labels, as in two namespaces, can be told apart only by their files.
   const isAmbiguous = (objects: readonly KubeObject[]) => {
     const setups = redisIn(objects) === null ? [] : separateSetups(objects);
-    return setups.length > 1 && setups.some(({ selector }) => selector === null);
+    return setups.some(({ selector, workloads }) => {
+      const namespaces = new Set(workloads.flatMap(({ metadata }) => metadata.namespace ?? []));
+      return namespaces.size > 1 || (setups.length > 1 && selector === null);
+    });
   };
   if (together === null || isAmbiguous(together))
     return loaded.flatMap(({ file, objects }) => candidate([file], objects));

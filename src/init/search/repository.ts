@@ -88,11 +88,9 @@ export class Repository {
     if (!text.includes('apiVersion')) return null;
     return unlessInvalid(
       () => parseWithoutDefinitions(text, file),
-      ({ message }) => {
+      ({ kind, message }) => {
         const isManifest =
-          manifestStart.test(text) &&
-          text.includes('metadata') &&
-          !message.includes('it has no kind');
+          manifestStart.test(text) && text.includes('metadata') && kind !== 'not-a-manifest';
         const isOther =
           templateAction.test(text) || otherFormat.test(text) || valuesFile.test(file);
         if (isManifest && !isOther) this.errors.set(file, message);

@@ -5,8 +5,9 @@ import { asArgument } from '../given-paths.ts';
 import type { Charts } from './charts.ts';
 import type { Refused } from './found.ts';
 import { type HelmInstall, scriptInstalls, terraformInstalls } from './helm-installs.ts';
+import { isPlainTemplate, isUnrenderedTemplate } from './manifests.ts';
 import { pathFrom, type Repository, valuesFile } from './repository.ts';
-import { chartNameOf, isServerImage, redisChart, redisInValues } from './signs.ts';
+import { chartNameOf, isServerImage, redisChart, redisInValues, redisWord } from './signs.ts';
 import { unsupportedProduct } from './unsupported.ts';
 
 const generators: readonly (readonly [file: RegExp, name: string, command: string])[] = [
@@ -23,6 +24,7 @@ const serverField =
   /\b(image|kind|chart|chart_ref|remoteChart)["']? *[:=] *(?:[\w.]+\()?["']?([\w./:@-]+)/gi;
 const chartFlags = '--chart NAME --repo URL --chart-version VERSION --values';
 const renderedFlags = 'and run: redis-k8s-chaos init --manifests FILE';
+const templateStep = `a template outside a chart is not read; render it, ${renderedFlags}`;
 
 /** What scripts and generators deploy. */
 export function findUnread(repository: Repository, charts: Charts): Refused[] {
@@ -41,8 +43,27 @@ export function findUnread(repository: Repository, charts: Charts): Refused[] {
       const [, name, command] = generator;
       steps.push(`${name} is not read; save its manifests with ${command}, ${renderedFlags}`);
     }
+    if (hasRedisApplicationSet(file, text)) {
+      steps.push(
+        'an ApplicationSet is not read; save one of its Applications with argocd appset generate -o yaml, and run init again',
+      );
+    }
+    if (isUnreadTemplate(repository, charts, file)) steps.push(templateStep);
     return [...new Set(steps)].map((description) => ({ file, description }));
   });
+}
+
+/** Its generators may get the chart's name from anywhere, so any mention counts. */
+function hasRedisApplicationSet(file: string, text: string): boolean {
+  return text
+    .split(/^---/m)
+    .some((one) => /^kind: *["']?ApplicationSet\b/m.test(one) && redisWord.test(`${file} ${one}`));
+}
+
+function isUnreadTemplate(repository: Repository, charts: Charts, file: string): boolean {
+  if (!isUnrenderedTemplate(repository, file) || charts.owns(file)) return false;
+  const text = repository.text(file);
+  return /^kind:/m.test(text) && namesServer(text) && !isPlainTemplate(repository, file);
 }
 
 /** Weaker signs, which are common beside a set-up and so matter only where none was found. */
@@ -75,7 +96,7 @@ function traceIn(repository: Repository, file: string): string | null {
     return `Ansible and Skaffold are not read; run: redis-k8s-chaos init ${chartFlags} FILE`;
   }
   return /^kind:/m.test(text) && /\{\{|#@/.test(text) && repository.objects(file) === null
-    ? `a template outside a chart is not read; render it, ${renderedFlags}`
+    ? templateStep
     : null;
 }
 

@@ -124,3 +124,21 @@ test.each([
     problem: expect.stringContaining(`Give --set ${key}=VALUE`),
   });
 });
+
+test('answers one unset value in a pipe after the other', async () => {
+  const keys = ['mail.token', 'mail.user'];
+  const template = keys.map((key) => `a: {{ .Values.${key} | b64enc }}`).join('\n');
+  const refusal = (line: number) =>
+    new UsageError(
+      `template: shop/templates/a.yaml:${line}:9: executing "shop/templates/a.yaml" at <b64enc>: invalid value; expected string`,
+    );
+  const found = await findPlaceholders(
+    sourceWith({ 'templates/a.yaml': template }),
+    refusal(1),
+    async ({ length }) => {
+      if (length < keys.length) throw refusal(length + 1);
+      return [];
+    },
+  );
+  expect(found).toEqual({ keys, problem: null });
+});
