@@ -41,6 +41,8 @@ export type UsageErrorKind =
   | 'not-a-manifest'
   /** A YAML text is too large or too deep. The message quotes none of it. */
   | 'over-limit'
+  /** A YAML text has what copying from a web page leaves. The message quotes none of it. */
+  | 'pasted'
   /** Helm refused to render, install or upgrade a release. */
   | 'refused-by-helm'
   /** Every server is scaled to zero. */

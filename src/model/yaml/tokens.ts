@@ -65,7 +65,7 @@ export function* syntaxTree(
   for (const lexeme of new Lexer().lex(text)) {
     const { offset } = parser;
     const mistake = mistakeIn(lexeme);
-    if (mistake) throw refuse(offset, mistake);
+    if (mistake) throw refuse(offset, mistake, 'pasted');
     if (isAfterRootMap && lexeme === '{') {
       yield* parser.end();
       yield* parser.next(CST.DOCUMENT);

@@ -30,6 +30,9 @@ export function valuesOrProblem(text: string): JsonMap | string {
     if (!(error instanceof UsageError)) throw error;
     // The parser's other messages could quote a secret.
     if (error.kind === 'over-limit') return `is too large (${error.problem})`;
+    if (error.kind === 'pasted') {
+      return `is wrong in line ${error.position?.line}: ${error.problem}`;
+    }
   }
   return 'is not a YAML map';
 }
