@@ -2,14 +2,15 @@ import { traitsOf } from '../../../fault/catalogue.ts';
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
 import { lengthMs } from '../../../model/duration.ts';
-import { quotesRefusal } from '../../../model/verdict/diagnosis.ts';
+import { isRefusal, quotesRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
+import { quotedReply } from '../../../rules/probe-output.ts';
 import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
 import { delayOverBudget } from '../../availability/outage/readiness-delay.ts';
 import { responsiveSpans } from '../../clients/responsive.ts';
 import type { RunIndex } from '../../run-index.ts';
-import { counted, type Measured } from './measure.ts';
+import { counted, type Measured, type Unmeasured } from './measure.ts';
 import type { ProbeOutage } from './outages.ts';
 import { baselineText, budgetText, nameOf, redisText, relapseText, sideBySide } from './texts.ts';
 import { errorOfTry, isFailure, isRateLimited, tryLessOften } from './tries.ts';
@@ -25,7 +26,24 @@ const rescueUs = 5_000_000;
 
 /** Whether a try passed on a refusal by Redis, which no stall explains. */
 export function wasRefused({ detail = '' }: ProbeTry): boolean {
-  return quotesRefusal(detail);
+  return quotesRefusal(quotedReply(detail) ?? detail);
+}
+
+/** A single refusal may be that of a moment. */
+const leastRefusals = 2;
+
+/** A probe that Redis refuses without any fault shows a defect, as the load's page would. */
+export function refusedBeforeFault(run: RunIndex, one: Unmeasured): Outcome | null {
+  const last = one.failures.at(-1);
+  const error = quotedReply(last?.detail ?? '');
+  if (one.account.fault !== run.faults[0] || !error || !isRefusal(error)) return null;
+  if (one.failures.filter(wasRefused).length < leastRefusals) return null;
+  return {
+    verdict: 'fail',
+    headline: `Redis refused ${nameOf(one)} with ${error} before any fault`,
+    observed: `${nameOf(one)} ${one.because}`,
+    symptoms: [{ kind: 'requests-refused', error }],
+  };
 }
 
 /** Only a lower bound fails a probe. */

@@ -6,7 +6,7 @@ import { weighed } from '../../guards/evidence-steps.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { probeLostPower } from '../powered-off.ts';
 import { hasNoticed, rateLimited, redirected, unmeasured, unproven } from './doubts.ts';
-import { lastingFailures, type Outcome, overBudget } from './failures.ts';
+import { lastingFailures, type Outcome, overBudget, refusedBeforeFault } from './failures.ts';
 import {
   counted,
   isMeasured,
@@ -40,7 +40,12 @@ function findingOf(run: RunIndex, { whole, pods }: ProbeMeasures, usesRedis: boo
   } as const;
   if (!isMeasured(whole)) {
     const expected = `probe ${name} succeeds before the fault, and again after it`;
-    return { ...about, expected, evidence: [], ...unmeasured(run, whole) };
+    return {
+      ...about,
+      expected,
+      evidence: [],
+      ...(refusedBeforeFault(run, whole) ?? unmeasured(run, whole)),
+    };
   }
   const { kind, budgetMs } = whole.allowance;
   const since = kind === 'whole' ? '' : ' once Redis is back';
@@ -67,6 +72,10 @@ function findingOf(run: RunIndex, { whole, pods }: ProbeMeasures, usesRedis: boo
   // A failure that a stall excuses hides neither another failure nor a doubt that a repeat cannot clear.
   const standing = failures.find((one) => weighed(run, one).verdict === 'fail');
   if (standing) return standing;
+  const [refused] = pods.flatMap((one) =>
+    isMeasured(one) ? [] : (refusedBeforeFault(run, one) ?? []),
+  );
+  if (refused) return { ...base, ...refused };
   const doubts = [
     rateLimited(whole),
     ...pods.map((one) => (isMeasured(one) ? null : unmeasured(run, one))),
@@ -92,7 +101,9 @@ function passed(measured: Measured, pods: readonly Measured[], usesRedis: boolea
       : boundsText(measured, { ...worst, possible }, false);
   const leftOut = Math.max(0, ...pods.map(({ pod }) => pod?.leftOut ?? 0));
   const notes = [
+    // An outage that a stall may explain does not show that it uses Redis, nor that it does not.
     !usesRedis &&
+      [measured, ...pods].every((one) => one.worst.proven === null) &&
       redis.spans.length > 0 &&
       `${nameOf(measured)} never noticed that Redis was away, so it may not use Redis`,
     leftOut > 0 &&

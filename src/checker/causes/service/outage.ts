@@ -190,7 +190,7 @@ export const outageCauses = [
   },
   {
     id: 'app-writes-to-replica',
-    checks: [...checks, 'topology-formed'],
+    checks: [...checks, 'topology-formed', 'probe-recovers'],
     evidence:
       'A share of the requests keeps failing, and the app or Redis reports READONLY for them',
     explanation: "Some of the app's connections lead to a replica, which rejects writes (READONLY)",

@@ -8,12 +8,8 @@ function recovered(how: ProbeSymptom['recovered']): Cause['matches'] {
   return (symptoms, context) => {
     const [symptom] = symptomsOfKind(symptoms, 'probe-outage');
     if (symptom?.recovered !== how) return false;
-    const { probe, lastError } = symptom;
-    const seen =
-      lastError === null
-        ? `A try of probe ${probe} hung, and then succeeded`
-        : `Last error of probe ${probe}: ${lastError.endsWith('.') ? lastError.slice(0, -1) : lastError}`;
-    return `${seen}${undecidedText(context)}`;
+    // The finding itself quotes the last error.
+    return undecidedText(context) ?? true;
   };
 }
 

@@ -1,9 +1,14 @@
+import { quotedReply } from '../../../rules/probe-output.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
 import { type Cause, has, symptomsOfKind } from '../cause.ts';
 
 /** Matches an app that kept failing while Redis answered with one of these errors. */
 function appFailsWith(...names: readonly string[]): Cause['matches'] {
   return (symptoms, context) => {
+    const [probe] = symptomsOfKind(symptoms, 'probe-outage');
+    // A probe that recovered may have met such an error only in passing.
+    if (probe?.recovered === 'never' || probe?.recovered === 'partly')
+      return names.includes(quotedReply(probe.lastError ?? '') ?? '');
     const error = context.frequentErrors.find(({ name }) => names.includes(name));
     return (
       has(symptoms, 'outage-after-return', 'outage-until-return', 'persistent-errors') &&
@@ -20,15 +25,15 @@ export function refusedWith(...names: readonly string[]): Cause['matches'] {
     symptomsOfKind(symptoms, 'requests-refused').some(({ error }) => names.includes(error));
 }
 
-const checks = ['outage-within-budget'] as const;
+const checks = ['outage-within-budget', 'probe-recovers'] as const;
 
-/** An app that reaches Redis again and gets error replies, by INFO errorstats. */
+/** An app that reaches Redis again and gets error replies, by INFO errorstats or a probe's output. */
 export const serverErrorCauses = [
   {
     id: 'script-cache-lost',
     checks,
     evidence:
-      'The app kept failing, and Redis counted NOSCRIPT errors for at least a quarter of those requests',
+      'The app kept failing, and Redis counted NOSCRIPT errors for at least a quarter of those requests, or a probe quoted one',
     explanation:
       'The app calls a script by its hash (EVALSHA), and the server no longer has it: the script cache is empty after a restart, and may be after a failover',
     matches: appFailsWith('NOSCRIPT'),
@@ -40,7 +45,7 @@ export const serverErrorCauses = [
     id: 'app-does-not-log-in-again',
     checks,
     evidence:
-      'The app kept failing, and Redis counted NOAUTH errors for at least a quarter of those requests',
+      'The app kept failing, and Redis counted NOAUTH errors for at least a quarter of those requests, or a probe quoted one',
     explanation: 'The app reaches Redis again, on connections that have not logged in',
     matches: appFailsWith('NOAUTH'),
     fix: inAppCode(

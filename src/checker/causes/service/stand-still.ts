@@ -37,11 +37,11 @@ export function withDiscovery({ stalledWorkload }: CauseContext): Advice | null 
 }
 
 /** A sentence for a cause that names no workload, where several may have stood still. */
-export function undecidedText(context: CauseContext): string {
+export function undecidedText(context: CauseContext): string | null {
   const { stalledWorkload } = context;
   return stalledWorkload?.where === 'undecided'
-    ? `. The connections do not single out a workload; ${nextStep(context)}`
-    : '';
+    ? `The connections do not single out a workload; ${nextStep(context)}`
+    : null;
 }
 
 /** Of several workloads that use Redis, the one that stood still need not be the one in front. */

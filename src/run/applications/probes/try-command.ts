@@ -28,7 +28,9 @@ export interface CommandPlace {
   ): Promise<PodState | TryResult>;
 }
 
-const outputBytes = 4096;
+const outputBytes = 32_768;
+/** Output that was cut may begin within a secret, which no redaction would recognise. */
+const unsafeStartLength = 4096;
 /** Without a shell a command cannot be killed. With so many left behind, no more is started. */
 const maxLeftBehind = 3;
 
@@ -88,7 +90,11 @@ export function commandTries(
         signal,
       );
       if (exitCode === 0) return { outcome: 'ok' };
-      const output = `${stdout}\n${stderr}`;
+      const output = [stdout, stderr]
+        .map((text) =>
+          Buffer.byteLength(text) < outputBytes ? text : text.slice(unsafeStartLength),
+        )
+        .join('\n');
       // Some runtimes report it as the command's own result.
       if (output.startsWith('OCI runtime exec failed')) throw new Error(output);
       return { outcome: 'failed', reason: `exit code ${exitCode}`, output };

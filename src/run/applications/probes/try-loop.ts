@@ -4,9 +4,11 @@ import {
   type ProbePlan,
   podPeriodMs,
 } from '../../../model/application/probes/probe.ts';
+import { formatMs } from '../../../model/duration.ts';
 import { describeError } from '../../../model/errors.ts';
 import { hideSecretsOfUrls } from '../../../model/text/hidden-values.ts';
 import { printable } from '../../../model/text/printable.ts';
+import { decisiveLine, probeLogFile } from '../../../rules/probe-output.ts';
 import type { RunContext } from '../../context.ts';
 
 export interface TryResult extends Pick<ProbeTry, 'outcome' | 'status' | 'location'> {
@@ -49,12 +51,14 @@ export interface TryLoop {
 
 export type LoopContext = Pick<RunContext, 'clock' | 'signal' | 'redact'> & {
   readonly recorder: Pick<RunContext['recorder'], 'nowUs' | 'record'>;
+  readonly folder: Pick<RunContext['folder'], 'write'>;
 };
 
 const batchUs = 1_000_000;
 const maxOutputLength = 400;
 /** At most this many consecutive tries with the same outcome keep their own detail. */
 const maxDetails = 20;
+const maxOutputs = 40;
 const maxLocationLength = 200;
 
 /** One pod's tries, or those that are made without a pod. */
@@ -95,6 +99,8 @@ export function startTryLoop(
   /** The pod whose turn is next comes first. */
   let lanes: readonly Lane[] = [];
   let podsLeftOut = 0;
+  /** The whole output of a command's first and latest failed tries. */
+  const outputs: string[] = [];
   const withoutPod = newLane();
   const inProgress = new Set<Promise<void>>();
 
@@ -114,6 +120,13 @@ export function startTryLoop(
     const isNew =
       detail !== null && (hasChanged || detail !== lane.lastDetail) && lane.details < maxDetails;
     if (isNew) lane.details++;
+    if (probe.target.kind !== 'url' && detail !== lane.lastDetail && result.output?.trim()) {
+      const where = lane.pod ? ` in ${lane.pod}` : '';
+      outputs.push(
+        `--- try at ${formatMs(startUs / 1000)}${where}: ${result.reason ?? outcome}\n${result.output.trim()}\n`,
+      );
+      if (outputs.length > maxOutputs) outputs.splice(maxOutputs / 2, 1);
+    }
     lane.lastDetail = detail;
     lastDetail = detail ?? lastDetail;
     if (result.isStarting) startedUs = nowUs;
@@ -210,6 +223,8 @@ export function startTryLoop(
       stopping.abort(new Error('the tries have ended'));
       await running;
       flush();
+      const log = hideSecretsOfUrls(context.redact(outputs.splice(0).join('\n')));
+      if (log !== '') context.folder.write(probeLogFile(probe.name), printable(log));
     },
   };
 }
@@ -223,15 +238,20 @@ function failingRedirect(result: TryResult): TryResult {
 /** It is redacted before it is cut, or a part of a secret could remain. */
 function detailOf(
   { redact }: LoopContext,
-  { target }: ProbePlan,
+  { name, target }: ProbePlan,
   { outcome, reason = outcome, output = '' }: TryResult,
 ): string {
   const oneLine = (text: string): string =>
     printable(hideSecretsOfUrls(redact(text)).replaceAll(/\s+/g, ' ').trim());
-  const all = oneLine(output);
-  // A page says what is wrong at its start, and a program at its end.
+  const whole = redact(output);
+  const line = target.kind === 'url' ? whole : decisiveLine(whole);
+  const all = oneLine(line);
+  // A page and an error's line say what is wrong at their start, and a program at its end.
   const cut =
-    target.kind === 'url' ? `${all.slice(0, maxOutputLength)}…` : `…${all.slice(-maxOutputLength)}`;
+    target.kind === 'url' || line !== whole
+      ? `${all.slice(0, maxOutputLength)}…`
+      : `…${all.slice(-maxOutputLength)}`;
   const shown = all.length > maxOutputLength ? cut.toWellFormed() : all;
-  return `${oneLine(reason).slice(0, maxOutputLength)}${shown === '' ? '' : `: ${shown}`}`;
+  const more = line === whole ? '' : ` (more in ${probeLogFile(name)})`;
+  return `${oneLine(reason).slice(0, maxOutputLength)}${shown === '' ? '' : `: ${shown}`}${more}`;
 }

@@ -33,10 +33,11 @@ describe('an outage', () => {
   test('over the budget fails, beside that of Redis and with its last error', () => {
     const evaluation = judged(outFor(20, 70));
     expect(failedChecks(evaluation)).toEqual([id]);
-    const { headline, why, cause, fix } = check(evaluation, id);
+    const { headline, observed, why, cause, fix } = check(evaluation, id);
     expect(headline).toBe('Redis was writable after 7.5s; probe login took 49.0s');
     expect(cause?.id).toBe('probe-recovered-late');
-    expect(why).toContain('exit code 1: no connection');
+    expect(observed).toContain('exit code 1: no connection');
+    expect(why).not.toContain('no connection');
     expect(fix).not.toHaveProperty('place');
   });
 
@@ -259,4 +260,33 @@ test('a stall of the host explains an outage only while the reference client was
   expect(finding(outFor(20, 36), stalled(30, 36)).verdict).toBe('fail');
   const detail = "exit code 1: READONLY You can't write against a read only replica.";
   expect(finding(outFor(20, 36), { ...stalled(21, 27), detail }).verdict).toBe('fail');
+});
+
+test.each<[string, App, string, string | undefined]>([
+  ['WRONGPASS invalid password', outFor(0, 100), 'fail', 'app-login-refused'],
+  [
+    "You can't write against a read only replica.",
+    (s) => (s % 2 < 1 ? 'ok' : 'failed'),
+    'fail',
+    'app-writes-to-replica',
+  ],
+  ['NoScriptError: No matching script', outFor(20, 100), 'fail', 'script-cache-lost'],
+  ['WRONGPASS, only while the app starts', outFor(0, 15), 'pass', undefined],
+  ['status 404', outFor(0, 100), 'inconclusive', undefined],
+])('a probe that says "%s" is judged by that reply', (detail, app, verdict, cause) => {
+  const evaluation = judged(app, { detail });
+  expect([evaluation.verdict, check(evaluation, id).cause?.id]).toEqual([verdict, cause]);
+});
+
+test('a probe that timed out during a stall is not said to have missed the fault', () => {
+  const events: ProbedOptions['events'] = (all) =>
+    all.map((one) =>
+      one.kind === 'host' && one.atUs > 21e6 && one.atUs <= 24e6
+        ? { ...one, loopLagMs: 1000 }
+        : one,
+    );
+  const timedOut = finding(outFor(20, 22, ['timeout', 5]), { events });
+  expect(timedOut.observed).toContain('was out for');
+  expect(timedOut).not.toHaveProperty('note');
+  expect(finding(() => 'ok', { events }).note).toContain('never noticed');
 });

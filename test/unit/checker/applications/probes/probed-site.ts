@@ -53,6 +53,7 @@ export async function probedSite(
       {
         clock: systemClock,
         signal: new AbortController().signal,
+        folder: { write: () => {} },
         redact: (text) => text,
         recorder: { nowUs, record: (event) => void events.push({ ...event, atUs: nowUs() }) },
       },

@@ -20,12 +20,14 @@ function watching(
   const target = { kind: 'image', image: 'tests', command: 'true' } as const;
   const probe = { name: 'p', timeoutMs: 1000, everyMs: 1000, outageBudgetMs: null, target, ...own };
   const tries: ProbeTry[] = [];
+  const files = new Map<string, string>();
   const said: string[] = [];
   const watcher = watchTries(
     {
       clock: systemClock,
       signal: new AbortController().signal,
       redact: (text) => text.replaceAll('hunter2', '******'),
+      folder: { write: (name, text) => void files.set(name, String(text)) },
       podStartMs: 120_000,
       progress: { say: (text) => void said.push(text), status: () => {} },
       recorder: {
@@ -59,6 +61,7 @@ function watching(
     watcher,
     tries,
     said,
+    files,
     ends,
     fault,
     /** The second in which a fault at 5 s no longer waits for it. */
@@ -153,4 +156,21 @@ test.each([
   await vi.advanceTimersByTimeAsync(50_500 - Date.now());
   await watcher.stop?.();
   expect(tries.at(-1)?.startUs).toBe(50e6);
+});
+
+test('a traceback is reduced to its error, and kept whole in a file without secrets', async () => {
+  const output = [
+    '    def test_limit(password="hunter2"):',
+    '        # retries on READONLY',
+    'E   redis.exceptions.NoScriptError: No matching script. Please use EVAL.',
+    '=== short test summary info ===',
+    '1 failed in 0.31s',
+  ].join('\n');
+  const { watcher, tries, files, ends } = watching(() => ({ ...failed, output }));
+  await ends(watcher.beforeFault('f1'));
+  await watcher.stop?.();
+  expect(tries[0]?.detail).toBe(
+    'exit code 1: E redis.exceptions.NoScriptError: No matching script. Please use EVAL. (more in logs/p.probe.log)',
+  );
+  expect(files.get('logs/p.probe.log')).toContain(output.trim().replace('hunter2', '******'));
 });

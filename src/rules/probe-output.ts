@@ -1,0 +1,47 @@
+/** Reads what a failed try of a probe printed. */
+import { isRedisError } from './workloads/redis-error.ts';
+
+/** Some libraries, such as redis-py, drop the code of an error reply and keep its text. */
+const replies = {
+  READONLY: /\bREADONLY\b|against a read only replica/,
+  WRONGPASS: /\bWRONGPASS\b|invalid username-password pair/,
+  NOAUTH: /\bNOAUTH\b|AuthenticationError: Authentication required\./,
+  NOPERM: /\bNOPERM\b|has no permissions to (run|access)/,
+  OOM: /command not allowed when used memory|\bOOM command/,
+  MISCONF: /\bMISCONF\b/,
+  NOSCRIPT: /\bNOSCRIPT\b(?!>)|NoScriptError|No matching script/,
+};
+
+/** The code of the lasting error reply that a text quotes; null when there is none. */
+export function quotedReply(text: string): string | null {
+  return Object.entries(replies).find(([, pattern]) => pattern.test(text))?.[0] ?? null;
+}
+
+const stackFrame = /^\s+(at|File|from) /;
+/** An error with its message, as opposed to a line of source code that names one. */
+const raisedError = /(error|exception)( \[\w+\])?: |\(\S+Error\)$|^(panic|fatal): /i;
+/** Output of so few lines has no room for a traceback, and is shown whole. */
+const fewLines = 3;
+
+/**
+ * The line of a command's output that says what went wrong, since a test runner ends with its
+ * totals. It is the whole output when that is short, or when no line stands out.
+ */
+export function decisiveLine(output: string): string {
+  const all = output.split('\n').filter((line) => line.trim() !== '');
+  if (all.length <= fewLines) return output;
+  const lines = all.filter((line) => !stackFrame.test(line));
+  const errors = lines.filter((line) => raisedError.test(line));
+  const candidates = errors.length > 0 ? errors : lines;
+  return (
+    candidates.findLast((line) => quotedReply(line) !== null) ??
+    candidates.findLast(isRedisError) ??
+    errors.at(-1) ??
+    output
+  );
+}
+
+/** Where in the report folder the output of a probe's failed tries is. */
+export function probeLogFile(name: string): string {
+  return `logs/${name}.probe.log`;
+}
