@@ -56,10 +56,12 @@ async function printPlan(invocation: PlanInvocation, signal: AbortSignal): Promi
   const now = setup.existing === null || steps ? [] : await livePlan(plan, setup, signal);
   const redact = hidingSecretsOf(plan, setup);
   const shown = hideChartSecrets(withSafeProbeNames(plan, redact), redact);
-  const { standIns = [] } = setup;
+  const { standIns = [], redisService } = setup;
   if (invocation.json) {
     const leftOut = (setup.leftOut ?? []).map(nameOf);
-    process.stdout.write(printableJson({ plan: shown, objects, now, warnings, leftOut, standIns }));
+    process.stdout.write(
+      printableJson({ plan: shown, objects, now, warnings, leftOut, standIns, redisService }),
+    );
     return 0;
   }
   const comments = [
@@ -76,6 +78,9 @@ async function printPlan(invocation: PlanInvocation, signal: AbortSignal): Promi
           ...steps.flatMap(stepLines),
           '# would then find the resulting Redis pods, and apply its own app and observer',
         ]),
+    ...(redisService
+      ? [`# would reach Redis through Service ${redisService.name}, because ${redisService.reason}`]
+      : []),
     ...(needsKind === null ? [] : [`# would use kind: ${needsKind.split('; ')[0]}`]),
     ...releaseRemarks(setup).map((line) => `# ${line}`),
     ...selectionRemarks(setup.remarks).map((line) => `# ${line}`),

@@ -1,6 +1,6 @@
 import { objectError, objectName } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
-import type { KubeObject } from '../model/kube/kube-object.ts';
+import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { didYouMean } from '../model/text/suggestion.ts';
 import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
 import { declaredServer } from '../source/parts/declared-servers.ts';
@@ -45,8 +45,10 @@ export function comparing(source: Source, previous: Source): LintContext {
  * Applies every rule to every server.
  * @throws UsageError for an annotation that names no rule
  */
-export function lintObjects(objects: readonly KubeObject[], context: LintContext = {}): LintResult {
-  const { runCommand = 'redis-k8s-chaos run', selector = null, previous = [], locate } = context;
+export function lintObjects(given: readonly KubeObject[], context: LintContext = {}): LintResult {
+  const { runCommand = 'redis-k8s-chaos run', selector = null, locate } = context;
+  // Many rules name the first object that fits.
+  const [objects, previous] = [sortedByName(given), sortedByName(context.previous ?? [])];
   const { previousSelector = selector, rest, previousRest } = context;
   const ignored = new Map(objects.map((object) => [object, ignoredRules(object)]));
   const read = (all: readonly KubeObject[], labels: string | null) =>

@@ -19,7 +19,7 @@ export function quotedReply(text: string): string | null {
 
 const stackFrame = /^\s+(at|File|from) /;
 /** An error with its message, as opposed to a line of source code that names one. */
-const raisedError = /(error|exception)( \[\w+\])?: |\(\S+Error\)$|^(panic|fatal): /i;
+const raisedError = /(error|exception)( \[\w+\])?: |\([\w:]+Error\)$|^(panic|fatal): /i;
 /** Output of so few lines has no room for a traceback, and is shown whole. */
 const fewLines = 3;
 

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../model/kube/kube-object.ts';
+import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { serviceSelects } from '../model/kube/label-selector.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import { exporterPorts } from './parts/exporters.ts';
@@ -18,7 +18,7 @@ export function exporterOf({ workload, containers, container }: Server) {
 /** The facts of one server; `objects` has at least the Services that select it. */
 export function serverFacts(server: Server, objects: readonly KubeObject[]): ServerFacts | null {
   const services = objects.filter((one) => serviceSelects(one, server.labels));
-  return factsOf(server, services, exporterOf(server));
+  return factsOf(server, sortedByName(services), exporterOf(server));
 }
 
 /** The evidence from which the checker writes its snippets. */

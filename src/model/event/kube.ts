@@ -53,6 +53,8 @@ export interface AllowanceEvent {
   readonly kind: 'allowance';
   /** For one pod, from the start of its containers, ms. */
   readonly podMs: number;
+  /** The same for a pod that runs only a Sentinel. Old versions did not record it. */
+  readonly sentinelMs?: number;
   /** For all pods together, ms. */
   readonly allMs: number;
   /** The next pod is created only when the one before it is ready. */

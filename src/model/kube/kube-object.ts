@@ -24,3 +24,15 @@ export interface KubeObject {
   };
   readonly [field: string]: unknown;
 }
+
+/** Orders names in the same way in every locale. */
+export function compareNames(a: string, b: string): number {
+  return Number(a > b) - Number(a < b);
+}
+
+/** The objects by name, so that a choice of the first one does not depend on the order of files. */
+export function sortedByName(objects: readonly KubeObject[]): KubeObject[] {
+  const keyOf = ({ kind, metadata }: KubeObject): string =>
+    `${metadata.name} ${kind} ${metadata.namespace ?? ''}`;
+  return objects.toSorted((a, b) => compareNames(keyOf(a), keyOf(b)));
+}

@@ -1,6 +1,6 @@
 /** Chooses the Service for a client with one address, by what the manifests show. */
 import { asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { compareNames, type KubeObject } from '../../model/kube/kube-object.ts';
 import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
 import { podTexts } from '../select/pod-texts.ts';
@@ -49,7 +49,7 @@ export function chooseService(
       (a, b) =>
         byEvidence(a, b) ||
         Number(isMasterServiceName(b.name)) - Number(isMasterServiceName(a.name)) ||
-        a.name.localeCompare(b.name),
+        compareNames(a.name, b.name),
     );
   if (!best) {
     const seed = redisService(source.objects, source.redis);

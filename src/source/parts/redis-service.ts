@@ -1,6 +1,6 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { compareNames, type KubeObject } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
 import { type DeclaredServer, declaredSentinel, declaredServer } from './declared-servers.ts';
@@ -161,7 +161,7 @@ function inOrder(objects: readonly KubeObject[], workloads: readonly KubeObject[
     workloads.filter((workload) => selects(service, workload)).length;
   return objects
     .filter(({ kind }) => kind === 'Service')
-    .sort((a, b) => count(b) - count(a) || a.metadata.name.localeCompare(b.metadata.name));
+    .sort((a, b) => count(b) - count(a) || compareNames(a.metadata.name, b.metadata.name));
 }
 
 /**

@@ -1,12 +1,14 @@
 /** Which Services of Redis the workloads of a source name, whether a run deploys them or not. */
+
 import { isCustomResource } from '../../kube/scope.ts';
 import type { ServiceClient } from '../../model/event/service-clients.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { compareNames, type KubeObject } from '../../model/kube/kube-object.ts';
 import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { indexWhole } from '../select/left-out.ts';
 import { namesHost, podTexts } from '../select/pod-texts.ts';
 import { isBatch, podSpecOf, redisWord, type SourceIndex } from '../select/source-index.ts';
+import { administration } from '../select/supporting-workloads.ts';
 import { imageWords, redisPort, sentinelPort } from '../server/signs.ts';
 import { dataPort, markedPart, maySelect, portsOf } from './redis-service.ts';
 
@@ -24,7 +26,7 @@ interface NamedService extends ServiceClient {
 }
 
 /** These programs ask each server for its role, or need no master. */
-const infrastructure = /^(\w*exporter|haproxy|predixy|operator)$/;
+const infrastructure = /^(\w*(exporter|insight|commander)|haproxy|predixy|operator)$/;
 /** The host name of a single pod, such as `kv-0.kv-pods` or `kv-$i.kv-pods`. */
 const podHost = /(?<![\w-])[\w-]+-(?:\d+|\$[({]?\w+[)}]?)\.([a-z][\w.-]*)/g;
 /** A value that may be the name of a driver, as in `CACHE_STORE=redis`. */
@@ -40,7 +42,7 @@ export function serviceClients({ objects, leftOut = [], redis }: ClientSource): 
     return objects.includes(one) && dataPort(one, selected, objects) !== null;
   });
   return index.workloads
-    .filter((one) => !redis.includes(one) && mayBeClient(one))
+    .filter((one) => !redis.includes(one) && mayBeClient(index, one))
     .flatMap((client) => {
       const text = podTexts(index, client).configuration;
       const namedIn = (part: string): KubeObject[] =>
@@ -56,13 +58,14 @@ export function serviceClients({ objects, leftOut = [], redis }: ClientSource): 
         isPlain: plain.includes(service),
       }));
     })
-    .sort((a, b) => a.workload.localeCompare(b.workload) || a.service.localeCompare(b.service));
+    .sort((a, b) => compareNames(a.workload, b.workload) || compareNames(a.service, b.service));
 }
 
-/** Jobs are left out, because those that form or back up Redis do not take the app's path. */
-function mayBeClient(workload: KubeObject): boolean {
+/** Jobs and whatever forms, repairs or watches Redis do not take the app's path. */
+function mayBeClient(index: SourceIndex, workload: KubeObject): boolean {
   if ((markedPart(workload) ?? 'other') !== 'other') return false;
   if (isBatch(workload) || asMap(workload.spec).replicas === 0) return false;
+  if (administration.test(podTexts(index, workload).script)) return false;
   return !asList(podSpecOf(workload).containers).every((container) =>
     imageWords(asMap(container)).some((word) => infrastructure.test(word)),
   );

@@ -1,5 +1,5 @@
 import type { PodEvent } from '../../model/event/kube.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { hasLabels } from '../../model/kube/label-selector.ts';
 import type { Plan } from '../../model/plan.ts';
 import {
@@ -46,10 +46,10 @@ export function serverWorkloads(
   const selector = labels === null ? choiceOf(objects) : parseSelector(labels);
   const redisIn = (object: KubeObject) =>
     operators.includes(object) ? null : redisServerOf(objects, object, selector, named);
-  const redis = objects.filter((object) => redisIn(object) !== null);
+  const redis = sortedByName(objects.filter((object) => redisIn(object) !== null));
   const sentinelIn = (object: KubeObject) =>
     podOf(object) === null || operators.includes(object) ? null : declaredSentinel(objects, object);
-  const everySentinel = objects.filter((object) => sentinelIn(object) !== null);
+  const everySentinel = sortedByName(objects.filter((object) => sentinelIn(object) !== null));
   const sentinels = chosenSentinels(
     everySentinel,
     selector,

@@ -32,7 +32,7 @@ const proxyImage =
 const otherServerImage = /dragonfly|keydb|kvrocks|garnet/;
 export const clientProgram = /\b(redis|valkey)-(cli|trib)\b/;
 /** The commands that change who serves what, or how. */
-const administration =
+export const administration =
   /--cluster[\s"',]+(create|add-node|del-node|fix|reshard|rebalance|call)\b|\bredis-trib|\bcluster[\s"',]+(meet|addslots|replicate|failover|forget|reset|setslot)|\b(replicaof|slaveof)\b|\bsentinel[\s"',]+(monitor|set|reset|remove|failover)\b|\bacl[\s"',]+(setuser|load)\b/i;
 /** An app may do this for its own sake whenever it starts, but a Job does it for the set-up. */
 const reconfiguration = /\bconfig[\s"',]+set\b/i;

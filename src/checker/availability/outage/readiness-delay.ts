@@ -4,6 +4,7 @@
  */
 
 import { lengthMs, type Span } from '../../../model/duration.ts';
+import { compareNames } from '../../../model/kube/kube-object.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
@@ -36,31 +37,34 @@ export function readinessDelay(
   clients: Clients = [],
 ): ReadinessDelay | null {
   const { events, allowance, timing } = run;
-  if (writableUs === null || allowance.podMs === 0) return null;
+  const podMs = Math.max(allowance.podMs, allowance.sentinelMs ?? 0);
+  if (writableUs === null || podMs === 0) return null;
   const named = servicesOf(run, clients);
-  const declaredUs = writableUs + allowance.podMs * 1000;
+  const declaredUs = writableUs + podMs * 1000;
   const byService = Map.groupBy(ofKind(events, 'endpoint'), ({ service }) => service);
   const delays = [writableUs, writableUs + reportLagUs].flatMap((atUs) => {
-    const unready = unreadyServers(run, atUs);
-    const masters = unready.filter((pod) => isMaster(run, pod, writableUs + reportLagUs));
+    const servers = unreadyPods(run, 'redis', atUs);
+    const masters = servers.filter((pod) => isMaster(run, pod, writableUs + reportLagUs));
+    // Only a client that names the replicas' Service is known to need it.
+    const needed = [...(named === null ? masters : servers), ...unreadyPods(run, 'sentinel', atUs)];
     return [...byService].flatMap(([service, changes]) => {
       if (named !== null && !named.includes(service)) return [];
       const listed = changes.findLast((one) => one.atUs <= atUs)?.addresses ?? [];
       // Where clients discover the master, any other endpoint tells them of it.
       if (listed.length > 0 && timing.promotion !== null) return [];
-      const awaited = (named !== null && listed.length === 0 ? unready : masters).filter(
+      const awaited = (listed.length === 0 ? needed : masters).filter(
         (pod) => !isListed(pod, listed),
       );
       for (const change of changes.filter((one) => one.atUs > atUs)) {
         const pod = awaited.find((one) => isListed(one, change.addresses));
         const toUs = Math.min(change.atUs, declaredUs);
         if (pod) return { service, pod: pod.name, fromUs: writableUs, toUs };
-        if (listed.length === 0 && timing.promotion !== null && change.addresses.length > 0) break;
+        if (timing.promotion !== null && change.addresses.length > 0) break;
       }
       return [];
     });
   });
-  return delays.sort((a, b) => b.toUs - a.toUs || a.service.localeCompare(b.service))[0] ?? null;
+  return delays.sort((a, b) => b.toUs - a.toUs || compareNames(a.service, b.service))[0] ?? null;
 }
 
 /** Null when the manifests do not say it for each of the clients. */
@@ -74,10 +78,14 @@ function servicesOf({ events }: Run, clients: Clients): readonly string[] | null
   return named.flat().map(({ service }) => service);
 }
 
-function unreadyServers({ events }: Run, atUs: number): readonly PodState[] {
+function unreadyPods(
+  { events }: Run,
+  part: 'redis' | 'sentinel',
+  atUs: number,
+): readonly PodState[] {
   const pods = new Map<string, PodState>();
   for (const event of ofKind(events, 'pod')) {
-    if (event.atUs <= atUs && event.part === 'redis') pods.set(event.pod.uid, event.pod);
+    if (event.atUs <= atUs && event.part === part) pods.set(event.pod.uid, event.pod);
   }
   for (const event of ofKind(events, 'pod-gone')) if (event.atUs <= atUs) pods.delete(event.uid);
   return [...pods.values()].filter((pod) => isLasting(pod) && !pod.ready);

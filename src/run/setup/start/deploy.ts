@@ -4,7 +4,7 @@ import { authorityOf } from '../../../redis/address.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { placesWithChartValues } from '../../../source/helm/proven-values.ts';
 import { preStopHooks } from '../../../source/parts/pre-stop-hooks.ts';
-import { serversIn } from '../../../source/parts/redis-service.ts';
+import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
 import { serviceClients } from '../../../source/parts/service-clients.ts';
 import { recoveringWorkloads, workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { factsOfServers } from '../../../source/server-facts.ts';
@@ -35,7 +35,11 @@ export async function deploy(context: RunContext): Promise<void> {
     return object;
   });
   folder.write('manifests.yaml', redact(shown.map((object) => stringify(object)).join('---\n')));
-  context.recorder.record({ kind: 'allowance', ...startAllowance(recoveringWorkloads(setup)) });
+  context.recorder.record({
+    kind: 'allowance',
+    ...startAllowance(recoveringWorkloads(setup)),
+    sentinelMs: startAllowance(setup.objects.filter((one) => markedPart(one) === 'sentinel')).podMs,
+  });
   context.recorder.record({
     kind: 'places',
     places: await placesWithChartValues(setup),

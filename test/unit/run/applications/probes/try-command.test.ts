@@ -66,7 +66,7 @@ const throwing = (error: Error) => (): never => {
 test('a flood stays in the container, and the exit code and the last words come back', async () => {
   const result = await triesOf('head -c 5000000 /dev/zero; echo oops >&2; exit 7', inShell)();
   expect(result).toMatchObject({ outcome: 'failed', reason: 'exit code 7' });
-  expect(result.output?.trim()).toHaveLength(4095);
+  expect(result.output?.trim()).toHaveLength(28 * 1024 - 1);
   expect(result.output).toContain('oops');
 });
 
