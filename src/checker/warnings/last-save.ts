@@ -6,8 +6,8 @@ import type { Occurrence, WarningEntry } from './warning.ts';
 
 /** The run's small data set is saved before a new pod starts, so a pass says little about more data. */
 function mastersRacingLastSave(run: RunIndex, findings: readonly Finding[]): readonly Occurrence[] {
-  const hasFailedSo = findings.some(({ cause }) => cause?.id === 'replacement-started-early');
-  if (hasFailedSo || allowsAnyLoss(run)) return [];
+  const hasLostData = findings.some(({ id, verdict }) => id === 'data-kept' && verdict === 'fail');
+  if (hasLostData || allowsAnyLoss(run)) return [];
   const ofDeployments = new Set(
     ofKind(run.events, 'pod').flatMap(({ pod }) =>
       pod.owner?.kind === 'ReplicaSet' ? pod.name : [],
@@ -18,7 +18,7 @@ function mastersRacingLastSave(run: RunIndex, findings: readonly Finding[]): rea
     if (!master || !hasOnlySnapshots || !container?.dataClaim || !ofDeployments.has(pod)) return [];
     return {
       message:
-        "A Deployment's new server can start before the old one has saved, unless their claim is ReadWriteOncePod. With more data it then loses every write since the previous snapshot. Test your size with --data",
+        "With more data, a Deployment's new server can start before the old one has saved, and lose writes, unless the claim is ReadWriteOncePod. Test your size with --data",
       evidence: [`${pod} writes only snapshots to claim ${container.dataClaim}`],
     };
   });

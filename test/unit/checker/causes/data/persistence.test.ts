@@ -133,4 +133,5 @@ test.each([
 ] as const)('a run with %j warns of a replacement before the save: %s', (change, expected) => {
   const run = replaced({ loss: 'window', ...change });
   expect(replacementBeforeSave.detect(run, []).length > 0).toBe(expected);
+  expect(replacementBeforeSave.detect(run, [failed('data-kept')])).toEqual([]);
 });
