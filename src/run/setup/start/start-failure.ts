@@ -6,7 +6,12 @@ import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
 import type { ProviderName } from '../../../model/plan.ts';
 import { providerTraits } from '../../../model/provider-traits.ts';
 import { quantity } from '../../../model/text/quantity.ts';
-import { kubeletRetryMs, pullFailure, reportedFailureKind } from '../../../rules/start-timeouts.ts';
+import {
+  isRateLimited,
+  kubeletRetryMs,
+  pullFailure,
+  reportedFailureKind,
+} from '../../../rules/start-timeouts.ts';
 
 /** Why a pod does not start. */
 export interface StartFailure {
@@ -93,7 +98,9 @@ export function cannotPull(
   return {
     kind: 'infrastructure',
     text: `image ${container.image} cannot be pulled (${waitingText(container)})`,
-    next: `; check its name, load it into the nodes, or map it to another with --image${providerTraits[provider].imitatesKubernetes ? '' : bitnamiAdvice(container, pod)}`,
+    next: isRateLimited(container.message)
+      ? '; the registry limits the rate of pulls: give the pod an imagePullSecret, or map the image to a mirror with --image. On kind, a login on this host is enough, unless the image has a digest or the pull policy Always'
+      : `; check its name, load it into the nodes, or map it to another with --image${providerTraits[provider].imitatesKubernetes ? '' : bitnamiAdvice(container, pod)}`,
     lastsMs: failure.lastsMs,
     transientPull: failure.transient,
     ...(isGone && { goneImage: container.image }),

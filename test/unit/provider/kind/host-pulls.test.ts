@@ -1,8 +1,10 @@
 import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import type { ContainerRuntime } from '../../../../src/provider/kind/container-runtime.ts';
 import { startHostPulls } from '../../../../src/provider/kind/host-pulls.ts';
+import { cannotPull } from '../../../../src/run/setup/start/start-failure.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
 
 const pod = (
@@ -42,4 +44,12 @@ esac`,
   expect(readFileSync(`${program}.calls`, 'utf8')).toBe(
     'pull new:1\nload image-archive\nload image-archive\n',
   );
+});
+
+test.each([
+  ['toomanyrequests: pull rate limit reached', '; the registry limits'],
+  ['redis:429: not found', '; check its name'],
+])('the advice for %j', (message, advice) => {
+  const container = { name: 'main', image: 'redis:429', reason: 'ErrImagePull', message };
+  expect(cannotPull(container as ContainerState, 'kind')?.next).toContain(advice);
 });
