@@ -14,6 +14,7 @@ import type { NotJudged } from '../model/verdict/exemption.ts';
 import { checkIds, type Finding } from '../model/verdict/finding.ts';
 import type { CheckVerdict, Verdict } from '../model/verdict/verdict.ts';
 import type { Warning } from '../model/verdict/warning.ts';
+import { applicationExemptions } from './applications/exemptions.ts';
 import { finalStates } from './applications/judge-applications.ts';
 import { type ProbeResult, probeResults } from './applications/probes/probe-results.ts';
 import { workloadResults } from './applications/workloads/results.ts';
@@ -151,7 +152,14 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const left = leftovers(run);
   const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
   const leftOut = leftOutFailovers(run);
-  const notJudged = notJudgedOf(declaredExemptions(observed));
+  const notJudged = notJudgedOf(
+    [
+      ...applicationExemptions(input),
+      ...(lines?.exemptions ?? []),
+      ...declaredExemptions(observed),
+    ].filter(({ check }) => !run.notApplicable.includes(check)),
+    findings,
+  );
   return {
     findings,
     ...(notJudged.length > 0 && { notJudged }),

@@ -1,6 +1,7 @@
 import type { ConsumerSample, GroupSample } from '../model/event/consumers.ts';
 import type { FaultTarget } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
+import type { Exemption } from '../model/verdict/exemption.ts';
 
 /** So many polls, a second apart, show whether a consumer keeps up. */
 export const baselineSamples = 5;
@@ -30,7 +31,8 @@ export type Consumer =
  * a normal end. `absent`: it has not resumed so far; `polls` are those that show it.
  */
 export type ConsumerState =
-  | { readonly state: 'resumed' | 'unjudged'; readonly text: string }
+  | { readonly state: 'resumed'; readonly text: string }
+  | ({ readonly state: 'unjudged'; readonly text: string } & Omit<Exemption, 'subject'>)
   | { readonly state: 'absent'; readonly text: string; readonly polls: readonly ConsumerSample[] };
 
 /** Compares stream ids, `MS-SEQUENCE`. Null comes before every id. */
@@ -101,13 +103,25 @@ export function stateAfter(
   if (most >= wanted) return { state: 'resumed', text: `${name}: subscribed` };
   // A proxy may have carried any connection.
   if (!targets.some(({ pod, role }) => role === 'proxy' || consumer.pods.includes(pod))) {
-    return { state: 'unjudged', text: `${name}: not judged, the fault did not hit its shard` };
+    return unjudged(name, 'other-shard', 'the fault did not hit its shard');
   }
-  if (most === 0 && !consumer.isNamed && samples.some(({ newChannel }) => newChannel)) {
-    return { state: 'unjudged', text: `${name}: not judged, a new channel may have replaced it` };
-  }
+  const successor = most === 0 && !consumer.isNamed ? lastingSuccessor(name, samples) : undefined;
+  if (successor) return unjudged(name, 'channel-replaced', `${successor} may have replaced it`);
   const polls = samples.filter(({ allListed }) => allListed);
   return { state: 'absent', text: `${name}: ${most} of ${wanted} subscribers are back`, polls };
+}
+
+function unjudged(name: string, type: Exemption['type'], reason: string): ConsumerState {
+  return { state: 'unjudged', text: `${name}: not judged, ${reason}`, type, reason };
+}
+
+/** The channel that stood for a lost one in the latest polls, for as long as a baseline takes. */
+function lastingSuccessor(name: string, samples: readonly ConsumerSample[]): string | undefined {
+  if (samples.some(({ newChannel }) => newChannel)) return 'a new channel';
+  const latest = samples
+    .slice(-baselineSamples)
+    .map(({ replaced = [] }) => named(replaced, name)?.by);
+  return latest.length === baselineSamples && new Set(latest).size === 1 ? latest[0] : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { ConsumerSample } from '../../model/event/consumers.ts';
+import type { CheckExemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { FinalState, Subject } from '../../model/verdict/subject.ts';
 import {
@@ -179,6 +180,27 @@ export function finalConsumerStates(run: RunIndex): readonly FinalState[] {
         dependsOnHost: [{ kind: 'share', period, share: stalledShare, name: 'that time' }],
       },
     ];
+  });
+}
+
+/** The subscribers that did not come back after a fault or at the end, and need not. */
+export function consumerExemptions(run: RunIndex): readonly CheckExemption[] {
+  const events = ofKind(run.events, 'app-consumers');
+  return events.flatMap(({ stage, faultId, samples }) => {
+    const fault = run.faults.find(({ id }) => id === faultId);
+    if (!fault || (stage !== 'after' && stage !== 'end')) return [];
+    const id = stage === 'end' ? undefined : faultId;
+    const before = events.find((one) => one.stage === 'before' && one.faultId === faultId);
+    const targets = (id ? concurrentFaults(run, fault) : run.faults).flatMap((one) => one.targets);
+    const scaled = scaledDownClients(run.events, id);
+    return steadyConsumers(before?.samples ?? [], run.plan).flatMap((one): CheckExemption[] => {
+      const seen = (id ? stateAfter : stateAtEnd)(afterScaling(one, scaled), samples, targets);
+      if (seen.state !== 'unjudged') return [];
+      const { type, reason } = seen;
+      return [
+        { type, reason, check: 'app-consumers-resume', subject: subjectOf(one), faultId: id },
+      ];
+    });
   });
 }
 

@@ -1,5 +1,6 @@
 import { formatMs, momentText } from '../../model/duration.ts';
 import { quantity, wasOrWere } from '../../model/text/quantity.ts';
+import type { Exemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { fencedAfterMs } from '../data/fence.ts';
 import { stalledDuring, stalledMs } from '../guards/host-stalls.ts';
@@ -101,11 +102,23 @@ function judgedEndpoints(run: RunIndex, fault: IndexedFault): readonly Endpoint[
  */
 function withUnansweredNote(
   finding: Finding,
-  [first]: readonly { readonly address: string; readonly error: string | null }[],
+  silent: readonly { readonly address: string; readonly error: string | null }[],
 ): Finding {
+  const [first] = silent;
   if (finding.id !== 'single-master' || finding.verdict !== 'pass' || !first) return finding;
   const note = `no server answered at ${first.address} before the fault (${first.error ?? 'no answer'}), so the run does not show whether its clients find the new master`;
-  return { ...finding, note: finding.note === undefined ? note : `${finding.note}; ${note}` };
+  const exemptions = silent.map(
+    ({ address }): Exemption => ({
+      type: 'no-baseline',
+      subject: { kind: 'address', name: address },
+      reason: 'no server answered there before the fault',
+    }),
+  );
+  return {
+    ...finding,
+    exemptions,
+    note: finding.note === undefined ? note : `${finding.note}; ${note}`,
+  };
 }
 
 interface Endpoint {

@@ -1,4 +1,4 @@
-/** What worked before the first fault must be shown to work after the last one. */
+/** Every deployed client, and all that worked before the first fault, must be shown to work after the last one. */
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import {
@@ -61,10 +61,10 @@ function findingOf({ subject, state, text, ...more }: FinalState, faultId: strin
     ...(state === 'fails'
       ? { verdict: 'fail', headline: `${name} did not work at the end of the run`, ...more }
       : { verdict: 'inconclusive', doubt: 'unobserved' }),
-    expected: `${name} works after the last fault, as it did before the first`,
+    expected: `${name} works after the last fault`,
     observed: `${name} ${text}`,
-    evidence: [],
-    faultId,
+    evidence: more.evidence ?? [],
+    faultId: more.faultId ?? faultId,
     ...(subject.kind === 'probe' && { probe: subject.name }),
     subjects: [subject],
   };

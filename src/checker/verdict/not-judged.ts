@@ -9,10 +9,19 @@ export function declaredExemptions(findings: readonly Finding[]): readonly Check
   );
 }
 
-/** One entry for each subject and type, with the first reason. */
-export function notJudgedOf(exemptions: readonly CheckExemption[]): readonly NotJudged[] {
+/**
+ * One entry for each subject and type, with the first reason. A subject that its check failed all the
+ * same, in another fault or at the end, has been judged.
+ */
+export function notJudgedOf(
+  exemptions: readonly CheckExemption[],
+  findings: readonly Finding[],
+): readonly NotJudged[] {
   const entries = new Map<string, NotJudged>();
   for (const { type, check, subject, reason, faultId } of exemptions) {
+    const failed = findings.filter(({ id, verdict }) => id === check && verdict === 'fail');
+    if (failed.some(({ subjects }) => subjects?.some(({ name }) => name === subject.name)))
+      continue;
     const key = `${type} ${subject.kind} ${subject.name}`;
     const bound = exemptionBounds[type];
     const entry = entries.get(key) ?? { type, check, subject, reason, bound, faultIds: [] };

@@ -26,6 +26,7 @@ import {
 import { emptyMasterServices, unpromotableReplicas } from './failover.ts';
 import { generatorLosses } from './generators.ts';
 import { replacementBeforeSave } from './last-save.ts';
+import { restartedByLiveness } from './liveness-restarts.ts';
 import { oldValueWarnings } from './old-values.ts';
 import { notSpread } from './placement.ts';
 import { projectionWarnings } from './projection.ts';
@@ -179,6 +180,7 @@ const entries = {
       at: [],
     },
   },
+  'restarted-by-liveness': restartedByLiveness,
   'liveness-probe-failing': {
     summary:
       "a server's liveness probe was still failing at the end of a fault, without a restart so far",

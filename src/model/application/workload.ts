@@ -1,13 +1,20 @@
 import { type PodState, workloadOf } from '../kube/pod.ts';
 import type { TypeOf } from '../schema/nodes.ts';
 import type { workloadResult } from '../schema/workload-results.ts';
+import type { CheckExemption } from '../verdict/exemption.ts';
 import type { Place } from '../verdict/fix.ts';
 
 /** One row of the table "Your workloads". */
 export type WorkloadResult = TypeOf<typeof workloadResult>;
 
 /** What was recorded about the user's workloads, besides the states of their pods. */
-export type WorkloadEvent = WorkloadsEvent | JobEvent | WorkloadsWatchedEvent | WorkloadLogEvent;
+export type WorkloadEvent =
+  | WorkloadsEvent
+  | JobEvent
+  | WorkloadsWatchedEvent
+  | WorkloadLogEvent
+  | WorkloadRefusedEvent
+  | UnwatchedEvent;
 
 /** A workload of the user's that runs no Redis server, as its manifest describes it. */
 export interface DeclaredWorkload {
@@ -29,6 +36,8 @@ export interface WorkloadsEvent {
   readonly kind: 'workloads';
   readonly faultId: string;
   readonly workloads: readonly DeclaredWorkload[];
+  /** Announces that the last wait includes the exempt clients, which earlier releases left out. */
+  readonly awaitsExempt?: true;
 }
 
 /** A Job was seen for the first time, or its state changed. */
@@ -70,14 +79,36 @@ export interface WorkloadLogEvent {
   readonly orderlyRun?: string;
 }
 
+/** A running pod kept logging a refusal by Redis, from the recovery until after the deadline. */
+interface WorkloadRefusedEvent {
+  readonly kind: 'workload-refused';
+  readonly faultId: string;
+  readonly workload: string;
+  readonly pod: string;
+  /** The reply's code, such as `READONLY`. */
+  readonly error: string;
+  readonly lines: readonly string[];
+  /** When the watch began, µs since run start. */
+  readonly sinceUs: number;
+  /** The rise of that code in INFO errorstats, for all clients; null when the servers did not tell. */
+  readonly counted: number | null;
+}
+
+/** The run could not watch a part of the application. */
+interface UnwatchedEvent extends Omit<CheckExemption, 'type'> {
+  readonly kind: 'unwatched';
+}
+
 /** A workload did not survive a fault. */
 export interface WorkloadSymptom {
   readonly kind: 'workload-down';
   /**
    * `back-off`: it has not been started again since Redis recovered. `crashing`: it has exited since
-   * then too. `not-ready`: it runs and is not ready.
+   * then too. `not-ready`: it runs and is not ready. `refused`: Redis still refuses its commands.
    */
-  readonly how: 'job-failed' | 'back-off' | 'crashing' | 'not-ready';
+  readonly how: 'job-failed' | 'back-off' | 'crashing' | 'not-ready' | 'refused';
+  /** With `refused`: the reply's code, such as `NOAUTH`. */
+  readonly error?: string;
   readonly workload: string;
   readonly place?: Place;
 }

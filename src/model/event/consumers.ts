@@ -29,7 +29,9 @@ export interface ConsumerSample {
   readonly subscriptions: readonly SubscriptionSample[];
   /** Whether every data server listed its subscriptions, so that an absent one does not exist. */
   readonly allListed: boolean;
-  /** After a fault: a channel has subscribers that had none before it. */
+  /** After a fault: the channels without subscribers for which a new one has a like name. */
+  readonly replaced?: readonly { readonly name: string; readonly by: string }[];
+  /** Earlier releases recorded only that some channel was new. */
   readonly newChannel?: true;
 }
 

@@ -2,7 +2,16 @@
  * What containers and Kubernetes said about trouble. It is shown beside failures. It makes no check
  * fail, but can rule out that a slow host did.
  */
-export type DiagnosticEvent = LogExcerptEvent | KubeWarningEvent;
+export type DiagnosticEvent = LogExcerptEvent | KubeWarningEvent | LivenessRestartsEvent;
+
+/** How often a liveness probe has had a container restarted in this run so far. */
+interface LivenessRestartsEvent {
+  readonly kind: 'liveness-restarts';
+  readonly pod: string;
+  readonly uid: string;
+  readonly container: string;
+  readonly count: number;
+}
 
 /** The decisive lines of a container's log, the oldest first, without secrets. */
 interface LogExcerptEvent {

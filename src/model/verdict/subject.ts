@@ -22,8 +22,9 @@ export function includesSubject(all: readonly Subject[], { kind, name }: Subject
   return all.some((one) => one.kind === kind && one.name === name);
 }
 
-/** What the evidence after the last fault says of a subject that worked before the first one. */
-export interface FinalState extends Pick<Finding, 'dependsOnHost' | 'symptoms'> {
+/** What the evidence after the last fault says of a subject that has to work then. */
+export interface FinalState
+  extends Partial<Pick<Finding, 'dependsOnHost' | 'symptoms' | 'evidence' | 'faultId'>> {
   readonly subject: Subject;
   /** `works` and `fails` both need evidence. Without any, the state is `unknown`. */
   readonly state: 'works' | 'fails' | 'unknown';

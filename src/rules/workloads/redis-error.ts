@@ -15,3 +15,18 @@ export function isErrorReply(line: string): boolean {
 export function isRedisError(line: string): boolean {
   return isErrorReply(line) || (redisName.test(line) && failure.test(line));
 }
+
+const refusal =
+  /\b(?:READONLY|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|NOAUTH|WRONGPASS|NOPERM|NOSCRIPT|NOGROUP|MISCONF|OOM(?= command)|MOVED(?= \d+))\b/;
+/** Some libraries, such as redis-py, drop the code of a reply. */
+const refusalTexts = [
+  ['READONLY', 'against a read only replica'],
+  ['NOAUTH', 'AuthenticationError: Authentication required'],
+  ['WRONGPASS', 'invalid username-password pair'],
+  ['OOM', 'command not allowed when used memory'],
+] as const;
+
+/** The code of the refusal that a line quotes, as INFO errorstats names it. */
+export function refusalIn(line: string): string | undefined {
+  return refusal.exec(line)?.[0] ?? refusalTexts.find(([, text]) => line.includes(text))?.[0];
+}

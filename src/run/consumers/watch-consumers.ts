@@ -12,6 +12,7 @@ import {
   stateWhileHeld,
   steadyConsumers,
 } from '../../rules/app-consumers.ts';
+import { successorsOf } from '../../rules/channel-successors.ts';
 import type { TopologyContext } from '../context.ts';
 import type { ApplicationHold, ConsumersInFault } from '../fault/recovery/await-applications.ts';
 import type { InjectedFault } from '../injected-fault.ts';
@@ -175,15 +176,8 @@ async function findConsumers(
         pending: position.pending?.get(one) ?? 0,
       }));
     });
-    const isNew = subscriptions.some(({ name }) => !channelsBefore.has(name));
     const allListed = gap === null && servers.length > 0;
-    return {
-      atUs: recorder.nowUs(),
-      groups,
-      subscriptions,
-      allListed,
-      ...(isNew && { newChannel: true }),
-    };
+    return { atUs: recorder.nowUs(), groups, subscriptions, allListed };
   };
 
   const first = await poll('before');
@@ -197,6 +191,14 @@ async function findConsumers(
     baseline.push(await poll('before'));
   }
   for (const gap of gaps) {
+    const subject = { kind: 'data', name: 'some consumer groups or subscribers' } as const;
+    recorder.record({
+      kind: 'unwatched',
+      check: 'app-consumers-resume',
+      faultId,
+      subject,
+      reason: gap,
+    });
     const text = `some consumer groups or subscribers may go unchecked: ${gap}`;
     if (recorder.events.some((event) => event.kind === 'note' && event.text === text)) continue;
     recorder.record({ kind: 'note', text });
@@ -218,11 +220,24 @@ async function findConsumers(
     ...(isFirst && { polledAtEnd: true }),
   });
 
+  let added: readonly string[] = [];
+  const withSuccessors = (sample: ConsumerSample): ConsumerSample => {
+    const present = new Set(sample.subscriptions.map(({ name }) => name));
+    added = [...new Set([...added, ...present])].filter(
+      (name) => present.has(name) && !channelsBefore.has(name),
+    );
+    const replaced = successorsOf(
+      [...names].filter((name) => !present.has(name)),
+      added,
+    );
+    return replaced.length > 0 ? { ...sample, replaced } : sample;
+  };
+
   return async (stage, timeoutMs, isAwaited, held) => {
     const samples: ConsumerSample[] = [];
     using shown = showWait(context);
     for (;;) {
-      const sample = steadyOnly(await poll('after', held));
+      const sample = steadyOnly(withSuccessors(await poll('after', held)));
       samples.push(sample);
       const absent = consumers.filter((one) => isAwaited(one, samples));
       const leftMs = () => timeoutMs - (sample.atUs - (samples[0]?.atUs ?? 0)) / 1000;

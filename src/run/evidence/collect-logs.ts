@@ -1,6 +1,7 @@
 import { describeError } from '../../model/errors.ts';
 import { type PodState, restartedContainer } from '../../model/kube/pod.ts';
 import type { PlacedPod, RunContext } from '../context.ts';
+import { livenessRestarts } from './liveness-restarts.ts';
 import {
   type ContainerLog,
   type ExcerptContext,
@@ -87,8 +88,13 @@ async function readUnderLoad(context: LogContext) {
   return read;
 }
 
-function readTrouble(context: LogContext, signal: AbortSignal) {
-  return Promise.all([readLogs(context, signal), kubeWarnings(context, signal)]);
+async function readTrouble(context: LogContext, signal: AbortSignal) {
+  const [logs, ...said] = await Promise.all([
+    readLogs(context, signal),
+    kubeWarnings(context, signal),
+    livenessRestarts(context, signal),
+  ]);
+  return [logs, said.flat()] as const;
 }
 
 function isReplaced({ recorder }: LogContext, before: PodState): boolean {

@@ -4,11 +4,12 @@ import { formatMs } from '../../../model/duration.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
 import { wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { isRedisError } from '../../../rules/workloads/redis-error.ts';
+import { wasSignalled } from '../../availability/terminations.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { reconnectionsOf } from '../connections/reconnections.ts';
 import { redisOutageOf } from '../probes/redis-outage.ts';
 import { rescuedByRelease } from '../rescued.ts';
-import { type Outcome, type Setting, stalledIn } from './outcome.ts';
+import { exempt, type Outcome, type Setting, stalledIn } from './outcome.ts';
 import { isJob, type WorkloadTimeline } from './timeline.ts';
 
 function ambiguous(text: string): Outcome {
@@ -17,11 +18,12 @@ function ambiguous(text: string): Outcome {
 
 /** A Job or a new workload may fail for a reason of its own, and a worker may end on purpose. */
 export function unlessUnrelated(
-  { events }: RunIndex,
+  run: RunIndex,
   timeline: WorkloadTimeline,
   outcome: Outcome,
 ): Outcome {
-  if (outcome.verdict !== 'fail') return outcome;
+  if (outcome.verdict !== 'fail' || outcome.how === 'refused') return outcome;
+  const { events } = run;
   const { name, exits, servingBefore } = timeline;
   const logs = ofKind(events, 'workload-log');
   const last = exits.at(-1);
@@ -30,7 +32,10 @@ export function unlessUnrelated(
       `${outcome.text}; it logged no Redis error, but was not seen to stay connected to a master; if it ends on purpose, let it run for longer`,
     );
   }
-  if (!isJob(timeline) && servingBefore > 0) return outcome;
+  // Without a readiness probe a pod is ready while it boots, so it may never have worked.
+  const mayNeverStart =
+    outcome.how === 'crashing' && isUnseen(run, timeline) && !wasSignalled(last?.exitCode ?? null);
+  if (!isJob(timeline) && servingBefore > 0 && !mayNeverStart) return outcome;
   const hasError = logs.some(
     ({ pod, lines }) => exits.some((exit) => exit.pod === pod) && lines.some(isRedisError),
   );
@@ -56,7 +61,7 @@ export function unlessScheduledInOutage(
       cronJob === job.cronJob && state === 'complete' && atUs > job.atUs,
   );
   return hasWorkedSince
-    ? { verdict: null, text: `it ${text}, and a later Job completed` }
+    ? exempt('redis-down', `it ${text}, and a later Job completed`)
     : ambiguous(`${text}; let it retry, or raise --failovers so that the run sees the next Job`);
 }
 

@@ -3,8 +3,10 @@ import type { FaultAccount } from '../../availability/fault-account.ts';
 import { spanAt } from '../../guards/coverage.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { unlessUnrelated } from './doubts.ts';
+import { type ExemptClient, exemptClients, exemptState } from './exempt-clients.ts';
 import { stalledIn } from './outcome.ts';
 import { unfinishedText, withoutProof } from './outcomes.ts';
+import { ofRefusal } from './refusals.ts';
 import { type ScopedWorkload, workloadsInRun } from './scope.ts';
 import { symptomOf } from './survives.ts';
 import { awaitsRestart, isDown, isJob, timelinesOf } from './timeline.ts';
@@ -13,7 +15,7 @@ type State = Omit<FinalState, 'subject'>;
 
 const unseen: State = { state: 'unknown', text: 'was not observed at the end of the run' };
 
-/** What became of each workload that a fault judged. None has to work unless Redis has recovered. */
+/** What became of each judged workload and exempt client. None has to work unless Redis has recovered. */
 export function finalWorkloadStates(
   run: RunIndex,
   perFault: readonly FaultAccount[],
@@ -22,8 +24,14 @@ export function finalWorkloadStates(
   const recoveredUs = last?.recovery.recoveredUs ?? null;
   if (recoveredUs === null) return [];
   const states = new Map<string, State | null>(unrecorded(run).map((name) => [name, unseen]));
-  for (const workload of workloadsInRun(run.events, run.plan.setup.existing === true)) {
+  const isExisting = run.plan.setup.existing === true;
+  for (const workload of workloadsInRun(run.events, isExisting)) {
     states.set(workload.timeline.name, stateOf(run, workload, recoveredUs));
+  }
+  for (const client of exemptClients(run.events, isExisting)) {
+    const { name } = client.timeline;
+    if (states.has(name) && states.get(name)?.state !== 'works') continue;
+    states.set(name, stateOf(run, client, recoveredUs) ?? states.get(name) ?? null);
   }
   return [...states].flatMap(([name, state]) =>
     state ? { subject: { kind: 'workload', name }, ...state } : [],
@@ -38,7 +46,11 @@ function unrecorded({ events }: RunIndex): readonly string[] {
   return names.filter((name) => !timelines.some((timeline) => timeline.name === name));
 }
 
-function stateOf(run: RunIndex, workload: ScopedWorkload, recoveredUs: number): State | null {
+function stateOf(
+  run: RunIndex,
+  workload: ScopedWorkload | ExemptClient,
+  recoveredUs: number,
+): State | null {
   const { timeline } = workload;
   if (isJob(timeline)) {
     const hasEnded = timeline.job !== null && timeline.job.state !== 'running';
@@ -50,6 +62,13 @@ function stateOf(run: RunIndex, workload: ScopedWorkload, recoveredUs: number): 
   const waits = ofKind(run.events, 'workloads-watched');
   const last = waits.findLast((one) => one.faultId === faultId);
   if (last === undefined || spanAt(run.coverage?.pods ?? [], last.atUs)) return unseen;
+  const refusal = ofRefusal(run, timeline.name, last.faultId);
+  if (refusal) {
+    const { verdict, text, evidence = [] } = refusal;
+    const symptoms = symptomOf({ ...workload, ...refusal });
+    return { state: verdict === 'fail' ? 'fails' : 'unknown', text, evidence, symptoms };
+  }
+  if ('displacedBy' in workload) return exemptState(run, workload, last, recoveredUs);
   const waitedForProof = last.working !== undefined;
   if (isDown(timeline) && awaitsRestart(timeline, recoveredUs)) {
     const text = 'was still in the back-off of Kubernetes when the run ended; raise --green-within';

@@ -1,12 +1,26 @@
 import type { WorkloadSymptom } from '../../../model/application/workload.ts';
 import type { Span } from '../../../model/duration.ts';
+import type { ExemptionType } from '../../../model/verdict/exemption-bounds.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import type { EventOf, RunIndex } from '../../run-index.ts';
 
-export interface Outcome extends Pick<Finding, 'dependsOnHost' | 'doubt'> {
-  /** Null when it is not judged. */
-  readonly verdict: Finding['verdict'] | null;
+/** Without a verdict it is not judged, which takes an exemption. */
+export type Outcome = Details &
+  (
+    | { readonly verdict: Finding['verdict'] }
+    | { readonly verdict: null; readonly type: ExemptionType }
+  );
+
+export type Exempt = Extract<Outcome, { verdict: null }>;
+
+export function exempt(type: ExemptionType, text: string): Exempt {
+  return { verdict: null, type, text };
+}
+
+interface Details
+  extends Partial<Pick<Finding, 'dependsOnHost' | 'doubt' | 'evidence'>>,
+    Pick<WorkloadSymptom, 'error'> {
   /** Follows the workload's name in a sentence; for one that is not judged, the reason. */
   readonly text: string;
   readonly how?: WorkloadSymptom['how'];

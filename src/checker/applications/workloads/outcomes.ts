@@ -15,7 +15,8 @@ import {
   unlessUnrelated,
   unseenText,
 } from './doubts.ts';
-import { type Outcome, type Setting, stalledIn, stalledShare } from './outcome.ts';
+import { exempt, type Outcome, type Setting, stalledIn, stalledShare } from './outcome.ts';
+import { ofRefusal } from './refusals.ts';
 import { type ScopedWorkload, workloadsInFault } from './scope.ts';
 import {
   crashedAgain,
@@ -30,7 +31,7 @@ import {
 } from './timeline.ts';
 
 /** What one workload did in one fault. */
-export interface WorkloadOutcome extends ScopedWorkload, Outcome {}
+export type WorkloadOutcome = ScopedWorkload & Outcome;
 
 export function workloadOutcomes(run: RunIndex, account: FaultAccount): readonly WorkloadOutcome[] {
   const { fault, recovery, findings } = account;
@@ -47,8 +48,9 @@ export function workloadOutcomes(run: RunIndex, account: FaultAccount): readonly
   const outage = ofRedis && weighed(run, ofRedis);
   return scoped.map((workload) => {
     const { timeline, exemption } = workload;
-    if (exemption !== null) return { ...workload, verdict: null, text: exemption };
-    if (recoveredUs === null) return { ...workload, verdict: null, text: 'Redis did not recover' };
+    if (exemption !== null) return { ...workload, ...exemption };
+    if (recoveredUs === null)
+      return { ...workload, ...exempt('redis-down', 'Redis did not recover') };
     const setting = { run, account, recoveredUs, waits, outage };
     const outcome = unlessScheduledInOutage(timeline, outcomeOf(timeline, setting), setting);
     return { ...workload, ...afterStalls(run, unlessUnrelated(run, timeline, outcome)) };
@@ -77,7 +79,7 @@ function unobserved(text: string): Outcome {
 function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
   const { run, account, waits, recoveredUs } = setting;
   if (timeline.job?.state === 'failed') return ofFailedJob(timeline, timeline.job, setting);
-  if (timeline.job?.state === 'suspended') return { verdict: null, text: 'it was suspended' };
+  if (timeline.job?.state === 'suspended') return exempt('idle-job', 'it was suspended');
   const unknown = (why: string): Outcome => unobserved(`was not observed: ${why}`);
   const missed = waits.find((wait) => missedDeadline(timeline, wait));
   const watched = missed ?? waits.at(-1);
@@ -101,6 +103,8 @@ function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
     toUs: account.fault.endUs,
   });
   if (unproven) return unproven;
+  const refusal = ofRefusal(run, timeline.name, account.fault.id);
+  if (refusal) return refusal;
   const rescue = ofRescue(timeline, setting);
   if (rescue) return unlessRedisWasLate(rescue, setting);
   const remark = isUnseen(run, timeline) ? `, but was ${unseenText(run)}` : '';
@@ -184,7 +188,7 @@ function ofDowntime(
   const earlyUs = restart && watched.atUs <= restart.fromUs ? restart.watchedFromUs : undefined;
   const recoveredUs = earlyUs ?? setting.recoveredUs;
   const period = { fromUs: recoveredUs, toUs: watched.deadlineUs };
-  if (period.toUs <= period.fromUs) return { verdict: null, text: 'Redis recovered too late' };
+  if (period.toUs <= period.fromUs) return exempt('redis-down', 'Redis recovered too late');
   const down = `was still down ${formatMs((period.toUs - recoveredUs) / 1000)} after Redis had recovered`;
   const dependsOnHost = hasErrorReply(setting.run, timeline, recoveredUs) ? [] : stalledIn(period);
   const failure = (how: WorkloadSymptom['how'], why: string): Outcome => ({
@@ -210,7 +214,7 @@ function ofDowntime(
   const waiting = failure(isFinal ? 'crashing' : 'back-off', `${how}, and ${why}`);
   if (outage !== undefined || isFinal) return unlessRedisWasLate(waiting, setting);
   // A back-off grows with the outage, which here lasts as long as the run holds the fault.
-  return { verdict: null, text: `it ${waiting.text}, but no budget limits this outage` };
+  return exempt('back-off', `it ${waiting.text}, but no budget limits this outage`);
 }
 
 /** No stall explains an error that Redis answered after it had recovered. */
@@ -240,7 +244,7 @@ function podsAt(
 function unlessRedisWasLate(failure: Outcome, { outage }: Setting): Outcome {
   if (outage === undefined || outage.verdict === 'pass') return failure;
   if (outage.verdict === 'fail') {
-    return { verdict: null, text: `it ${failure.text}, but the write outage was over its budget` };
+    return exempt('redis-down', `it ${failure.text}, but the write outage was over its budget`);
   }
   return {
     verdict: 'inconclusive',

@@ -1,13 +1,16 @@
 import type { WorkloadResult } from '../../../model/application/workload.ts';
+import type { CheckExemption } from '../../../model/verdict/exemption.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
+import { includesSubject } from '../../../model/verdict/subject.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { connectionOf } from '../connections/rows.ts';
 import type { ApplicationEvidence } from '../judge-applications.ts';
+import { type Exempt, exempt } from './outcome.ts';
 import { type WorkloadOutcome, workloadOutcomes } from './outcomes.ts';
 import { severities } from './survives.ts';
 import { isJob } from './timeline.ts';
 
-interface InFault extends WorkloadOutcome {
+interface InFault extends Pick<WorkloadOutcome, 'timeline' | 'declared' | 'verdict' | 'text'> {
   readonly faultId: string;
   readonly longestDownMs: number;
 }
@@ -34,14 +37,63 @@ export function workloadResults(
   const byName = Map.groupBy(outcomes, ({ timeline }) => timeline.name);
   return [...byName]
     .flatMap(([name, all]) => rowOf(name, all, perFault.length > 1) ?? [])
-    .map((row) => ({ ...row, ...connectionOf(run, row.name) }))
+    .map((row) => ({ ...row, ...atEnd(row, findings), ...connectionOf(run, row.name) }))
     .concat(idleCronJobs(run, outcomes))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
 }
 
+/** The result of one that no fault found in trouble, but the end of the run did. */
+function atEnd(
+  { name, verdict }: WorkloadResult,
+  findings: readonly Finding[],
+): Partial<WorkloadResult> {
+  if (verdict !== null && verdict !== 'pass') return {};
+  const finding = findings.findLast(
+    (one) =>
+      one.id === 'app-survives' &&
+      one.verdict !== 'pass' &&
+      one.subjects?.length === 1 &&
+      includesSubject(one.subjects, { kind: 'workload', name }),
+  );
+  if (finding === undefined) return {};
+  return {
+    verdict: finding.verdict,
+    reason: `${finding.observed}${finding.expectedRed ? ' (expected)' : ''}`,
+  };
+}
+
+/** What `app-survives` left out. A Job that had completed before a fault leaves nothing to judge. */
+export function workloadExemptions({
+  run,
+  perFault,
+}: ApplicationEvidence): readonly CheckExemption[] {
+  const entry = (name: string, { type, text }: Exempt, faultId?: string): CheckExemption => ({
+    type,
+    check: 'app-survives',
+    subject: { kind: 'workload', name },
+    reason: text,
+    faultId,
+  });
+  const outcomes = perFault.flatMap((account) =>
+    workloadOutcomes(run, account).map((one) => ({ ...one, faultId: account.fault.id })),
+  );
+  const partly = exempt('displaced', 'the fault hit the node of some of its pods');
+  return [
+    ...outcomes.flatMap((one) => {
+      const { name, jobBefore } = one.timeline;
+      if (jobBefore?.state === 'complete') return [];
+      if (one.verdict === null) return entry(name, one, one.faultId);
+      return one.isDisplaced ? entry(name, partly, one.faultId) : [];
+    }),
+    ...idleCronJobs(run, outcomes).map(({ name, reason }) =>
+      entry(name, exempt('idle-job', reason)),
+    ),
+  ];
+}
+
 function idleCronJobs(
   { events }: RunIndex,
-  outcomes: readonly InFault[],
+  outcomes: readonly Pick<InFault, 'declared'>[],
 ): readonly WorkloadResult[] {
   const reason = 'none of its Jobs ran at a fault or ended after one';
   return (ofKind(events, 'workloads').at(-1)?.workloads ?? [])

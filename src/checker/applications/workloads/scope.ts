@@ -7,15 +7,18 @@ import type { PodState } from '../../../model/kube/pod.ts';
 import { connectedWorkloads, wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import { type EventOf, ofKind } from '../../run-index.ts';
+import { type Exempt, exempt } from './outcome.ts';
 import { isJob, serves, timelinesOf, type WorkloadTimeline } from './timeline.ts';
 
 export interface ScopedWorkload {
   readonly timeline: WorkloadTimeline;
   readonly declared: DeclaredWorkload | undefined;
   /** Why it is not judged in this fault; null when it is. */
-  readonly exemption: string | null;
+  readonly exemption: Exempt | null;
   /** The fault itself takes or replaces its pods, or some of them. */
   readonly isDisplaced: boolean;
+  /** It served at the fault, and was not exiting. */
+  readonly wasWorking: boolean;
 }
 
 interface Scope {
@@ -60,40 +63,40 @@ export function workloadsInFault(
   const displacementOf = (
     timeline: WorkloadTimeline,
     declared: DeclaredWorkload | undefined,
-  ): string | null => {
+  ): Exempt | null => {
     if (isUpgrade && declared?.upgraded && !declared.deployedByUpgrade)
-      return 'the upgrade replaces or removes it';
-    if (timeline.podsBefore.some(({ uid }) => targets.has(uid))) return 'the fault aimed at it';
-    return timeline.podsBefore.some(lostNode) ? 'the fault hit its node' : null;
+      return exempt('upgraded', 'the upgrade replaces or removes it');
+    if (timeline.podsBefore.some(({ uid }) => targets.has(uid)))
+      return exempt('displaced', 'the fault aimed at it');
+    return timeline.podsBefore.some(lostNode)
+      ? exempt('displaced', 'the fault hit its node')
+      : null;
   };
   const exemptionOf = (
     timeline: WorkloadTimeline,
     declared: DeclaredWorkload | undefined,
-  ): string | null => {
-    if (isExisting) return 'for information only with --existing';
-    if (declared === undefined) return 'it is not in the manifests';
+  ): Exempt | null => {
+    if (isExisting) return exempt('existing', 'for information only with --existing');
+    if (declared === undefined) return exempt('undeclared', 'it is not in the manifests');
     const isDeployed = deployed.has(timeline.name);
     const isConnected = isDeployed
       ? wasEverConnected(events, timeline.name)
       : connected.has(timeline.name);
     if (declared.names === null && !isConnected) {
-      return 'it was not seen connected to this Redis, and names neither its Service nor its Secret';
+      return exempt(
+        'unrelated',
+        'it was not seen connected to this Redis, and names neither its Service nor its Secret',
+      );
     }
     const displacement = displacementOf(timeline, declared);
     if (displacement !== null) return displacement;
     if (isDeployed && timeline.podsBefore.length === 0 && timeline.jobBefore === null) return null;
     if (scheduled.includes(timeline)) {
       return wasFailing(events, timeline, injections[0]?.atUs ?? fromUs)
-        ? 'its CronJob was already failing before the first fault'
+        ? exempt('idle-job', 'its CronJob was already failing before the first fault')
         : null;
     }
-    if (timeline.servingBefore === 0) {
-      return `it was not ${isJob(timeline) ? 'running' : 'ready'} at the fault`;
-    }
-    const hasCrashed =
-      timeline.exitBefore !== null &&
-      timeline.exitBefore.atUs >= calmSinceUs(events, timeline, fromUs);
-    return hasCrashed ? 'it was already exiting before the fault' : null;
+    return troubleBefore(events, timeline, fromUs);
   };
 
   return timelines.flatMap((timeline) => {
@@ -106,8 +109,25 @@ export function workloadsInFault(
     if (!isListed || (cronJob !== undefined && !isConcerned)) return [];
     if (declared === undefined && !isExisting && !connected.has(timeline.name)) return [];
     const isDisplaced = displacementOf(timeline, declared) !== null || spared.has(timeline.name);
-    return { timeline, declared, exemption: exemptionOf(timeline, declared), isDisplaced };
+    const wasWorking = troubleBefore(events, timeline, fromUs) === null;
+    const exemption = exemptionOf(timeline, declared);
+    return { timeline, declared, exemption, isDisplaced, wasWorking };
   });
+}
+
+function troubleBefore(
+  events: readonly RunEvent[],
+  timeline: WorkloadTimeline,
+  faultUs: number,
+): Exempt | null {
+  const { servingBefore, exitBefore } = timeline;
+  const type = isJob(timeline) ? 'idle-job' : 'down-before';
+  if (servingBefore === 0) {
+    return exempt(type, `it was not ${isJob(timeline) ? 'running' : 'ready'} at the fault`);
+  }
+  const hasCrashed =
+    exitBefore !== null && exitBefore.atUs >= calmSinceUs(events, timeline, faultUs);
+  return hasCrashed ? exempt(type, 'it was already exiting before the fault') : null;
 }
 
 /** The uids of pods, by workload. */
@@ -161,7 +181,7 @@ function wasFailing(events: readonly RunEvent[], { job }: WorkloadTimeline, toUs
 }
 
 /**
- * The workloads that must work at the end of the run. Each timeline reaches from the first fault that
+ * The judged workloads, which must work at the end of the run. Each timeline reaches from the first fault that
  * judged the workload to the last event, so what one fault broke is not the next one's baseline.
  */
 export function workloadsInRun(

@@ -50,7 +50,7 @@ function findingOf(run: RunIndex, account: FaultAccount): Finding | null {
     expected:
       'each Job that ran at the fault completes, and each other workload is ready again by the recovery deadline and stays so',
     observed,
-    evidence: shortened([...lastLines(run, account, worst), first, ...others]),
+    evidence: shortened([...(worst.evidence ?? lastLines(run, account, worst)), first, ...others]),
     faultId: account.fault.id,
     symptoms: failed.flatMap(symptomOf),
     risks: restartRisks(run, account, judged),
@@ -67,10 +67,19 @@ export function symptomOf({
   timeline,
   declared,
   how,
-}: Pick<WorkloadOutcome, 'timeline' | 'declared' | 'how'>): readonly WorkloadSymptom[] {
+  error,
+}: Pick<WorkloadOutcome, 'timeline' | 'declared' | 'how' | 'error'>): readonly WorkloadSymptom[] {
   if (how === undefined) return [];
   const place = declared?.place;
-  return [{ kind: 'workload-down', how, workload: timeline.name, ...(place && { place }) }];
+  return [
+    {
+      kind: 'workload-down',
+      how,
+      workload: timeline.name,
+      ...(error && { error }),
+      ...(place && { place }),
+    },
+  ];
 }
 
 function lastLines(

@@ -37,6 +37,8 @@ export interface WorkloadTimeline {
   readonly startedUs: ReadonlyMap<string, number>;
   /** The longest of its crashed runs, without the time in which it is known to have worked, µs. */
   readonly longestCrashedUs: number;
+  /** It needs at most this long from its start until it uses Redis, µs; infinite when unknown. */
+  readonly bootUs: number;
   readonly lastFaultUs: number;
   readonly jobBefore: JobEvent | null;
   readonly job: (JobEvent & { readonly atUs: number }) | null;
@@ -52,7 +54,6 @@ interface Replay {
   readonly down: { fromUs: number; toUs: number }[];
   readonly startedUs: Map<string, number>;
   longestCrashedUs: number;
-  /** It needs at most this long from its start until it uses Redis, µs. */
   bootUs: number;
   jobBefore: WorkloadTimeline['jobBefore'];
   job: WorkloadTimeline['job'];
@@ -108,6 +109,9 @@ export function timelinesOf(
     }
     replay.podsBefore = livePodsOf(replay);
     replay.jobBefore = replay.job;
+    // One that is down already may never have another event.
+    replay.down.length = 0;
+    trackDowntime(replay, fromUs);
   }
   return [...replays.values()].map((replay) => ({
     ...replay,
@@ -196,7 +200,7 @@ function isDownNow(replay: Replay, wasDown: boolean): boolean {
   // Without a pod in trouble, it was scaled in or its work is done.
   const hasTrouble = pods.some((pod) => !serves(pod) && !isFinished(pod));
   const isNew = replay.podsBefore.length === 0;
-  return hasTrouble && (isNew || serving < replay.podsBefore.filter(serves).length);
+  return hasTrouble && (isNew || serving < Math.max(1, replay.podsBefore.filter(serves).length));
 }
 
 /** A bare pod's containers end a moment before its phase says so. */
@@ -206,7 +210,7 @@ function isFinished({ phase, owner, containers }: PodState): boolean {
 }
 
 /** How often a container has ended. Code 0 counts only once it is restarted, as it may be done. */
-function timesEnded({ state, restarts, exitCode, reason }: ContainerState): number {
+export function timesEnded({ state, restarts, exitCode, reason }: ContainerState): number {
   const hasEnded = state === 'terminated' ? exitCode !== 0 : reason === 'CrashLoopBackOff';
   return restarts + Number(hasEnded);
 }
@@ -287,9 +291,11 @@ export function crashedAgain(
 
 /** Whether it has had no chance to work since Redis recovered, because it was not started again. */
 export function awaitsRestart({ exits, pods }: WorkloadTimeline, recoveredUs: number): boolean {
-  const waits = ({ phase, containers }: PodState): boolean =>
-    phase !== 'Failed' && containers.some((one) => timesEnded(one) > one.restarts);
-  return exits.every(({ atUs }) => atUs < recoveredUs) && pods.some(waits);
+  return exits.every(({ atUs }) => atUs < recoveredUs) && pods.some(isInBackOff);
+}
+
+export function isInBackOff({ phase, containers }: PodState): boolean {
+  return phase !== 'Failed' && containers.some((one) => timesEnded(one) > one.restarts);
 }
 
 export function exitText({ pod, container, exitCode, reason }: Exit): string {

@@ -20,7 +20,7 @@ export const workloadCauses = [
     explanation: 'The Job ran during or after the fault, and Kubernetes gave it up',
     matches: wentDown('job-failed'),
     fix: inThatWorkload(
-      'If its log shows an error from Redis, reconnect and retry for as long as a failover takes; if the Job may run twice, raise its backoffLimit',
+      'If its log shows an error from Redis, reconnect and retry in the process for as long as a failover takes',
     ),
   },
   {
@@ -53,6 +53,17 @@ export const workloadCauses = [
     matches: wentDown('not-ready'),
     fix: inThatWorkload(
       'If its readiness probe uses Redis, give that connection a timeout and reconnect to the current master',
+    ),
+  },
+  {
+    id: 'workload-refused',
+    checks: ['app-survives'],
+    headline: 'Redis kept refusing one of your workloads',
+    evidence: "A pod's own log shows that Redis still refuses its commands after the recovery",
+    explanation: 'Redis is healthy, but answers this client with an error',
+    matches: wentDown('refused'),
+    fix: inThatWorkload(
+      "After READONLY a client must look up the current master and reconnect; NOAUTH and WRONGPASS mean that it lacks the servers' password",
     ),
   },
 ] as const satisfies readonly Cause[];

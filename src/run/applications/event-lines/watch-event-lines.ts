@@ -129,6 +129,9 @@ export function watchEventLines(context: LinesContext): ApplicationWatcher | nul
       if (store.isEmpty) {
         await look();
         for (const workload of store.isEmpty ? follower.printing() : []) {
+          const subject = { kind: 'worker', name: workload } as const;
+          const reason = 'its first event line came after the first fault';
+          recorder.record({ kind: 'unwatched', check: 'work-resumes', subject, reason });
           note(
             `${workload} printed its first event line after the first fault, so its lines are not judged; give it a readiness probe that passes once it works`,
           );

@@ -2,6 +2,7 @@
 
 import {
   isDown,
+  isInBackOff,
   isJob,
   isUnproven,
   missedDeadline,
@@ -9,12 +10,14 @@ import {
 } from '../../../checker/applications/workloads/timeline.ts';
 import { readinessProvenMs } from '../../../rules/liveness.ts';
 import type { RunContext } from '../../context.ts';
+import type { ErrorCounts } from '../../profile/error-counts.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { stallExtension } from '../../watch/stall-aware-wait.ts';
 
 export interface WorkloadContext
   extends Pick<RunContext, 'recorder' | 'clock' | 'signal' | 'progress' | 'redact'> {
   readonly provider: Pick<RunContext['provider'], 'list' | 'logs' | 'environment'>;
+  readonly countErrors: () => Promise<ErrorCounts>;
 }
 
 interface Wait {
@@ -87,6 +90,33 @@ export async function awaitProof(
       what: namesOf(awaited).join(', '),
       leftMs: () => (Math.max(...awaited.map(untilUs)) - atUs) / 1000,
     });
+    await clock.sleep(everyMs, signal);
+  }
+}
+
+/** The kubelet's longest back-off, and time to start. */
+const maxBackOffUs = 315_000_000;
+
+/** Waits until each workload that is in a back-off has been started once against a healthy Redis. */
+export async function awaitBackOff(
+  context: WorkloadContext,
+  timelines: Wait['timelines'],
+  recoveredUs: number,
+): Promise<void> {
+  const { recorder, clock, signal, progress } = context;
+  const deadlineUs = recorder.nowUs() + maxBackOffUs;
+  using shown = showWait(context);
+  while (recorder.nowUs() < deadlineUs) {
+    const awaited = timelines().filter(
+      (one) =>
+        isDown(one) &&
+        one.pods.some(isInBackOff) &&
+        one.exits.every(({ startedUs }) => startedUs < recoveredUs),
+    );
+    if (awaited.length === 0) return;
+    const what = `the kubelet to restart ${namesOf(awaited).join(', ')}`;
+    progress.status(`waiting for ${what}`);
+    shown.update({ what, leftMs: () => (deadlineUs - recorder.nowUs()) / 1000 });
     await clock.sleep(everyMs, signal);
   }
 }

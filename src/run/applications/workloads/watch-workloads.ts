@@ -1,3 +1,4 @@
+import { exemptClients } from '../../../checker/applications/workloads/exempt-clients.ts';
 import {
   type ScopedWorkload,
   workloadsInFault,
@@ -5,28 +6,29 @@ import {
 } from '../../../checker/applications/workloads/scope.ts';
 import {
   awaitsRestart,
-  type Exit,
   isDown,
+  isJob,
+  type WorkloadTimeline,
 } from '../../../checker/applications/workloads/timeline.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { describeError } from '../../../model/errors.ts';
-import { asMap, asText } from '../../../model/json-value.ts';
-import { mayHideKill } from '../../../rules/liveness.ts';
-import { exitLines, withoutColours } from '../../../rules/log-lines.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
-import { isRedisError } from '../../../rules/workloads/redis-error.ts';
 import { liveServerPods } from '../../../topology/state.ts';
-import type { RunContext } from '../../context.ts';
+import type { TopologyContext } from '../../context.ts';
+import { countErrors } from '../../profile/error-counts.ts';
 import type { ApplicationWatcher, HealedFault } from '../watcher.ts';
-import { awaitProof, everyMs, type WorkloadContext, withTimeout } from './await-proof.ts';
+import { awaitBackOff, awaitProof, everyMs, type WorkloadContext } from './await-proof.ts';
 import { type Declaration, declareWorkloads } from './declare.ts';
+import { recordLog, recordUnreadyLogs } from './last-lines.ts';
 import { jobPoller } from './poll-jobs.ts';
+import { type RefusalWatch, watchRefusals } from './watch-refusals.ts';
 
 /** What is down when the wait begins gets at least the first back-off of 10 s, and time to start. */
 const minWaitMs = 15_000;
 
 /** Records the user's workloads and Jobs, and waits after a fault until each was shown to work. */
-export function watchWorkloads(context: RunContext): ApplicationWatcher | null {
+export function watchWorkloads(run: TopologyContext): ApplicationWatcher | null {
+  const context = { ...run, countErrors: () => countErrors(run) };
   const { setup, recorder } = context;
   if (setup.shipped) return null;
   if (setup.existing !== null) return followWorkloads(context, [], true);
@@ -37,6 +39,12 @@ export function watchWorkloads(context: RunContext): ApplicationWatcher | null {
   });
   const hasOwn = declarations.some(({ workload }) => !workload.supportsRedis);
   return hasOwn ? followWorkloads(context, declarations, false) : null;
+}
+
+interface Scope {
+  readonly judged: readonly ScopedWorkload[];
+  /** The clients that only the last wait is for. */
+  readonly exempt: readonly ScopedWorkload[];
 }
 
 export function followWorkloads(
@@ -51,7 +59,8 @@ export function followWorkloads(
   const pollJobs = jobPoller({ ...context, signal }, names);
   const logged = new Map<string, Promise<void>>();
   let faultId: string | null = null;
-  let cached = { changes: -1, workloads: [] as readonly ScopedWorkload[] };
+  let cached: Scope & { readonly changes: number } = { changes: -1, judged: [], exempt: [] };
+  const refusals = new Map<string, Promise<RefusalWatch>>();
   let healed: HealedFault | null = null;
   let isLastWait = false;
   const overdue = new Set<string>();
@@ -59,7 +68,7 @@ export function followWorkloads(
   let changes = 0;
 
   /** Replays the events only when one that matters was added. */
-  const judged = (): readonly ScopedWorkload[] => {
+  const scope = (): Scope => {
     const { events } = recorder;
     changes += events
       .slice(scanned)
@@ -69,16 +78,28 @@ export function followWorkloads(
       const all = workloadsInFault(events, { faultId, untilUs: Infinity, isExisting });
       const own = all.filter(({ exemption }) => exemption === null);
       const earlier = isLastWait ? workloadsInRun(events, isExisting) : [];
-      cached = { changes, workloads: [...own, ...earlier] };
+      cached = { changes, judged: [...own, ...earlier], exempt: exemptClients(events, isExisting) };
     }
-    return cached.workloads;
+    return cached;
   };
+  const judged = () => scope().judged.map(({ timeline }) => timeline);
+  const watched = () => [...judged(), ...scope().exempt.map(({ timeline }) => timeline)];
+  const clients = (): readonly WorkloadTimeline[] =>
+    [...new Map(watched().map((one) => [one.name, one])).values()].filter((one) => !isJob(one));
+  const recoveryUs = (id: string | null): number | undefined =>
+    recorder.events.find(
+      (event) => event.kind === 'phase' && event.name === 'window' && event.faultId === id,
+    )?.atUs;
 
   /** Kubernetes may delete a failed Job's pod, so each log is read as soon as its exit is seen. */
   const look = async (): Promise<string | null> => {
     const failure = await pollJobs();
     const id = faultId;
-    const exits = judged().flatMap(({ timeline }) =>
+    if (id !== null && !refusals.has(id) && recoveryUs(id) !== undefined) {
+      refusals.set(id, watchRefusals({ ...context, signal }, id, clients));
+      await refusals.get(id);
+    }
+    const exits = watched().flatMap((timeline) =>
       timeline.exits.filter((exit, at, all) => exit.exitCode === 0 || at === all.length - 1),
     );
     for (const exit of exits) {
@@ -105,15 +126,15 @@ export function followWorkloads(
     fault: HealedFault,
     healthyUs: number | null = null,
   ): Promise<void> => {
+    const recoveredUs = recoveryUs(fault.faultId) ?? healthyUs;
+    if (isLastWait && recoveredUs !== null) {
+      const open = () => clients().filter(({ name }) => !overdue.has(name));
+      await awaitBackOff({ ...context, signal }, open, recoveredUs);
+    }
     const startUs = recorder.nowUs();
     const own = declarations.filter(({ workload }) => !workload.supportsRedis);
     const leastMs = minWaitMs + startAllowance(own.map(({ object }) => object)).podMs;
     const waitMs = Math.max(leastMs, fault.deadlineMs - (startUs - fault.healedUs) / 1000);
-    const recoveredUs =
-      recorder.events.find(
-        (event) =>
-          event.kind === 'phase' && event.name === 'window' && event.faultId === fault.faultId,
-      )?.atUs ?? healthyUs;
     const missed = await awaitProof(
       { ...context, signal },
       {
@@ -122,13 +143,14 @@ export function followWorkloads(
         waitMs,
         look,
         overdue,
-        timelines: () => judged().map(({ timeline }) => timeline),
+        timelines: isLastWait ? watched : judged,
         ...(isLastWait && { jobsMs: fault.deadlineMs }),
       },
     );
     for (const timeline of missed) {
       if (!awaitsRestart(timeline, recoveredUs ?? 0)) overdue.add(timeline.name);
     }
+    await (await refusals.get(fault.faultId))?.settle(startUs + waitMs * 1000);
   };
 
   return {
@@ -137,14 +159,14 @@ export function followWorkloads(
       await (healed?.faultId === faultId ? awaitWorkloads(healed) : look());
       faultId = id;
       const workloads = declarations.map(({ workload }) => workload);
-      recorder.record({ kind: 'workloads', faultId: id, workloads });
+      recorder.record({ kind: 'workloads', faultId: id, workloads, awaitsExempt: true });
     },
     // Only the release of a silent master can wake a client, so no other hold is prolonged.
     pending({ injectedUs, budgetMs, graceMs }) {
       const last = recorder.events.findLast((event) => event.kind === 'fault');
       if (!last || last.stage === 'released' || traitsOf(last.name).ends === 'exit') return [];
       if (recorder.nowUs() > injectedUs + (budgetMs + graceMs) * 1000) return [];
-      return judged().flatMap(({ timeline }) =>
+      return judged().flatMap((timeline) =>
         isDown(timeline) && timeline.exits.length === 0 ? timeline.name : [],
       );
     },
@@ -158,66 +180,11 @@ export function followWorkloads(
       isLastWait = true;
       changes++;
       await (healed === null ? look() : awaitWorkloads(healed));
+      if (faultId !== null) await recordUnreadyLogs({ ...context, signal }, faultId, clients());
     },
     async [Symbol.asyncDispose]() {
       closing.abort();
       await running;
     },
   };
-}
-
-/** What the kubelet answers instead of a log when it has removed the container. */
-const removedInstance = /^unable to retrieve container logs/;
-
-async function recordLog(
-  context: WorkloadContext,
-  faultId: string,
-  { pod, container, exitCode, run }: Exit,
-): Promise<void> {
-  const { provider, recorder, redact, signal } = context;
-  const now = [...recorder.world.pods.values()].find((one) => one.pod.name === pod)?.pod;
-  const runsAgain = now?.containers.find(({ name }) => name === container)?.state === 'running';
-  for (const previous of runsAgain ? [true] : [false, true]) {
-    const text = await provider
-      .logs(pod, container, { previous }, withTimeout(signal))
-      .catch(() => null); // the finding stands without it
-    if (text === null || removedInstance.test(text)) continue;
-    // After code 0 an empty log is evidence too.
-    if (text.trim() === '' && exitCode !== 0) continue;
-    const log = redact(withoutColours(text));
-    const last = exitLines(log);
-    // A test suite prints much after the error that ties its failure to Redis.
-    const error = last.some(isRedisError) ? undefined : log.split('\n').findLast(isRedisError);
-    const lines = [...exitLines(error ?? ''), ...last];
-    const isOrderly =
-      exitCode === 0 && !log.split('\n').some(isRedisError) && !(await mayBeKilled(context, pod));
-    recorder.record({
-      kind: 'workload-log',
-      faultId,
-      pod,
-      container,
-      lines,
-      ...(isOrderly && { orderlyRun: run }),
-    });
-    return;
-  }
-}
-
-/** A container that the kubelet stops for a failed probe may exit with code 0 too. */
-async function mayBeKilled({ provider, signal }: WorkloadContext, pod: string): Promise<boolean> {
-  const list = (kind: 'Pod' | 'Event') =>
-    provider.list(kind, null, withTimeout(signal)).catch(() => null);
-  const [pods, events] = await Promise.all([list('Pod'), list('Event')]);
-  return (
-    events === null ||
-    pods?.some(
-      (one) =>
-        one.metadata.name === pod && mayHideKill(one, events, provider.environment().kubernetes),
-    ) ||
-    events.some(
-      ({ involvedObject, message }) =>
-        asMap(involvedObject).name === pod &&
-        /liveness probe|failed startup probe/i.test(asText(message) ?? ''),
-    )
-  );
 }

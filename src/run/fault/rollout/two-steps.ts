@@ -2,7 +2,6 @@ import { isMostlyStalled } from '../../../checker/structure/first-step.ts';
 import { clientsInStep } from '../../../checker/structure/first-step-clients.ts';
 import { withRestartAnnotation } from '../../../fault/pods/rolling-restart.ts';
 import type { FirstStepEvent } from '../../../model/event/fault.ts';
-import { parseInfo } from '../../../redis/info.ts';
 import { longestApplicationWaitMs } from '../../../rules/application-budget.ts';
 import { changedFiles, noticedWithinMs } from '../../../source/upgrade/changed-files.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
@@ -11,11 +10,10 @@ import { violationText } from '../../../topology/violation-text/violation-text.t
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
-import { errorCountsOf } from '../../profile/read-profile.ts';
+import { countErrors } from '../../profile/error-counts.ts';
 import { recoveryTimeoutMs } from '../../watch/fault-timing.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { stallExtension, transferExtension } from '../../watch/stall-aware-wait.ts';
-import { redisServers } from '../../watch/world.ts';
 import type { ConsumersInFault } from '../recovery/await-applications.ts';
 import { awaitFirstServers } from './await-rollout.ts';
 import { awaitMountedFiles } from './mounted-files.ts';
@@ -69,9 +67,9 @@ export async function watchAndRestartRest(
   const leastMs = leastWatchMs + Math.min(noticedWithinMs(deferred), maxProbeWaitMs);
   const seen = await watchFirstStep(context, fault, watched, leastMs, mayCure ? [] : stuck);
   const errors = [...(await countErrors(context))].flatMap(([pod, counts]) =>
-    [...counts].flatMap(([name, total]) => {
+    Object.entries(counts ?? {}).flatMap(([name, total]) => {
       const before = countedBefore.get(pod);
-      const count = before ? total - (before.get(name) ?? 0) : 0;
+      const count = before ? total - (before[name] ?? 0) : 0;
       return count > 0 ? { pod, name, count } : [];
     }),
   );
@@ -152,19 +150,4 @@ export async function watchFirstStep(
     }
     shown.update({ what, seen, leftMs });
   }
-}
-
-/** INFO errorstats of the servers that answer, by pod and error. */
-async function countErrors(
-  context: TopologyContext,
-): Promise<ReadonlyMap<string, ReadonlyMap<string, number>>> {
-  const counted = await Promise.all(
-    redisServers(context).map(async ({ pod, address }) => {
-      const answer = await context.observer.ask(address, ['INFO', 'errorstats']);
-      if (!answer.ok) return [];
-      const fields = parseInfo(String(answer.reply)).get('errorstats') ?? new Map();
-      return [[pod, new Map(Object.entries(errorCountsOf(fields)))] as const];
-    }),
-  );
-  return new Map(counted.flat());
 }

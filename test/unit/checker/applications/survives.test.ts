@@ -133,8 +133,15 @@ describe('a Deployment', () => {
 
   test.each<[string, readonly Step[], Options]>([
     ['names neither', crashLoop, { declared: { names: null } }],
-    ['already exiting', [[12, workerPod(runs(1))], started, [22, workerPod(backingOff(1))]], {}],
-    ['not ready at the fault', [[2, workerPod(unready)]], {}],
+    ['already exiting', [[12, workerPod(runs(1))], started], {}],
+    [
+      'not ready at the fault',
+      [
+        [2, workerPod(unready)],
+        [25, workerPod()],
+      ],
+      {},
+    ],
     ['Redis did not recover', crashLoop, { backMs: null }],
     [
       'over its budget',
@@ -151,7 +158,8 @@ describe('a Deployment', () => {
     ],
     ['the upgrade replaces', crashLoop, { name: 'upgrade', declared: { upgraded: true } }],
   ])('is listed but not blamed: %s', (reason, steps, options) => {
-    const { findings, workloads } = judged(steps, options);
+    const { findings, workloads, notJudged } = judged(steps, options);
+    expect(notJudged).toMatchObject([{ check: id, reason: expect.stringContaining(reason) }]);
     expect(findings.map((finding) => finding.id)).not.toContain(id);
     expect(workloads).toMatchObject([{ verdict: null, reason: expect.stringContaining(reason) }]);
   });

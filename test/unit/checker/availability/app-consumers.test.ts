@@ -180,9 +180,19 @@ describe('a subscriber', () => {
   });
 
   test('can be replaced by a new channel only if it was given by a prefix', () => {
-    const renamed: Poll = () => ({ newChannel: true });
+    const renamed: Poll = () => ({ replaced: [{ name: 'channel news', by: 'channel news2' }] });
     expect(finding(one, renamed, declaring('news'))?.verdict).toBe('fail');
-    expect(finding(one, renamed, declaring('ne*'))).toBeUndefined();
+    expect(polled(one, renamed, declaring('ne*'))).toMatchObject({
+      verdict: 'pass',
+      notJudged: [{ type: 'channel-replaced', subject: { kind: 'channel', name: 'news' } }],
+    });
+  });
+
+  test('is not replaced by channels that come and go', () => {
+    const fleeting: Poll = (second) => ({
+      replaced: [{ name: 'channel news', by: `channel news${second}` }],
+    });
+    expect(finding(one, fleeting)?.verdict).toBe('inconclusive');
   });
 
   test('that is inconclusive does not hide a group that stopped', () => {
@@ -216,7 +226,11 @@ describe('a subscriber', () => {
 
   test.each<[string, Poll, Poll]>([
     ['came and went before the fault', (second) => channel(second === 16 ? 0 : 1), none],
-    ['may listen under a new name', one, () => ({ newChannel: true })],
+    [
+      'may listen under a name that an earlier release did not record',
+      one,
+      () => ({ newChannel: true }),
+    ],
     ['left a shard that the fault spared', () => channel(1, ['redis-1', 'redis-4']), none],
   ])('is not judged when it %s', (_, before, after) => {
     expect(finding(before, after)).toBeUndefined();

@@ -53,6 +53,7 @@ async function watched({
     signal: new AbortController().signal,
     progress: { status() {} } as unknown as WorkloadContext['progress'],
     redact: (text) => text.replaceAll('hunter2', '***'),
+    countErrors: async () => new Map(),
     provider: {
       list: async (kind) =>
         (list?.(kind, clock.wallMs() / 1000) as KubeObject[] | undefined) ??
@@ -111,6 +112,12 @@ test.each<[string, Omit<Script, 'before'>, number]>([
   const { waitedS, events } = await watched({ before: workerPod(), ...script });
   expect(waitedS).toBe(seconds);
   expect(events.at(-1)).toMatchObject({ kind: 'workloads-watched', deadlineUs: 31e6 });
+});
+
+test('waits out the back-off of a client that was down before the fault', async () => {
+  const after = { 80: workerPod(runs(1)) };
+  const { events } = await watched({ before: crashed, after, isLastFault: true });
+  expect(judgeWorkloads(events).states).toEqual(['works']);
 });
 
 test("ends the wait when a Job has failed, and keeps its pod's last lines without secrets", async () => {

@@ -1,0 +1,15 @@
+/** What the checks of the user's application left out. Such a check may have no finding at all. */
+import type { CheckExemption } from '../../model/verdict/exemption.ts';
+import { consumerExemptions } from '../availability/app-consumers.ts';
+import { ofKind } from '../run-index.ts';
+import type { ApplicationEvidence } from './judge-applications.ts';
+import { workloadExemptions } from './workloads/results.ts';
+
+export function applicationExemptions(evidence: ApplicationEvidence): readonly CheckExemption[] {
+  const { run } = evidence;
+  return [
+    ...workloadExemptions(evidence),
+    ...consumerExemptions(run),
+    ...ofKind(run.events, 'unwatched').map((one) => ({ ...one, type: 'unwatched' as const })),
+  ];
+}

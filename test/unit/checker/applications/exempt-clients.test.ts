@@ -1,0 +1,123 @@
+import { expect, test } from 'vitest';
+import type { EventBody } from '../../../../src/model/event.ts';
+import { check, judge } from '../judging.ts';
+import type { ScriptOptions } from '../script.ts';
+import { backingOff, runs, unready, workerPod } from './workload-pods.ts';
+
+type Step = readonly [second: number, event: EventBody];
+
+const name = 'Deployment/worker';
+const ofPod = { faultId: 'f1', pod: 'worker-5d-a' };
+
+/** The load begins at 6 s, the fault at 20 s, and Redis has recovered at 34 s. */
+function judged(
+  steps: readonly Step[],
+  script: ScriptOptions = {},
+  names: string | null = 'Service redis',
+) {
+  const all: Step[] = [
+    ...steps,
+    [19, { kind: 'workloads', faultId: 'f1', workloads: [{ name, names }], awaitsExempt: true }],
+    [
+      70,
+      { kind: 'workloads-watched', faultId: 'f1', deadlineUs: 70e6, working: [name], final: true },
+    ],
+  ];
+  const own = all.map(([second, event]) => ({ ...event, atUs: second * 1e6 }));
+  return judge({ ...script, events: (events) => [...events, ...own] });
+}
+
+const crashedEarly: readonly Step[] = [
+  [2, workerPod()],
+  [12, workerPod(backingOff(0))],
+  [40, workerPod(runs(1))],
+];
+const crashing = (line: string): readonly Step[] => [
+  ...crashedEarly,
+  [50, workerPod(backingOff(1))],
+  [50, { kind: 'workload-log', ...ofPod, container: 'main', lines: [line] }],
+];
+
+test.each([
+  ['NOAUTH Authentication required.', 'fail', 'NOAUTH'],
+  ['no route to the database', 'inconclusive', '--only-redis'],
+])('a client that always exits with "%s" gives %s', (line, verdict, words) => {
+  const evaluation = judged(crashing(line));
+  expect(evaluation).toMatchObject({ verdict, workloads: [{ verdict }] });
+  expect(check(evaluation, 'app-survives')).toMatchObject({
+    observed: expect.stringContaining(words),
+    evidence: [`worker-5d-a: ${line}`],
+  });
+});
+
+test.each<[string, readonly Step[], ScriptOptions]>([
+  ['is never ready', [[2, workerPod(unready)]], {}],
+  ['is between two crashes', [...crashing('oops'), [98, workerPod(runs(2))]], {}],
+  [
+    'never logged in, under an unclaimed fault',
+    crashing('NOAUTH'),
+    { plan: (plan) => ({ ...plan, faults: { ...plan.faults, claims: [] } }) },
+  ],
+])('a client that %s is inconclusive', (_, steps, script) => {
+  expect(judged(steps, script).verdict).toBe('inconclusive');
+});
+
+test.each([
+  ['no route to the database', 'inconclusive'],
+  ['NOAUTH Authentication required.', 'fail'],
+])('one that never connects and first exits after the fault with "%s" gives %s', (line, verdict) => {
+  const steps = crashing(line).map(([second, event]): Step => [second === 12 ? 22 : second, event]);
+  const listed: Step = [19, { kind: 'connections-before', faultId: 'f1', servers: [] }];
+  expect(judged([...steps, listed]).verdict).toBe(verdict);
+});
+
+test('a client that starts late passes, and is listed as not judged', () => {
+  const notJudged = [{ type: 'down-before', subject: { name }, faultIds: ['f1'] }];
+  expect(judged(crashedEarly)).toMatchObject({ verdict: 'pass', notJudged });
+});
+
+test('a crashing workload that has nothing to do with Redis is only listed', () => {
+  expect(judged(crashing('oops'), {}, null)).toMatchObject({
+    verdict: 'pass',
+    notJudged: [{ type: 'unrelated' }],
+  });
+});
+
+test.each([
+  ['returns', runs(1), undefined],
+  ['keeps exiting', backingOff(1), 'fail'],
+  ['stays unready', { ...runs(1), ...unready }, 'inconclusive'],
+])('after the loss of its node, a client that %s', (_, last, verdict) => {
+  const onNode = { nodeName: 'node-1' };
+  const steps: Step[] = [
+    [2, workerPod({}, onNode)],
+    [23, workerPod(unready, onNode)],
+    [55, workerPod(runs(1), onNode)],
+    [56, workerPod(last, onNode)],
+  ];
+  const { findings } = judged(steps, { name: 'node-stop' });
+  expect(findings.find(({ id }) => id === 'app-survives')?.verdict).toBe(verdict);
+});
+
+test.each([
+  ['READONLY', 65, 'fail'],
+  ['READONLY', null, 'inconclusive'],
+  ['READONLY', 0, 'pass'],
+  ['NOAUTH', 0, 'inconclusive'],
+  ['NOPERM', 65, 'inconclusive'],
+])('a lasting %s of which the servers counted %s gives %s', (error, counted, verdict) => {
+  const refusal: Step = [
+    70,
+    {
+      kind: 'workload-refused',
+      ...ofPod,
+      workload: name,
+      error,
+      lines: [error],
+      sinceUs: 34e6,
+      counted,
+    },
+  ];
+  expect(judged([[2, workerPod()], refusal]).verdict).toBe(verdict);
+  expect(judged([...crashedEarly, refusal]).verdict).toBe(verdict);
+});

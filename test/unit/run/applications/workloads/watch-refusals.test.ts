@@ -1,0 +1,71 @@
+import { expect, test } from 'vitest';
+import { timelinesOf } from '../../../../../src/checker/applications/workloads/timeline.ts';
+import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
+import type { WorkloadContext } from '../../../../../src/run/applications/workloads/await-proof.ts';
+import { watchRefusals } from '../../../../../src/run/applications/workloads/watch-refusals.ts';
+import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import { workerPod } from '../../../checker/applications/workload-pods.ts';
+import { steppedClock } from './stepped-clock.ts';
+
+/** Redis recovers at 0 s, the wait begins at 10 s, and its deadline is at 40 s. */
+async function watched(
+  linesAt: (nowS: number) => number,
+  countAt: ((nowS: number) => number) | null = linesAt,
+) {
+  const clock = steppedClock();
+  const nowS = () => clock.wallMs() / 1000;
+  const recorder = openRecorder(clock, 0, { write() {} } as unknown as NdjsonWriter);
+  const line = "hunter2: You can't write against a read only replica.\n";
+  const context = {
+    recorder,
+    clock: { ...clock, sleep: async (ms: number) => clock.advance(ms) },
+    signal: new AbortController().signal,
+    progress: { status() {} },
+    redact: (text: string) => text.replaceAll('hunter2', '***'),
+    provider: { logs: async () => line.repeat(linesAt(nowS())) },
+    countErrors: async () => new Map([['redis-0', countAt && { READONLY: countAt(nowS()) }]]),
+  } as unknown as WorkloadContext;
+  recorder.record(workerPod());
+  const watch = await watchRefusals(context, 'f1', () =>
+    timelinesOf(recorder.events, { fromUs: 0, toUs: Infinity }),
+  );
+  clock.advance(10_000);
+  await watch.settle(40e6);
+  return { endS: nowS(), events: recorder.events.slice(1) };
+}
+
+test('does not wait for a client that was refused only in the outage', async () => {
+  expect(await watched(() => 50)).toEqual({ endS: 10, events: [] });
+});
+
+test('lets a client get over its refusals until the deadline', async () => {
+  expect((await watched((nowS) => Math.min(nowS, 39))).events).toEqual([]);
+});
+
+test("does not blame a pod for other clients' refusals", async () => {
+  expect(
+    (
+      await watched(
+        () => 0,
+        (nowS) => nowS,
+      )
+    ).events,
+  ).toEqual([]);
+});
+
+test.each([
+  [4, undefined],
+  [0, () => 7],
+  [null, null],
+])('records a lasting refusal, of which the servers counted %s', async (counted, countAt) => {
+  const { events } = await watched((nowS) => Math.floor(nowS / 10), countAt);
+  const lines = [expect.stringMatching(/^\*\*\*: You/)];
+  expect(events).toMatchObject([{ kind: 'workload-refused', error: 'READONLY', counted, lines }]);
+});
+
+test('says that a log could not be read', async () => {
+  const { events } = await watched(() => {
+    throw new Error('forbidden');
+  });
+  expect(events[0]).toMatchObject({ kind: 'unwatched', subject: { name: 'Deployment/worker' } });
+});
