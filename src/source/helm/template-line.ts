@@ -30,12 +30,16 @@ export function templateLineOf(
     rendered.flatMap((line, at) =>
       (hasAction ? line.startsWith(literal) : line.trimEnd() === literal) ? at : [],
     );
-  const [document, ...others] = documentsOf(template).flatMap((lines) =>
+  const ofKind = documentsOf(template).flatMap((lines) =>
     lines
       .filter((line) => line.literal.startsWith('kind:') && outputsOf(line).length > 0)
       .map((kind) =>
         lines.filter(({ branches }) => branches.every((one) => kind.branches.includes(one))),
       ),
+  );
+  // Among several of one kind, a document is ruled out by a line that the object lacks.
+  const [document, ...others] = ofKind.filter(
+    (lines) => ofKind.length === 1 || lines.every((line) => outputsOf(line).length > 0),
   );
   if (document === undefined || others.length > 0) return null;
   return document.find((line) => outputsOf(line).join() === `${index}`)?.number ?? null;

@@ -12,7 +12,7 @@ test.each([
   'a:\n  b:\u00a01\n',
 ])('names the no-break space in the values %j', async (text) => {
   await expect(check(text)).rejects.toThrow('v.yaml:2:1: this line has a no-break space');
-    expect(valuesOrProblem(text)).toContain('line 2: this line has a no-break space');
+  expect(valuesOrProblem(text)).toContain('line 2: this line has a no-break space');
 });
 
 test('a text or a comment in values may hold a no-break space', async () => {

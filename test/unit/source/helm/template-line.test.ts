@@ -36,8 +36,9 @@ test('names no line that could have written two', () => {
   expect(linesOf(template, ['kind: Pod', '- name: a', '- name: b'])).toEqual([1, null, null]);
 });
 
-test('tells documents apart by their kind alone', () => {
+test('tells documents apart by their kind and their literal lines', () => {
   const after = (kind: string) => [`kind: ${kind}`, 'a: 1', '---', 'kind: Pod', 'a: 1'];
   expect(linesOf(after('Service'), ['kind: Pod', 'a: 1'])).toEqual([4, 5]);
   expect(linesOf(after('Pod'), ['kind: Pod', 'a: 1'])).toEqual([null, null]);
+  expect(linesOf(['b: 2', ...after('Pod')], ['kind: Pod', 'a: 1'])).toEqual([5, 6]);
 });
