@@ -22,8 +22,8 @@ describe.skipIf(lab.missing !== null)('on kind', { tags: 'nightly', timeout: 300
   beforeAll(async () => {
     cluster = await openLabCluster(lab);
     name = cluster.context.replace(/^kind-/, '');
-  }, 300_000);
-  afterAll(() => cluster?.close(), 120_000);
+  });
+  afterAll(() => cluster?.close());
 
   test('an image that a registry rate-limits comes from the host', async () => {
     const image = `localhost:5429/${name}:1`;
