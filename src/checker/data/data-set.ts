@@ -4,6 +4,7 @@ import { masteredShards } from '../../model/fault.ts';
 import { formatBytes } from '../../model/size.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
+import type { Symptom } from '../../model/verdict/symptom.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { mostSevere, storageOf } from '../structure/storage.ts';
@@ -56,7 +57,7 @@ export function withDataSet(finding: Finding, run: RunIndex, windows: Windows): 
       expected: base.expected,
       observed: countsText(proven[0], proven),
       evidence: shortened(proven.map(damageText)),
-      symptoms: proven.some(({ missing }) => missing > 0) ? [{ kind: 'sample-missing' }] : [],
+      symptoms: symptomsOf(run, proven),
       ...mostSevere(proven.map((damage) => contradictionOf(run, damage))),
     };
   }
@@ -186,6 +187,20 @@ function isOwnDamage({ read }: Damage, reads: readonly DataVerifiedEvent[]): boo
       one.faultId === read.faultId,
   );
   return read.master || (master !== undefined && wrong(read) > wrong(master));
+}
+
+/** Keys that only servers of other shards lack were lost when their slots moved. */
+function symptomsOf({ events }: RunIndex, damages: readonly Damage[]): readonly Symptom[] {
+  const lacking = damages.filter(({ missing }) => missing > 0);
+  if (lacking.length === 0) return [];
+  const servers = ofKind(events, 'keyspace');
+  const isElsewhere = ({ read }: Damage) =>
+    read.master &&
+    read.movedTo !== undefined &&
+    !servers.some(({ pod, shard }) => pod === read.pod && shard === read.shard);
+  return lacking.every(isElsewhere)
+    ? [{ kind: 'key-missing', owner: null, moved: true }]
+    : [{ kind: 'sample-missing' }];
 }
 
 /** How severe a lost rewrite is, `counter-continuity` decides by the load's own writes. */

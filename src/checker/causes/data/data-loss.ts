@@ -90,12 +90,12 @@ export const dataLossCauses = [
     checks,
     evidence: 'A missing key now belongs to a master of another shard',
     explanation:
-      "The lost master's slots were assigned to a master of another shard, which never had their keys. Redis never does that by itself",
+      "A master's slots were assigned to a master of another shard, which never had their keys. Redis never does that by itself",
     matches: (_, context) =>
       symptomsOfKind(relatedSymptoms(context), 'key-missing').some(({ moved }) => moved),
     fix: {
       summary:
-        'Look for redis-cli --cluster fix, CLUSTER ADDSLOTS or SETSLOT in sidecars, jobs and operators, and let them wait for the replica',
+        'Look for redis-cli --cluster fix, CLUSTER ADDSLOTS or SETSLOT in sidecars, jobs and operators, and let them wait for the replica, or move the keys with the slots (--cluster rebalance)',
       snippet: shell("grep -rniE 'cluster +(fix|addslots|setslot)' ."),
       at: [],
     },

@@ -195,6 +195,7 @@ test('judges the keys whose slots moved on their new master', () => {
     return judged(reads, { requested: false }).finding;
   };
   expect(moved(0).observed).toContain('10,240 keys of the data set (10 MiB), 0 are missing');
+  expect(moved(128).symptoms).toMatchObject([{ kind: 'key-missing', moved: true }]);
   expect(moved(128)).toMatchObject({
     verdict: 'fail',
     evidence: [
