@@ -35,10 +35,15 @@ spec:
           args:
             - |
               self=$HOSTNAME.redis
-              until master=$(redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name mymaster); do
+              # A master that returns waits up to 20 s for the failover, which would discard its new writes.
+              for try in $(seq 40); do
+                until master=$(redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name mymaster); do
+                  sleep 0.5
+                done
+                set -- $master
+                [ "$1" = "$self" ] && ls /data/appendonly* >/dev/null 2>&1 || break
                 sleep 0.5
               done
-              set -- $master
               if [ "$1" = "$self" ]; then set --; else set -- --replicaof "$1" 6379; fi
               exec redis-server --dir /data --appendonly yes --protected-mode no \
                 --repl-diskless-sync-delay 0 --replica-announce-ip "$self" "$@"
