@@ -6,10 +6,13 @@ import type { AssumedLogin } from '../../model/application/assumed-login.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { secretEntries } from '../login/secret.ts';
+import { serverContainers } from '../parts/declared-servers.ts';
 import { maySelect } from '../parts/redis-service.ts';
 import { namesHost, podTexts } from '../select/pod-texts.ts';
 import { indexSource } from '../select/source-index.ts';
+import { containersIn } from '../server/pod.ts';
 import { type DeclaredSecret, declarationsFor, originOf } from './declared-secrets.ts';
+import type { StandInPassword } from './password.ts';
 import { secretUses } from './secret-uses.ts';
 import type { SecretStandIn } from './secrets.ts';
 
@@ -19,12 +22,14 @@ interface Source {
   readonly secrets: readonly SecretStandIn[];
   /** The workloads of the servers and the Sentinels; none when an operator creates them. */
   readonly servers: readonly KubeObject[];
+  password(): StandInPassword;
 }
 
 /** A key of a Secret that an object reads as a password. */
 interface Password {
   readonly secret: string;
   readonly key: string;
+  readonly container: string | undefined;
   /** Whether the reader's name for it says that it is for Redis. */
   readonly isForRedis: boolean;
   readonly isMadeUp: boolean;
@@ -42,7 +47,7 @@ export function assumedLogins(source: Source): readonly AssumedLogin[] {
   if (source.secrets.length === 0) return [];
   const index = indexSource(objects, () => null);
   const owners = servers.length > 0 ? servers : objects.filter(isCustomResource);
-  const accepted = owners.flatMap((owner) => passwordsOf(source, owner));
+  const accepted = owners.flatMap((owner) => serverPasswords(source, owner));
   if (accepted.length === 0) return [];
   const services = objects.filter((one) =>
     servers.some((server) => maySelect(objects, one, server)),
@@ -58,6 +63,8 @@ export function assumedLogins(source: Source): readonly AssumedLogin[] {
       accepted.some((one) => isDeepStrictEqual(one.origin, origin)),
     );
     if (madeUp === undefined || isShared) return [];
+    // It may have a password that the user gave in another form, such as a URL.
+    if (named.length === 0 && !source.password().isRandom) return [];
     const { configuration } = podTexts(index, workload);
     const name = `${workload.kind}/${workload.metadata.name}`;
     // A plain value cannot be the made-up password, so only stand-ins let it log in.
@@ -79,6 +86,18 @@ export function assumedLogins(source: Source): readonly AssumedLogin[] {
   });
 }
 
+/** A sidecar's passwords, such as a backup's, count only if nothing else in the pod reads one. */
+function serverPasswords(source: Source, owner: KubeObject): readonly Password[] {
+  const names = [
+    ...serverContainers(source.objects, owner, 'data'),
+    ...serverContainers(source.objects, owner, 'sentinel'),
+    ...containersIn(owner).flatMap(({ name, isInit }) => (isInit ? name : [])),
+  ];
+  const all = passwordsOf(source, owner);
+  const own = all.filter(({ container = '' }) => names.includes(container));
+  return own.length > 0 ? own : all;
+}
+
 function passwordsOf(
   { objects, declared, secrets }: Source,
   reader: KubeObject,
@@ -97,6 +116,7 @@ function passwordsOf(
         const isPlain = sources.some(({ entries }) => typeof entries.get(key) === 'string');
         return {
           secret: name,
+          container: use.container,
           key,
           isForRedis: redisWord.test(use.variable ?? key),
           isMadeUp: !isPlain && secrets.some((one) => one.name === name),

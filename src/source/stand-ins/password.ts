@@ -12,6 +12,8 @@ export interface StandInPassword {
   readonly value: string;
   /** For messages: `a random password`. */
   readonly called: string;
+  /** Nothing but a stand-in can hold it. */
+  readonly isRandom?: true;
 }
 
 /** A run prepares its set-up several times, and each time must come to the same password. */
@@ -20,7 +22,7 @@ const processKey = randomBytes(32);
 /** Hexadecimal, so that it needs no quoting in a script, a configuration or a URL. */
 export function randomPassword(runId: string): StandInPassword {
   const value = createHmac('sha256', processKey).update(runId).digest('hex').slice(0, 32);
-  return { value, called: 'a random password' };
+  return { value, called: 'a random password', isRandom: true };
 }
 
 /**

@@ -580,6 +580,40 @@ describe("a client's password beside that of the servers", () => {
     expect(found.map(({ isFromOtherPlace }) => isFromOtherPlace)).toEqual(expected);
   });
 
+  test("is not the database's when it comes in a URL", () => {
+    const env = [
+      ...reading('url', 'url', 'REDIS_URL').env,
+      ...reading('other', 'db', 'DB_PASSWORD').env,
+    ];
+    const app = workload('shop', { env });
+    const other = external('other', { data: [from('postgres', 'db')] });
+    const template = { data: { url: 'redis://:{{ .password }}@kv' } };
+    const leftOut = [
+      login,
+      other,
+      external('url', { data: [from('redis')], target: { template } }),
+    ];
+    expect(() => complete([server, app], leftOut)).toThrow('only a password gets a stand-in');
+    const plain = [
+      object('v1', 'Secret', 'url', { stringData: { url: 'redis://:given@kv' } }),
+      object('v1', 'Secret', 'login', { stringData: { password: 'given' } }),
+    ];
+    expect(
+      standInFields(planOf(), [complete([...plain, server, app], leftOut)]).assumedLogins,
+    ).toBeUndefined();
+  });
+
+  test("is not compared with that of the servers' sidecar", () => {
+    const containers = [
+      { name: 'kv', image: 'redis:8.0', ...reading('login', 'password') },
+      { name: 'backup', image: 'backup:1', ...reading('login', 'db', 'DB_PASSWORD') },
+    ];
+    const objects = [workload('kv', {}, { containers }), workload('shop', reading('login', 'db'))];
+    expect(standInFields(planOf(), [complete(objects, [login])]).assumedLogins).toMatchObject([
+      { isFromOtherPlace: true },
+    ]);
+  });
+
   test('is only assumed if the ciphertexts differ, which no line shows', () => {
     const spec = { encryptedData: { password: 'AgAA', copy: 'AgBB' } };
     const sealed = object('bitnami.com/v1alpha1', 'SealedSecret', 'login', { spec });
