@@ -9,6 +9,7 @@ import { causeMarkdown, detailsMarkdown, summaryHeading } from './summary-markdo
 import { withDiagnostics } from './text/diagnostics-text.ts';
 import { patchOutlook, patchTitle, withFixes } from './text/fix-text.ts';
 import { beyondTheRun, loadPathLines } from './text/projection-text.ts';
+import { shortPlaces } from './text/warning-text.ts';
 import { markedTitle, verdictMarks } from './verdict-marks.ts';
 
 export const commentFile = 'comment.md';
@@ -120,7 +121,7 @@ function caveats({ warnings = [] }: Result, reports: readonly Report[]): readonl
     ...[...Map.groupBy(warnings, ({ id }) => id)].flatMap(([id, same]) =>
       named(
         `⚠️ [${cell(id)}](${manualLink('warning', id)})`,
-        same.map(({ message }) => message),
+        same.flatMap((warning) => [warning.message, ...shortPlaces(warning)]),
       ),
     ),
     ...[...Map.groupBy(sections, ({ title }) => title)].flatMap(([title, same]) =>

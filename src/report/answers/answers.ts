@@ -126,10 +126,17 @@ function inLowerCase(clauses: string): string {
   return clauses.replace(/(?<=^|; )[A-Z]/g, (letter) => letter.toLowerCase());
 }
 
+function noTargetText({ checks }: Report): string {
+  const isUpgraded = checks.some(
+    ({ id, verdict }) => id === 'upgrade-accepted' && verdict === 'pass',
+  );
+  return isUpgraded ? 'the upgrade stopped no pod' : 'no fault was injected';
+}
+
 function faultTargets(report: Report): Answered {
   const { faults } = report;
   const [first, ...others] = faults;
-  if (!first) return { answer: 'None', more: 'no fault was injected' };
+  if (!first) return { answer: 'None', more: noTargetText(report) };
   const pods = [...new Set(faults.map(({ target }) => target.pod))];
   if (others.length > 0) {
     const answer = pods.length === 1 ? first.target.pod : `${pods.length} pods`;
@@ -160,7 +167,7 @@ function writeOutage(report: Report): Answered {
   const rto = rtoOf(report);
   if (rto === null) return { answer: 'Not measured', more: 'there was no load' };
   if (faults.length === 0) {
-    const more = `no fault was injected; the longest gap between writes to a key was ${formatMs(rto.ms)}`;
+    const more = `${noTargetText(report)}; the longest gap between writes to a key was ${formatMs(rto.ms)}`;
     return { answer: 'Not measured', tone: 'open', more };
   }
   if (!outageDecided(checks)) {

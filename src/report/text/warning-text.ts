@@ -2,7 +2,7 @@ import { manualLink } from '../../model/text/manual-link.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
 import { escapedCell } from '../markdown.ts';
-import { fixLines, fixMarkdown } from './fix-text.ts';
+import { fixLines, fixMarkdown, placeText } from './fix-text.ts';
 import { type Line, labelled } from './terminal-lines.ts';
 
 /** The terminal and the summary show this many evidence lines of a warning; report.json has all. */
@@ -18,11 +18,17 @@ export function warningLines(warnings: readonly Warning[] = []): string[] {
   return lines.length === 0 ? [] : ['', ...lines];
 }
 
-/** Every warning in at most two lines. `explain` has the fix for its id. */
+/** Short forms leave a fix out, but name the line that accounts for most of the RTO. */
+export function shortPlaces({ id, fix }: Warning): readonly string[] {
+  return id === 'readiness-delays-clients' && fix?.place ? [`at ${placeText(fix.place)}`] : [];
+}
+
+/** Every warning's message in at most two lines. `explain` has the fix for its id. */
 export function shortWarningLines(warnings: readonly Warning[] = []): Line[] {
-  return warnings.flatMap(({ id, message }) =>
-    labelled('WARN  ', `${id}: ${message}`, { tone: 'open', maxLines: 2 }),
-  );
+  return warnings.flatMap((warning) => [
+    ...labelled('WARN  ', `${warning.id}: ${warning.message}`, { tone: 'open', maxLines: 2 }),
+    ...shortPlaces(warning).flatMap((place) => labelled('      ', place)),
+  ]);
 }
 
 /** The warnings as a section of a summary; empty without any. */

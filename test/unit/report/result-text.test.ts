@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { failoverStatistics } from '../../../src/checker/availability/failover-statistics.ts';
 import { printSummary } from '../../../src/cli/print-summary.ts';
+import { runComment } from '../../../src/report/comment.ts';
 import { interruptedLines, resultLines, resultText } from '../../../src/report/result-text.ts';
 import { laidOut, plainText } from '../../../src/report/text/terminal-lines.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
@@ -166,4 +167,21 @@ test('an interrupted run names its failures and leftovers, but not what it left 
     '  failed so far: promotion',
     'report: r/report.html',
   ]);
+});
+
+test('a readiness delay that is most of the outage is named with its line', () => {
+  const fix = {
+    summary: 'Lower it',
+    place: { object: 'StatefulSet kv', file: 'kv.yaml', line: 31 },
+  };
+  const warnings = [{ id: 'readiness-delays-clients', message: 'It took 20s', evidence: [], fix }];
+  const report = { ...passed, warnings };
+  expect(resultText(report, 'r')).toContain('at kv.yaml:31');
+  expect(runComment(report).split('<details>')[0]).toContain('at kv.yaml:31');
+});
+
+test('an upgrade that stopped no pod is not called a run without a fault', () => {
+  const text = resultText(reportOf({ checks: [findingOf({ id: 'upgrade-accepted' })] }), 'r');
+  expect(text).toContain('None: the upgrade stopped no pod');
+  expect(text).not.toContain('no fault');
 });
