@@ -29,6 +29,9 @@ export function withClaims(
   claims: readonly FaultClass[],
 ): Finding {
   if (finding.verdict === 'pass' || !checkTraits[finding.id].excusedByClaims) return finding;
+  // No fault explains what was broken before it.
+  if (finding.symptoms?.some((one) => one.kind === 'requests-refused' && one.beforeFault))
+    return finding;
   const isUnanswered = finding.unanswered && finding.contradiction !== 'sure';
   const isExcused = clears('claim', isUnanswered ? 'unanswered' : reasonOf(finding), {
     faultClass: traitsOf(name).class,

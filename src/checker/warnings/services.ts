@@ -81,6 +81,7 @@ export function readinessDelays(run: RunIndex): readonly Occurrence[] {
       return {
         message: `The wait for readiness took ${formatMs(lengthMs(delay))} of an outage of ${formatMs(lengthMs(gap))}: ${delay.pod} took writes, but Service ${delay.service} did not list it until its probes had passed`,
         evidence: [`during fault ${fault.id}`],
+        fault,
       };
     }),
   );

@@ -1,11 +1,13 @@
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Advice } from '../fixes/advice.ts';
-import type { RunIndex } from '../run-index.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
 
 /** One time that the run saw a risk. */
 export interface Occurrence {
   readonly message: string;
   readonly evidence: readonly string[];
+  /** For a fix that belongs in the workload of this fault's victim. */
+  readonly fault?: IndexedFault;
 }
 
 /** One entry of the catalogue. */

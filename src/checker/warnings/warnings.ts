@@ -21,7 +21,7 @@ export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonl
         ...evidence,
         ...(message === last.message ? [] : [message]),
       ]);
-    const fix = fixOf(advice, fixContext(run, null));
+    const fix = fixOf(advice, fixContext(run, last.fault ?? null));
     return { id, message: last.message, evidence: shortened([...new Set(lines)]), fix };
   });
 }

@@ -77,7 +77,7 @@ type KeySymptom =
   | { readonly kind: 'excess-increments'; readonly unknown: number }
   | { readonly kind: 'too-few-before'; readonly acknowledged: number }
   /** The app's requests keep failing because Redis answers with this error. */
-  | { readonly kind: 'requests-refused'; readonly error: string }
+  | { readonly kind: 'requests-refused'; readonly error: string; readonly beforeFault?: true }
   /** After the promotion, no write was accepted while the victim was away. */
   | { readonly kind: 'no-writes-while-degraded' }
   /** A replica had taken over, and the app was not served before the victim was back. */

@@ -68,6 +68,13 @@ test.each([
 });
 
 describe.concurrent('set-ups from the field', () => {
+  test("load-takes-read-service passes through the master's Service, with the line of its readiness delay", async () => {
+    const { environment, warnings } = await expectPass(fileOf('load-takes-read-service/'), [plain]);
+    expect(environment.redisService?.name).toBe('kv');
+    const delay = warnings?.find(({ id }) => id === 'readiness-delays-clients');
+    expect(delay?.fix?.place).toMatchObject({ object: 'StatefulSet kv', line: 24 });
+  });
+
   test('host-names-preferred outlives one pod with a warning, and not all of them', {
     tags: 'nightly',
   }, async () => {

@@ -42,7 +42,7 @@ export function refusedBeforeFault(run: RunIndex, one: Unmeasured): Outcome | nu
     verdict: 'fail',
     headline: `Redis refused ${nameOf(one)} with ${error} before any fault`,
     observed: `${nameOf(one)} ${one.because}`,
-    symptoms: [{ kind: 'requests-refused', error }],
+    symptoms: [{ kind: 'requests-refused', error, beforeFault: true }],
   };
 }
 

@@ -290,3 +290,12 @@ test('a probe that timed out during a stall is not said to have missed the fault
   expect(timedOut).not.toHaveProperty('note');
   expect(finding(() => 'ok', { events }).note).toContain('never noticed');
 });
+
+test('an unclaimed fault excuses a refusal after it, but none before it', () => {
+  const options: ProbedOptions = {
+    detail: 'WRONGPASS',
+    plan: (plan) => ({ ...plan, faults: { ...plan.faults, claims: [] } }),
+  };
+  expect(finding(outFor(20, 100), options).expectedRed).toBe(true);
+  expect(judged(outFor(0, 100), options).verdict).toBe('fail');
+});
