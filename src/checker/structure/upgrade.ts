@@ -98,7 +98,14 @@ export function upgradeFinding(
     [...workloads.working, ...services.working],
   );
   const notes = [...(hidden?.assumed ?? []), ...restartNotes(upgrade), ...workloads.untested];
-  return notes.length === 0 ? passed : { ...passed, note: notes.join('; ') };
+  const exemptions: Finding['exemptions'] = ofKind(events, 'workload-rollout')
+    .filter(({ faultId, stage, ready }) => faultId === fault.id && stage === 'before' && !ready)
+    .map(({ workload }) => ({
+      type: 'down-before',
+      subject: { kind: 'workload', name: workload },
+      reason: 'it was not ready before the upgrade',
+    }));
+  return notes.length === 0 ? passed : { ...passed, note: notes.join('; '), exemptions };
 }
 
 /** Where the run's restarts differ from production's, or leave a change untested. */

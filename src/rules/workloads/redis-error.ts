@@ -16,17 +16,29 @@ export function isRedisError(line: string): boolean {
   return isErrorReply(line) || (redisName.test(line) && failure.test(line));
 }
 
-const refusal =
-  /\b(?:READONLY|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|NOAUTH|WRONGPASS|NOPERM|NOSCRIPT|NOGROUP|MISCONF|OOM(?= command)|MOVED(?= \d+))\b/;
-/** Some libraries, such as redis-py, drop the code of a reply. */
-const refusalTexts = [
-  ['READONLY', 'against a read only replica'],
-  ['NOAUTH', 'AuthenticationError: Authentication required'],
-  ['WRONGPASS', 'invalid username-password pair'],
-  ['OOM', 'command not allowed when used memory'],
-] as const;
+/** Some libraries, such as redis-py, drop the code of an error reply and keep its text. */
+const lastingReplies = Object.entries({
+  READONLY: /\bREADONLY\b|against a read only replica/,
+  WRONGPASS: /\bWRONGPASS\b|invalid username-password pair/,
+  NOAUTH: /\bNOAUTH\b|AuthenticationError: Authentication required\./,
+  NOPERM: /\bNOPERM\b|has no permissions to (run|access)/,
+  OOM: /command not allowed when used memory|\bOOM command/,
+  MISCONF: /\bMISCONF\b/,
+  NOSCRIPT: /\bNOSCRIPT\b(?!>)|NoScriptError|No matching script/,
+});
+/** Any client may get these during a failover. */
+const failoverReply = /\b(?:CLUSTERDOWN|MASTERDOWN|NOREPLICAS|NOGROUP|MOVED(?= \d+))\b/;
 
-/** The code of the refusal that a line quotes, as INFO errorstats names it. */
+/** The code of the lasting error reply that a text quotes; null when there is none. */
+export function quotedReply(text: string): string | null {
+  return lastingReplies.find(([, pattern]) => pattern.test(text))?.[0] ?? null;
+}
+
+/** The code of any refusal that a line quotes, as INFO errorstats names it. */
 export function refusalIn(line: string): string | undefined {
-  return refusal.exec(line)?.[0] ?? refusalTexts.find(([, text]) => line.includes(text))?.[0];
+  return quotedReply(line) ?? failoverReply.exec(line)?.[0];
+}
+
+export function isLoginRefusal(code: string | null | undefined): boolean {
+  return code === 'NOAUTH' || code === 'WRONGPASS';
 }

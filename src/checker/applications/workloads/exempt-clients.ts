@@ -88,6 +88,12 @@ export function exemptState(
 ): Omit<FinalState, 'subject'> | null {
   const { timeline, displacedBy } = client;
   const wasAwaited = ofKind(run.events, 'workloads').some(({ awaitsExempt }) => awaitsExempt);
+  if (wasAwaited && displacedBy !== null && timeline.pods.length === 0) {
+    return {
+      state: 'unknown',
+      text: `had no pod left after fault ${displacedBy}; ${howToLeaveOut}`,
+    };
+  }
   const isLooping = crashedAgain(timeline, recoveredUs);
   const isUp = !isDown(timeline) && !isUnproven(timeline, Math.max(run.endUs, wait.atUs));
   if (isUp && (!wasAwaited || (wait.final && wait.working?.includes(timeline.name)))) {

@@ -1,21 +1,25 @@
 import { formatMs } from '../../../model/duration.ts';
+import { isLoginRefusal } from '../../../rules/workloads/redis-error.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import type { Outcome } from './outcome.ts';
 
 /** A client may work in spite of these: it follows, falls back, or can do without the command. */
 const survivable: readonly string[] = ['MOVED', 'NOSCRIPT', 'NOPERM'];
-/** A proxy or a Sentinel may answer these, and no server's INFO counts that. */
-const ofLogin: readonly string[] = ['NOAUTH', 'WRONGPASS'];
 
 export const howToLeaveOut =
   'to test without it, leave it out of the manifests, or use --only-redis and do not --include it';
 
 /** The result of a workload whose pod still logged refusals at a fault's deadline; null without any. */
-export function ofRefusal({ events }: RunIndex, name: string, faultId: string): Outcome | null {
+export function ofRefusal(
+  { events }: Pick<RunIndex, 'events'>,
+  name: string,
+  faultId: string,
+): Outcome | null {
   const refusal = ofKind(events, 'workload-refused')
     .filter((one) => one.faultId === faultId && one.workload === name)
-    // A refusal that these servers did not count came from another Redis.
-    .find(({ counted, error }) => counted !== 0 || ofLogin.includes(error));
+    // A refusal that these servers did not count came from another Redis, unless a proxy or a
+    // Sentinel refused the login.
+    .find(({ counted, error }) => counted !== 0 || isLoginRefusal(error));
   if (refusal === undefined) return null;
   const { pod, error, lines, counted, sinceUs, atUs } = refusal;
   const evidence = lines.map((line) => `${pod}: ${line}`);

@@ -1,7 +1,10 @@
 /** Finds the clients that keep running while Redis refuses them. Only a pod's own log ties a refusal to it. */
 import type { WorkloadTimeline } from '../../../checker/applications/workloads/timeline.ts';
+import { connectedPods } from '../../../model/application/connections.ts';
+import type { RunEvent } from '../../../model/event.ts';
 import { exitLines, withoutColours } from '../../../rules/log-lines.ts';
-import { refusalIn } from '../../../rules/workloads/redis-error.ts';
+import { serversIn, wasEverConnected } from '../../../rules/workloads/connected.ts';
+import { isLoginRefusal, refusalIn } from '../../../rules/workloads/redis-error.ts';
 import type { ErrorCounts } from '../../profile/error-counts.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { type WorkloadContext, withTimeout } from './await-proof.ts';
@@ -9,6 +12,10 @@ import { type WorkloadContext, withTimeout } from './await-proof.ts';
 const everyMs = 2000;
 /** A client that logs no refusal for this long has got over it. */
 const quietUs = 15_000_000;
+/** One that has not reached a master may only be backing off, commonly for up to a minute. */
+const backOffUs = 65_000_000;
+/** A traceback or a note on the next try may follow the error. */
+const tailLines = 5;
 
 interface Refusal {
   readonly workload: string;
@@ -16,17 +23,19 @@ interface Refusal {
   readonly error: string;
   readonly line: string;
   readonly atUs: number;
+  /** The log ended with it when it was read. */
+  readonly isLast: boolean;
 }
 
 export interface RefusalWatch {
   /**
    * Records the pods that are still refused at the deadline. It waits only for those that have logged
-   * a refusal since the watch began.
+   * a refusal since the watch began, or that may be backing off from one.
    */
   settle(deadlineUs: number): Promise<void>;
 }
 
-/** Begins once Redis has recovered. What the clients have logged until then does not count. */
+/** Begins once Redis has recovered. What the clients have logged until then fails nothing. */
 export async function watchRefusals(
   context: WorkloadContext,
   faultId: string,
@@ -36,11 +45,16 @@ export async function watchRefusals(
   const read = refusalReader(context, faultId);
   const decided = new Set<string>();
   const open = () => clients().filter(({ name }) => !decided.has(name));
-  await read(open());
+  let suspects: readonly Refusal[] = await read(open());
   const sinceUs = recorder.nowUs();
+  const isOpen = (refusal: Refusal): boolean => {
+    const silentUs = recorder.nowUs() - refusal.atUs;
+    if (decided.has(refusal.workload) || silentUs >= backOffUs) return false;
+    return (refusal.atUs > sinceUs && silentUs < quietUs) || mayBackOff(recorder.events, refusal);
+  };
   return {
     async settle(deadlineUs) {
-      let suspects = await read(open());
+      suspects = [...(await read(open())), ...suspects].filter(isOpen);
       if (suspects.length === 0) return;
       const dueUs = Math.max(deadlineUs, recorder.nowUs() + quietUs);
       const before = await context.countErrors();
@@ -61,12 +75,17 @@ export async function watchRefusals(
           const seen = { workload, pod, error, lines: exitLines(redact(line)), sinceUs, counted };
           recorder.record({ kind: 'workload-refused', faultId, ...seen });
         }
-        suspects = [...(isDue ? [] : latest), ...suspects].filter(
-          ({ workload, atUs }) => !decided.has(workload) && recorder.nowUs() - atUs < quietUs,
-        );
+        suspects = [...(isDue ? [] : latest), ...suspects].filter(isOpen);
       }
     },
   };
+}
+
+/** A client that connects for each request is never seen connected, so its absence says nothing. */
+function mayBackOff(events: readonly RunEvent[], { workload, error, isLast }: Refusal): boolean {
+  if (!isLast || !(isLoginRefusal(error) || wasEverConnected(events, workload))) return false;
+  const servers = events.map(serversIn).findLast(({ length }) => length > 0) ?? [];
+  return !servers.some((one) => one.role === 'master' && connectedPods(one, workload) > 0);
 }
 
 /** Each call gives the last refusal that each running container has logged since the call before. */
@@ -89,9 +108,11 @@ function refusalReader(
     // A restart or a rotation begins a new log.
     const added = log.startsWith(earlier) ? log.slice(earlier.length) : log;
     logs.set(key, log);
-    const line = withoutColours(added).split('\n').findLast(refusalIn) ?? '';
+    const lines = withoutColours(added).trimEnd().split('\n');
+    const line = lines.findLast(refusalIn) ?? '';
+    const isLast = lines.slice(-tailLines).includes(line);
     const error = refusalIn(line);
-    return error ? [{ workload, pod, error, line, atUs: recorder.nowUs() }] : [];
+    return error ? [{ workload, pod, error, line, isLast, atUs: recorder.nowUs() }] : [];
   };
   return async (clients) => {
     const reads = clients.flatMap(({ name, pods }) =>

@@ -71,6 +71,15 @@ test.each([
   expect(judged([...steps, listed]).verdict).toBe(verdict);
 });
 
+test('a client whose last pod went with its node is inconclusive', () => {
+  const gone = workerPod(unready, { nodeName: 'node-1', terminating: true });
+  const steps: Step[] = [
+    [2, workerPod({}, { nodeName: 'node-1' })],
+    [23, gone],
+  ];
+  expect(check(judged(steps, { name: 'node-stop' }), 'app-survives').verdict).toBe('inconclusive');
+});
+
 test('a client that starts late passes, and is listed as not judged', () => {
   const notJudged = [{ type: 'down-before', subject: { name }, faultIds: ['f1'] }];
   expect(judged(crashedEarly)).toMatchObject({ verdict: 'pass', notJudged });

@@ -9,10 +9,12 @@ import { compose } from '../../../../src/checker/compose.ts';
 import { evaluate, joinEvidence, judge } from '../../../../src/checker/evaluate.ts';
 import type { Evidence } from '../../../../src/checker/run-index.ts';
 import { decide } from '../../../../src/checker/verdict/steps.ts';
+import { workloadNameOf } from '../../../../src/model/application/workload.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { collectEventLines } from '../../../../src/stored/read-event-lines.ts';
 import { evidenceOf, runOfFiles, type StoredRun, storedRun } from '../stored/stored-run.ts';
+import { backingOff, unready } from './workload-pods.ts';
 
 /**
  * Runs of small applications on the embedded provider, with model-labelled verdicts. The release
@@ -31,6 +33,10 @@ const notPassing = [
   ['probe-trips-rate-limit', 'inconclusive', 'probe-recovers', 'every'],
   ['started-job-dropped', 'fail', 'jobs-done', 'but replicated'],
   ['repeat-hides-lost-subscriber', 'inconclusive', 'app-consumers-resume', 'channel orders'],
+  ['worker-never-logs-in', 'fail', 'app-survives', 'NOAUTH'],
+  ['worker-refused-for-ever', 'fail', 'app-survives', 'READONLY'],
+  ['app-dead-after-node-loss', 'fail', 'app-survives', 'it worked until fault f1'],
+  ['new-channel-hides-lost-subscriber', 'inconclusive', 'app-consumers-resume', 'channel orders'],
 ] as const;
 const passing = [
   'app-crash-loop-slow-boot-control',
@@ -194,4 +200,44 @@ test('a worker does not pass without its later event lines', () => {
     expect(evaluate(evidence(run, run.events, 0.1 + 0.7 * kept)).verdict).not.toBe('pass');
   });
   fc.assert(removals, seeded);
+});
+
+test.each([
+  'app-back-after-node-loss',
+  'app-crash-loop-slow-boot-control',
+  'probe-six-pods-healthy',
+  'started-job-retried',
+])('%s does not pass with a client down at its end, whenever that began', (name) => {
+  const run = recording(name);
+  expect(evaluate(evidence(run)).verdict).toBe('pass');
+  const clients = run.events
+    .flatMap((one) => (one.kind === 'workloads' ? one.workloads : []))
+    .filter((one) => one.names !== null && !one.supportsRedis && !one.name.includes('Job/'))
+    .map((one) => one.name);
+  const moments = fc.oneof(
+    share.map((at) => at * faultUs(run)),
+    share.map((at) => at * phaseUs(run, 'drain')),
+  );
+  const troubles = fc.constantFrom(unready, backingOff(3));
+  const breakdowns = fc.property(
+    fc.constantFrom(...clients),
+    moments,
+    troubles,
+    (client, fromUs, trouble) => {
+      const events = run.events.flatMap((one): RunEvent[] => {
+        if (one.kind !== 'pod' || workloadNameOf(one.pod) !== client) return [one];
+        const containers = one.pod.containers.map((container) => ({ ...container, ...trouble }));
+        const down = { ...one, pod: { ...one.pod, ready: false, containers } };
+        return one.atUs < fromUs ? [one, { ...down, atUs: fromUs }] : [down];
+      });
+      const { verdict, findings } = evaluate(evidence(run, events));
+      const open = findings.filter((one) => one.id === 'app-survives' && one.verdict !== 'pass');
+      expect(verdict).not.toBe('pass');
+      expect(open.flatMap(({ subjects = [] }) => subjects)).toContainEqual({
+        kind: 'workload',
+        name: client,
+      });
+    },
+  );
+  fc.assert(breakdowns, { ...seeded, numRuns: 10 });
 });

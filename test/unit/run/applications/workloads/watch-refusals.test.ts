@@ -11,6 +11,7 @@ import { steppedClock } from './stepped-clock.ts';
 async function watched(
   linesAt: (nowS: number) => number,
   countAt: ((nowS: number) => number) | null = linesAt,
+  connectedTo: readonly ('master' | 'replica')[] = [],
 ) {
   const clock = steppedClock();
   const nowS = () => clock.wallMs() / 1000;
@@ -26,16 +27,30 @@ async function watched(
     countErrors: async () => new Map([['redis-0', countAt && { READONLY: countAt(nowS()) }]]),
   } as unknown as WorkloadContext;
   recorder.record(workerPod());
+  const workloads = [{ workload: 'Deployment/worker', pods: 1, connections: 1 }];
+  const servers = connectedTo.map((role) => ({
+    pod: 'redis-0',
+    role,
+    workloads,
+    unknownAddresses: 0,
+  }));
+  recorder.record({ kind: 'connections-recovered', servers });
   const watch = await watchRefusals(context, 'f1', () =>
     timelinesOf(recorder.events, { fromUs: 0, toUs: Infinity }),
   );
   clock.advance(10_000);
   await watch.settle(40e6);
-  return { endS: nowS(), events: recorder.events.slice(1) };
+  return { endS: nowS(), events: recorder.events.slice(2) };
 }
 
 test('does not wait for a client that was refused only in the outage', async () => {
   expect(await watched(() => 50)).toEqual({ endS: 10, events: [] });
+});
+
+test('waits through the long back-off of a client, unless it has reached a master', async () => {
+  const slow = (nowS: number) => 1 + Math.floor(nowS / 32);
+  expect((await watched(slow, slow, ['replica'])).events).toMatchObject([{ error: 'READONLY' }]);
+  expect(await watched(() => 1, null, ['master'])).toEqual({ endS: 10, events: [] });
 });
 
 test('lets a client get over its refusals until the deadline', async () => {
