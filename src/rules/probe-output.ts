@@ -1,21 +1,5 @@
 /** Reads what a failed try of a probe printed. */
-import { isRedisError } from './workloads/redis-error.ts';
-
-/** Some libraries, such as redis-py, drop the code of an error reply and keep its text. */
-const replies = {
-  READONLY: /\bREADONLY\b|against a read only replica/,
-  WRONGPASS: /\bWRONGPASS\b|invalid username-password pair/,
-  NOAUTH: /\bNOAUTH\b|AuthenticationError: Authentication required\./,
-  NOPERM: /\bNOPERM\b|has no permissions to (run|access)/,
-  OOM: /command not allowed when used memory|\bOOM command/,
-  MISCONF: /\bMISCONF\b/,
-  NOSCRIPT: /\bNOSCRIPT\b(?!>)|NoScriptError|No matching script/,
-};
-
-/** The code of the lasting error reply that a text quotes; null when there is none. */
-export function quotedReply(text: string): string | null {
-  return Object.entries(replies).find(([, pattern]) => pattern.test(text))?.[0] ?? null;
-}
+import { isRedisError, quotedReply } from './workloads/redis-error.ts';
 
 const stackFrame = /^\s+(at|File|from) /;
 /** An error with its message, as opposed to a line of source code that names one. */

@@ -7,6 +7,7 @@ export type KubeEvent =
   | PodGoneEvent
   | ListedEvent
   | AllowanceEvent
+  | StandInSecretsEvent
   | PlacementEvent
   | PreStopEvent
   | HookFailedEvent
@@ -59,6 +60,12 @@ export interface AllowanceEvent {
   readonly allMs: number;
   /** The next pod is created only when the one before it is ready. */
   readonly ordered: boolean;
+}
+
+/** The Secrets that `--only-redis` made up, if any. Old versions did not record it. */
+interface StandInSecretsEvent {
+  readonly kind: 'stand-in-secrets';
+  readonly names: readonly string[];
 }
 
 /** Recorded once the set-up has formed, and only where there are several nodes. */

@@ -1,6 +1,6 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
-import { compareNames, type KubeObject } from '../../model/kube/kube-object.ts';
+import { compareNames, type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
 import { type DeclaredServer, declaredSentinel, declaredServer } from './declared-servers.ts';
@@ -51,7 +51,7 @@ export function sentinelService(
 
 /** The servers' workloads in a prepared set-up, and server pods that an operator created. */
 export function serversIn(objects: readonly KubeObject[]): readonly KubeObject[] {
-  return objects.filter((object) => markedPart(object) === 'redis');
+  return sortedByName(objects.filter((object) => markedPart(object) === 'redis'));
 }
 
 /** The part that a workload's pods are labelled with; null for the user's other workloads. */

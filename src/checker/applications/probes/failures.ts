@@ -5,11 +5,12 @@ import { lengthMs } from '../../../model/duration.ts';
 import { isRefusal, quotesRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
-import { quotedReply } from '../../../rules/probe-output.ts';
+import { quotedReply } from '../../../rules/workloads/redis-error.ts';
 import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
 import { delayOverBudget } from '../../availability/outage/readiness-delay.ts';
 import { responsiveSpans } from '../../clients/responsive.ts';
 import type { RunIndex } from '../../run-index.ts';
+import { standInDoubt } from '../stand-in-refusal.ts';
 import { counted, type Measured, type Unmeasured } from './measure.ts';
 import type { ProbeOutage } from './outages.ts';
 import { baselineText, budgetText, nameOf, redisText, relapseText, sideBySide } from './texts.ts';
@@ -38,10 +39,14 @@ export function refusedBeforeFault(run: RunIndex, one: Unmeasured): Outcome | nu
   const error = quotedReply(last?.detail ?? '');
   if (one.account.fault !== run.faults[0] || !error || !isRefusal(error)) return null;
   if (one.failures.filter(wasRefused).length < leastRefusals) return null;
+  const observed = `${nameOf(one)} ${one.because}`;
+  const doubt = standInDoubt(run, error);
+  if (doubt !== null)
+    return { verdict: 'inconclusive', doubt: 'ambiguous', observed: `${observed}; ${doubt}` };
   return {
     verdict: 'fail',
     headline: `Redis refused ${nameOf(one)} with ${error} before any fault`,
-    observed: `${nameOf(one)} ${one.because}`,
+    observed,
     symptoms: [{ kind: 'requests-refused', error, beforeFault: true }],
   };
 }

@@ -52,6 +52,8 @@ export async function deploy(context: RunContext): Promise<void> {
     ),
     ...(setup.redisService && { service: setup.redisService.name }),
   });
+  const names = (setup.standIns ?? []).flatMap(({ kind, name }) => (kind === 'secret' ? name : []));
+  context.recorder.record({ kind: 'stand-in-secrets', names: [...new Set(names)] });
   const containers = preStopHooks(workloadsOf(setup));
   if (containers.length > 0) context.recorder.record({ kind: 'pre-stop', containers });
   const now = setup.applied.filter(

@@ -299,3 +299,16 @@ test('an unclaimed fault excuses a refusal after it, but none before it', () => 
   expect(finding(outFor(20, 100), options).expectedRed).toBe(true);
   expect(judged(outFor(0, 100), options).verdict).toBe('fail');
 });
+
+test.each<[string, string[], string, string]>([
+  ['WRONGPASS', ['login'], 'inconclusive', 'the stand-in for Secret login'],
+  ['WRONGPASS', [], 'fail', 'WRONGPASS'],
+  ['READONLY', ['login'], 'fail', 'READONLY'],
+])('%s before the fault, with stand-ins for %j, is %s', (detail, names, verdict, text) => {
+  const found = finding(outFor(0, 100), {
+    detail,
+    plan: (plan) => ({ ...plan, setup: { ...plan.setup, onlyRedis: true } }),
+    events: (all) => [{ atUs: 0, kind: 'stand-in-secrets', names }, ...all],
+  });
+  expect(found).toMatchObject({ verdict, observed: expect.stringContaining(text) });
+});
