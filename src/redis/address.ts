@@ -32,3 +32,6 @@ export function authorityOf({ host, port }: Address): string {
 export function formatAddress(address: Address): string {
   return `${address.host}:${address.port}`;
 }
+
+/** Without `cluster-port` the bus listens this far above the clients' port. */
+export const busOffset = 10_000;

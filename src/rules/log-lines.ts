@@ -61,6 +61,27 @@ export function syncLines(log: string): readonly string[] {
   return shortened(distinct(failures).slice(-maxSyncLines));
 }
 
+const maxRepeatedErrors = 3;
+
+/** The error lines that recur apart from their numbers, the most frequent first, each as it came last. */
+export function repeatedErrors(log: string): readonly { text: string; count: number }[] {
+  return [...Map.groupBy(linesOf(log).filter(isError), gistOf).values()]
+    .filter((same) => same.length > 1)
+    .sort((a, b) => b.length - a.length)
+    .slice(0, maxRepeatedErrors)
+    .flatMap((same) =>
+      shortened(same.slice(-1).map(withoutPrefix)).map((text) => ({ text, count: same.length })),
+    );
+}
+
+function isError(line: string): boolean {
+  const text = withoutPrefix(line);
+  if (/^-failover-abort|^Currently unable to failover/.test(text)) return true;
+  // Every failover logs these, and every start those.
+  if (text !== line && (electionText.test(text) || startUpText.test(text))) return false;
+  return errorText.test(text) || syncFailureText.test(text);
+}
+
 /** Whether Redis wrote the line while it was a replica. */
 export function isOfReplica(line: string): boolean {
   return /^\d+:S /.test(line);

@@ -2,7 +2,7 @@ import type { Release } from '../kube/helm/release.ts';
 import type { PodPatch } from '../kube/own-pods/pod-patch.ts';
 import type { AssumedLogin } from '../model/application/assumed-login.ts';
 import type { PodEvent } from '../model/event/kube.ts';
-import type { AnchoredPlace } from '../model/event/places.ts';
+import type { AnchoredPlace, DeclaredFacts } from '../model/event/places.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { SetupPlan, TopologyName } from '../model/plan.ts';
 import type { Remark } from '../model/remark.ts';
@@ -86,6 +86,7 @@ export interface Setup {
       /** Where its parts are in the user's files. */
       readonly places: readonly AnchoredPlace[];
       readonly servers: readonly ServerFacts[];
+      readonly declared: DeclaredFacts;
       /** Our policies for the load that only the new set-up needs, and those that only the old one does. */
       readonly loadPolicies: {
         readonly added: readonly KubeObject[];

@@ -1,5 +1,6 @@
 import type { Finding } from '../../model/verdict/finding.ts';
 import { howToAllow } from '../data/allowed-loss.ts';
+import { repeatedErrorText } from '../diagnostics/repeated-errors.ts';
 import { fixOf } from '../fixes/fix.ts';
 import { type Cause, symptomsOfKind } from './cause.ts';
 import type { CauseContext } from './context.ts';
@@ -22,6 +23,7 @@ import { addressCauses } from './topology/addresses.ts';
 import { membershipCauses } from './topology/membership.ts';
 import { placementCauses } from './topology/placement.ts';
 import { promotionCauses } from './topology/promotion.ts';
+import { reachabilityCauses } from './topology/reachability.ts';
 import { replicationCauses } from './topology/replication.ts';
 import { securityAndMetricsCauses } from './topology/security-and-metrics.ts';
 import { sentinelCauses } from './topology/sentinels.ts';
@@ -35,6 +37,7 @@ const entries = [
   ...membershipCauses,
   ...placementCauses,
   ...promotionCauses,
+  ...reachabilityCauses,
   ...replicationCauses,
   ...sentinelCauses,
   ...formingCauses,
@@ -69,12 +72,14 @@ export function withCause(finding: Finding, context: CauseContext): Finding {
   for (const { id, explanation, matches, fix: general, narrow } of candidates) {
     const match = matches(finding.symptoms ?? [], context);
     if (match === false) continue;
-    const advice = narrow?.(context, general) ?? general;
+    const advice = narrow?.(context, general, finding.symptoms ?? []) ?? general;
     const [down] = symptomsOfKind(finding.symptoms ?? [], 'workload-down');
     const place = context.blocking?.place ?? down?.place;
     const fix = { ...fixOf(advice, context), ...(place && { place }) };
     const text = (match === true ? explanation : `${explanation}. ${match}`) + choice;
     return { ...finding, cause: { id }, why: `${text}. ${fix.summary}`, explanation: text, fix };
   }
-  return { ...finding, observed: finding.observed + choice, why: unknownCause };
+  const logged = repeatedErrorText(context.repeats ?? []);
+  const observed = finding.observed + (logged === null ? '' : `; ${logged}`) + choice;
+  return { ...finding, observed, why: unknownCause };
 }

@@ -20,7 +20,7 @@ export interface Cause {
   /** What to change, whatever else the evidence says. The docs and `explain` show it. */
   readonly fix: Advice;
   /** The fix without the remedies that this run's evidence rules out; null when it rules out none. */
-  narrow?(context: CauseContext, fix: Advice): Advice | null;
+  narrow?(context: CauseContext, fix: Advice, symptoms: readonly Symptom[]): Advice | null;
 }
 
 /** The checks that fail when Redis does not serve the app, whatever the reason. */

@@ -1,8 +1,10 @@
 import type { Span } from '../../model/duration.ts';
 import type { BlockingWorkload } from '../../model/event/lifecycle.ts';
 import { masteredShards } from '../../model/fault.ts';
-import type { CountedError, Diagnosis } from '../../model/verdict/diagnosis.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
+import type { CountedError, Diagnosis, RepeatedError } from '../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
+import { applicationChecks } from '../../model/verdict/subject.ts';
 import type { Violation } from '../../model/verdict/violation.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import {
@@ -40,6 +42,7 @@ import {
   racedLastSave,
   restartedFromDisk,
 } from './data/persistence.ts';
+import { diagnosisFor } from './service/diagnosis.ts';
 import { failuresAfterRecovery, frequentErrors } from './service/frequent-errors.ts';
 
 /** The evidence that tells causes apart, besides the symptoms of the finding itself. */
@@ -92,6 +95,8 @@ export interface CauseContext extends FixContext {
   readonly disk?: DiskFacts | null;
   /** What Redis and Kubernetes said during the fault's span, or during the start. */
   readonly diagnosis: Diagnosis;
+  /** The error lines that the pods involved in this failure repeated. */
+  readonly repeats?: readonly RepeatedError[];
   /** The error replies that were frequent enough to explain the app's failed requests. */
   readonly frequentErrors: readonly CountedError[];
   /** The fault rolled out a new set-up. */
@@ -138,7 +143,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
   );
   const diagnosis = diagnose(run, fault);
   const isOutage = finding.id === 'outage-within-budget';
-  return {
+  const context: CauseContext = {
     check: finding.id,
     fault,
     violations: (parts.at(-1)?.violations ?? []).map(({ violation }) => violation),
@@ -199,6 +204,15 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
       .filter(({ refused }) => !refused)
       .map(({ client }) => (client === 'plain' ? 'no-tls' : 'no-password')),
   };
+  const { repeats = [] } = diagnosisFor(run, finding, context);
+  return { ...context, repeats: repeats.filter((one) => isInvolved(one, context)) };
+}
+
+/** An app logs errors whenever Redis is away, which says nothing about a failure of the servers. */
+function isInvolved({ part, workload }: RepeatedError, { check, blocking }: CauseContext): boolean {
+  if (blocking) return blocking.name.endsWith(` ${workload}`);
+  if (applicationChecks.includes(check) || part === 'redis' || part === 'sentinel') return true;
+  return part === 'app' && Boolean(checkTraits[check].aboutService);
 }
 
 /** How a server rejects a connection beyond `maxclients` (networking.c, acceptCommonHandler). */

@@ -54,7 +54,7 @@ function alike<T extends { readonly lines: readonly string[] }>(
     .slice(0, maxEntries);
 }
 
-function namesText(names: readonly string[]): string {
+export function namesText(names: readonly string[]): string {
   const more = names.length - maxNames;
   return more > 1 ? `${names.slice(0, maxNames).join(', ')} and ${more} more` : names.join(', ');
 }

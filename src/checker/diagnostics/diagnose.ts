@@ -3,6 +3,7 @@ import type { Diagnosis } from '../../model/verdict/diagnosis.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { during, type IndexedFault, type RunIndex, worldAt } from '../run-index.ts';
 import { blockedStarts, containerExits } from './pods.ts';
+import { repeatedErrorsIn } from './repeated-errors.ts';
 import { countedErrors, failedSyncs, foreignAddresses } from './servers.ts';
 
 const known = new WeakMap<IndexedFault | RunIndex, Diagnosis>();
@@ -27,5 +28,6 @@ function diagnosisOf(run: RunIndex, fault: IndexedFault | null): Diagnosis {
     syncs: failedSyncs(world, events),
     errors: fault ? countedErrors(run.events, fault) : [],
     addresses: foreignAddresses(world),
+    repeats: repeatedErrorsIn(world, events),
   };
 }

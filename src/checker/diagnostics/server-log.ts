@@ -113,6 +113,11 @@ export function isLoginRefusal(line: string): boolean {
   return [needlessPassword, wrongPassword, missingPassword].some((pattern) => pattern.test(line));
 }
 
+/** Whether a replica's log line says that it got no connection to its master (replication.c). */
+export function isConnectFailure(line: string): boolean {
+  return /Unable to connect to|Timeout connecting to|Error condition on socket for SYNC/.test(line);
+}
+
 /** Why a sync failed, by the lines of the replicas and their masters (replication.c, networking.c). */
 export function syncRefusal(lines: readonly string[]): LoggedReason | null {
   const hasLine = (pattern: RegExp) => lines.some((line) => pattern.test(line));

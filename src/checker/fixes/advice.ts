@@ -1,5 +1,5 @@
 import type { Anchor } from '../../model/event/places.ts';
-import type { Snippet } from '../../model/verdict/fix.ts';
+import type { Place, Snippet } from '../../model/verdict/fix.ts';
 
 /** The kinds of set-up that may need advice of their own, with their titles. */
 export const variants = {
@@ -21,6 +21,8 @@ export interface Advice extends Readonly<Partial<Record<Variant, Advice>>> {
   readonly snippet: Snippet | null;
   /** Where to make the change, the most exact first; empty when that is not in the manifests. */
   readonly at: readonly Anchor[];
+  /** The object that the evidence names, in place of `at`. */
+  readonly place?: Place;
   /** The defect shows in the fault's victim, so of several workloads its own is meant. */
   readonly inVictim?: true;
   /** The workload that the evidence points at. No other one's place is named. */

@@ -1,4 +1,4 @@
-import type { AnchoredPlace, PlacesEvent } from '../../model/event/places.ts';
+import type { AnchoredPlace, DeclaredFacts, PlacesEvent } from '../../model/event/places.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
 import type { Fix, Place } from '../../model/verdict/fix.ts';
@@ -20,6 +20,7 @@ export interface FixContext extends RecordedSetup {
   /** The load adds jobs to a queue. */
   readonly hasJobs: boolean;
   readonly places: readonly AnchoredPlace[];
+  readonly declared?: DeclaredFacts | undefined;
   /** The workloads of the fault's victims. */
   readonly victimWorkloads: readonly string[];
   /** The user's workloads that were connected to a master before the fault. */
@@ -37,7 +38,7 @@ export function fixContext(
   atUs = fault?.endUs ?? Infinity,
 ): FixContext {
   const topology = run.topologyName === 'unknown' ? null : run.topology;
-  const { places = [], servers = [] } = setupAt(run, atUs) ?? {};
+  const { places = [], servers = [], declared } = setupAt(run, atUs) ?? {};
   const supporting = supportingWorkloads(run);
   return {
     hasPassword: hasPassword(run),
@@ -50,6 +51,7 @@ export function fixContext(
     hasJobs: hasJobs(run.plan.load.workload),
     places,
     servers,
+    declared,
     outageBudgetMs: run.plan.assert.outageBudgetMs,
     victimWorkloads: (fault?.targets ?? []).flatMap(({ uid }) => {
       const pod = fault?.before.pods.get(podUidOf(uid))?.pod;
@@ -93,7 +95,7 @@ export function fixOf(general: Advice, context: FixContext): Fix {
     general;
   const { ifGiven } = advice;
   const { summary } = ifGiven && context.given?.[ifGiven.flag] ? ifGiven : advice;
-  const place = placeOfChange(advice, context);
+  const place = advice.place ?? placeOfChange(advice, context);
   const mode = topologyVariant ? modeOfVariant[topologyVariant] : 'single';
   const tuned = forLibraryInUse({ ...advice, summary }, context.libraryUsers ?? [], mode);
   return { ...tailoredAdvice(tuned, context), ...(place && { place }) };

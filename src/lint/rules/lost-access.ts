@@ -4,11 +4,11 @@ import { isCustomResource } from '../../kube/scope.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { portsOf } from '../../source/parts/redis-service.ts';
+import { blockingPolicy } from '../../source/select/blocking-policy.ts';
 import { indexWhole } from '../../source/select/left-out.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
 import type { SourceIndex } from '../../source/select/source-index.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
-import { blockingPolicy } from './blocking-policy.ts';
 
 /** A workload whose configuration names a Service. */
 interface Client {

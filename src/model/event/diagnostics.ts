@@ -2,7 +2,11 @@
  * What containers and Kubernetes said about trouble. It is shown beside failures. It makes no check
  * fail, but can rule out that a slow host did.
  */
-export type DiagnosticEvent = LogExcerptEvent | KubeWarningEvent | LivenessRestartsEvent;
+export type DiagnosticEvent =
+  | LogExcerptEvent
+  | KubeWarningEvent
+  | LivenessRestartsEvent
+  | RepeatedErrorsEvent;
 
 /** How often a liveness probe has had a container restarted in this run so far. */
 interface LivenessRestartsEvent {
@@ -11,6 +15,19 @@ interface LivenessRestartsEvent {
   readonly uid: string;
   readonly container: string;
   readonly count: number;
+}
+
+/** The error lines that a container has repeated since its last such event, without secrets. */
+interface RepeatedErrorsEvent {
+  readonly kind: 'repeated-errors';
+  readonly pod: string;
+  readonly uid: string;
+  readonly container: string;
+  /** The instance whose log was read, and how long that log was. */
+  readonly restarts: number;
+  readonly logChars: number;
+  /** The most frequent first. */
+  readonly errors: readonly { readonly text: string; readonly count: number }[];
 }
 
 /** The decisive lines of a container's log, the oldest first, without secrets. */

@@ -53,4 +53,28 @@ export interface PlacesEvent {
   readonly places: readonly AnchoredPlace[];
   /** What snippets are written from. Old versions did not record it. */
   readonly servers?: readonly ServerFacts[];
+  /** Old versions did not record it. */
+  readonly declared?: DeclaredFacts;
+}
+
+export type PodFeature = `${'liveness' | 'readiness' | 'startup'}Probe` | 'postStart' | 'preStop';
+
+/** What the manifests say that tells causes apart, or rules advice out. */
+export interface DeclaredFacts {
+  /** `has`: the probes and hooks of any of the workload's containers. */
+  readonly workloads: readonly { readonly name: string; readonly has: readonly PodFeature[] }[];
+  readonly blockedLinks: readonly BlockedLink[];
+}
+
+/** Who connects to whom: replica to master, node to node, Sentinel to server, Sentinel to Sentinel. */
+export type LinkPurpose = 'replication' | 'bus' | 'monitoring' | 'election';
+
+/** A connection that the servers may need, and that their NetworkPolicies do not allow. */
+export interface BlockedLink {
+  readonly purpose: LinkPurpose | 'lookup';
+  /** A policy that isolates the pods in that direction. */
+  readonly policy: Place;
+  readonly direction: 'Ingress' | 'Egress';
+  readonly from: { readonly workload: string };
+  readonly to: { readonly workload: string; readonly port: number };
 }

@@ -9,6 +9,16 @@ export interface Diagnosis {
   /** The most frequent first. The run's own probes cause a few too. */
   readonly errors: readonly CountedError[];
   readonly addresses: readonly ForeignAddress[];
+  readonly repeats?: readonly RepeatedError[];
+}
+
+/** An error line that one container logged again and again. */
+export interface RepeatedError {
+  readonly pod: string;
+  readonly part: PodEvent['part'];
+  readonly workload: string;
+  readonly text: string;
+  readonly count: number;
 }
 
 export interface ContainerExit {

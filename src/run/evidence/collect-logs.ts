@@ -7,6 +7,7 @@ import {
   type ExcerptContext,
   exitExcerpts,
   kubeWarnings,
+  repeatedErrorEvents,
   syncExcerpts,
   troubledPods,
 } from './log-excerpts.ts';
@@ -41,7 +42,8 @@ export async function collectLogs(context: LogContext): Promise<void> {
   for (const log of logs) save(context, log, null);
   const hasFault = events.some(({ kind }) => kind === 'fault');
   const syncs = hasFault ? [] : syncExcerpts(context, logs, []);
-  for (const event of [...exitExcerpts(context, logs), ...syncs, ...warnings]) {
+  const repeats = repeatedErrorEvents(context, logs, events);
+  for (const event of [...exitExcerpts(context, logs), ...syncs, ...repeats, ...warnings]) {
     context.recorder.record(event, endUs);
   }
 }
@@ -85,6 +87,9 @@ async function readUnderLoad(context: LogContext) {
   deadline.start(beforeFaultMs);
   const read = await readTrouble(context, AbortSignal.any([context.signal, deadline.signal]));
   context.signal.throwIfAborted();
+  const { recorder } = context;
+  for (const event of repeatedErrorEvents(context, read[0], recorder.events))
+    recorder.record(event);
   return read;
 }
 

@@ -1,7 +1,8 @@
 import type { DiagnosticEvent } from '../../model/event/diagnostics.ts';
+import type { RunEvent } from '../../model/event.ts';
 import { asMap } from '../../model/json-value.ts';
 import { type ContainerState, type PodState, workloadOf } from '../../model/kube/pod.ts';
-import { exitLines, syncLines, withoutColours } from '../../rules/log-lines.ts';
+import { exitLines, repeatedErrors, syncLines, withoutColours } from '../../rules/log-lines.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
@@ -74,6 +75,38 @@ export function syncExcerpts(
     const since = text.startsWith(earlier) ? text.slice(earlier.length) : text;
     const lines = syncLines(redact(withoutColours(since)));
     return lines.length === 0 ? [] : excerpt('sync', pod, container, lines);
+  });
+}
+
+/** Logs are also read under load, so only this much of each one's end is searched. */
+const maxSearchedChars = 100_000;
+
+/** The errors that each container has repeated since those in `events`. */
+export function repeatedErrorEvents(
+  { redact }: Pick<ExcerptContext, 'redact'>,
+  logs: readonly ContainerLog[],
+  events: readonly RunEvent[],
+): readonly DiagnosticEvent[] {
+  const earlier = events.filter((event) => event.kind === 'repeated-errors');
+  return logs.flatMap((log): DiagnosticEvent[] => {
+    if (log.previous || !('text' in log)) return [];
+    const {
+      pod: { name: pod, uid, containers },
+      container,
+      text,
+    } = log;
+    const restarts = containers.find(({ name }) => name === container)?.restarts ?? 0;
+    const last = earlier.findLast((one) => one.uid === uid && one.container === container);
+    const readChars =
+      last?.restarts === restarts && last.logChars <= text.length ? last.logChars : 0;
+    // A cut within a line could leave a part of a secret that is not recognised.
+    const from = text.lastIndexOf('\n', Math.max(readChars, text.length - maxSearchedChars)) + 1;
+    const unread = withoutColours(text.slice(from));
+    if (repeatedErrors(unread).length === 0) return [];
+    const errors = repeatedErrors(redact(unread));
+    return [
+      { kind: 'repeated-errors', pod, uid, container, restarts, logChars: text.length, errors },
+    ];
   });
 }
 

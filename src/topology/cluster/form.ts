@@ -4,7 +4,7 @@ import type { SetupFailure } from '../../model/event/lifecycle.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import type { ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
-import { type Address, authorityOf } from '../../redis/address.ts';
+import { type Address, authorityOf, busOffset } from '../../redis/address.ts';
 import { reportedFailureKind } from '../../rules/start-timeouts.ts';
 import { ownLine } from './owner.ts';
 import { type Located, spreadOrder } from './pairing.ts';
@@ -53,9 +53,6 @@ function replicasPerMaster(members: number, wanted: number | undefined): number 
     `--cluster-replicas ${wanted} needs ${minMasters * (wanted + 1)} Redis pods, for ${minMasters} masters; the set-up has ${members}, which allows at most ${most}`,
   );
 }
-
-/** Without `cluster-port` the bus listens this far above the clients' port. */
-const busOffset = 10_000;
 
 /** Sends one command to a server; the reply is null when there is none, or an error. */
 export type Ask = (address: Address, argv: readonly string[]) => Promise<unknown>;

@@ -15,6 +15,7 @@ import {
   symptomsOfKind,
 } from '../cause.ts';
 import { affectedShards, type CauseContext } from '../context.ts';
+import { findWhatStops, ofServers, without } from '../declared.ts';
 import { differenceText } from '../topology/promoted-replica.ts';
 import { lostBeforeMasterEnded } from './loss-timing.ts';
 import { missingPersistence } from './persistence.ts';
@@ -149,6 +150,7 @@ export const dataLossCauses = [
       snippet: snippets.tolerantLiveness,
       at: ['server-liveness-probe', ...inWorkload],
     },
+    narrow: without('livenessProbe', ofServers, findWhatStops),
   },
   {
     id: 'killed-after-grace-period',

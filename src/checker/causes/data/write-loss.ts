@@ -3,6 +3,7 @@ import { type Advice, inWorkload } from '../../fixes/advice.ts';
 import { inAppCode, persist } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { type Cause, has, relatedSymptoms, symptomsOfKind } from '../cause.ts';
+import { lacks } from '../declared.ts';
 import { withoutSurge } from '../lifecycle/surge.ts';
 import { isOnlyCopy, writeChecks } from './data-loss.ts';
 import { acknowledgedWithin, lostBeforeMasterEnded, rolledBackAtMasterEnd } from './loss-timing.ts';
@@ -21,8 +22,9 @@ const waitForReplica: Advice = {
   },
 };
 
-const pauseWrites =
-  'Writes must be paused from before the failover until the old master is a replica (CLIENT PAUSE … WRITE), which min-replicas-to-write alone does too late; if a preStop hook already sends that pause, it failed or ended too soon: check its reply and its timeout';
+const pauseFirst =
+  'Writes must be paused from before the failover until the old master is a replica (CLIENT PAUSE … WRITE), which min-replicas-to-write alone does too late';
+const pauseWrites = `${pauseFirst}; if a preStop hook already sends that pause, it failed or ended too soon: check its reply and its timeout`;
 
 const inHook = ['server-pre-stop-hook', ...inWorkload] as const;
 
@@ -62,6 +64,14 @@ export const writeLossCauses = [
         inVictim: true,
       },
     },
+    narrow: (context, fix) =>
+      lacks(context, 'preStop', context.victimWorkloads)
+        ? {
+            ...fix,
+            summary: pauseFirst,
+            withSentinels: { ...fix, ...fix.withSentinels, summary: pauseFirst },
+          }
+        : null,
   },
   {
     id: 'unplanned-failover',

@@ -9,6 +9,7 @@ import { crashed } from '../../structure/pod-trouble.ts';
 import { crashSymptom } from '../../structure/start-symptoms.ts';
 import { type Cause, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
+import { lacks, ofServers } from '../declared.ts';
 
 type How = Extract<StartSymptom, { kind: 'crash-loop' }>['how'];
 
@@ -55,6 +56,33 @@ function inExitingWorkload(context: CauseContext, advice: Advice): Advice {
   const [workload, ...others] = new Set(lastingExits(context).map((exit) => exit.workload));
   if (workload === undefined) return advice;
   return { ...advice, at: others.length > 0 ? [] : inEitherWorkload, workload };
+}
+
+const stoppers = [
+  ['livenessProbe', 'liveness probe'],
+  ['startupProbe', 'startup probe'],
+  ['postStart', 'postStart hook'],
+] as const;
+
+/** Names only the probes and hooks that the exiting workload has; `otherwise` holds without any. */
+function byStoppers(otherwise: string): NonNullable<Cause['narrow']> {
+  return (context, general) => {
+    const exiting =
+      context.blocking?.name.split(' ').slice(1) ??
+      lastingExits(context).map(({ workload }) => workload);
+    const workloads = exiting.length > 0 ? exiting : ofServers(context);
+    const names = stoppers.flatMap(([feature, name]) =>
+      lacks(context, feature, workloads) ? [] : name,
+    );
+    if (names.length === stoppers.length) return byEvents(context, general);
+    const summary =
+      names.length === 0
+        ? otherwise
+        : `Look for a failing ${names.join(' or ')}, which must allow for the time that the server needs to start. ${otherwise}`;
+    const isMoot =
+      general.snippet === snippets.patientStartup && lacks(context, 'livenessProbe', workloads);
+    return byEvents(context, { ...general, summary, ...(isMoot && { snippet: null }) });
+  };
 }
 
 /** Where an Event says that a probe or a hook stopped the container, only that one is named. */
@@ -108,7 +136,9 @@ export const crashCauses = [
       snippet: snippets.execServer,
       at: inWorkload,
     },
-    narrow: byEvents,
+    narrow: byStoppers(
+      'Make sure that the start script ends with exec of the server, with daemonize no',
+    ),
   },
   {
     id: 'container-oom-killed',
@@ -137,7 +167,7 @@ export const crashCauses = [
       snippet: snippets.patientStartup,
       at: inWorkload,
     },
-    narrow: byEvents,
+    narrow: byStoppers("The pod's Events and log may show what sends the signal"),
   },
   {
     id: 'container-crashes',

@@ -3,6 +3,7 @@ import { atSetting, inWorkload } from '../../fixes/advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { anySymptom, type Cause, has, symptomsOfKind } from '../cause.ts';
 import { foreignAddresses } from '../context.ts';
+import { lacks, ofServers, without } from '../declared.ts';
 
 const checks = ['topology-formed'] as const;
 
@@ -103,7 +104,7 @@ export const formingCauses = [
       symptomsOfKind(symptoms, 'unreachable').some(({ error }) => error === 'ECONNREFUSED'),
     fix: {
       summary:
-        'Its last log lines may say what the start script waits for; if that is a DNS name, set publishNotReadyAddresses on the headless Service and allow DNS in any NetworkPolicy',
+        'Its last log lines may say what the start script waits for; if that is a DNS name, set publishNotReadyAddresses on the headless Service',
       snippet: snippets.inSpecOf('Service', 'clusterIP: None', 'publishNotReadyAddresses: true'),
       at: inWorkload,
     },
@@ -113,11 +114,13 @@ export const formingCauses = [
     checks,
     evidence: 'A pod is running and not ready, and none of its containers is waiting',
     explanation: 'A pod runs and never becomes ready',
-    matches: (symptoms, { hasPassword }) =>
+    matches: (symptoms, context) =>
       symptomsOfKind(symptoms, 'pod-not-ready').some(
         ({ phase, reason }) => phase === 'Running' && !reason,
       ) &&
-      (!hasPassword || 'The servers require a password, which their probes need too'),
+      (!context.hasPassword ||
+        lacks(context, 'readinessProbe', ofServers(context)) ||
+        'The servers require a password, which their probes need too'),
     fix: {
       summary: 'Check the readiness probe of each of its containers',
       snippet: snippets.inContainer(
@@ -127,5 +130,10 @@ export const formingCauses = [
       ),
       at: inWorkload,
     },
+    narrow: without(
+      'readinessProbe',
+      ofServers,
+      "See the pod's conditions and Events for what keeps it from being ready",
+    ),
   },
 ] as const satisfies readonly Cause[];

@@ -13,6 +13,7 @@ import {
   relatedSymptoms,
   symptomsOfKind,
 } from '../cause.ts';
+import { findWhatStops, lacks, ofServers, without } from '../declared.ts';
 import { refusedWith } from '../service/server-errors.ts';
 import { crashCauses } from './crashes.ts';
 
@@ -136,6 +137,10 @@ export const startCauses = [
       return `${killedLoading.pod} was stopped while loading; ${limits.join(', and ')}`;
     },
     fix: patientProbes,
+    narrow: (context, fix) =>
+      lacks(context, 'livenessProbe', ofServers(context))
+        ? { ...fix, summary: 'Let the startup probe allow for the longest load' }
+        : null,
   },
   {
     id: 'healthy-servers-stopped',
@@ -144,13 +149,16 @@ export const startCauses = [
     explanation: 'Healthy servers that the fault did not target were stopped from outside',
     matches: (symptoms, context) =>
       has([...symptoms, ...relatedSymptoms(context)], 'others-killed') &&
-      (!context.hasPassword || 'They require a password, which their probes need too'),
+      (!context.hasPassword ||
+        lacks(context, 'livenessProbe', ofServers(context)) ||
+        'They require a password, which their probes need too'),
     fix: {
       summary:
         'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state',
       snippet: snippets.tolerantLiveness,
       at: ['server-liveness-probe', ...inWorkload],
     },
+    narrow: without('livenessProbe', ofServers, findWhatStops),
   },
   ...crashCauses,
   {

@@ -1,9 +1,16 @@
 import type { Diagnosis } from '../../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { applicationChecks } from '../../../model/verdict/subject.ts';
+import type { StalledWorkload } from '../../applications/connections/stalled-workload.ts';
 import { workloadsServingProbe } from '../../applications/probes/serving-workloads.ts';
-import type { RunIndex } from '../../run-index.ts';
-import type { CauseContext } from '../context.ts';
+import type { FixContext } from '../../fixes/fix.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
+
+interface Circumstances extends Pick<FixContext, 'libraryUsers'> {
+  readonly diagnosis: Diagnosis;
+  readonly fault: IndexedFault | null;
+  readonly stalledWorkload?: StalledWorkload | null;
+}
 
 /**
  * The part of a fault's diagnosis that concerns a failure of the user's application: what the pods
@@ -12,12 +19,7 @@ import type { CauseContext } from '../context.ts';
 export function diagnosisFor(
   { plan }: Pick<RunIndex, 'plan'>,
   finding: Finding,
-  {
-    diagnosis,
-    fault,
-    stalledWorkload,
-    libraryUsers = [],
-  }: Pick<CauseContext, 'diagnosis' | 'fault' | 'stalledWorkload' | 'libraryUsers'>,
+  { diagnosis, fault, stalledWorkload, libraryUsers = [] }: Circumstances,
 ): Diagnosis {
   if (!applicationChecks.includes(finding.id)) return diagnosis;
   const target = plan.probes?.find(({ name }) => name === finding.probe)?.target;
@@ -44,5 +46,6 @@ export function diagnosisFor(
     syncs: [],
     errors: isOfConsumer ? diagnosis.errors : [],
     addresses: [],
+    ...(diagnosis.repeats && { repeats: diagnosis.repeats.filter(isOwn) }),
   };
 }

@@ -15,6 +15,7 @@ import * as snippets from '../../fixes/snippets.ts';
 import { readySooner } from '../../warnings/services.ts';
 import { anySymptom, type Cause, has, hasFailed, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
+import { findWhatStops, lacksSetting, ofApp, without } from '../declared.ts';
 import { promotedReplicaCauses } from '../topology/promoted-replica.ts';
 import { refusedWith, serverErrorCauses } from './server-errors.ts';
 import { standStillCauses, withDiscovery } from './stand-still.ts';
@@ -85,6 +86,10 @@ export const outageCauses = [
       'The new master accepts no writes while a member of its shard is missing, so the shard is down for as long as the pod is, however soon a replica takes over',
     matches: anySymptom('no-writes-while-degraded'),
     fix: spareReplica,
+    narrow: (context) =>
+      context.unfenced && lacksSetting(context, 'min-replicas-to-write')
+        ? inAppCode("See the new master's errors; if writes wait for a replica (WAIT), add one")
+        : null,
   },
   {
     id: 'master-needs-replica',
@@ -213,6 +218,7 @@ export const outageCauses = [
       snippet: snippets.appProbe('liveness'),
       at: ['app-liveness-probe', ...inApp],
     },
+    narrow: without('livenessProbe', ofApp, findWhatStops),
   },
   {
     id: 'app-crashed',
@@ -233,6 +239,7 @@ export const outageCauses = [
       snippet: snippets.appProbe('readiness'),
       at: ['app-readiness-probe', ...inApp],
     },
+    narrow: without('readinessProbe', ofApp, "See the app's Events and logs for why no pod ran"),
   },
   ...standStillCauses,
   {

@@ -1,6 +1,7 @@
 import type { WorkloadSymptom } from '../../../model/application/workload.ts';
 import type { Advice } from '../../fixes/advice.ts';
 import { type Cause, symptomsOfKind } from '../cause.ts';
+import { ofDownWorkload, without } from '../declared.ts';
 
 function wentDown(how: WorkloadSymptom['how']): Cause['matches'] {
   return (symptoms) => symptomsOfKind(symptoms, 'workload-down')[0]?.how === how;
@@ -34,6 +35,7 @@ export const workloadCauses = [
     fix: inThatWorkload(
       'Retry in the process, also at its start, and keep Redis out of its liveness probe',
     ),
+    narrow: without('livenessProbe', ofDownWorkload, 'Retry in the process, also at its start'),
   },
   {
     id: 'workload-exited',
@@ -54,6 +56,7 @@ export const workloadCauses = [
     fix: inThatWorkload(
       'If its readiness probe uses Redis, give that connection a timeout and reconnect to the current master',
     ),
+    narrow: without('readinessProbe', ofDownWorkload, "See the pod's Events and last lines"),
   },
   {
     id: 'workload-refused',

@@ -3,6 +3,7 @@ import { redisConf, shell } from '../../../model/verdict/fix.ts';
 import { inScript, inWorkload } from '../../fixes/advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { type Cause, has, symptomsOfKind } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
 
 const checks = [
   'identity-kept',
@@ -13,6 +14,15 @@ const checks = [
 ] as const;
 
 const forgetOldNode = 'for host in $HOSTS; do redis-cli -h "$host" cluster forget "$OLD_ID"; done';
+
+/** Whether the victims' pods were replaced, and their data directory ends with its pod. */
+function cameBackEmpty({ fault, world, servers = [], victimWorkloads }: CauseContext): boolean {
+  const victims = servers.filter(({ workload }) => victimWorkloads.includes(workload.name));
+  const isReplaced = fault?.targets.every(({ uid }) => !world.pods.has(uid)) ?? false;
+  return (
+    isReplaced && victims.length > 0 && victims.every(({ data }) => data?.isPersistent === false)
+  );
+}
 
 /** Nodes that changed their identity, left the cluster, or disagree about who is a master. */
 export const membershipCauses = [
@@ -49,11 +59,30 @@ export const membershipCauses = [
     },
   },
   {
+    id: 'empty-node-claims-slots',
+    checks: [...checks, 'ip-rewrite'],
+    evidence:
+      'A replaced pod without a persistent data directory has a new node id, and two masters claim the same slots',
+    explanation:
+      'The pod came back as an empty new node, and was given slots that another master has: both accept writes for them. An empty node claims no slots by itself',
+    matches: (_, context) =>
+      has(context.violations, 'other-node') &&
+      has(context.violations, 'slots-claimed-twice') &&
+      cameBackEmpty(context),
+    fix: {
+      summary:
+        'Keep nodes.conf and the data on a volume that outlives the pod, and assign slots only when the cluster is first created',
+      snippet: snippets.keepNodesConf,
+      at: ['ephemeral-data-volume', ...inWorkload],
+      inVictim: true,
+    },
+  },
+  {
     id: 'nodes-conf-lost-data-kept',
     checks: [...checks, 'ip-rewrite'],
     evidence: 'A pod has a new node id, and two masters claim the same slots',
     explanation:
-      'The pod kept its data and lost nodes.conf, so it came back as a new node that claims the slots of that data: two masters accept writes for them',
+      'The pod lost nodes.conf and came back as a new node with slots that another master has: both accept writes for them. A new node claims the slots of any keys that it loads',
     matches: (_, { violations }) =>
       has(violations, 'other-node') && has(violations, 'slots-claimed-twice'),
     fix: {

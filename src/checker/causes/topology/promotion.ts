@@ -11,7 +11,8 @@ import { addReplica } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import type { IndexedFault } from '../../run-index.ts';
 import { anySymptom, type Cause, has, relatedSymptoms } from '../cause.ts';
-import { affectedShards } from '../context.ts';
+import { affectedShards, type CauseContext } from '../context.ts';
+import { lacksSetting } from '../declared.ts';
 
 const checks = ['promotion'] as const;
 
@@ -24,6 +25,14 @@ const leaveTilt: Advice = {
   ),
   at: sentinelWorkload,
 };
+
+function withoutLookups(context: CauseContext): Advice | null {
+  const summary =
+    "Check the Sentinels' CPU and the disk under sentinel.conf, which block them when slow";
+  return lacksSetting(context, 'sentinel resolve-hostnames')
+    ? { ...leaveTilt, summary, snippet: null }
+    : null;
+}
 
 /** Why no replica was promoted. */
 export const promotionCauses = [
@@ -94,6 +103,7 @@ export const promotionCauses = [
       'The Sentinels were repeatedly blocked for seconds. Each time they enter TILT mode and start no failover for 30 s',
     matches: anySymptom('tilt'),
     fix: leaveTilt,
+    narrow: withoutLookups,
   },
   {
     id: 'sentinel-tilt-stale-replica',
@@ -104,6 +114,7 @@ export const promotionCauses = [
     matches: (symptoms, context) =>
       has(symptoms, 'link-down') && has(relatedSymptoms(context), 'tilt'),
     fix: leaveTilt,
+    narrow: withoutLookups,
   },
 ] as const satisfies readonly Cause[];
 

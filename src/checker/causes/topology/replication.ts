@@ -1,7 +1,9 @@
 import { redisConf, shell } from '../../../model/verdict/fix.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
+import { authorityOf } from '../../../redis/address.ts';
 import type { WorldState } from '../../../topology/state.ts';
-import { syncRefusal } from '../../diagnostics/server-log.ts';
+import { type Link, linksOf } from '../../diagnostics/links.ts';
+import { isConnectFailure, syncRefusal } from '../../diagnostics/server-log.ts';
 import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import { addReplica } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
@@ -30,6 +32,33 @@ function isUnreadyWithoutSync(symptoms: readonly Symptom[], { diagnosis }: Cause
   const unready = symptomsOfKind(symptoms, 'pod-not-ready').map(({ pod }) => pod);
   return diagnosis.syncs.some(({ pod, lines }) => unready.includes(pod) && syncRefusal(lines));
 }
+
+/** An address to which no replica has ever connected, other than a running server's own. */
+function unusableMasterAddress({
+  fault,
+  world,
+  diagnosis,
+  topologyVariant,
+}: CauseContext): string | null {
+  if (fault !== null || topologyVariant === 'inCluster') return null;
+  const links = linksOf(world).filter(({ purpose }) => purpose === 'replication');
+  const addressOf = ({ ip, port }: Link) => authorityOf({ host: ip, port });
+  const usable = [
+    ...links.filter(({ isUp }) => isUp).map(addressOf),
+    ...[...world.views.values()].map(({ address }) => address),
+  ];
+  const failing = links.filter(({ from }) =>
+    diagnosis.syncs.some(({ pod, lines }) => pod === from.name && lines.every(isConnectFailure)),
+  );
+  return failing.map(addressOf).find((address) => !usable.includes(address)) ?? null;
+}
+
+const correctMasterAddress: Advice = {
+  summary:
+    "Give replicaof the master's port, and a name that leads to it from the replica's pod, such as its pod's name under a headless Service that exists",
+  snippet: null,
+  at: ['setting replicaof', ...inWorkload],
+};
 
 const unreplicated = ['lonely-slots', 'lonely-master', 'no-replicas'] as const;
 
@@ -156,6 +185,8 @@ export const replicationCauses = [
       if (!isDown) return false;
       const reason = syncRefusal(syncLines(context));
       if (reason) return `It ${reason.text}`;
+      const address = unusableMasterAddress(context);
+      if (address !== null) return `It cannot connect to ${address}`;
       return !context.hasPassword || hasReplicaLog(context) || 'The servers require a password';
     },
     fix: {
@@ -171,6 +202,7 @@ export const replicationCauses = [
     },
     narrow: (context, { summary, snippet, at }) =>
       syncRefusal(syncLines(context))?.advice ??
+      (unusableMasterAddress(context) === null ? null : correctMasterAddress) ??
       (hasReplicaLog(context) ? { summary, snippet, at } : null),
   },
   {
@@ -209,5 +241,7 @@ export const replicationCauses = [
       at: inScript,
       inVictim: true,
     },
+    narrow: ({ topologyVariant }, fix) =>
+      topologyVariant === 'withSentinels' ? null : { ...fix, snippet: null },
   },
 ] as const satisfies readonly Cause[];

@@ -48,7 +48,7 @@ export const sentinelCauses = [
     matches: anySymptom('below-quorum'),
     fix: {
       summary:
-        'Run at least as many Sentinels as the quorum, allow port 26379 in any NetworkPolicy, and announce addresses that the others can reach',
+        'Run at least as many Sentinels as the quorum, and let each announce an address that the others can reach',
       snippet: snippets.quorumOfTwo,
       at: sentinelWorkload,
     },

@@ -63,6 +63,7 @@ export async function injectAndRecordUpgrade(
       upgraded: true,
       places: upgrade.places,
       servers: upgrade.servers,
+      declared: upgrade.declared,
     });
     if (inTwoSteps) {
       progress.say(`step 1 of 2: as in production, nothing restarts ${restarted.join(', ')}`);

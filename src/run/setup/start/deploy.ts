@@ -2,6 +2,7 @@ import { stringify } from 'yaml';
 import type { Target } from '../../../pod/observer/observer-protocol.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
+import { declaredFacts } from '../../../source/declared-facts.ts';
 import { placesWithChartValues } from '../../../source/helm/proven-values.ts';
 import { preStopHooks } from '../../../source/parts/pre-stop-hooks.ts';
 import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
@@ -44,6 +45,7 @@ export async function deploy(context: RunContext): Promise<void> {
     kind: 'places',
     places: await placesWithChartValues(setup),
     servers: factsOfServers(setup),
+    declared: declaredFacts(setup),
   });
   context.recorder.record({
     kind: 'service-clients',

@@ -5,6 +5,7 @@ import { isAlwaysRecreated } from '../../../kube/sync-annotations.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { declaredFacts } from '../../../source/declared-facts.ts';
 import type { Credentials } from '../../../source/login/credentials.ts';
 import { withNextPassword } from '../../../source/login/password.ts';
 import { placesOf } from '../../../source/places.ts';
@@ -117,6 +118,7 @@ export function withUpgrade(
       sentinelPassword,
       places: placesOf(next.setup),
       servers: factsOfServers(next.setup),
+      declared: declaredFacts(next.setup),
       loadPolicies: {
         added: without(loadAfter, loadBefore),
         removed: without(loadBefore, loadAfter),

@@ -2,32 +2,30 @@
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { expressionsOf, matchesSelector, satisfies } from '../../model/kube/label-selector.ts';
-import {
-  groupOf,
-  podLabelsOf,
-  podSpecOf,
-  type SourceIndex,
-} from '../../source/select/source-index.ts';
+import { groupOf, podLabelsOf, podSpecOf, type SourceIndex } from './source-index.ts';
 
 interface Connection {
   readonly from: KubeObject;
   readonly to: KubeObject;
   /** The number or the name of a container's port. */
   readonly port: number | string;
+  /** TCP when left out. */
+  readonly protocol?: 'UDP';
 }
 
 /** A policy that isolates one end of the connection, if none allows it at that end. */
 export function blockingPolicy(index: SourceIndex, connection: Connection): KubeObject | undefined {
-  const { from, to } = connection;
-  if ([from, to].some((one) => podSpecOf(one).hostNetwork === true)) return undefined;
   return blockingAt(index, connection, 'Ingress') ?? blockingAt(index, connection, 'Egress');
 }
 
-function blockingAt(
+/** The same for one end. */
+export function blockingAt(
   index: SourceIndex,
   connection: Connection,
   direction: 'Ingress' | 'Egress',
 ): KubeObject | undefined {
+  const { from, to } = connection;
+  if ([from, to].some((one) => podSpecOf(one).hostNetwork === true)) return undefined;
   const side = direction === 'Ingress' ? 'from' : 'to';
   const [own, other] = [connection[side === 'from' ? 'to' : 'from'], connection[side]];
   const selectorOf = ({ spec }: KubeObject) => asMap(spec).podSelector ?? {};
@@ -89,7 +87,7 @@ function hasPort({ protocol, port, endPort }: JsonMap, connection: Connection): 
   const numberOf = (value: unknown) =>
     Number(declared.find(({ name }) => name === value)?.containerPort ?? value);
   const wanted = numberOf(connection.port);
-  if ((protocol ?? 'TCP') !== 'TCP') return false;
+  if ((protocol ?? 'TCP') !== (connection.protocol ?? 'TCP')) return false;
   if (!port || Number.isNaN(wanted)) return true;
   return numberOf(port) <= wanted && wanted <= numberOf(endPort ?? port);
 }
