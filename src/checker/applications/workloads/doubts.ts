@@ -3,12 +3,13 @@
 import { formatMs } from '../../../model/duration.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
 import { wasEverConnected } from '../../../rules/workloads/connected.ts';
-import { isRedisError } from '../../../rules/workloads/redis-error.ts';
+import { isRedisError, refusalIn } from '../../../rules/workloads/redis-error.ts';
 import { wasSignalled } from '../../availability/terminations.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { reconnectionsOf } from '../connections/reconnections.ts';
 import { redisOutageOf } from '../probes/redis-outage.ts';
 import { rescuedByRelease } from '../rescued.ts';
+import { standInDoubt } from '../stand-in-refusal.ts';
 import { exempt, type Outcome, type Setting, stalledIn } from './outcome.ts';
 import { isJob, type WorkloadTimeline } from './timeline.ts';
 
@@ -32,6 +33,12 @@ export function unlessUnrelated(
       `${outcome.text}; it logged no Redis error, but was not seen to stay connected to a master; if it ends on purpose, let it run for longer`,
     );
   }
+  const error = logs
+    .findLast(({ pod }) => pod === last?.pod)
+    ?.lines.map(refusalIn)
+    .findLast(Boolean);
+  const standIn = error && standInDoubt(run, error);
+  if (standIn) return ambiguous(`${outcome.text}; ${standIn}`);
   // Without a readiness probe a pod is ready while it boots, so it may never have worked.
   const mayNeverStart =
     outcome.how === 'crashing' && isUnseen(run, timeline) && !wasSignalled(last?.exitCode ?? null);

@@ -5,6 +5,7 @@ import { wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { refusalIn } from '../../../rules/workloads/redis-error.ts';
 import { isClaimed } from '../../expectations.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
+import { standInDoubt } from '../stand-in-refusal.ts';
 import { stalledIn } from './outcome.ts';
 import { howToLeaveOut } from './refusals.ts';
 import { type ScopedWorkload, workloadsInFault } from './scope.ts';
@@ -118,6 +119,8 @@ export function exemptState(
   const retry = timeline.exits.find(({ startedUs }) => startedUs >= recoveredUs);
   const error =
     retry && log && log.atUs >= retry.atUs ? log.lines.map(refusalIn).findLast(Boolean) : undefined;
+  const standIn = error && standInDoubt(run, error);
+  if (standIn) return { state: 'unknown', text: `${text}; ${standIn}`, evidence };
   // A claim would excuse the failure, although this trouble is older than the fault.
   const areClaimed = run.faults.every(({ name }) => isClaimed(name, run.plan.faults.claims));
   if (isCrashing && (displacedBy !== null || (error && areClaimed))) {

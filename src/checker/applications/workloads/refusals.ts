@@ -1,6 +1,7 @@
 import { formatMs } from '../../../model/duration.ts';
 import { isLoginRefusal } from '../../../rules/workloads/redis-error.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
+import { standInDoubt } from '../stand-in-refusal.ts';
 import type { Outcome } from './outcome.ts';
 
 /** A client may work in spite of these: it follows, falls back, or can do without the command. */
@@ -11,11 +12,11 @@ export const howToLeaveOut =
 
 /** The result of a workload whose pod still logged refusals at a fault's deadline; null without any. */
 export function ofRefusal(
-  { events }: Pick<RunIndex, 'events'>,
+  run: Pick<RunIndex, 'events' | 'plan'>,
   name: string,
   faultId: string,
 ): Outcome | null {
-  const refusal = ofKind(events, 'workload-refused')
+  const refusal = ofKind(run.events, 'workload-refused')
     .filter((one) => one.faultId === faultId && one.workload === name)
     // A refusal that these servers did not count came from another Redis, unless a proxy or a
     // Sentinel refused the login.
@@ -24,11 +25,12 @@ export function ofRefusal(
   const { pod, error, lines, counted, sinceUs, atUs } = refusal;
   const evidence = lines.map((line) => `${pod}: ${line}`);
   const text = `still logged ${error} in ${pod} ${formatMs((atUs - sinceUs) / 1000)} after Redis had recovered`;
-  if (counted && !survivable.includes(error)) {
+  const standIn = standInDoubt(run, error);
+  if (standIn === null && counted && !survivable.includes(error)) {
     const confirmed = `${text}, and the servers counted ${counted} such replies`;
     return { verdict: 'fail', text: confirmed, how: 'refused', error, evidence };
   }
   const why = counted ? 'it may work all the same' : "the servers' INFO does not confirm that";
-  const doubted = `${text}, but ${why}; ${howToLeaveOut}`;
+  const doubted = standIn ? `${text}; ${standIn}` : `${text}, but ${why}; ${howToLeaveOut}`;
   return { verdict: 'inconclusive', text: doubted, doubt: 'ambiguous', evidence };
 }

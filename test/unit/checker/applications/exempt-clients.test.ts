@@ -130,3 +130,34 @@ test.each([
   expect(judged([[2, workerPod()], refusal]).verdict).toBe(verdict);
   expect(judged([...crashedEarly, refusal]).verdict).toBe(verdict);
 });
+
+const login = {
+  ...ofPod,
+  workload: name,
+  error: 'WRONGPASS',
+  lines: [],
+  sinceUs: 34e6,
+  counted: 9,
+};
+
+test.each<[string, readonly Step[]]>([
+  ['always exits', crashing('WRONGPASS')],
+  [
+    'first exits after the fault',
+    crashing('WRONGPASS').map(([s, event]) => [s === 12 ? 22 : s, event]),
+  ],
+  [
+    'keeps running',
+    [
+      [2, workerPod()],
+      [70, { kind: 'workload-refused', ...login }],
+    ],
+  ],
+])('a refused login of a client that %s fails, unless the password is a stand-in', (_, steps) => {
+  expect(judged(steps).verdict).toBe('fail');
+  const evaluation = judged([[1, { kind: 'stand-in-secrets', names: ['kv-login'] }], ...steps], {
+    plan: (plan) => ({ ...plan, setup: { ...plan.setup, onlyRedis: true } }),
+  });
+  expect(evaluation.verdict).toBe('inconclusive');
+  expect(check(evaluation, 'app-survives').observed).toContain('Secret kv-login');
+});
