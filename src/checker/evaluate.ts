@@ -121,7 +121,12 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const causes = explained(run, supported, perFault, analysis.rollbacks);
   // The sort is stable, so the faults of one check stay in order.
   const all = after['expected-failure']
-    .map((finding, index) => forReport(withHeadline(run, { ...causes[index], ...finding })))
+    .map((finding, index) => {
+      // An unknown cause adds to `observed`, which stays unless a later step has reworded it.
+      const isReworded = finding.observed !== supported[index]?.observed;
+      const { observed } = isReworded ? finding : (causes[index] ?? finding);
+      return forReport(withHeadline(run, { ...causes[index], ...finding, observed }));
+    })
     .sort((a, b) => checkIds.indexOf(a.id) - checkIds.indexOf(b.id));
   const findings = all.filter(({ decidedBy }) => decidedBy === undefined);
   const superseded = all.filter(({ decidedBy }) => decidedBy !== undefined);

@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
-import { withCause } from '../../../../src/checker/causes/catalogue.ts';
-import { causeContext } from '../../../../src/checker/causes/context.ts';
+import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { repeatedErrorEvents } from '../../../../src/run/evidence/log-excerpts.ts';
 import { podOf } from '../../topology/replication-world.ts';
-import { failed } from '../causes/build-context.ts';
-import { at, runIndexOf } from '../small-index.ts';
+import { scriptRun } from '../script.ts';
+import { at } from '../small-index.ts';
 
 const redact = (text: string) => text.replaceAll('hunter', '***');
 const logged = (text: string, times: number) =>
@@ -24,10 +23,10 @@ test("an unknown cause quotes the servers' most repeated error, without secrets"
     ...read(0, logged('Disk error', 4) + logged('Cannot use hunter at 10.0.0.1', 3)),
     ...read(1, logged('Cannot use hunter at 10.0.0.2', 3)),
     ...read(2, 'error: no mail server\n'.repeat(50)),
+    at(6, { kind: 'broken', message: 'no master' }),
   ];
-  const finding = { ...failed('topology-formed'), observed: 'no master' };
-  const sources = { run: runIndexOf(events), account: undefined, perFault: [], findings: [] };
-  expect(withCause(finding, causeContext(finding, sources)).observed).toBe(
+  const { findings } = evaluate({ ...scriptRun(), events, operations: [] });
+  expect(findings[0]?.observed).toBe(
     'no master; redis-0, redis-1 logged 6 lines like "Cannot use *** at 10.0.0.2"',
   );
 });
