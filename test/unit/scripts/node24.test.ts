@@ -72,7 +72,7 @@ test('a failure of another package is not hidden', async () => {
 test.each([
   'scripts/build.ts',
   'docs/reference/api.md',
-  'docs/getting-started.md',
+  'docs/reference/install.md',
   'docs/troubleshooting.md',
 ])('%s names the oldest Node of package.json', (file) => {
   expect(read(file)).toContain(`Node ${engines.node.replace('>=', '')} or newer`);
