@@ -202,7 +202,7 @@ inputs:
     description: 'continue with the next fault even after a consistency violation or a failed recovery (default: false)'
     required: false
   assert-only:
-    description: 'check a running set-up and change nothing (default: false)'
+    description: 'check the set-up with an observer pod, without load or faults (default: false)'
     required: false
   claims:
     description: 'the classes of fault that the set-up should survive (a list; no class includes another); another fault may cause an outage and lose the data whose storage it destroys, but never cause a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; for cluster-dns, cluster-handover and sentinel-claims also all)'

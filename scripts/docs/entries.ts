@@ -1,5 +1,6 @@
 import { causes } from '../../src/checker/causes/catalogue.ts';
-import { warningCatalogue } from '../../src/checker/warnings/catalogue.ts';
+import { type WarningId, warningCatalogue } from '../../src/checker/warnings/catalogue.ts';
+import { ruleLimits, warningLimits } from '../../src/cli/limits.ts';
 import { lintRules } from '../../src/lint/catalogue.ts';
 import { severityText } from '../../src/lint/severity.ts';
 
@@ -26,7 +27,7 @@ export function warningEntries(): string {
       ...(causes.some((cause) => cause.id === id) && {
         'Same id': `[a cause](causes.md#${id}), which has its own meaning`,
       }),
-    }),
+    }).concat(limitItems(warningLimits[id as WarningId])),
   );
   return `${entries.join('')}\n`;
 }
@@ -38,7 +39,7 @@ export function lintEntries(): string {
       Severity: prose(severityText(severity)),
       Fix: prose(fix.summary),
       'Confirm with': `\`${confirm}\``,
-    }),
+    }).concat(limitItems(ruleLimits[id])),
   );
   return `${entries.join('')}\n`;
 }
@@ -47,6 +48,10 @@ export function lintEntries(): string {
 function entry(id: string, meaning: string, facts: Readonly<Record<string, string>>): string {
   const items = Object.entries(facts).map(([label, text]) => `- **${label}:** ${text}.\n`);
   return `\n### ${id}\n\n${prose(meaning)}.\n\n${items.join('')}`;
+}
+
+function limitItems(limits: readonly string[] = []): string {
+  return limits.map((limit) => `- **Limit:** ${limit}\n`).join('');
 }
 
 function sentence(text: string): string {

@@ -204,7 +204,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     flags: [failOn, json, quiet, verbose],
   },
   explain: {
-    summary: 'print what a cause, warning, check or lint rule means, and its fix; offline',
+    summary: 'describe a fault, check, cause, warning or lint rule, with limits and fix',
     operands: [operand('ID')],
     flags: [],
   },

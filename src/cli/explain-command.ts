@@ -1,17 +1,21 @@
 import { causes } from '../checker/causes/catalogue.ts';
 import { type Advice, variants } from '../checker/fixes/advice.ts';
-import { warningCatalogue } from '../checker/warnings/catalogue.ts';
+import { type WarningId, warningCatalogue } from '../checker/warnings/catalogue.ts';
+import { builtFaults, findFault } from '../fault/catalogue.ts';
 import { lintRules } from '../lint/catalogue.ts';
 import { severityText } from '../lint/severity.ts';
 import { UsageError } from '../model/errors.ts';
+import type { FaultName } from '../model/fault.ts';
 import { verdictStepIds } from '../model/schema/names.ts';
 import { closestName } from '../model/text/suggestion.ts';
 import { checkIds, checkTraits } from '../model/verdict/checks.ts';
 import { fixLines } from '../report/text/fix-text.ts';
+import { faultFacts } from './fault-facts.ts';
+import { checkLimits, faultLimits, ruleLimits, warningLimits } from './limits.ts';
 
 interface Topic {
   readonly id: string;
-  readonly kind: 'check' | 'cause' | 'warning' | 'lint rule' | 'verdict step';
+  readonly kind: 'fault' | 'check' | 'cause' | 'warning' | 'lint rule' | 'verdict step';
   readonly lines: readonly string[];
 }
 
@@ -45,6 +49,7 @@ export function explainedIds(): readonly string[] {
 
 function topics(): readonly Topic[] {
   return [
+    ...builtFaults.map((id): Topic => ({ id, kind: 'fault', lines: faultLines(id) })),
     ...checkIds.map((id): Topic => {
       const own = causes.filter(({ checks }) => checks.includes(id));
       const lines = own.flatMap((cause) => [`  ${cause.id}`, `    fix: ${cause.fix.summary}`]);
@@ -55,7 +60,12 @@ function topics(): readonly Topic[] {
       return {
         id,
         kind: 'check',
-        lines: [`Passes when ${checkTraits[id].passesWhen}.`, '', ...fixes],
+        lines: [
+          `Passes when ${checkTraits[id].passesWhen}.`,
+          ...limitLines(checkLimits[id]),
+          '',
+          ...fixes,
+        ],
       };
     }),
     ...causes.map(({ id, explanation, evidence, checks, fix }): Topic => {
@@ -63,18 +73,40 @@ function topics(): readonly Topic[] {
       return { id, kind: 'cause', lines: [...about, ...adviceLines(fix)] };
     }),
     ...Object.entries(warningCatalogue).map(([id, { summary, fix }]): Topic => {
-      const lines = [`Seen: ${summary}.`, ...adviceLines(fix)];
+      const limits = limitLines(warningLimits[id as WarningId]);
+      const lines = [`Seen: ${summary}.`, ...limits, ...adviceLines(fix)];
       return { id, kind: 'warning', lines };
     }),
     ...lintRules.map(({ id, severity, description, fix }): Topic => {
       const lines = [`Finds: ${description}.`, `Severity: ${severityText(severity)}.`];
-      return { id, kind: 'lint rule', lines: [...lines, '', ...fixLines(fix)] };
+      return {
+        id,
+        kind: 'lint rule',
+        lines: [...lines, ...limitLines(ruleLimits[id]), '', ...fixLines(fix)],
+      };
     }),
     ...verdictStepIds.map((id): Topic => {
       const lines = [verdictSteps[id], 'See docs/verdict.md#what-may-change-a-finding'];
       return { id, kind: 'verdict step', lines };
     }),
   ];
+}
+
+function faultLines(name: FaultName): readonly string[] {
+  const fault = findFault(name);
+  const { providers, allowedLoss } = faultFacts(fault);
+  return [
+    `${fault.summary}.`,
+    `Providers: ${providers}`,
+    ...(fault.harmless ? [] : [`Class, for --claims: ${fault.class}`]),
+    `Allowed loss: ${allowedLoss}`,
+    ...(fault.byDesign ? [`Fails by design: ${fault.byDesign.join(', ')}`] : []),
+    ...limitLines(faultLimits[name]),
+  ];
+}
+
+function limitLines(limits: readonly string[] | undefined): readonly string[] {
+  return limits ? ['', 'Limits:', ...limits.map((limit) => `  - ${limit}`)] : [];
 }
 
 function adviceLines(general: Advice): readonly string[] {
@@ -99,6 +131,6 @@ function unknownId(typed: string, ids: readonly string[]): UsageError {
       ? `did you mean ${near.slice(0, maxSuggestions).join(', ')}?`
       : 'a report has the ids, and explain CHECK lists the causes of a check';
   return new UsageError(
-    `explain: ${JSON.stringify(typed)} is no check, cause, warning or lint rule; ${hint}`,
+    `explain: ${JSON.stringify(typed)} is no fault, check, cause, warning or lint rule; ${hint}`,
   );
 }

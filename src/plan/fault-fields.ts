@@ -213,7 +213,7 @@ export const faultFields = {
     placeholder: null,
     codec: flag(),
     defaultText: 'false',
-    description: 'check a running set-up and change nothing',
+    description: 'check the set-up with an observer pod, without load or faults',
     of: (plan) => plan.faults.assertOnly,
   }),
   claims: field({

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import { causes } from '../../../src/checker/causes/catalogue.ts';
 import { warningCatalogue } from '../../../src/checker/warnings/catalogue.ts';
 import { explainText } from '../../../src/cli/explain-command.ts';
+import { checkLimits, faultLimits, ruleLimits, warningLimits } from '../../../src/cli/limits.ts';
+import { builtFaults } from '../../../src/fault/catalogue.ts';
 import { lintRules } from '../../../src/lint/catalogue.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import { checkIds } from '../../../src/model/verdict/finding.ts';
@@ -29,6 +31,26 @@ test('a fix without a snippet says so', () => {
   expect(explainText('request-retried')).toContain('There is no snippet');
 });
 
+test('a fault is explained with its providers and the loss that it allows', () => {
+  for (const id of builtFaults) expect(explainText(id)).toContain(`${id} (fault)`);
+  expect(explainText('partition')).toContain('Providers: embedded, kind\n');
+  expect(explainText('partition')).toContain('Allowed loss: while isolated');
+  expect(explainText('scale')).toContain('Fails by design: no-ghosts');
+  expect(explainText('noop')).not.toMatch(/Class|Limits/);
+});
+
+test.each([
+  ['fault', faultLimits],
+  ['check', checkLimits],
+  ['warning', warningLimits],
+  ['lint rule', ruleLimits],
+])('every limit of a %s is printed with its owner', (kind, table) => {
+  for (const [id, limits] of Object.entries(table)) {
+    const [, text = ''] = explainText(id).split(`${id} (${kind})`);
+    for (const limit of limits) expect(text, id).toContain(`  - ${limit}\n`);
+  }
+});
+
 test('a step that changed a finding is explained', () => {
   expect(explainText('host-stall')).toContain('more CPU');
 });
@@ -46,7 +68,7 @@ test.each([
   ['TILT', 'did you mean sentinel-tilt, sentinel-tilt-stale-replica?'],
   ['zzzzzz', 'a report has the ids'],
   ['', 'a report has the ids'],
-  ['constructor', 'is no check, cause, warning or lint rule'],
+  ['constructor', 'is no fault, check, cause, warning or lint rule'],
 ])('the unknown id %j is a usage error', (id, message) => {
   expect(() => explainText(id)).toThrow(UsageError);
   expect(() => explainText(id)).toThrow(message);

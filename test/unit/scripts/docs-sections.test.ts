@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { actionInputs } from '../../../src/action/input-table.ts';
 import { helpText } from '../../../src/cli/help.ts';
+import { checkLimits, faultLimits } from '../../../src/cli/limits.ts';
 import { schemaText } from '../../../src/cli/schema-command.ts';
 import { builtFaults } from '../../../src/fault/catalogue.ts';
 import { topologyNames } from '../../../src/model/plan.ts';
@@ -10,12 +11,18 @@ import { checkIds } from '../../../src/model/verdict/finding.ts';
 
 /** Goal: what exists in this version is explained, and what does not is not offered. */
 
+const read = (page: string) =>
+  readFileSync(join(import.meta.dirname, '../../../docs/reference', page), 'utf8');
 const sectionsOf = (page: string) =>
-  [
-    ...readFileSync(join(import.meta.dirname, '../../../docs/reference', page), 'utf8').matchAll(
-      /^## (.+)$/gm,
-    ),
-  ].map(([, name]) => name);
+  [...read(page).matchAll(/^## (.+)$/gm)].map(([, name]) => name);
+
+test.each([
+  ['faults.md', faultLimits],
+  ['checks.md', checkLimits],
+])('%s keeps no limits that the source has dropped', (page, table) => {
+  const owners = [...read(page).matchAll(/<!-- limits of (\S+):/g)].map(([, id]) => id);
+  expect(owners.sort()).toEqual(Object.keys(table).sort());
+});
 
 test('docs/reference/checks.md has a section for every check, in the report’s order, and for no other', () => {
   expect(sectionsOf('checks.md')).toEqual([...checkIds]);

@@ -1,0 +1,172 @@
+/**
+ * What each fault, check, warning and lint rule can miss or misjudge. `explain` prints these limits,
+ * and `npm run docs` writes them into the reference, so they use no Markdown but backticks.
+ */
+import type { warningCatalogue } from '../checker/warnings/catalogue.ts';
+import type { FaultName } from '../model/fault.ts';
+import type { CheckId } from '../model/verdict/checks.ts';
+
+type LimitsById<Id extends string> = Readonly<Partial<Record<Id, readonly string[]>>>;
+
+const disks = [
+  'The disk faults ignore the size that a claim requests. Each disk has 1 GiB plus at least eight times `--data`.',
+  "On kind, the disk faults work only on claims of kind's own storage provisioner, and not on static volumes.",
+  'A server with only snapshots must allow `BGSAVE`, or take a snapshot by itself every 30 s. With `appendfsync no`, `power-loss` needs `BGREWRITEAOF`. Otherwise the fault is refused, and the suite skips its row.',
+];
+
+export const faultLimits: LimitsById<FaultName> = {
+  'master-delete': [
+    'A hold hides a master that restarts empty before the failover and wipes its replicas. Also run with `--hold none`, as the suite does.',
+    'A deleted master closes its connections, which hides a client that lacks timeouts. Use `blackhole` for that.',
+  ],
+  'rolling-restart': ['Sentinels that run in pods of their own are not restarted.'],
+  upgrade: [
+    'An upgrade cannot be undone, so it is refused with `--existing`.',
+    'The servers must be in a StatefulSet or Deployment that updates all its pods. Plans with `setup.steps`, as for operators, are refused.',
+    "An upgrade cannot rename that StatefulSet or Deployment, or change the servers' port or CA. A new client certificate must be signed by that CA. It also cannot turn authentication on or off.",
+    'The built-in app and the client libraries keep the Service port that they started with, so outside Redis Cluster their load fails if an upgrade drops it.',
+    'The apps of `--client` keep their first password, so you cannot combine that flag with an upgrade that changes the password.',
+    'An app passes the first step of an upgrade (a changed Secret or ConfigMap, before the pods restart) as long as its open connections work, even if new ones would be refused.',
+    'The first step waits at most five minutes for a readiness or liveness probe to fail.',
+    "The deadline of the first step applies to each unbroken downtime, not to their sum. A workload that the release scales down only has to be ready at the step's end.",
+    'In the first step, workers, consumer groups and subscribers only have to work at the end, so they may take longer than the deadline. So may one pod behind a probe whose other pods answer.',
+    'A workload that an upgrade adds is not judged in the first step.',
+    'Of the controllers that restart pods for a changed Secret, an upgrade knows only Reloader, by its default annotations.',
+    'Without `--only-redis`, an upgrade that grows a PersistentVolumeClaim exits with 3 on kind, whose default class cannot expand a volume.',
+    'An upgrade that moves pods without a claim to another node pool needs workers for both pools. With required anti-affinity, raise `--nodes`.',
+    "Lowered requests do not show whether production has room for an upgrade's larger ones.",
+  ],
+  'node-stop': [
+    "The host's kernel keeps running, so data that Redis wrote but had not yet synced survives. `power-loss` drops that data too.",
+  ],
+  'node-drain': [
+    'Only the pods of Redis servers are evicted. Your app, and a Sentinel in a pod of its own, stay on the node.',
+  ],
+  loss: ["No check judges latency. The fault passes if the write outage fits a failover's budget."],
+  dns: [
+    'No pod restarts and no failover is forced during this fault, so a set-up that needs host names for those can pass. The shipped Sentinels do.',
+  ],
+  'disk-full': [
+    ...disks,
+    '`disk-full` is inconclusive if the run cannot restart the server, as when its last save fails.',
+    '`disk-full` waits five minutes for a failing liveness probe to have the server killed. After that it is inconclusive.',
+    '`disk-full` can miss a liveness probe whose next attempt is more than a minute away.',
+    'The restart in `disk-full` can hide one stuck worker pod if the other pods do its jobs.',
+    'An application that never reconnects fails `disk-full`, because the run restarts the server.',
+    'The write outage of `disk-full` can come from the restart with which the run checks the files. The report counts it as time in which the run held the fault.',
+  ],
+  'power-loss': [
+    ...disks,
+    "ext4 can store a file's new size before its data. After a power loss the append-only file then ends in zeros, and Redis does not start. This depends on timing, so one run may fail and the next pass.",
+    'The run syncs the disks once before the load, so `power-loss` spares the files from the first start. Linux also writes unsynced data after about 30 s, so older writes may survive without a sync.',
+    '`appendfsync everysec` loses more than 2 s if a sync takes over a second. The run does not measure that, so `power-loss` can fail on a very slow disk of the test machine.',
+    'Redis before 7.0.3 does not sync the directory after a snapshot, so a power loss can undo the last one. Such a server may fail one run and pass the next.',
+    'A failed save does not fail `power-loss` if a replica takes over with the data.',
+  ],
+};
+
+export const checkLimits: LimitsById<CheckId> = {
+  'topology-formed': [
+    'A failover during the start is missed if it ends before the run first reaches the servers.',
+    "A run can give up too early on a server that cannot start: it does not expect a Job to rewrite the server's ConfigMap.",
+    "Redis 6.2 counts a refusal inside a script, such as `OOM`, as `ERR`. The run sees that refusal only if the app's answers name it.",
+  ],
+  promotion: [
+    'Without Sentinels or cluster mode, the run does not wait for a promotion. It holds the master for 10 s. If your operator needs longer, use `run` with `--away`.',
+  ],
+  'topology-converged': [
+    "A liveness probe that kills healthy servers during a failover gives only a note if its initial delay outlasts the fault. Set the `pause` of the plan's first step to that delay.",
+    "The kubelet drops a pod's Events after 25. The run then waits as long as a failing liveness probe needs to have the container killed. It also does so if it may not list Events. Except in `disk-full`, a probe that needs over 90 seconds gives only a note.",
+  ],
+  'counter-continuity': [
+    'A CronJob that resets the counter is missed if it is not due during the load. Run for longer than its period with `--minutes`.',
+  ],
+  'no-duplicates': [
+    "If your own app keeps no ledger, a few duplicates look like other clients' requests, and the check is inconclusive. Add the ledger, and keep readiness probes and other traffic off the counted page.",
+  ],
+  'outage-within-budget': [
+    'A set-up that cannot fail over has no default budget. An app that exits when its connection drops, and then waits in restart back-off, can pass with a note. Set `--outage-budget`.',
+  ],
+  'app-consumers-resume': [
+    "When an upgrade scales down a client of Redis, the run expects fewer subscribers on every channel. That can hide the loss of some of a channel's subscribers, but not of all.",
+    'Redis does not say which workload owns a channel or a consumer group. If several workloads use Redis, the report cannot name the file and line for a stuck consumer.',
+  ],
+  'app-survives': [
+    'A worker or page that hangs passes as long as its pod stays ready. Add a `--probe` or event lines, and use `--fault blackhole`.',
+    'A workload without a readiness probe passes if it is still booting and first uses Redis after the run. Give it a readiness probe or a `--probe`.',
+    'A node whose clock lags by more than about a second can hide a failing readiness probe.',
+    "A Job that Kubernetes deletes as it ends is judged by its Events. Without them it is inconclusive. Set `ttlSecondsAfterFinished` and a CronJob's history limits above 0.",
+  ],
+  'probe-recovers': [
+    'A probe tries at most 10 pods at a time. Behind a mesh sidecar, a URL probe cannot tell pods apart.',
+  ],
+  'work-resumes': [
+    'Event lines name no queue. So if a worker serves several queues, the run misses a pause in one of them when jobs in another always wait as long.',
+    'A stuck producer process or lock is missed if it printed few lines before the first fault, or if new ones appear and work steadily.',
+    'A worker pod that is stuck until the old master returns gives only the warning `worker-pod-idle`, if its peers do all jobs.',
+  ],
+  'jobs-done': [
+    'A job that a worker drops just before the fault can count as an allowed loss. Print `started` lines, so that the run sees that a worker had it.',
+  ],
+};
+
+const growth = [
+  'Growth is judged only between the last fault and the end of the load, which is about 10 s by default. A leak of fewer than 20 connections or keys in that time is missed.',
+  'A pool or a bounded set of keys that still fills steadily when the load ends looks like a leak. A higher `--rate` fills it sooner.',
+  'Growth is sampled only if a pod of yours runs in the namespace. Connections are not counted on a server with more than 5,000 clients.',
+];
+const claimSize =
+  "A PersistentVolumeClaim's size is compared with the data only if the server answers `CONFIG GET` and the run may list claims.";
+
+export const warningLimits: LimitsById<keyof typeof warningCatalogue> = {
+  'app-may-reach-replica': [
+    'An app behind a Service over all servers passes if its connections happen to reach the master before and after the fault. More `--failovers` make that less likely.',
+  ],
+  'connections-growing': [...growth],
+  'unevictable-keys-growing': [
+    ...growth,
+    'Growth in the number of keys is not judged with `--workload bullmq`, whose own keys grow. The run counts keys, so it never notices that one key, such as a list, keeps growing.',
+  ],
+  'data-exceeds-claim': [claimSize],
+  'projected-claim-size': [claimSize],
+};
+
+const knownClients =
+  "Lint knows an app as a client only if the manifests show Redis's address or Secret in it. It does not check that the app follows when you turn a password or TLS on. Run your app to test that.";
+
+/** The ids of lint rules have no type, so a test checks these keys. */
+export const ruleLimits: LimitsById<string> = {
+  'claim-not-writable': [
+    'Only a real storage class confirms it, because any user may write to a claim on kind and embedded.',
+    'The rule needs a `runAsUser`. It misses an image that drops root by itself, as `redis:8` does, and then cannot write to a new disk. Set `runAsUser` and `fsGroup`.',
+  ],
+  'claim-too-small': [
+    'The rule assumes that a copy of the data on disk is as large as `maxmemory`. Data that compresses needs less.',
+  ],
+  'certificate-not-reloaded': [
+    "The rule needs cert-manager's Certificate among the manifests, and a server that reads the mounted Secret directly. It cannot see restarts that are arranged elsewhere.",
+  ],
+  'handover-without-wait': [
+    'The rule accepts a preStop hook that waits for the failover, however briefly. It reports a hook with `SENTINEL FAILOVER` only if that hook also pauses writes.',
+  ],
+  'destructive-command-added': [
+    'A new destructive command, such as `FLUSHALL` in a Job, is only a warning, unless you set `fail-on: warning`. A command inside an image is not seen.',
+  ],
+  'claims-left-behind': [
+    'Lint does not compare the PersistentVolumeClaims that an operator creates. It also misses that Redis leaves its volumes behind when it moves to or from the namespace `default`, or a namespace that the manifests do not name. Set `fail-on: warning`, so that the skipped upgrade fails the step.',
+    'A plan that switches to another set-up can look like a renamed StatefulSet. Suppress `claims-left-behind` for that pull request.',
+  ],
+  'secret-or-configmap-removed': [
+    'Lint only warns when an unknown controller may now supply the Secret. Check that yourself.',
+  ],
+  'service-removed': [knownClients],
+  'policy-blocks-client': [
+    knownClients,
+    "Lint checks a NetworkPolicy's `namespaceSelector` only for `kubernetes.io/metadata.name`, and only if the workload names its namespace. It assumes that other namespace labels and any `ipBlock` match your app. It does not check access to DNS. Review such changes by hand.",
+  ],
+  'password-changed-on-one-side': [
+    knownClients,
+    'Lint only warns when the changed password is a placeholder. Check that yourself.',
+    'Lint misses a password that changes inside a secret store or through `dataFrom`, or that a chart computes. Let Reloader restart both Redis and the app.',
+  ],
+};
