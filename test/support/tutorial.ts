@@ -4,31 +4,33 @@ import { join } from 'node:path';
 import { openWorkspace, type Workspace } from './run-tool.ts';
 import { root } from './tool-program.ts';
 
-const page = readFileSync(join(root, 'docs/tutorial.md'), 'utf8');
+/** The pages of the guide that follow the sample in docs/shop. */
+type Page = 'test-your-redis' | 'fix-a-failure' | 'pull-requests' | 'nightly';
 
-/** The code blocks of docs/tutorial.md in one language, joined. */
-export function tutorialText(language: 'sh' | 'text' | 'diff' | 'yaml'): string {
-  const blocks = [...page.matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)];
+/** The code blocks of a page in one language, joined. */
+export function tutorialText(page: Page, language: 'sh' | 'text' | 'diff' | 'yaml'): string {
+  const text = readFileSync(join(root, `docs/${page}.md`), 'utf8');
+  const blocks = [...text.matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)];
   return blocks.flatMap(([, name, body = '']) => (name === language ? body : [])).join('');
 }
 
-/** The arguments of the tutorial's first command that begins with these words. */
-export function tutorialArguments(start: string): string[] {
-  const line = tutorialText('sh')
+/** The arguments of a page's first command that begins with these words. */
+export function tutorialArguments(page: Page, start: string): string[] {
+  const line = tutorialText(page, 'sh')
     .split('\n')
     .find((one) => one.startsWith(start));
-  if (line === undefined) throw new Error(`the tutorial has no command ${start}`);
+  if (line === undefined) throw new Error(`docs/${page}.md has no command ${start}`);
   return line.split(' ').slice(1);
 }
 
-export function runGit({ dir }: Workspace, start: string): void {
-  execFileSync('git', tutorialArguments(start), { cwd: dir, stdio: 'pipe' });
+export function runGit({ dir }: Workspace, page: Page, start: string): void {
+  execFileSync('git', tutorialArguments(page, start), { cwd: dir, stdio: 'pipe' });
 }
 
 /** A copy of the tutorial's sample, as a Git repository. */
 export function openShop(): Workspace {
   const workspace = openWorkspace();
   cpSync(join(root, 'docs/shop'), workspace.dir, { recursive: true });
-  runGit(workspace, 'git init');
+  runGit(workspace, 'test-your-redis', 'git init');
   return workspace;
 }

@@ -3,13 +3,15 @@ import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
 import { lineCount, readReport, redChecks, runTool } from '../../support/run-tool.ts';
 import { openShop, runGit, tutorialArguments, tutorialText } from '../../support/tutorial.ts';
 
+const page = 'fix-a-failure';
+
 test("the tutorial's sample fails with the output and the patch that the tutorial shows", async () => {
   using shop = openShop();
-  const init = await runTool(shop, tutorialArguments('redis-k8s-chaos init'));
+  const init = await runTool(shop, tutorialArguments('test-your-redis', 'redis-k8s-chaos init'));
   expect(init.exitCode, init.stderr).toBe(0);
 
   const result = await runForVerdict({ ...shop, withDefaultOutput: true }, [
-    ...tutorialArguments('redis-k8s-chaos run'),
+    ...tutorialArguments(page, 'redis-k8s-chaos run'),
     // Naming the manifests keeps a repeat on a busy machine from setting --node-timeout.
     ...['--manifests', 'deploy', '--provider', 'embedded', '--form', 'tool'],
     ...['--rate', '40', '--data', '0', '--away', '1s', '--green-within', '20s'],
@@ -19,7 +21,8 @@ test("the tutorial's sample fails with the output and the patch that the tutoria
   expect(lineCount(result), stderr + stdout).toBeLessThanOrEqual(50);
   const { report, file } = readReport(shop.reportDir);
   expect(redChecks(report)).toEqual(['ip-rewrite']);
-  for (const line of tutorialText('text').trimEnd().split('\n')) expect(stdout).toContain(line);
-  expect(file('fix.patch')).toContain(tutorialText('diff'));
-  runGit(shop, 'git apply');
+  for (const line of tutorialText(page, 'text').trimEnd().split('\n'))
+    expect(stdout).toContain(line);
+  expect(file('fix.patch')).toContain(tutorialText(page, 'diff'));
+  runGit(shop, page, 'git apply');
 });

@@ -60,6 +60,17 @@ describe('links', () => {
     expect(ids.filter((id) => headingsOf(id).length !== 1)).toEqual([]);
   });
 
+  test('the pages and headings that released output names still exist', () => {
+    const named = [
+      'clients.md',
+      'troubleshooting.md#the-run-is-inconclusive',
+      'verdict.md#what-may-change-a-finding',
+      'your-app.md#a-ledger-for-exact-figures',
+      'your-app.md#examples',
+    ];
+    expect(deadLinks('docs/README.md', named.map((link) => `[](${link})`).join())).toEqual([]);
+  });
+
   test('an id from a stored report cannot end its link', () => {
     expect(manualLink('cause', 'a) [b](//c "')).toMatch(/causes\.md#abc$/);
   });
@@ -95,4 +106,14 @@ test.each([
   const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
   const plan = resolvePlan(parsePlan(text, page), { values: {}, origins: {} }, defaults);
   expect(plan.provider.name).toBe('kind');
+});
+
+test.each(
+  files('docs/*.md').filter((page) => read(page).includes('apiVersion: redis-k8s-chaos')),
+)('the plans in %s are valid', (page) => {
+  const plans = read(page).match(/^apiVersion: redis-k8s-chaos[^`]+/gm) ?? [];
+  const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
+  for (const text of plans) {
+    expect(resolvePlan(parsePlan(text, page), { values: {}, origins: {} }, defaults).seed).toBe(1);
+  }
 });
