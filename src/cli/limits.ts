@@ -87,12 +87,19 @@ export const checkLimits: LimitsById<CheckId> = {
   'outage-within-budget': [
     'A set-up that cannot fail over has no default budget. An app that exits when its connection drops, and then waits in restart back-off, can pass with a note. Set `--outage-budget`.',
   ],
+  'data-kept': [
+    'The default data set lies in about 80 slots of a Redis Cluster, so the loss of a few slots can miss it. A larger `--data` covers more.',
+    '`--data-churn` does not follow slots that move. Your own keys on a shard that was removed are not judged.',
+    "A queue's finished jobs can make the check inconclusive if no sampled job finished before the first fault, or if their ids have no digit.",
+  ],
   'app-consumers-resume': [
     "When an upgrade scales down a client of Redis, the run expects fewer subscribers on every channel. That can hide the loss of some of a channel's subscribers, but not of all.",
     'Redis does not say which workload owns a channel or a consumer group. If several workloads use Redis, the report cannot name the file and line for a stuck consumer.',
   ],
   'app-survives': [
     'A worker or page that hangs passes as long as its pod stays ready. Add a `--probe` or event lines, and use `--fault blackhole`.',
+    'A refused client is missed if it stays ready and logs nothing, only connection errors, or a refusal less often than every 15 s.',
+    'A pod that was never ready passes beside ready ones of its workload, because it may be a standby.',
     'A workload without a readiness probe passes if it is still booting and first uses Redis after the run. Give it a readiness probe or a `--probe`.',
     'A node whose clock lags by more than about a second can hide a failing readiness probe.',
     "A Job that Kubernetes deletes as it ends is judged by its Events. Without them it is inconclusive. Set `ttlSecondsAfterFinished` and a CronJob's history limits above 0.",
@@ -115,11 +122,22 @@ const growth = [
   'A pool or a bounded set of keys that still fills steadily when the load ends looks like a leak. A higher `--rate` fills it sooner.',
   'Growth is sampled only if a pod of yours runs in the namespace. Connections are not counted on a server with more than 5,000 clients.',
 ];
+const servicesSeen =
+  'The run looks behind the Services before the first fault, and not again after an upgrade.';
 const claimSize =
   "A PersistentVolumeClaim's size is compared with the data only if the server answers `CONFIG GET` and the run may list claims.";
 
 export const warningLimits: LimitsById<keyof typeof warningCatalogue> = {
+  'app-service-without-endpoint': [servicesSeen],
+  'restarted-by-liveness': [
+    "The warning needs the kubelet's Events, so it is missing if the run may not list them.",
+  ],
+  'replacement-before-save': [
+    "The run does not see a claim's access modes, so it also warns for `ReadWriteOncePod`, which is safe.",
+  ],
   'app-may-reach-replica': [
+    servicesSeen,
+    'The built-in app reconnects until it has the master, so only a `--probe` or your own page can fail for this.',
     'An app behind a Service over all servers passes if its connections happen to reach the master before and after the fault. More `--failovers` make that less likely.',
   ],
   'connections-growing': [...growth],
