@@ -2,6 +2,7 @@ import { causes } from '../checker/causes/catalogue.ts';
 import { type Advice, variants } from '../checker/fixes/advice.ts';
 import { type WarningId, warningCatalogue } from '../checker/warnings/catalogue.ts';
 import { builtFaults, findFault } from '../fault/catalogue.ts';
+import { faultLimits } from '../fault/limits.ts';
 import { lintRules } from '../lint/catalogue.ts';
 import { severityText } from '../lint/severity.ts';
 import { UsageError } from '../model/errors.ts';
@@ -11,7 +12,7 @@ import { closestName } from '../model/text/suggestion.ts';
 import { checkIds, checkTraits } from '../model/verdict/checks.ts';
 import { fixLines } from '../report/text/fix-text.ts';
 import { faultFacts } from './fault-facts.ts';
-import { checkLimits, faultLimits, ruleLimits, warningLimits } from './limits.ts';
+import { checkLimits, ruleLimits, warningLimits } from './limits.ts';
 
 interface Topic {
   readonly id: string;

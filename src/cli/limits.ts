@@ -1,69 +1,10 @@
 /**
- * What each fault, check, warning and lint rule can miss or misjudge. `explain` prints these limits,
+ * What each check, warning and lint rule can miss or misjudge. `explain` prints these limits,
  * and `npm run docs` writes them into the reference, so they use no Markdown but backticks.
  */
 import type { warningCatalogue } from '../checker/warnings/catalogue.ts';
-import type { FaultName } from '../model/fault.ts';
+import type { LimitsById } from '../fault/limits.ts';
 import type { CheckId } from '../model/verdict/checks.ts';
-
-type LimitsById<Id extends string> = Readonly<Partial<Record<Id, readonly string[]>>>;
-
-const disks = [
-  'The disk faults ignore the size that a claim requests. Each disk has 1 GiB plus at least eight times `--data`.',
-  "On kind, the disk faults work only on claims of kind's own storage provisioner, and not on static volumes.",
-  'A server with only snapshots must allow `BGSAVE`, or take a snapshot by itself every 30 s. With `appendfsync no`, `power-loss` needs `BGREWRITEAOF`. Otherwise the fault is refused, and the suite skips its row.',
-];
-
-export const faultLimits: LimitsById<FaultName> = {
-  'master-delete': [
-    'A hold hides a master that restarts empty before the failover and wipes its replicas. Also run with `--hold none`, as the suite does.',
-    'A deleted master closes its connections, which hides a client that lacks timeouts. Use `blackhole` for that.',
-  ],
-  'rolling-restart': ['Sentinels that run in pods of their own are not restarted.'],
-  upgrade: [
-    'An upgrade cannot be undone, so it is refused with `--existing`.',
-    'The servers must be in a StatefulSet or Deployment that updates all its pods. Plans with `setup.steps`, as for operators, are refused.',
-    "An upgrade cannot rename that StatefulSet or Deployment, or change the servers' port or CA. A new client certificate must be signed by that CA. It also cannot turn authentication on or off.",
-    'The built-in app and the client libraries keep the Service port that they started with, so outside Redis Cluster their load fails if an upgrade drops it.',
-    'The apps of `--client` keep their first password, so you cannot combine that flag with an upgrade that changes the password.',
-    'An app passes the first step of an upgrade (a changed Secret or ConfigMap, before the pods restart) as long as its open connections work, even if new ones would be refused.',
-    'The first step waits at most five minutes for a readiness or liveness probe to fail.',
-    "The deadline of the first step applies to each unbroken downtime, not to their sum. A workload that the release scales down only has to be ready at the step's end.",
-    'In the first step, workers, consumer groups and subscribers only have to work at the end, so they may take longer than the deadline. So may one pod behind a probe whose other pods answer.',
-    'A workload that an upgrade adds is not judged in the first step.',
-    'Of the controllers that restart pods for a changed Secret, an upgrade knows only Reloader, by its default annotations.',
-    'Without `--only-redis`, an upgrade that grows a PersistentVolumeClaim exits with 3 on kind, whose default class cannot expand a volume.',
-    'An upgrade that moves pods without a claim to another node pool needs workers for both pools. With required anti-affinity, raise `--nodes`.',
-    "Lowered requests do not show whether production has room for an upgrade's larger ones.",
-  ],
-  'node-stop': [
-    "The host's kernel keeps running, so data that Redis wrote but had not yet synced survives. `power-loss` drops that data too.",
-  ],
-  'node-drain': [
-    'Only the pods of Redis servers are evicted. Your app, and a Sentinel in a pod of its own, stay on the node.',
-  ],
-  loss: ["No check judges latency. The fault passes if the write outage fits a failover's budget."],
-  dns: [
-    'No pod restarts and no failover is forced during this fault, so a set-up that needs host names for those can pass. The shipped Sentinels do.',
-  ],
-  'disk-full': [
-    ...disks,
-    '`disk-full` is inconclusive if the run cannot restart the server, as when its last save fails.',
-    '`disk-full` waits five minutes for a failing liveness probe to have the server killed. After that it is inconclusive.',
-    '`disk-full` can miss a liveness probe whose next attempt is more than a minute away.',
-    'The restart in `disk-full` can hide one stuck worker pod if the other pods do its jobs.',
-    'An application that never reconnects fails `disk-full`, because the run restarts the server.',
-    'The write outage of `disk-full` can come from the restart with which the run checks the files. The report counts it as time in which the run held the fault.',
-  ],
-  'power-loss': [
-    ...disks,
-    "ext4 can store a file's new size before its data. After a power loss the append-only file then ends in zeros, and Redis does not start. This depends on timing, so one run may fail and the next pass.",
-    'The run syncs the disks once before the load, so `power-loss` spares the files from the first start. Linux also writes unsynced data after about 30 s, so older writes may survive without a sync.',
-    '`appendfsync everysec` loses more than 2 s if a sync takes over a second. The run does not measure that, so `power-loss` can fail on a very slow disk of the test machine.',
-    'Redis before 7.0.3 does not sync the directory after a snapshot, so a power loss can undo the last one. Such a server may fail one run and pass the next.',
-    'A failed save does not fail `power-loss` if a replica takes over with the data.',
-  ],
-};
 
 export const checkLimits: LimitsById<CheckId> = {
   'topology-formed': [

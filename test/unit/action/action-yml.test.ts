@@ -15,7 +15,7 @@ test('the generated parts are what scripts/generate-docs.ts writes', () => {
 
 test('a part that is not up to date shows', () => {
   for (const part of generated) {
-    const changed = read(part.file).replace(part.text.slice(0, 20), 'something else');
+    const changed = read(part.file).replace(part.end, `stale\n${part.end}`);
     expect(withPart(changed, part)).not.toBe(changed);
   }
   const [part] = generated;

@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { actionInputs } from '../../../src/action/input-table.ts';
 import { helpText } from '../../../src/cli/help.ts';
-import { checkLimits, faultLimits } from '../../../src/cli/limits.ts';
+import { checkLimits } from '../../../src/cli/limits.ts';
 import { schemaText } from '../../../src/cli/schema-command.ts';
 import { builtFaults } from '../../../src/fault/catalogue.ts';
+import { faultLimits } from '../../../src/fault/limits.ts';
 import { topologyNames } from '../../../src/model/plan.ts';
 import { checkIds } from '../../../src/model/verdict/finding.ts';
 
