@@ -1,4 +1,4 @@
-// What the Node apps' consumers share; it knows no Redis library. See docs/workloads.md.
+// What the Node apps' consumers share; it knows no Redis library. See docs/reference/workloads.md.
 const { randomUUID } = require('node:crypto');
 const { setTimeout: sleep } = require('node:timers/promises');
 

@@ -1,4 +1,4 @@
-"""What the Python app's consumers share; it knows no Redis library. See docs/workloads.md."""
+"""What the Python app's consumers share; it knows no Redis library. See docs/reference/workloads.md."""
 
 import contextlib
 import re

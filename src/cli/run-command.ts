@@ -21,7 +21,7 @@ export interface RunOutput {
   readonly verifyFix?: boolean;
 }
 
-/** `run`: the exit codes are those of docs/cli.md. */
+/** `run`: the exit codes are those of docs/reference/cli.md. */
 export async function runCommand(
   plan: Plan,
   output: RunOutput,

@@ -1,4 +1,4 @@
-/** Limits of what is read, far above real use. docs/cli.md states them. */
+/** Limits of what is read, far above real use. docs/reference/cli.md states them. */
 export const inputLimits = {
   /** A file of manifests, values, a release or a plan, and its text once aliases are expanded. */
   fileBytes: 16 * 2 ** 20,

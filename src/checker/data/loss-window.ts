@@ -54,7 +54,7 @@ const fenceMs = 2000;
 const neverCopied = (): Replicated => ({ copied: 'no' });
 
 /**
- * The loss window (docs/faults.md) of one victim; null where no loss is allowed.
+ * The loss window (docs/reference/faults.md) of one victim; null where no loss is allowed.
  * - A delete, graceful or forced, begins with SIGTERM, and Redis then hands over what it has.
  * - The minority side of a partition goes on for up to 1.5 x node timeout + 1 s (cluster-spec,
  * measured). A master outside a cluster goes on for as long as `min-replicas-max-lag` allows; where

@@ -560,5 +560,5 @@ export type CheckId = keyof typeof entries;
 
 export const checkTraits: Readonly<Record<CheckId, CheckTraits>> = entries;
 
-/** The checks of docs/checks.md, in the order of the report. */
+/** The checks of docs/reference/checks.md, in the order of the report. */
 export const checkIds = Object.keys(entries) as readonly CheckId[];

@@ -6,7 +6,7 @@ export type Verdict = 'pass' | 'fail' | 'inconclusive' | 'error';
 /** The verdict of a single check, which never is an infrastructure error. */
 export type CheckVerdict = 'pass' | 'fail' | 'inconclusive';
 
-/** The exit codes of docs/cli.md. */
+/** The exit codes of docs/reference/cli.md. */
 export const exitCodes = {
   pass: 0,
   fail: 1,

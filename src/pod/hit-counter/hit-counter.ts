@@ -29,7 +29,7 @@ const subscriberTimeouts = { connectTimeoutMs: 500, commandTimeoutMs: 500 };
  * Only `/healthz` and the public page (`GET /`) answer without `RKC_TOKEN`'s token. With it, `hits`
  * and the keys of the run `RKC_RUN_ID` can be counted. `RKC_PAGE=token` closes the public page, and
  * `RKC_PAGE=none` is for a Redis in which `hits` may be the user's key. With `RKC_WORKLOAD=queue` a
- * request adds a job instead, and `GET /deliveries` tells what was processed (docs/workloads.md).
+ * request adds a job instead, and `GET /deliveries` tells what was processed (docs/reference/workloads.md).
  * @throws UsageError for an invalid environment, InfrastructureError when the port cannot be used
  */
 export async function startHitCounter(env: Environment, host?: string): Promise<HttpService> {

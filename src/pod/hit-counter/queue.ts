@@ -5,7 +5,7 @@ import { sendCommand } from './command.ts';
 import type { Counter, CounterResult } from './counter.ts';
 import type { Increment } from './increment.ts';
 
-/** The answer to `GET /deliveries` (docs/workloads.md). */
+/** The answer to `GET /deliveries` (docs/reference/workloads.md). */
 export interface DeliveryReport {
   /** Differs for each process of the app. */
   readonly instance: string;

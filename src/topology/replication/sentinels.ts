@@ -92,7 +92,7 @@ function reportedMasterViolations(
 /**
  * Each Sentinel knows every replica exactly once, and exactly the other Sentinels that exist, by
  * their ids. A Sentinel that is remembered but gone counts for ever towards the majority of an
- * election (docs/sentinel.md), so the next failover may find none. The same holds for one
+ * election (docs/reference/sentinel.md), so the next failover may find none. The same holds for one
  * that is listed in place of an existing one. A replica that is gone is harmless as long as all
  * existing ones are listed (staleReplicas).
  */

@@ -23,7 +23,7 @@ const minRecoveryMs = 60_000;
  * The waits when Sentinels fail over, from the slowest of their settings. A promotion comes
  * down-after-milliseconds after the last PONG, which may be 1 s older than the exit, plus 0.1 s for
  * the quorum and 0.3 s for the election; it may be 1 s more when the Sentinel's own timer was late
- * (docs/sentinel.md, measured at 2, 5 and 30 s). A failed election is repeated after twice
+ * (docs/reference/sentinel.md, measured at 2, 5 and 30 s). A failed election is repeated after twice
  * the failover timeout (sentinel.c, sentinelStartFailoverIfNeeded).
  */
 export function sentinelTiming(settings: Settings): Timing {

@@ -71,6 +71,13 @@ describe('links', () => {
     expect(deadLinks('docs/README.md', named.map((link) => `[](${link})`).join())).toEqual([]);
   });
 
+  test('every page that the source names exists', () => {
+    const named = files('{src,scripts,bench}/**/*.ts').flatMap(
+      (file) => read(file).match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? [],
+    );
+    expect(deadLinks('README.md', named.map((link) => `[](${link})`).join())).toEqual([]);
+  });
+
   test('an id from a stored report cannot end its link', () => {
     expect(manualLink('cause', 'a) [b](//c "')).toMatch(/causes\.md#abc$/);
   });
