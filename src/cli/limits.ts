@@ -8,6 +8,7 @@ import type { CheckId } from '../model/verdict/checks.ts';
 
 export const checkLimits: LimitsById<CheckId> = {
   'topology-formed': [
+    "A NetworkPolicy is named as the cause only if it is among your manifests. Policies of other API groups, such as Calico's, are not read.",
     'A failover during the start is missed if it ends before the run first reaches the servers.',
     "A run can give up too early on a server that cannot start: it does not expect a Job to rewrite the server's ConfigMap.",
     "Redis 6.2 counts a refusal inside a script, such as `OOM`, as `ERR`. The run sees that refusal only if the app's answers name it.",
@@ -39,7 +40,7 @@ export const checkLimits: LimitsById<CheckId> = {
   ],
   'app-survives': [
     'A worker or page that hangs passes as long as its pod stays ready. Add a `--probe` or event lines, and use `--fault blackhole`.',
-    'A refused client is missed if it stays ready and logs nothing, only connection errors, or a refusal less often than every 15 s.',
+    'A refused client is missed if it stays ready and logs nothing, only connection errors, or a refusal less often than every 15 s. That pause may be 65 s if it has no connection to a master.',
     'A pod that was never ready passes beside ready ones of its workload, because it may be a standby.',
     'A workload without a readiness probe passes if it is still booting and first uses Redis after the run. Give it a readiness probe or a `--probe`.',
     'A node whose clock lags by more than about a second can hide a failing readiness probe.',
