@@ -4,7 +4,7 @@ import type { JobCounts } from '../../../model/schema/event-line-results.ts';
 import { allOf, quantity, wasOrWere } from '../../../model/text/quantity.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
-import { allowedByPlan } from '../../data/allowed-loss.ts';
+import { allowedByPlan, allowedLoss, allowsAnyLoss } from '../../data/allowed-loss.ts';
 import { clockErrorUs } from '../../data/loss-window.ts';
 import { shortened } from '../../evidence.ts';
 import { blamedFault, faultOfJob } from './blamed-fault.ts';
@@ -180,6 +180,7 @@ export function jobsDone(
     evidence: listed(allowed),
     subjects: workerSubjects(working),
     ...(allowed.count > 0 && { dataLoss: 'allowed' }),
+    ...(allowed.count > 0 && allowsAnyLoss(run) && { exemptions: [allowedLoss] }),
     ...(remarks.length > 0 && { note: remarks.join('; ') }),
   });
 }

@@ -106,6 +106,8 @@ describe('jobs-done', () => {
 
   it('lets --loss any excuse jobs from before the recovery, and no later ones', () => {
     expect(done(without(15_000), withLoss('any')).note).toContain('--loss any allows that');
+    const { notJudged } = judgeLines(without(15_000), withLoss('any'));
+    expect(notJudged).toMatchObject([{ type: 'loss-allowed', check: 'jobs-done' }]);
     expect(done(without(60_000), withLoss('any')).verdict).toBe('fail');
   });
 
