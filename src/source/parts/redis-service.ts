@@ -98,7 +98,14 @@ export function dataPort(
 function withTemplateSelector(service: KubeObject, workload: KubeObject): KubeObject {
   const given = podOf(workload).metadata?.labels ?? {};
   const asked = Object.entries((service.spec as ServiceSpec).selector ?? {});
-  const selector = Object.fromEntries(asked.filter(([label]) => label in given));
+  // A pod's name selects its StatefulSet even without another label.
+  const namesItsPod = asked.some(
+    ([label, value]) =>
+      label === 'statefulset.kubernetes.io/pod-name' &&
+      String(value).replace(/-\d+$/, '') === workload.metadata.name,
+  );
+  const known = Object.fromEntries(asked.filter(([label]) => label in given));
+  const selector = { ...(namesItsPod && given), ...known };
   return { ...service, spec: { ...(service.spec as ServiceSpec), selector } };
 }
 

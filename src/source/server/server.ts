@@ -15,7 +15,7 @@ import {
 } from './recognise.ts';
 import { servicePortsIn } from './service-ports.ts';
 import { type Setting, type Settings, settingsOf } from './settings.ts';
-import { imageWords, listeningContainer, runsOtherProgram } from './signs.ts';
+import { exporterImage, imageWords, listeningContainer, runsOtherProgram } from './signs.ts';
 import { type Step, type Trace, traceHandler } from './trace.ts';
 
 /** A Redis server or a Sentinel, as far as the manifests describe it. */
@@ -165,7 +165,11 @@ function modelsOf(
       const isRead = trace.steps.length > 1 || volumeTools.includes(trace.steps[0]?.program ?? '');
       return { container, trace: { ...trace, isComplete: trace.isComplete && isRead } };
     });
-  const inPod = joined([...starts.map(({ trace }) => trace), ...hooks]);
+  // An exporter's own entrypoint only reads, so it hides nothing that the pod does to the server.
+  const acting = starts.filter(
+    ({ container: { spec } }) => spec.command || !exporterImage.test(String(spec.image)),
+  );
+  const inPod = joined([...acting.map(({ trace }) => trace), ...hooks]);
   return found.map(({ kind, container, trace }) => {
     const launch = launchOf({ kind, container, trace });
     const traces = [

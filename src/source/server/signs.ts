@@ -97,6 +97,8 @@ function runsClient(container: ContainerSpec): boolean {
   );
 }
 
+export const exporterImage = /(^|\/)(redis|valkey)[-_]exporter(:|@|$)/;
+
 /** Whether its image, program or name shows a client, exporter, UI, proxy or operator. */
 export function runsOtherProgram(container: ContainerSpec): boolean {
   const program = String(asList(container.command)[0] ?? '').replace(/.*\/|-cli$/gs, '');
