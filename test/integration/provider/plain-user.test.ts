@@ -1,28 +1,10 @@
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
-import { openWorkspace, readReport, type Workspace } from '../../support/run-tool.ts';
+import { asPlainUser } from '../../support/plain-user.ts';
+import { openWorkspace, readReport } from '../../support/run-tool.ts';
 import { root } from '../../support/tool-program.ts';
-
-const nobody = 65534;
-
-/** The user gets copies of Node and the built tool, because it may not be able to read root's. */
-function asPlainUser(workspace: Workspace): Workspace {
-  if (process.getuid?.() !== 0) return workspace;
-  const { dir, program } = workspace;
-  const node = join(dir, 'node');
-  copyFileSync(process.execPath, node);
-  cpSync(dirname(dirname(program)), join(dir, 'tool'), { recursive: true });
-  execFileSync('chown', ['-R', `${nobody}:${nobody}`, dir]);
-  return {
-    ...workspace,
-    program: join(dir, 'tool/dist/cli.cjs'),
-    node: ['setpriv', `--reuid=${nobody}`, `--regid=${nobody}`, '--clear-groups', node],
-    env: { HOME: dir, PATH: process.env.PATH },
-  };
-}
 
 test('a Sentinel set-up that calls hostname fails over without root', async () => {
   using workspace = openWorkspace();

@@ -1,0 +1,154 @@
+/** The set-ups whose verdict is known (model-labelled), before any change. */
+import type { CheckId } from '../../../src/model/verdict/finding.ts';
+
+/** Everything from which a set-up's files and its command line are written. */
+export interface Design {
+  /** `replicated` is a fixed master with a replica, and nothing that promotes. */
+  readonly topology: 'single' | 'replicated' | 'sentinel' | 'cluster';
+  /** The id of a row of the suite. */
+  readonly row: string;
+  readonly storage: 'claim' | 'unused-claim' | 'empty-dir';
+  readonly name: string;
+  readonly labelKey: string;
+  readonly port: number;
+  readonly image: string;
+  readonly settingsIn: 'arguments' | 'config-map' | 'init-container' | 'script';
+  /** A shell expression. */
+  readonly podName: string;
+  readonly readiness: 'synced' | 'ping' | 'tcp' | 'none';
+  readonly readinessDelaySeconds: number;
+  readonly probePeriodSeconds: number;
+  readonly failureTimeoutMs: number;
+  readonly outageBudgetSeconds?: number;
+  readonly servicePort?: number;
+  readonly passwordIn?: 'variable' | 'env-from' | 'file' | 'literal';
+  readonly liveness?: 'ping' | 'tcp';
+  readonly web?: 'reconnects' | 'connects-once';
+  readonly headlessSuffix?: string;
+  readonly readSuffix?: string;
+  readonly orderSeed?: number;
+  /** The release's name, which makes the source a chart. */
+  readonly release?: string;
+  readonly isKustomized?: true;
+  readonly isDeployment?: true;
+  readonly isPlainUser?: true;
+  readonly isNonRootPod?: true;
+  readonly isOnlyRedis?: true;
+  readonly hasDefaultLength?: true;
+  readonly hasScriptFile?: true;
+  readonly hasStartupProbe?: true;
+  readonly hasSidecarSentinels?: true;
+  readonly hasReplicaWorkload?: true;
+  readonly hasExporter?: true;
+  readonly hasWorker?: true;
+  readonly hasUnrelated?: true;
+  readonly hasPolicy?: true;
+}
+
+export interface Base {
+  readonly name: string;
+  /** Its share of the draws. */
+  readonly weight: number;
+  readonly design: Partial<Design>;
+  /** Left out for a healthy set-up. */
+  readonly failingCheck?: CheckId;
+  /** The rows that it survives besides the default one. A known-bad set-up keeps its own. */
+  readonly otherRows?: readonly [string, ...string[]];
+}
+
+export const plainDesign: Design = {
+  topology: 'single',
+  row: 'held-delete',
+  storage: 'claim',
+  name: 'redis',
+  labelKey: 'app',
+  port: 6379,
+  image: 'redis:7.0',
+  settingsIn: 'arguments',
+  podName: '$HOSTNAME',
+  readiness: 'synced',
+  readinessDelaySeconds: 0,
+  probePeriodSeconds: 2,
+  failureTimeoutMs: 5000,
+};
+
+const podRows = [
+  'plain-delete',
+  'rolling-restart',
+  'process-kill',
+  'container-restart',
+  'stall',
+] as const;
+const failoverRows = [...podRows, 'partition', 'process-pause', 'failover'] as const;
+
+/**
+ * Where a replica can take over, the disk rows and `all-delete` have no known verdict: it depends on
+ * which server returns first. Only the Sentinel set-up is placed so that it survives a lost node.
+ */
+export const bases: readonly Base[] = [
+  {
+    name: 'single',
+    weight: 11,
+    design: {},
+    otherRows: [...podRows, 'all-delete', 'disk-full', 'power-loss'],
+  },
+  {
+    name: 'single-no-persistence',
+    weight: 1,
+    design: { storage: 'unused-claim' },
+    failingCheck: 'data-kept',
+  },
+  {
+    name: 'single-empty-dir',
+    weight: 1,
+    design: { storage: 'empty-dir' },
+    failingCheck: 'data-kept',
+  },
+  {
+    name: 'single-ready-too-late',
+    weight: 2,
+    design: { row: 'plain-delete', readinessDelaySeconds: 20, outageBudgetSeconds: 10 },
+    failingCheck: 'outage-within-budget',
+  },
+  {
+    name: 'single-app-connects-once',
+    weight: 1,
+    design: { web: 'connects-once' },
+    failingCheck: 'probe-recovers',
+  },
+  {
+    name: 'replicated',
+    weight: 4,
+    design: { topology: 'replicated' },
+    otherRows: [...podRows, 'partition', 'all-delete'],
+  },
+  {
+    name: 'replicated-empty-dir',
+    weight: 1,
+    design: { topology: 'replicated', storage: 'empty-dir' },
+    failingCheck: 'data-kept',
+  },
+  {
+    name: 'sentinel',
+    weight: 6,
+    design: { topology: 'sentinel' },
+    otherRows: [...failoverRows, 'node-drain', 'node-stop', 'zone-outage'],
+  },
+  {
+    name: 'sentinel-waits-too-long',
+    weight: 1,
+    design: { topology: 'sentinel', failureTimeoutMs: 15_000, outageBudgetSeconds: 8 },
+    failingCheck: 'outage-within-budget',
+  },
+  { name: 'cluster', weight: 3, design: { topology: 'cluster' }, otherRows: failoverRows },
+  {
+    name: 'cluster-empty-dir',
+    weight: 1,
+    design: { topology: 'cluster', storage: 'empty-dir' },
+    failingCheck: 'identity-kept',
+  },
+];
+
+export function canFailOver({ topology }: Design): boolean {
+  return topology === 'sentinel' || topology === 'cluster';
+}

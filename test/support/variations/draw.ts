@@ -1,0 +1,65 @@
+/** Draws a variation from a seed, and shrinks one. */
+import { hash } from 'node:crypto';
+import { type Random, seededRandom } from '../../../src/platform/random.ts';
+import { type Base, bases, type Design, plainDesign } from './bases.ts';
+import { changes } from './changes.ts';
+
+export interface Variation {
+  readonly seed: number;
+  readonly base: Base;
+  readonly row: string;
+  readonly changes: readonly { readonly name: string; readonly made: Partial<Design> }[];
+}
+
+const defaultRowChance = 0.45;
+
+export function drawVariation(seed: number): Variation {
+  // Each draw has its own stream, so a new change leaves the rest of every seed as it was.
+  const stream = (name: string): Random =>
+    seededRandom(hash('sha1', `${seed} ${name}`, 'buffer').readUInt32BE());
+  const { pick, next } = stream('base');
+  const base = pick(bases.flatMap((one) => Array(one.weight).fill(one)) as [Base, ...Base[]]);
+  const design = { ...plainDesign, ...base.design };
+  const row = base.otherRows && next() >= defaultRowChance ? pick(base.otherRows) : design.row;
+  const drawn = Object.entries(changes).flatMap(([name, { chance, fits, make }]) => {
+    const random = stream(name);
+    const isDrawn = random.next() < chance && (fits?.({ ...design, row }) ?? true);
+    return isDrawn ? { name, made: make(random) } : [];
+  });
+  return { seed, base, row, changes: drawn };
+}
+
+export function designOf({ base, row, changes }: Variation): Design {
+  return Object.assign({ ...plainDesign, ...base.design, row }, ...changes.map(({ made }) => made));
+}
+
+export function describeVariation({ base, row, changes }: Variation): string {
+  const words = changes.map(({ name, made }) =>
+    [name, ...Object.values(made).filter((value) => value !== true)].join('='),
+  );
+  return `${base.name}, ${row} [${words.join(' ')}]`;
+}
+
+const shrinkRuns = 8;
+
+/** Drops groups of changes while the disagreement stays, and halves a group that cannot go. */
+export async function shrink(
+  variation: Variation,
+  stillDisagrees: (smaller: Variation) => Promise<boolean>,
+): Promise<Variation> {
+  const halves = <T>(all: readonly T[]): T[][] =>
+    [all.slice(0, all.length >> 1), all.slice(all.length >> 1)].filter(({ length }) => length > 0);
+  const groups = halves(variation.changes);
+  let smallest = variation;
+  for (let runs = 0; runs < shrinkRuns; runs++) {
+    const group = groups.shift();
+    if (!group) break;
+    const smaller = {
+      ...smallest,
+      changes: smallest.changes.filter((one) => !group.includes(one)),
+    };
+    if (await stillDisagrees(smaller)) smallest = smaller;
+    else if (group.length > 1) groups.push(...halves(group));
+  }
+  return smallest;
+}

@@ -1,0 +1,72 @@
+/** Writes a design as a folder, and gives the flags with which `run` takes it. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { stringify } from 'yaml';
+import { battery } from '../../../src/model/suite.ts';
+import { seededRandom } from '../../../src/platform/random.ts';
+import type { Design } from './bases.ts';
+import { objectsOf } from './objects.ts';
+
+export function writeSource(design: Design, dir: string): void {
+  for (const [name, text] of filesOf(design)) {
+    mkdirSync(dirname(join(dir, name)), { recursive: true });
+    writeFileSync(join(dir, name), text);
+  }
+}
+
+/** Kubernetes reads YAML 1.1, in which a bare `yes` is no string. */
+function yaml(value: object): string {
+  return stringify(value, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 });
+}
+
+type File = readonly [name: string, text: string];
+
+function filesOf(design: Design): File[] {
+  const { orderSeed, release, image } = design;
+  const random = orderSeed === undefined ? null : seededRandom(orderSeed);
+  const documents = objectsOf(design).map(yaml);
+  const byFile = Map.groupBy(random?.shuffle(documents) ?? documents, () => random?.below(3) ?? 0);
+  const files = [...byFile].map(([at, texts]): File => [`part-${at}.yaml`, texts.join('---\n')]);
+  if (release) {
+    const template = (text: string): string =>
+      text
+        .replaceAll(`${release}-`, '{{ .Release.Name }}-')
+        .replaceAll(image, '{{ .Values.image }}');
+    return [
+      ['Chart.yaml', yaml({ apiVersion: 'v2', name: design.name, version: '1.0.0' })],
+      ['values.yaml', yaml({ image })],
+      ...files.map(([name, text]): File => [`templates/${name}`, template(text)]),
+    ];
+  }
+  if (!design.isKustomized) return files;
+  const labels = [{ pairs: { environment: 'staging' }, includeSelectors: true }];
+  return [
+    ['kustomization.yaml', yaml({ resources: ['base'], labels })],
+    ['base/kustomization.yaml', yaml({ resources: files.map(([name]) => name) })],
+    ...files.map(([name, text]): File => [`base/${name}`, text]),
+  ];
+}
+
+export function flagsOf(design: Design, dir: string): string[] {
+  const { row, release, outageBudgetSeconds } = design;
+  const entry = battery.find(({ id }) => id === row);
+  if (!entry) throw new Error(`the suite has no row ${row}`);
+  const hasProbe = design.web && !design.isOnlyRedis;
+  const isShort = !design.hasDefaultLength;
+  const flags = [
+    release ? ['--chart', dir, '--release-name', release] : ['--manifests', dir],
+    design.isOnlyRedis && ['--only-redis'],
+    row !== 'held-delete' && ['--fault', entry.fault],
+    entry.hold === 'none' && ['--hold', 'none'],
+    /^(node|zone)-/.test(row) && ['--zones', '3'],
+    row === 'power-loss' && ['--nodes', '2'],
+    outageBudgetSeconds && ['--outage-budget', `${outageBudgetSeconds}s`],
+    hasProbe && ['--probe', 'http://web/'],
+    ['--rate', '40', '--client', 'none'],
+    isShort && ['--failovers', '1', '--data', '1Mi'],
+    isShort && design.topology === 'cluster' && ['--form', 'tool'],
+    // A probe needs the whole hold, and a Deployment's pod cannot be held.
+    isShort && row === 'held-delete' && !hasProbe && !design.isDeployment && ['--away', '2s'],
+  ];
+  return flags.flatMap((words) => words || []);
+}
