@@ -6,7 +6,10 @@ export const notJudged = object('A subject or data that a check left out', {
   type: oneOf(Object.keys(exemptionBounds) as ExemptionType[], 'The type of the exemption'),
   check: oneOf(checkIds, 'The check that would have judged it'),
   subject: object('What was left out', {
-    kind: oneOf(['page', 'workload', 'probe', 'channel', 'group', 'worker', 'address', 'data'], 'Its kind'),
+    kind: oneOf(
+      ['page', 'workload', 'probe', 'channel', 'group', 'worker', 'address', 'data'],
+      'Its kind',
+    ),
     name: text('KIND/NAME of a workload, a description of data, or else its name'),
   }),
   reason: text('Why, as a short clause'),

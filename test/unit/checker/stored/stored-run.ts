@@ -7,6 +7,7 @@ import { judgeStored } from '../../../../src/cli/check-command.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import type { Report } from '../../../../src/model/report.ts';
+import { migrateEvents } from '../../../../src/stored/migrate.ts';
 
 /**
  * Passing runs of the embedded provider (seed 7, 40 requests a second), whole report folders each: two failovers
@@ -50,10 +51,11 @@ export function storedRun(name: RunName): StoredRun {
 }
 
 export function runOfFiles(files: StoredRun['files']): StoredRun {
+  const report = JSON.parse(files['report.json'] ?? '') as Report;
   return {
     files,
-    report: JSON.parse(files['report.json'] ?? '') as Report,
-    events: lines<RunEvent>(files['events.ndjson']),
+    report,
+    events: migrateEvents(report, lines<RunEvent>(files['events.ndjson'])),
     operations: lines<Operation>(files['history.ndjson']),
   };
 }
