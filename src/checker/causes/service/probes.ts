@@ -9,7 +9,8 @@ function recovered(how: ProbeSymptom['recovered']): Cause['matches'] {
     const [symptom] = symptomsOfKind(symptoms, 'probe-outage');
     if (symptom?.recovered !== how) return false;
     // The finding itself quotes the last error.
-    return undecidedText(context) ?? true;
+    const undecided = undecidedText(context);
+    return `Seen by probe ${symptom.probe}${undecided === null ? '' : `. ${undecided}`}`;
   };
 }
 

@@ -8,7 +8,9 @@ function appFailsWith(...names: readonly string[]): Cause['matches'] {
     const [probe] = symptomsOfKind(symptoms, 'probe-outage');
     // A probe that recovered may have met such an error only in passing.
     if (probe?.recovered === 'never' || probe?.recovered === 'partly')
-      return names.includes(quotedReply(probe.lastError ?? '') ?? '');
+      return (
+        names.includes(quotedReply(probe.lastError ?? '') ?? '') && `Seen by probe ${probe.probe}`
+      );
     const error = context.frequentErrors.find(({ name }) => names.includes(name));
     return (
       has(symptoms, 'outage-after-return', 'outage-until-return', 'persistent-errors') &&
