@@ -85,8 +85,10 @@ interface WorkloadRefusedEvent {
   readonly faultId: string;
   readonly workload: string;
   readonly pod: string;
-  /** The reply's code, such as `READONLY`. */
+  /** The reply's code, such as `READONLY`, or `noConnection` for a pod that reaches no master. */
   readonly error: string;
+  /** The log has only words that other services use too. */
+  readonly isBare?: true;
   readonly lines: readonly string[];
   /** When the watch began, µs since run start. */
   readonly sinceUs: number;

@@ -5,7 +5,9 @@
 export const exemptionBounds = {
   existing: 'Only with --existing, where the run does not own the workloads',
   undeclared: 'Only a workload that the manifests do not have',
-  unrelated: 'Only while it neither names this Redis nor is seen connected to it',
+  unrelated:
+    'Only while it neither names this Redis, is seen connected, nor fails with a Redis error',
+  'unrelated-down': 'Only while nothing ties it to Redis, not even its last lines',
   displaced: 'Only the time that it was down; it must work at the end of the run',
   upgraded: 'Only during the upgrade, which must roll out what it keeps',
   'down-before': 'Only that fault; a client of Redis must work at the end of the run',

@@ -42,3 +42,22 @@ export function refusalIn(line: string): string | undefined {
 export function isLoginRefusal(code: string | null | undefined): boolean {
   return code === 'NOAUTH' || code === 'WRONGPASS';
 }
+
+/** Stands in place of a reply's code for a client that does not reach a server. */
+export const noConnection = 'connection errors';
+
+const connectFailure = /connect|ECONN|ENOTFOUND|EHOSTUNREACH|EAI_AGAIN|dial tcp|no master found/i;
+/** The message of redis-py names only the address. */
+const unnamedConnectFailure = /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server/;
+
+/** What keeps a running client from Redis, by a line of its log. A bare text may be another service's. */
+export function troubleIn(
+  line: string,
+): { readonly error: string; readonly isBare?: true } | undefined {
+  const error = refusalIn(line);
+  if (error) return { error };
+  if (line.includes('Authentication required.')) return { error: 'NOAUTH', isBare: true };
+  const cannotConnect =
+    unnamedConnectFailure.test(line) || (isRedisError(line) && connectFailure.test(line));
+  return cannotConnect ? { error: noConnection } : undefined;
+}

@@ -1,13 +1,14 @@
 /** An exemption excuses a client of Redis in a fault, but not from working at the end of the run. */
+import { workloadNameOf } from '../../../model/application/workload.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import type { FinalState } from '../../../model/verdict/subject.ts';
 import { wasEverConnected } from '../../../rules/workloads/connected.ts';
-import { refusalIn } from '../../../rules/workloads/redis-error.ts';
+import { isRedisError, refusalIn } from '../../../rules/workloads/redis-error.ts';
 import { isClaimed } from '../../expectations.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
 import { standInDoubt } from '../stand-in-refusal.ts';
 import { stalledIn } from './outcome.ts';
-import { howToLeaveOut } from './refusals.ts';
+import { howToLeaveOut, refusalsOf } from './refusals.ts';
 import { type ScopedWorkload, workloadsInFault } from './scope.ts';
 import { symptomOf } from './survives.ts';
 import {
@@ -45,7 +46,7 @@ export function exemptClients(
       const { timeline, declared, exemption, isDisplaced } = workload;
       const { name, exitBefore } = timeline;
       if (isJob(timeline) || !declared) continue;
-      if (declared.names === null && !wasEverConnected(events, name)) continue;
+      if (declared.names === null && !showsUseOfRedis(events, name)) continue;
       const earlier = found.get(name);
       // A pod that an earlier fault took, and that never returned, is no baseline for this one.
       const isShort = earlier && timeline.servingBefore < earlier.timeline.servingBefore;
@@ -63,6 +64,15 @@ export function exemptClients(
     }
   }
   return [...found.values()];
+}
+
+/** Whether its connections or its own log show that a workload is a client, whatever its manifest names. */
+export function showsUseOfRedis(events: readonly RunEvent[], name: string): boolean {
+  if (wasEverConnected(events, name) || refusalsOf(events, name).length > 0) return true;
+  const failed = ofKind(events, 'workload-log').filter(({ lines }) => lines.some(isRedisError));
+  return ofKind(events, 'pod').some(
+    ({ pod }) => workloadNameOf(pod) === name && failed.some((log) => log.pod === pod.name),
+  );
 }
 
 /** A run that ended with its node did not crash, so the next one has only its boot to outlive. */

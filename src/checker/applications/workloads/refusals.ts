@@ -1,6 +1,6 @@
 import { formatMs } from '../../../model/duration.ts';
-import { isLoginRefusal } from '../../../rules/workloads/redis-error.ts';
-import { ofKind, type RunIndex } from '../../run-index.ts';
+import { isLoginRefusal, noConnection } from '../../../rules/workloads/redis-error.ts';
+import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
 import { standInDoubt } from '../stand-in-refusal.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -16,15 +16,15 @@ export function ofRefusal(
   name: string,
   faultId: string,
 ): Outcome | null {
-  const refusal = ofKind(run.events, 'workload-refused')
-    .filter((one) => one.faultId === faultId && one.workload === name)
-    // A refusal that these servers did not count came from another Redis, unless a proxy or a
-    // Sentinel refused the login.
-    .find(({ counted, error }) => counted !== 0 || isLoginRefusal(error));
+  const refusal = refusalsOf(run.events, name).find((one) => one.faultId === faultId);
   if (refusal === undefined) return null;
   const { pod, error, lines, counted, sinceUs, atUs } = refusal;
   const evidence = lines.map((line) => `${pod}: ${line}`);
   const text = `still logged ${error} in ${pod} ${formatMs((atUs - sinceUs) / 1000)} after Redis had recovered`;
+  if (error === noConnection) {
+    const unreached = `${text}, and was not seen connected to a master (${lines.at(-1)}); check the address that it dials; ${howToLeaveOut}`;
+    return { verdict: 'inconclusive', text: unreached, doubt: 'ambiguous', evidence };
+  }
   const standIn = standInDoubt(run, error);
   if (standIn === null && counted && !survivable.includes(error)) {
     const confirmed = `${text}, and the servers counted ${counted} such replies`;
@@ -33,4 +33,19 @@ export function ofRefusal(
   const why = counted ? 'it may work all the same' : "the servers' INFO does not confirm that";
   const doubted = standIn ? `${text}; ${standIn}` : `${text}, but ${why}; ${howToLeaveOut}`;
   return { verdict: 'inconclusive', text: doubted, doubt: 'ambiguous', evidence };
+}
+
+/**
+ * A reply that these servers did not count came from elsewhere, unless a proxy or a Sentinel refused
+ * the login.
+ */
+export function refusalsOf(
+  events: RunIndex['events'],
+  name: string,
+): readonly EventOf<'workload-refused'>[] {
+  return ofKind(events, 'workload-refused').filter(
+    ({ workload, counted, error, isBare }) =>
+      workload === name &&
+      (counted !== 0 || error === noConnection || (isLoginRefusal(error) && !isBare)),
+  );
 }

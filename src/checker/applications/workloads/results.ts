@@ -5,10 +5,11 @@ import { includesSubject } from '../../../model/verdict/subject.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { connectionOf } from '../connections/rows.ts';
 import type { ApplicationEvidence } from '../judge-applications.ts';
+import { showsUseOfRedis } from './exempt-clients.ts';
 import { type Exempt, exempt } from './outcome.ts';
 import { type WorkloadOutcome, workloadOutcomes } from './outcomes.ts';
 import { severities } from './survives.ts';
-import { isJob } from './timeline.ts';
+import { crashedAgain, isDown, isJob, isUnproven, timelinesOf } from './timeline.ts';
 
 interface InFault extends Pick<WorkloadOutcome, 'timeline' | 'declared' | 'verdict' | 'text'> {
   readonly faultId: string;
@@ -82,13 +83,34 @@ export function workloadExemptions({
     ...outcomes.flatMap((one) => {
       const { name, jobBefore } = one.timeline;
       if (jobBefore?.state === 'complete') return [];
-      if (one.verdict === null) return entry(name, one, one.faultId);
+      if (one.verdict === null) {
+        return entry(
+          name,
+          (one.type === 'unrelated' && inHindsight(run, name)) || one,
+          one.faultId,
+        );
+      }
       return one.isDisplaced ? entry(name, partly, one.faultId) : [];
     }),
     ...idleCronJobs(run, outcomes).map(({ name, reason }) =>
       entry(name, exempt('idle-job', reason)),
     ),
   ];
+}
+
+/** What the whole run shows of a workload that nothing tied to Redis at a fault. */
+function inHindsight({ events, faults, endUs }: RunIndex, name: string): Exempt | null {
+  if (isJob({ name })) return null;
+  if (showsUseOfRedis(events, name))
+    return exempt('no-baseline', 'it had not been seen to use Redis before the fault');
+  const fromUs = faults[0]?.beginUs ?? 0;
+  const timeline = timelinesOf(events, { fromUs, toUs: Infinity }).find((one) => one.name === name);
+  const isOut =
+    timeline &&
+    (isDown(timeline) || (crashedAgain(timeline, fromUs) && isUnproven(timeline, endUs)));
+  return isOut
+    ? exempt('unrelated-down', 'it was down at the end, with no sign that it uses Redis')
+    : null;
 }
 
 function idleCronJobs(

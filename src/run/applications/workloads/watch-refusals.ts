@@ -4,7 +4,12 @@ import { connectedPods } from '../../../model/application/connections.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import { exitLines, withoutColours } from '../../../rules/log-lines.ts';
 import { serversIn, wasEverConnected } from '../../../rules/workloads/connected.ts';
-import { isLoginRefusal, refusalIn } from '../../../rules/workloads/redis-error.ts';
+import {
+  isLoginRefusal,
+  noConnection,
+  refusalIn,
+  troubleIn,
+} from '../../../rules/workloads/redis-error.ts';
 import type { ErrorCounts } from '../../profile/error-counts.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { type WorkloadContext, withTimeout } from './await-proof.ts';
@@ -21,6 +26,7 @@ interface Refusal {
   readonly workload: string;
   readonly pod: string;
   readonly error: string;
+  readonly isBare?: true;
   readonly line: string;
   readonly atUs: number;
   /** The log ended with it when it was read. */
@@ -47,9 +53,19 @@ export async function watchRefusals(
   const open = () => clients().filter(({ name }) => !decided.has(name));
   let suspects: readonly Refusal[] = await read(open());
   const sinceUs = recorder.nowUs();
+  const isBack = ({ workload }: Refusal): boolean => {
+    const since = recorder.events.filter(({ atUs }) => atUs >= sinceUs);
+    return (
+      podsAtMaster(since, workload) >=
+      (clients().find(({ name }) => name === workload)?.pods.length ?? 0)
+    );
+  };
   const isOpen = (refusal: Refusal): boolean => {
     const silentUs = recorder.nowUs() - refusal.atUs;
     if (decided.has(refusal.workload) || silentUs >= backOffUs) return false;
+    // Every client logs these in the outage, and some go on about a server that they do not need.
+    if (refusal.error === noConnection && (refusal.atUs <= sinceUs || isBack(refusal)))
+      return false;
     return (refusal.atUs > sinceUs && silentUs < quietUs) || mayBackOff(recorder.events, refusal);
   };
   return {
@@ -65,15 +81,20 @@ export async function watchRefusals(
         shown.update({ what, leftMs: () => (dueUs - recorder.nowUs()) / 1000 });
         const isDue = recorder.nowUs() >= dueUs;
         await clock.sleep(everyMs, signal);
-        const latest = await read(open());
+        const latest = (await read(open())).filter(isOpen);
         const lasting = latest.filter(
           ({ pod }) => isDue && suspects.some((one) => one.pod === pod),
         );
-        for (const { workload, pod, error, line } of lasting) {
+        for (const { workload, pod, error, line, isBare } of lasting) {
           decided.add(workload);
           const counted = rise(error, before, await context.countErrors());
           const seen = { workload, pod, error, lines: exitLines(redact(line)), sinceUs, counted };
-          recorder.record({ kind: 'workload-refused', faultId, ...seen });
+          recorder.record({
+            kind: 'workload-refused',
+            faultId,
+            ...seen,
+            ...(isBare && { isBare }),
+          });
         }
         suspects = [...(isDue ? [] : latest), ...suspects].filter(isOpen);
       }
@@ -84,8 +105,16 @@ export async function watchRefusals(
 /** A client that connects for each request is never seen connected, so its absence says nothing. */
 function mayBackOff(events: readonly RunEvent[], { workload, error, isLast }: Refusal): boolean {
   if (!isLast || !(isLoginRefusal(error) || wasEverConnected(events, workload))) return false;
+  return podsAtMaster(events, workload) === 0;
+}
+
+/** How many pods of a workload the latest list shows connected to a master. */
+function podsAtMaster(events: readonly RunEvent[], workload: string): number {
   const servers = events.map(serversIn).findLast(({ length }) => length > 0) ?? [];
-  return !servers.some((one) => one.role === 'master' && connectedPods(one, workload) > 0);
+  return Math.max(
+    0,
+    ...servers.map((one) => (one.role === 'master' ? connectedPods(one, workload) : 0)),
+  );
 }
 
 /** Each call gives the last refusal that each running container has logged since the call before. */
@@ -109,10 +138,10 @@ function refusalReader(
     const added = log.startsWith(earlier) ? log.slice(earlier.length) : log;
     logs.set(key, log);
     const lines = withoutColours(added).trimEnd().split('\n');
-    const line = lines.findLast(refusalIn) ?? '';
+    const line = lines.findLast(refusalIn) ?? lines.findLast(troubleIn) ?? '';
     const isLast = lines.slice(-tailLines).includes(line);
-    const error = refusalIn(line);
-    return error ? [{ workload, pod, error, line, isLast, atUs: recorder.nowUs() }] : [];
+    const trouble = troubleIn(line);
+    return trouble ? [{ workload, pod, ...trouble, line, isLast, atUs: recorder.nowUs() }] : [];
   };
   return async (clients) => {
     const reads = clients.flatMap(({ name, pods }) =>

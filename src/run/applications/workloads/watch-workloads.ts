@@ -45,6 +45,8 @@ interface Scope {
   readonly judged: readonly ScopedWorkload[];
   /** The clients that only the last wait is for. */
   readonly exempt: readonly ScopedWorkload[];
+  /** Only their logs are read, which may show that they are clients after all. */
+  readonly unrelated: readonly ScopedWorkload[];
 }
 
 export function followWorkloads(
@@ -59,7 +61,12 @@ export function followWorkloads(
   const pollJobs = jobPoller({ ...context, signal }, names);
   const logged = new Map<string, Promise<void>>();
   let faultId: string | null = null;
-  let cached: Scope & { readonly changes: number } = { changes: -1, judged: [], exempt: [] };
+  let cached: Scope & { readonly changes: number } = {
+    changes: -1,
+    judged: [],
+    exempt: [],
+    unrelated: [],
+  };
   const refusals = new Map<string, Promise<RefusalWatch>>();
   let healed: HealedFault | null = null;
   let isLastWait = false;
@@ -78,14 +85,23 @@ export function followWorkloads(
       const all = workloadsInFault(events, { faultId, untilUs: Infinity, isExisting });
       const own = all.filter(({ exemption }) => exemption === null);
       const earlier = isLastWait ? workloadsInRun(events, isExisting) : [];
-      cached = { changes, judged: [...own, ...earlier], exempt: exemptClients(events, isExisting) };
+      const unrelated = all.filter(
+        (one) => one.exemption?.type === 'unrelated' && !isJob(one.timeline),
+      );
+      cached = {
+        changes,
+        unrelated,
+        judged: [...own, ...earlier],
+        exempt: exemptClients(events, isExisting),
+      };
     }
     return cached;
   };
   const judged = () => scope().judged.map(({ timeline }) => timeline);
   const watched = () => [...judged(), ...scope().exempt.map(({ timeline }) => timeline)];
+  const read = () => [...scope().unrelated.map(({ timeline }) => timeline), ...watched()];
   const clients = (): readonly WorkloadTimeline[] =>
-    [...new Map(watched().map((one) => [one.name, one])).values()].filter((one) => !isJob(one));
+    [...new Map(read().map((one) => [one.name, one])).values()].filter((one) => !isJob(one));
   const recoveryUs = (id: string | null): number | undefined =>
     recorder.events.find(
       (event) => event.kind === 'phase' && event.name === 'window' && event.faultId === id,
@@ -99,7 +115,7 @@ export function followWorkloads(
       refusals.set(id, watchRefusals({ ...context, signal }, id, clients));
       await refusals.get(id);
     }
-    const exits = watched().flatMap((timeline) =>
+    const exits = read().flatMap((timeline) =>
       timeline.exits.filter((exit, at, all) => exit.exitCode === 0 || at === all.length - 1),
     );
     for (const exit of exits) {
@@ -128,7 +144,7 @@ export function followWorkloads(
   ): Promise<void> => {
     const recoveredUs = recoveryUs(fault.faultId) ?? healthyUs;
     if (isLastWait && recoveredUs !== null) {
-      const open = () => clients().filter(({ name }) => !overdue.has(name));
+      const open = () => watched().filter((one) => !isJob(one) && !overdue.has(one.name));
       await awaitBackOff({ ...context, signal }, open, recoveredUs);
     }
     const startUs = recorder.nowUs();

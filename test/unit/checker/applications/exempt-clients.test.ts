@@ -88,7 +88,7 @@ test('a client that starts late passes, and is listed as not judged', () => {
 test('a crashing workload that has nothing to do with Redis is only listed', () => {
   expect(judged(crashing('oops'), {}, null)).toMatchObject({
     verdict: 'pass',
-    notJudged: [{ type: 'unrelated' }],
+    notJudged: [{ type: 'unrelated-down' }],
   });
 });
 
@@ -113,6 +113,7 @@ test.each([
   ['READONLY', null, 'inconclusive'],
   ['READONLY', 0, 'pass'],
   ['NOAUTH', 0, 'inconclusive'],
+  ['connection errors', 0, 'inconclusive'],
   ['NOPERM', 65, 'inconclusive'],
 ])('a lasting %s of which the servers counted %s gives %s', (error, counted, verdict) => {
   const refusal: Step = [
@@ -160,4 +161,25 @@ test.each<[string, readonly Step[]]>([
   });
   expect(evaluation.verdict).toBe('inconclusive');
   expect(check(evaluation, 'app-survives').observed).toContain('Secret kv-login');
+});
+
+test('a workload that names nothing of Redis is a client if its log says so', () => {
+  const line = 'redis.exceptions.ConnectionError: Error -2 connecting to redis:6379';
+  expect(judged(crashing(line), {}, null).verdict).toBe('inconclusive');
+  const running: Step = [2, workerPod()];
+  expect(judged([running, [70, { kind: 'workload-refused', ...login }]], {}, null).verdict).toBe(
+    'fail',
+  );
+  expect(judged([running], {}, null)).toMatchObject({
+    verdict: 'pass',
+    notJudged: [{ type: 'unrelated' }],
+  });
+});
+
+test.each([
+  [9, 'fail'],
+  [0, 'pass'],
+])('the bare text of a reply that the servers counted %i times gives %s', (counted, verdict) => {
+  const refusal: Step = [70, { kind: 'workload-refused', ...login, counted, isBare: true }];
+  expect(judged([[2, workerPod()], refusal]).verdict).toBe(verdict);
 });

@@ -12,11 +12,11 @@ async function watched(
   linesAt: (nowS: number) => number,
   countAt: ((nowS: number) => number) | null = linesAt,
   connectedTo: readonly ('master' | 'replica')[] = [],
+  line = "hunter2: You can't write against a read only replica.\n",
 ) {
   const clock = steppedClock();
   const nowS = () => clock.wallMs() / 1000;
   const recorder = openRecorder(clock, 0, { write() {} } as unknown as NdjsonWriter);
-  const line = "hunter2: You can't write against a read only replica.\n";
   const context = {
     recorder,
     clock: { ...clock, sleep: async (ms: number) => clock.advance(ms) },
@@ -83,4 +83,17 @@ test('says that a log could not be read', async () => {
     throw new Error('forbidden');
   });
   expect(events[0]).toMatchObject({ kind: 'unwatched', subject: { name: 'Deployment/worker' } });
+});
+
+test.each([
+  ['job failed: Authentication required.', ['master'], [{ error: 'NOAUTH', isBare: true }]],
+  ['Error 111 connecting to kv:6380. Connection refused.', [], [{ error: 'connection errors' }]],
+  ['Error: connect ECONNREFUSED 10.0.0.4:6379', ['master'], []],
+  ['Error: connect ECONNREFUSED 10.0.0.4:5432', [], []],
+] as const)('a lasting "%s" with connections to %j', async (line, roles, expected) => {
+  expect((await watched((nowS) => nowS, null, roles, `${line}\n`)).events).toMatchObject(expected);
+});
+
+test('does not wait for connection errors of the outage', async () => {
+  expect((await watched(() => 9, null, ['replica'], 'Redis: connection refused\n')).endS).toBe(10);
 });
