@@ -26,6 +26,7 @@ const lastingReplies = Object.entries({
   MISCONF: /\bMISCONF\b/,
   NOSCRIPT: /\bNOSCRIPT\b(?!>)|NoScriptError|No matching script/,
 });
+const needlessPassword = /called without any password configured|but no password is set/;
 /** Any client may get these during a failover. */
 const failoverReply = /\b(?:CLUSTERDOWN|MASTERDOWN|NOREPLICAS|NOGROUP|MOVED(?= \d+))\b/;
 
@@ -34,13 +35,14 @@ export function quotedReply(text: string): string | null {
   return lastingReplies.find(([, pattern]) => pattern.test(text))?.[0] ?? null;
 }
 
-/** The code of any refusal that a line quotes, as INFO errorstats names it. */
+/** The code of any refusal that a line quotes. INFO errorstats counts it under its first word. */
 export function refusalIn(line: string): string | undefined {
+  if (needlessPassword.test(line)) return 'ERR AUTH';
   return quotedReply(line) ?? failoverReply.exec(line)?.[0];
 }
 
 export function isLoginRefusal(code: string | null | undefined): boolean {
-  return code === 'NOAUTH' || code === 'WRONGPASS';
+  return code === 'NOAUTH' || code === 'WRONGPASS' || code === 'ERR AUTH';
 }
 
 /** Stands in place of a reply's code for a client that does not reach a server. */

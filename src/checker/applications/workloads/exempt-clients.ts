@@ -146,6 +146,7 @@ export function exemptState(
       ...(displacedBy !== null && { faultId: displacedBy }),
     };
   }
+  const said = log?.lines.findLast(isRedisError) ?? log?.lines.at(-1);
   const advice = `if it needs more time, raise --green-within; ${howToLeaveOut}`;
-  return { state: 'unknown', text: `${text}; ${advice}`, evidence };
+  return { state: 'unknown', text: `${text}${said ? ` (${said})` : ''}; ${advice}`, evidence };
 }

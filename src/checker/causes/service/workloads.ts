@@ -66,7 +66,7 @@ export const workloadCauses = [
     explanation: 'Redis is healthy, but answers this client with an error',
     matches: wentDown('refused'),
     fix: inThatWorkload(
-      "After READONLY a client must look up the current master and reconnect; NOAUTH and WRONGPASS mean that it lacks the servers' password",
+      "After READONLY a client must look up the current master and reconnect; NOAUTH and WRONGPASS mean that it lacks the servers' password, and ERR AUTH that it sends one to servers that have none",
     ),
   },
 ] as const satisfies readonly Cause[];

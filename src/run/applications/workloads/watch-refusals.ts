@@ -157,9 +157,10 @@ function refusalReader(
 
 /** Null when no server counted the error and one of them did not tell. */
 function rise(error: string, before: ErrorCounts, after: ErrorCounts): number | null {
+  const [code = ''] = error.split(' ');
   const rises = [...after].map(([pod, counts]) => {
     const earlier = before.get(pod);
-    return counts && earlier ? Math.max(0, (counts[error] ?? 0) - (earlier[error] ?? 0)) : null;
+    return counts && earlier ? Math.max(0, (counts[code] ?? 0) - (earlier[code] ?? 0)) : null;
   });
   const sum = rises.reduce((all: number, one) => all + (one ?? 0), 0);
   return sum === 0 && (rises.length === 0 || rises.includes(null)) ? null : sum;
