@@ -8,13 +8,22 @@ const generatedWords = [
   // Kubernetes makes the suffixes of names from this alphabet.
   /^[bcdfghjklmnpqrstvwxz24-9]{5,10}$/,
   /^(?=.*\d[a-z]).{6,}$/i,
-  /^(?=.*[a-z][A-Z]{2}).{16,}$/,
 ];
+/** An id in base64url has `-` and `_` in it. The plain words before it are no part of it. */
+const longToken = /((?:[a-z]{4,}[-_])*)([\w-]{11,})/g;
+
+/** Unlike camel case, a random mix has capitals that begin no word. */
+function isRandomMix(token: string): boolean {
+  return /[a-z]/.test(token) && (token.match(/[A-Z](?![a-z]{3})/g)?.length ?? 0) >= 2;
+}
 
 /** A name without its numbers and generated ids. Names of one shape are alike. */
 function shapeOf(name: string): string {
   return name
     .replaceAll(uuid, '0')
+    .replaceAll(longToken, (all, words: string, id: string) =>
+      isRandomMix(id) ? `${words}0` : all,
+    )
     .replaceAll(podSuffix, '-0')
     .replaceAll(/[a-z\d]+/gi, (word) => (generatedWords.some((one) => one.test(word)) ? '0' : word))
     .replaceAll(/\d+(?:[-_]\d+)*/g, '0');

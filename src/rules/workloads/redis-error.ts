@@ -49,8 +49,9 @@ export function isLoginRefusal(code: string | null | undefined): boolean {
 export const noConnection = 'connection errors';
 
 const connectFailure = /connect|ECONN|ENOTFOUND|EHOSTUNREACH|EAI_AGAIN|dial tcp|no master found/i;
-/** The message of redis-py names only the address. */
-const unnamedConnectFailure = /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server/;
+/** The messages of redis-py name only the address or the master. */
+const unnamedConnectFailure =
+  /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server|No master found for /;
 
 /** What keeps a running client from Redis, by a line of its log. A bare text may be another service's. */
 export function troubleIn(

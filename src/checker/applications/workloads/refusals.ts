@@ -5,7 +5,7 @@ import { standInDoubt } from '../stand-in-refusal.ts';
 import type { Outcome } from './outcome.ts';
 
 /** A client may work in spite of these: it follows, falls back, or can do without the command. */
-const survivable: readonly string[] = ['MOVED', 'NOSCRIPT', 'NOPERM'];
+const survivable: readonly string[] = ['MOVED', 'NOSCRIPT', 'NOPERM', 'ERR AUTH'];
 
 export const howToLeaveOut =
   'to test without it, leave it out of the manifests, or use --only-redis and do not --include it';

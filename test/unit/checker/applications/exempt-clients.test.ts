@@ -114,6 +114,7 @@ test.each([
   ['READONLY', 0, 'pass'],
   ['NOAUTH', 0, 'inconclusive'],
   ['connection errors', 0, 'inconclusive'],
+  ['ERR AUTH', 65, 'inconclusive'],
   ['NOPERM', 65, 'inconclusive'],
 ])('a lasting %s of which the servers counted %s gives %s', (error, counted, verdict) => {
   const refusal: Step = [

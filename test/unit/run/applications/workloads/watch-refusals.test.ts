@@ -88,6 +88,7 @@ test('says that a log could not be read', async () => {
 test.each([
   ['job failed: Authentication required.', ['master'], [{ error: 'NOAUTH', isBare: true }]],
   ['AUTH <password> called without any password configured', [], [{ error: 'ERR AUTH' }]],
+  ["No master found for 'main'", [], [{ error: 'connection errors' }]],
   ['Error 111 connecting to kv:6380. Connection refused.', [], [{ error: 'connection errors' }]],
   ['Error: connect ECONNREFUSED 10.0.0.4:6379', ['master'], []],
   ['Error: connect ECONNREFUSED 10.0.0.4:5432', [], []],
