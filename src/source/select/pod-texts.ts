@@ -92,10 +92,20 @@ export function hasWord(text: string, name: string): boolean {
   return new RegExp(`(?<![\\w.-])${escaped(name)}(-\\d+)?(?![\\w-])`).test(text);
 }
 
+/** A setting whose key says that it is an address, up to its value, in any usual format or language. */
+const addressKey = String.raw`(host(_?name)?|addr(ess(es)?)?|server|endpoint|node|ur[il])s?(["']?[ \t]*(:-?|=>?|>)|["'],)(\s*[-[]\s*|[ \t]*)\\?["']?`;
+
 /** Whether a text uses the name of a Service as a host. */
 export function namesHost(text: string, name: string): boolean {
   if (!/^[a-z][a-z\d-]*$/.test(name) || !text.includes(name)) return false;
   const afterFlag = `(\\s-h|--host[= ]|nslookup|getent a?hosts|\\bdig|\\bping|://|@)\\s*["']?${name}(?![\\w-])`;
   const ofPod = `[\\d})]\\.${name}(?![\\w-])`;
-  return mentions(text, [name]) || new RegExp(`${afterFlag}|${ofPod}`).test(text);
+  const ofSetting = `${addressKey}${name}(?![\\w.:/-])`;
+  // A connection string of StackExchange.Redis, as in `kv,abortConnect=false`.
+  const withOptions = `["']${name},\\s*\\w+=`;
+  return (
+    mentions(text, [name]) ||
+    new RegExp(`${afterFlag}|${ofPod}|${withOptions}`).test(text) ||
+    new RegExp(ofSetting, 'i').test(text)
+  );
 }
