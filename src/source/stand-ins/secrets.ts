@@ -132,7 +132,7 @@ function standInFor(
     return objectError(
       first.reader,
       first.path,
-      `needs Secret ${name}, which nothing creates, while nothing reads Secret ${meant}; correct the name, or if both are meant, ${howToSupply(setup, first, wanted)}`,
+      `needs Secret ${name}, which nothing creates, while nothing reads Secret ${meant}; correct the name, or if both are meant, ${howToSupply(input, first, wanted)}`,
     );
   }
   const from = origin === '' ? 'which the source does not create' : `which comes from ${origin}`;
@@ -147,7 +147,7 @@ function standInFor(
     return objectError(
       first.reader,
       first.path,
-      `needs Secret ${name}, ${from}, and the manifests do not show its keys; ${advice} ${howToSupply(setup, first, ['KEY'])}`,
+      `needs Secret ${name}, ${from}, and the manifests do not show its keys; ${advice} ${howToSupply(input, first, ['KEY'])}`,
     );
   }
   const before = [...previous.standIns.map(({ secret }) => secret), ...previous.secrets].find(
@@ -176,7 +176,7 @@ function standInFor(
     return objectError(
       needy.reader,
       needy.path,
-      `needs ${keysText(lacking)} of Secret ${name}, ${from}, and only a password gets a stand-in; ${howToSupply(setup, needy, wanted)}`,
+      `needs ${keysText(lacking)} of Secret ${name}, ${from}, and only a password gets a stand-in; ${howToSupply(input, needy, wanted)}`,
     );
   }
   const password = passwords.length > 0 ? input.password() : null;
@@ -237,7 +237,7 @@ function misspelt(
 
 /** A flag replaces the plan's manifests, so all are named again. */
 function howToSupply(
-  { manifests }: SetupPlan,
+  { setup: { manifests, auth }, objects, ofSteps, servers }: SecretsInput,
   { name, reader }: SecretUse,
   keys: readonly string[],
 ): string {
@@ -251,5 +251,20 @@ function howToSupply(
   ];
   const flags = [...(manifests?.split('\n') ?? []), file].flatMap((path) => ['--manifests', path]);
   const words = (list: readonly string[]): string => list.map(shellWord).join(' ');
-  return `put test values in files named after the keys, run \`${words(command)} > ${shellWord(file)}\`, and pass \`${words(flags)}\``;
+  const deployed = [...ofSteps, ...objects];
+  const isMissing = (use: SecretUse): boolean =>
+    !deployed.some(({ kind, metadata }) => kind === 'Secret' && metadata.name === use.name);
+  // No test value can hold the random password that the servers would get.
+  const isRandom =
+    auth?.kind !== 'env' &&
+    servers
+      .flatMap((server) => secretUses(deployed, server))
+      .some(
+        (use) =>
+          use.name !== name && isMissing(use) && (use.isWhole || use.keys.some(use.isPassword)),
+      );
+  const login = isRandom
+    ? "; if a value holds Redis's password, as a URL may, also put that in a variable and pass `--auth env:VARIABLE`, so that the servers' stand-in has it too"
+    : '';
+  return `put test values in files named after the keys, run \`${words(command)} > ${shellWord(file)}\`, and pass \`${words(flags)}\`${login}`;
 }

@@ -106,6 +106,12 @@ describe('a Secret from outside', () => {
     expect(valuesOf(complete([login, server]))).toEqual({});
   });
 
+  test("with a URL says how to give the servers' stand-in the same password", () => {
+    const app = workload('shop', reading('app', 'url', 'REDIS_URL'));
+    expect(() => complete([server, app])).toThrow('--auth env:VARIABLE');
+    expect(() => complete([workload('kv', {}), app])).toThrow(/app\.test-secret\.yaml`$/);
+  });
+
   test('does not hide a misspelt name', () => {
     expect(() => complete([server], [external('logni', fetching('password'))])).toThrow(
       /nothing reads Secret logni/,
