@@ -17,7 +17,7 @@ const minSampleKeys = 20;
  * Extends `data-kept` from our canaries to the user's keys. It fails when a master evicted keys
  * that the one before had room for, or when sampled keys without a TTL vanished while no other
  * client wrote. If others did, a sample that has mostly vanished is inconclusive. Any other drop in
- * a shard's key count is a note. Keys that came and went before the fault count only by their number.
+ * a shard's key count is a note. Keys that came and went without a fault count only by their number.
  */
 export function withUserKeys(canaries: Finding, run: RunIndex): Finding {
   const changes = keyspaceChanges(run);
@@ -115,7 +115,7 @@ function exemptionsOf(change: KeyspaceChange): readonly Exemption[] {
           dataExemption(
             'transient-keys',
             "the app's short-lived keys",
-            'they came and went before the fault',
+            'they come and go without a fault',
           ),
         ]
       : []),
@@ -186,14 +186,17 @@ function goneAtRestart(change: KeyspaceChange): Loss | null {
   };
 }
 
+export function isMostlyGone({ read, missing }: SampleCounts): boolean {
+  return read >= minSampleKeys && 2 * missing > read;
+}
+
 /** The sample of a database, in words, if more than half is gone and eviction does not explain it. */
 function mostlyVanished(change: KeyspaceChange): string | null {
   const { before, after } = change;
   if (!after?.sample) return null;
   const sample = lastingKeys(after.sample);
-  const isGone = ({ read, missing }: SampleCounts) => read >= minSampleKeys && 2 * missing > read;
-  const database = Object.entries(sample.databases ?? {}).find(([, one]) => isGone(one));
-  if (!database && !isGone(sample)) return null;
+  const database = Object.entries(sample.databases ?? {}).find(([, one]) => isMostlyGone(one));
+  if (!database && !isMostlyGone(sample)) return null;
   // The sample stands for more keys than its own; the fall of the count shows for how many.
   if (Math.max(sample.missing, before.keys - after.keys) <= evictedWithoutTtl(change)) return null;
   return database
@@ -209,7 +212,7 @@ function goneText(change: KeyspaceChange): string {
 function undecidedText(change: KeyspaceChange): string {
   const writers = change.after?.otherWrites === null ? 'may have written' : 'wrote';
   const others = change.quiet ? 'the app' : `a client or script that ${writers} meanwhile`;
-  return `${goneText(change)}; either the fault lost them or ${others} removed them`;
+  return `${goneText(change)}; either the fault lost them or ${others} removed them; if they are jobs, a run without their worker shows whether they are kept`;
 }
 
 /** How many keys without a TTL the shard's masters evicted during a fault, at most. */

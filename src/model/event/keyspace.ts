@@ -38,7 +38,7 @@ export interface SampleCounts {
 }
 
 export interface DatabaseSample extends SampleCounts {
-  /** Those of the keys that are named like keys that went before the fault, such as waiting jobs. */
+  /** Those of the keys that are named like keys that went without a fault, such as waiting jobs. */
   readonly transient?: SampleCounts & {
     /** How many such keys the database had before and after the fault, estimated from samples. */
     readonly keysBefore: number;

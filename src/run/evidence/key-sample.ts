@@ -1,5 +1,6 @@
 /** Samples of the user's keys. Their names are sensitive, so only counts leave this process. */
 
+import { isMostlyGone } from '../../checker/data/user-keys.ts';
 import type { DatabaseSample, KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import type { KeySample, TopologyContext } from '../context.ts';
@@ -106,6 +107,34 @@ export async function readSample(
  */
 export function patternOf(database: string, key: string): string {
   return `${database} ${key.replaceAll(/(?<![a-z])[a-z]*\d[^:]*/gi, '*')}`;
+}
+
+/** The patterns of which more than half of the keys are missing. */
+export function mostlyMissing(readings: readonly SampleReading[]): Set<string> {
+  return new Set(
+    readings.flatMap(({ database, read, missing }) => {
+      const gone = new Set(missing);
+      return [...Map.groupBy(read, (key) => patternOf(database, key))]
+        .filter(([, keys]) => 2 * keys.filter((key) => gone.has(key)).length > keys.length)
+        .map(([pattern]) => pattern);
+    }),
+  );
+}
+
+/** The same, but only of databases that lost most of their sample apart from `transient` keys. */
+export function vanishedPatterns(
+  readings: readonly SampleReading[],
+  transient: ReadonlySet<string>,
+): Set<string> {
+  const lasting = readings.map((one) => {
+    const lasts = (key: string): boolean => !transient.has(patternOf(one.database, key));
+    return { ...one, read: one.read.filter(lasts), missing: one.missing.filter(lasts) };
+  });
+  return mostlyMissing(
+    lasting.filter(({ read, missing }) =>
+      isMostlyGone({ read: read.length, missing: missing.length }),
+    ),
+  );
 }
 
 /**

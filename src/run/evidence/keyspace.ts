@@ -4,7 +4,15 @@ import { hasJobs } from '../../model/schema/workloads.ts';
 import { parseInfo } from '../../redis/info.ts';
 import { streamKey } from '../../redis/queue-keys.ts';
 import type { KeySample, TopologyContext } from '../context.ts';
-import { type Observer, patternOf, readSample, sampleCounts, sampleKeys } from './key-sample.ts';
+import {
+  mostlyMissing,
+  type Observer,
+  patternOf,
+  readSample,
+  sampleCounts,
+  sampleKeys,
+  vanishedPatterns,
+} from './key-sample.ts';
 
 type Counts = Omit<KeyspaceEvent, 'kind' | 'stage' | 'faultId' | 'shard' | 'pod' | 'master'>;
 
@@ -43,6 +51,12 @@ export async function recordKeyspaces(
   const servers = dataServers(context);
   const masters = servers.filter(({ master }) => master).map(({ address }) => address);
   const samples = [...state.keySamples].filter(([, one]) => one.faultId === faultId);
+  if (when === 'after') {
+    await askEach(context, servers, async (server) => {
+      const [, earlier] = samples.find(([, one]) => one.shard === server.shard) ?? [];
+      if (earlier && server.master) await watchSuccessors(context, server, earlier.sample);
+    });
+  }
   await askEach(context, servers, async (server) => {
     const { pod, address, shard, master, members } = server;
     // A shard that gains or loses slots changes its name, but not its servers.
@@ -102,6 +116,44 @@ async function keepSample(
   }
   const sample = await sampleOf(context, server, read);
   state.keySamples.set(nameOf(faultId), { faultId, shard, members, runId, sample });
+}
+
+/** About as long as a fault and its recovery take, in which the earlier keys went, ms. */
+const successorWatchMs = 45_000;
+const successorPollMs = 1000;
+
+/**
+ * Keys may outlive the baseline and still come and go, as delayed jobs do. Where most of a sample is
+ * gone and like keys have replaced it, this watches whether most of those go too, without a fault.
+ */
+async function watchSuccessors(
+  context: TopologyContext,
+  server: DataServer,
+  sample: KeySample,
+): Promise<void> {
+  const { observer, state, clock, signal } = context;
+  const { address } = server;
+  const readings = await readSample(observer, [address], sample);
+  const known = state.transientKeys ?? new Set<string>();
+  if (vanishedPatterns(readings, known).size === 0 || context.plan.assert.loss === 'any') return;
+  const first = await readKeyspace(observer, address);
+  if (first === null) return;
+  const successors = await sampleOf(context, server, first);
+  const present = new Set(
+    successors.flatMap(({ database, keys }) => keys.map((key) => patternOf(database, key))),
+  );
+  let learnt = new Set<string>();
+  const isOpen = (): boolean =>
+    [...vanishedPatterns(readings, new Set([...known, ...learnt]))].some((one) => present.has(one));
+  const untilUs = clock.nowUs() + successorWatchMs * 1000;
+  while (isOpen() && clock.nowUs() < untilUs) {
+    context.progress.status('watching whether the app itself removes such keys as are missing');
+    await clock.sleep(successorPollMs, signal);
+    learnt = mostlyMissing(await readSample(observer, [address], successors));
+  }
+  // Keys that went with a restart were not removed by the app.
+  if ((await readKeyspace(observer, address))?.counts.runId !== first.counts.runId) return;
+  state.transientKeys = new Set([...(state.transientKeys ?? []), ...learnt]);
 }
 
 function sampleOf(

@@ -16,7 +16,8 @@ interface Master {
 const named = (prefix: string, from: number, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${prefix}:${from + index}`);
 
-function runOn(masters: readonly Master[]) {
+function runOn(masters: readonly Master[], whileWaiting = () => {}) {
+  let nowUs = 0;
   const events: KeyspaceEvent[] = [];
   const answer = (address: string, [command = '', key = '']: readonly string[]) => {
     const { keys, runId, moved } = masters.find(({ id }) => id === address) as Master;
@@ -31,6 +32,15 @@ function runOn(masters: readonly Master[]) {
   };
   const views = new Map(masters.map(({ id }) => [id, { pod: id, address: id }]));
   const context = {
+    plan: { assert: {} },
+    progress: { status: () => {} },
+    clock: {
+      nowUs: () => nowUs,
+      async sleep(ms: number) {
+        nowUs += ms * 1000;
+        whileWaiting();
+      },
+    },
     state: { keySamples: new Map() },
     signal: new AbortController().signal,
     recorder: { events, world: { views }, record: (one: KeyspaceEvent) => events.push(one) },
@@ -47,9 +57,14 @@ function runOn(masters: readonly Master[]) {
 }
 
 /** A master has these keys at the control sample, and changes so before and during the fault. */
-async function sampled(keys: readonly string[], before: Partial<Master>, during: Partial<Master>) {
+async function sampled(
+  keys: readonly string[],
+  before: Partial<Master>,
+  during: Partial<Master>,
+  later: Partial<Master> = {},
+) {
   const master = { id: 'a', shard: 's', runId: '1', keys };
-  const { context, after } = runOn([master]);
+  const { context, after } = runOn([master], () => void Object.assign(master, later));
   await takeControlSamples(context);
   Object.assign(master, before);
   await recordKeyspaces(context, 'before', 'f1');
@@ -77,6 +92,16 @@ test.each<[string, Partial<Master>]>([
     read: 40,
     missing: 40,
   });
+});
+
+test.each<[string, Partial<Master>, number | undefined]>([
+  ['go too', { keys: named('job', 130, 40) }, 40],
+  ['stay', {}, undefined],
+  ['lose only a few', { keys: named('job', 103, 40) }, undefined],
+  ['go with a restart', { runId: '2', keys: named('job', 200, 40) }, undefined],
+])('keys that outlive the baseline are judged by their successors, which %s', async (_, later, missing) => {
+  const counts = await sampled(named('job', 0, 40), {}, { keys: named('job', 100, 40) }, later);
+  expect([counts?.missing, counts?.transient?.missing]).toEqual([40, missing]);
 });
 
 test('estimates the count of more keys than a sample holds', async () => {
