@@ -35,12 +35,13 @@ export const checkLimits: LimitsById<CheckId> = {
     "A queue's finished jobs can make the check inconclusive if no sampled job finished before the first fault, or if their ids have no digit.",
   ],
   'app-consumers-resume': [
+    "A short random id in a channel's name may not be recognised as one. The check is then inconclusive; `--subscribers` decides.",
     "When an upgrade scales down a client of Redis, the run expects fewer subscribers on every channel. That can hide the loss of some of a channel's subscribers, but not of all.",
     'Redis does not say which workload owns a channel or a consumer group. If several workloads use Redis, the report cannot name the file and line for a stuck consumer.',
   ],
   'app-survives': [
     'A worker or page that hangs passes as long as its pod stays ready. Add a `--probe` or event lines, and use `--fault blackhole`.',
-    'A refused client is missed if it stays ready and logs nothing, only connection errors, or a refusal less often than every 15 s. That pause may be 65 s if it has no connection to a master.',
+    'A refused client is missed if it stays ready and logs no error, or logs one less often than every 15 s. That pause may be 65 s if it has no connection to a master.',
     'A pod that was never ready passes beside ready ones of its workload, because it may be a standby.',
     'A workload without a readiness probe passes if it is still booting and first uses Redis after the run. Give it a readiness probe or a `--probe`.',
     'A node whose clock lags by more than about a second can hide a failing readiness probe.',
