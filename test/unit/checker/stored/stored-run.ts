@@ -55,7 +55,7 @@ export function runOfFiles(files: StoredRun['files']): StoredRun {
   return {
     files,
     report,
-    events: migrateEvents(report, lines<RunEvent>(files['events.ndjson'])),
+    events: [...migrateEvents(report, lines<RunEvent>(files['events.ndjson']))],
     operations: lines<Operation>(files['history.ndjson']),
   };
 }
