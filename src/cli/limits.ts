@@ -32,7 +32,8 @@ export const checkLimits: LimitsById<CheckId> = {
   'data-kept': [
     'The default data set lies in about 80 slots of a Redis Cluster, so the loss of a few slots can miss it. A larger `--data` covers more.',
     '`--data-churn` does not follow slots that move. Your own keys on a shard that was removed are not judged.',
-    "A queue's finished jobs can make the check inconclusive if no sampled job finished before the first fault, or if their ids have no digit.",
+    "A queue's finished jobs can make the check inconclusive if their ids have no digit, or if jobs wait for longer than the run watches.",
+    'If a fault wipes only short-lived keys and your app refills them, they are listed as not judged. A run without their worker shows whether they are kept.',
   ],
   'app-consumers-resume': [
     "A short random id in a channel's name may not be recognised as one. The check is then inconclusive; `--subscribers` decides.",
