@@ -7,7 +7,7 @@ interface Change {
   readonly chance: number;
   /** Whether it preserves the truth. It sees no other change, so every subset of a draw is valid. */
   readonly fits?: (base: Design) => boolean;
-  readonly make: (random: Random) => Partial<Design>;
+  readonly make: (random: Random, base: Design) => Partial<Design>;
 }
 
 const hasOneAddress = (base: Design): boolean => !canFailOver(base);
@@ -93,7 +93,12 @@ export const changes: Readonly<Record<string, Change>> = {
   },
   version: {
     chance: 0.4,
-    make: ({ pick }) => ({ image: pick(['redis:6.2', 'redis:8.8', 'valkey/valkey:9.1']) }),
+    make: ({ pick }, { topology }) => {
+      // With host names, the Sentinels of 6.2.6 really replace no deleted master, and keep a
+      // returned pod's old address (redis#9103).
+      const first = topology === 'sentinel' ? 'redis:8.8' : 'redis:6.2';
+      return { image: pick([first, 'redis:8.8', 'valkey/valkey:9.1']) };
+    },
   },
   'non-root-pod': { chance: 0.3, make: () => ({ isNonRootPod: true }) },
   // Only root can cut a disk's power.

@@ -24,7 +24,7 @@ export function drawVariation(seed: number): Variation {
   const drawn = Object.entries(changes).flatMap(([name, { chance, fits, make }]) => {
     const random = stream(name);
     const isDrawn = random.next() < chance && (fits?.({ ...design, row }) ?? true);
-    return isDrawn ? { name, made: make(random) } : [];
+    return isDrawn ? { name, made: make(random, design) } : [];
   });
   return { seed, base, row, changes: drawn };
 }
