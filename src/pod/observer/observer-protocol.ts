@@ -138,12 +138,15 @@ export interface ScrapeRequest {
   readonly timeoutMs: number;
 }
 
+/** The error of an endpoint that answers, but is no exporter of Redis. */
+export const noRedisUp = 'no redis_up';
+
 export interface ScrapeReply {
   /** `redis_up`; null when it is missing. */
   readonly up: boolean | null;
   /** The label `role` of `redis_instance_info`; null when it is missing. */
   readonly role: string | null;
-  /** The reason when `up` is null: an error code, `timeout`, `HTTP 503`, `no redis_up`. */
+  /** The reason when `up` is null: an error code, `timeout`, `HTTP 503`, `noRedisUp`. */
   readonly error: string | null;
 }
 

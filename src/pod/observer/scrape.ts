@@ -1,7 +1,7 @@
 import { get } from 'node:http';
 import { describeError } from '../../model/errors.ts';
 import type { Address } from '../../redis/address.ts';
-import type { ScrapeReply } from './observer-protocol.ts';
+import { noRedisUp, type ScrapeReply } from './observer-protocol.ts';
 
 /**
  * An exporter of a whole database fleet may send much, but anything longer than this is not about
@@ -50,6 +50,6 @@ export function readMetrics(text: string): ScrapeReply {
   return {
     up: up === undefined ? null : Number(up) === 1,
     role: role || null,
-    error: up === undefined ? 'no redis_up' : null,
+    error: up === undefined ? noRedisUp : null,
   };
 }

@@ -1,5 +1,6 @@
 import type { MetricsEvent } from '../../model/event/fault.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
+import { noRedisUp } from '../../pod/observer/observer-protocol.ts';
 import { exporterPorts } from '../../source/parts/exporters.ts';
 import { livePods } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
@@ -32,7 +33,7 @@ export async function askExporters(
       before = metrics.up;
       const role = recorder.world.views.get(uid)?.server?.replication.role ?? null;
       const agrees = metrics.up === true && (metrics.role === null || metrics.role === role);
-      if (agrees || metrics.error === 'no redis_up' || clock.nowUs() >= untilUs) {
+      if (agrees || metrics.error === noRedisUp || clock.nowUs() >= untilUs) {
         recorder.record({
           kind: 'metrics',
           pod,
