@@ -60,9 +60,8 @@ function agreementViolations(
       if (failureFlags.length > 0) {
         add(label, { kind: 'master-flags', sentinel: label, name, flags: failureFlags });
       }
-      const reachable = entry.sentinels.filter(
-        ({ flags }) => !flags.some((flag) => /down/.test(flag)),
-      );
+      // The flag `master_down` is a peer's last vote on the master, and may outlast the failover.
+      const reachable = entry.sentinels.filter(({ flags }) => !flags.includes('s_down'));
       if (reachable.length + 1 < entry.quorum) {
         const counts = { reaches: reachable.length, quorum: entry.quorum };
         add(label, { kind: 'below-quorum', sentinel: label, ...counts });
