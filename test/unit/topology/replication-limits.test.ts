@@ -31,6 +31,9 @@ describe('a quorum', () => {
     expect(seen({ quorum: 2, sentinels: one })).toEqual([]);
     expect(seen({ quorum: 3, sentinels: one })).toEqual(['below-quorum']);
   });
+  test('includes a Sentinel that last said that the master was down', () => {
+    expect(seen({ quorum: 3, sentinels: others(['master_down'], ['master_down']) })).toEqual([]);
+  });
 });
 
 test('reports duplicate Sentinel ids first', () => {
