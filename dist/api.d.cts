@@ -7,7 +7,18 @@ export type AbortOptions = {
 
 /** The base class of this tool's errors. A message says what was tried, on what, what was expected, what happened, and the next step. The original error is the `cause`. */
 export declare class ChaosError extends Error {
-  constructor(message?: string | undefined);
+  constructor(message?: string | undefined, options?: {
+    readonly subjects?: ReadonlyArray<{
+      readonly kind: string;
+      readonly name: string;
+    }> | undefined;
+    readonly cause?: unknown;
+  });
+  /** The objects that did not start or were refused; empty for other errors. */
+  readonly subjects: ReadonlyArray<{
+    readonly kind: string;
+    readonly name: string;
+  }>;
 }
 
 export type CheckId = "app-consumers-resume" | "app-survives" | "auth-enforced" | "client-survives" | "consumers-resume" | "counter-continuity" | "data-kept" | "endpoint-follows-master" | "expected-failure" | "fault-landed" | "identity-kept" | "ip-rewrite" | "jobs-done" | "jobs-processed" | "linearizable" | "load-sufficient" | "locks-exclusive" | "metrics" | "no-duplicates" | "no-ghosts" | "one-owner" | "outage-within-budget" | "probe-recovers" | "promotion" | "replication-restored" | "sentinels-agree" | "single-master" | "slots-covered" | "subscribers-resume" | "topology-converged" | "topology-formed" | "upgrade-accepted" | "work-resumes";
@@ -74,12 +85,24 @@ export type FlagValue = ReadonlyArray<string> | boolean | number | string;
 
 /** The cluster, an image, the disk or the tool itself failed: exit 3, never 1. */
 export declare class InfrastructureError extends ChaosError {
-  constructor(message?: string | undefined);
+  constructor(message?: string | undefined, options?: {
+    readonly subjects?: ReadonlyArray<{
+      readonly kind: string;
+      readonly name: string;
+    }> | undefined;
+    readonly cause?: unknown;
+  });
 }
 
 /** The user (or CI) asked us to stop: exit 130 once healed. */
 export declare class InterruptedError extends ChaosError {
-  constructor(message?: string | undefined);
+  constructor(message?: string | undefined, options?: {
+    readonly subjects?: ReadonlyArray<{
+      readonly kind: string;
+      readonly name: string;
+    }> | undefined;
+    readonly cause?: unknown;
+  });
 }
 
 export type LintFinding = {
@@ -167,6 +190,12 @@ export type Report = {
       readonly text: string;
     }> | undefined;
     readonly loweredRequests?: string | undefined;
+    readonly redisService?: undefined | {
+      readonly name: string;
+      readonly port: number;
+      readonly reason: string;
+      readonly others?: ReadonlyArray<string> | undefined;
+    };
     readonly host: {
       readonly platform: string;
       readonly cpus: number;
@@ -179,6 +208,17 @@ export type Report = {
   readonly reasons: ReadonlyArray<string>;
   readonly checks: ReadonlyArray<CheckResult>;
   readonly superseded?: ReadonlyArray<CheckResult> | undefined;
+  readonly notJudged?: ReadonlyArray<{
+    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "no-baseline" | "other-shard" | "redis-down" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded";
+    readonly check: CheckId;
+    readonly subject: {
+      readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
+      readonly name: string;
+    };
+    readonly reason: string;
+    readonly bound: string;
+    readonly faultIds: ReadonlyArray<string>;
+  }> | undefined;
   readonly faults: ReadonlyArray<{
     readonly id: string;
     readonly repeats?: string | undefined;
@@ -891,8 +931,12 @@ export declare class UsageError extends ChaosError {
   constructor(message: string, options?: {
     readonly position?: Position | undefined;
     readonly cause?: unknown;
+    readonly kind?: "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "several-namespaces" | "several-setups" | undefined;
   });
   readonly position: Position | null;
+  readonly kind: "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "several-namespaces" | "several-setups" | null;
+  /** The message without the position. */
+  readonly problem: string;
 }
 
 /** The verdict of a run. The worst one wins: error > fail > inconclusive > pass. */
