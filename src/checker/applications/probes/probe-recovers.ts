@@ -100,19 +100,21 @@ function passed(measured: Measured, pods: readonly Measured[], usesRedis: boolea
       ? `${nameOf(measured)} succeeded in all ${tries.filter(isOk).length} tries that were made`
       : boundsText(measured, { ...worst, possible }, false);
   const leftOut = Math.max(0, ...pods.map(({ pod }) => pod?.leftOut ?? 0));
+  const reason = `tried only ${maxProbedPods} of ${maxProbedPods + leftOut} ready pods`;
+  const subject = { kind: 'probe', name: measured.probe.name } as const;
   const notes = [
     // An outage that a stall may explain does not show that it uses Redis, nor that it does not.
     !usesRedis &&
       [measured, ...pods].every((one) => one.worst.proven === null) &&
       redis.spans.length > 0 &&
       `${nameOf(measured)} never noticed that Redis was away, so it may not use Redis`,
-    leftOut > 0 &&
-      `${nameOf(measured)} tried only ${maxProbedPods} of ${maxProbedPods + leftOut} ready pods`,
+    leftOut > 0 && `${nameOf(measured)} ${reason}`,
   ].filter((note) => note !== false);
   return {
     verdict: 'pass',
     observed: `${redisText(measured)}; ${seen} (${budgetText(measured)}${allowing})${again}${podsText(pods)}`,
     ...(notes.length > 0 && { note: notes.join('; ') }),
+    ...(leftOut > 0 && { exemptions: [{ type: 'unwatched', subject, reason: `it ${reason}` }] }),
   };
 }
 

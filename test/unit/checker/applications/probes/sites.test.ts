@@ -86,6 +86,8 @@ describe('of several pods', () => {
     ];
     expect(triesOf(many, 'web')).toHaveLength(triesOf(one, 'web').length);
     expect(check(evaluate(many), id).note).toContain('only 10 of 12 ready pods');
+    expect(evaluate(many).notJudged).toMatchObject([{ type: 'unwatched', check: id }]);
+    expect(evaluate(one).notJudged).toBeUndefined();
   });
 });
 
