@@ -51,7 +51,7 @@ export async function measureVariations(args: string[]): Promise<number> {
       const name = `${variation.seed}-${provider}`;
       const folder = join(options.keep, name);
       const startMs = Date.now();
-      const { outcome, detail } = await runVariation(variation, {
+      const { outcome, verdict, detail } = await runVariation(variation, {
         provider,
         cli,
         keepIn: (one) => (one.outcome === 'agrees' ? null : folder),
@@ -60,7 +60,9 @@ export async function measureVariations(args: string[]): Promise<number> {
       const seconds = Math.round((Date.now() - startMs) / 1000);
       console.log(`${name} ${outcome} (${seconds} s): ${detail} | ${describeVariation(variation)}`);
       if (!options.shrink || outcome === 'agrees') continue;
-      const isSame = (one: Judgement): boolean => one.outcome === outcome;
+      // A false pass must not shrink to another disagreement, such as a failure without a cause.
+      const isSame = (one: Judgement): boolean =>
+        one.outcome === outcome && one.verdict === verdict;
       const keepIn = (one: Judgement): string | null => (isSame(one) ? `${folder}-shrunk` : null);
       const smallest = await shrink(variation, (smaller) =>
         runVariation(smaller, { provider, cli, keepIn }).then(isSame),

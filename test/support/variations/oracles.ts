@@ -8,6 +8,8 @@ export interface Judgement {
   /** `unwitnessed` is a right verdict whose figures nothing confirms. */
   readonly outcome: 'agrees' | 'wrong-verdict' | 'wrong-figure' | 'no-verdict' | 'unwitnessed';
   readonly detail: string;
+  /** That of a whole run which wrote a report. */
+  readonly verdict?: Report['verdict'];
 }
 
 export function judgeVerdict({ failingCheck }: Base, report: Report): Judgement {

@@ -121,5 +121,9 @@ function judge(
       ? { outcome: 'unwitnessed', detail: `witness: ${acks}` }
       : judgeFigures(stored, row, acks);
   const { outcome } = verdict.outcome === 'agrees' ? figures : verdict;
-  return { outcome, detail: `${verdict.detail}; ${figures.detail}` };
+  return {
+    outcome,
+    verdict: stored.report.verdict,
+    detail: `${verdict.detail}; ${figures.detail}`,
+  };
 }
