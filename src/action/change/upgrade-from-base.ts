@@ -59,6 +59,8 @@ export async function upgradeFromBase(
     ),
     ...(await sourceValues(sides)),
     fault: upgradeFault,
+    // A second time would only restart what the first has upgraded.
+    failovers: 1,
     seed: to.seed,
     keep: to.keep,
     reportDir: join(to.reportDir, upgradeFault),
