@@ -29,6 +29,7 @@ export function isEncryptedSecret(object: KubeObject): boolean {
 export function declaredSecrets(objects: readonly KubeObject[]): readonly DeclaredSecret[] {
   const allStores = objects.filter(({ kind }) => /^(Cluster)?SecretStore$/.test(kind));
   return objects.flatMap((source) => {
+    if (source.kind === 'SecretProviderClass') return providedSecrets(source);
     const found = declarationIn(source);
     if (!found) return [];
     const stores = allStores.filter(
@@ -36,6 +37,26 @@ export function declaredSecrets(objects: readonly KubeObject[]): readonly Declar
     );
     return { source, called: `${source.kind} ${source.metadata.name}`, stores, ...found };
   });
+}
+
+/** The Secret that stands for the files in the CSI volume of a SecretProviderClass. */
+export function volumeSecretName(className: string): string {
+  return `${className}-csi-volume`;
+}
+
+/** The volume's files, which each provider names in its own way, and the Secrets synced from them. */
+function providedSecrets(source: KubeObject): readonly DeclaredSecret[] {
+  const common = { source, called: `${source.kind} ${source.metadata.name}`, stores: [] };
+  const synced = asList(asMap(source.spec).secretObjects).map(asMap);
+  return [
+    { ...common, name: volumeSecretName(source.metadata.name), entries: new Map(), isOpen: true },
+    ...synced.map(({ secretName, data }) => ({
+      ...common,
+      name: String(secretName),
+      entries: new Map(unknownValues(asList(data).map((one) => String(asMap(one).key)))),
+      isOpen: false,
+    })),
+  ];
 }
 
 /** The declarations of the Secret that a reader knows by this name. */
@@ -57,9 +78,14 @@ export function originOf(sources: readonly DeclaredSecret[], key: string): unkno
   return having.length === 0 ? null : having.map((one) => originIn(one, key));
 }
 
-function originIn({ source, stores }: DeclaredSecret, key: string): unknown {
+function originIn({ name: secret, source, stores }: DeclaredSecret, key: string): unknown {
   if (source.kind === 'Secret') return asMap(source.stringData)[key] ?? asMap(source.data)[key];
   const spec = asMap(source.spec);
+  if (source.kind === 'SecretProviderClass') {
+    const synced = asList(spec.secretObjects).find((one) => asMap(one).secretName === secret);
+    const entry = asList(asMap(synced).data).find((one) => asMap(one).key === key);
+    return [spec.provider, spec.parameters, asMap(entry).objectName ?? key];
+  }
   const template = asMap(spec.template ?? asMap(spec.target).template);
   const text = asMap(template.data)[key];
   // A template may use every other key.

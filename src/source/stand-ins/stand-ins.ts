@@ -13,6 +13,7 @@ import { type DeclaredSecret, declaredSecrets, isEncryptedSecret } from './decla
 import { nodeLabelsFor, withLabelAliases } from './node-labels.ts';
 import { withoutMoves } from './node-moves.ts';
 import { givenPassword, randomPassword, type StandInPassword } from './password.ts';
+import { withSecretVolumes } from './secret-volumes.ts';
 import { type SecretStandIn, secretStandIns } from './secrets.ts';
 import { withoutGrowth, withStorageStandIns } from './storage.ts';
 
@@ -26,6 +27,7 @@ export interface Completed {
   readonly secrets: readonly SecretStandIn[];
   /** The workloads of the servers and the Sentinels. */
   readonly servers: readonly KubeObject[];
+  /** For StorageClasses and SecretProviderClasses. */
   readonly classes: readonly StandIn[];
   /** For the set-up to upgrade to: its changes that the run's nodes and volumes cannot follow. */
   readonly withheld: readonly HiddenChanges[];
@@ -54,7 +56,8 @@ export function withStandIns(
   if (!hasStandIns(plan)) return null;
   const { setup } = plan;
   const { ofSteps = [], first } = before;
-  const plain = source.objects.filter((object) => !isEncryptedSecret(object));
+  const volumes = withSecretVolumes(setup, source.objects, ofSteps, source.leftOut);
+  const plain = volumes.objects.filter((object) => !isEncryptedSecret(object));
   const storage = withStorageStandIns(plain.map(withLabelAliases), [
     ...ofSteps,
     ...(first?.objects ?? []),
@@ -99,7 +102,7 @@ export function withStandIns(
     declared: declaredSecrets(leftOut),
     secrets: [...secrets, ...filled],
     servers: [...redis, ...sentinels],
-    classes: storage.standIns,
+    classes: [...volumes.standIns, ...storage.standIns],
     withheld: [sized, placed],
     password,
   };

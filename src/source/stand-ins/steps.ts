@@ -4,6 +4,7 @@ import type { Plan } from '../../model/plan.ts';
 import type { PreparedStep } from '../prepare-steps.ts';
 import type { Setup } from '../setup.ts';
 import { withLabelAliases } from './node-labels.ts';
+import { withSecretVolumes } from './secret-volumes.ts';
 import { standInFields, withStandIns } from './stand-ins.ts';
 import { withStorageStandIns } from './storage.ts';
 
@@ -37,8 +38,10 @@ export function withStepStandIns(
   // Helm renders the chart again on the cluster.
   const chart = given && {
     ...given,
-    finish: (live: readonly KubeObject[]) =>
-      given.finish(withStorageStandIns(live.map(withLabelAliases), ofSteps).objects),
+    finish: (live: readonly KubeObject[]) => {
+      const { objects } = withSecretVolumes(plan.setup, live, ofSteps);
+      return given.finish(withStorageStandIns(objects.map(withLabelAliases), ofSteps).objects);
+    },
   };
   const last = {
     ...own,
