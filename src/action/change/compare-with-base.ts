@@ -22,7 +22,7 @@ import { weakenedAssertions } from './weaker-plan.ts';
 export interface Comparison {
   /** Null only when nothing that a run reads differs from the base. */
   readonly whyRun: string | null;
-  /** The settings that name the base's set-up; left out when there is no change to lint. */
+  /** The settings that name the base's set-up; left out when it has none that can be read. */
   readonly baseSettings?: PlanSource;
   readonly from: BaseSetup | Skip;
   /** How the plan's assertions may be weaker than the base's. */
@@ -83,12 +83,12 @@ export async function compareWithBase(
   // A second rendering of each side shows which values a chart draws anew.
   const isEqual = isDeepStrictEqual(old.inputs, head.inputs);
   const [headAgain, oldAgain] = isEqual ? [head, old] : [await readHead(), await readBase()];
-  const differs = (form: 'inputs' | 'rendered'): boolean =>
+  const differs = (form: 'inputs' | 'effects' | 'rendered'): boolean =>
     !isDeepStrictEqual(
       withoutDrawn(old[form], asMap(oldAgain)[form]),
       withoutDrawn(head[form], asMap(headAgain)[form]),
     );
-  if (differs('inputs')) {
+  if (differs('inputs') && differs('effects')) {
     const used = imagesIn(plan, head);
     const droppedImages = imagesIn(old.plan, old).filter((image) => !used.includes(image));
     const from: Comparison['from'] = differs('rendered')
@@ -101,6 +101,7 @@ export async function compareWithBase(
     : `the plan ${inputs.planPath} ${old.file === null ? 'is new' : 'changes'}`;
   return {
     whyRun,
+    baseSettings: old.settings,
     weakened,
     from: { level: 'notice', why: 'the set-up is the same as in the base' },
   };

@@ -1,8 +1,5 @@
-import { createHash } from 'node:crypto';
-import { readdir, readFile, realpath, stat } from 'node:fs/promises';
-import { basename, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { assignmentPattern } from '../../kube/helm/chart-values.ts';
-import { privateFolder } from '../../kube/helm/helm-program.ts';
 import type { Release } from '../../kube/helm/release.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { blockedRoutes } from '../../lint/rules/lost-access.ts';
@@ -12,32 +9,29 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, SetupStep } from '../../model/plan.ts';
 import { isShipped } from '../../model/plan.ts';
 import { allowingHelmfile, isReleaseFile } from '../../model/release-file.ts';
+import { remarksOfKind } from '../../model/remark.ts';
 import { sourceFieldIds } from '../../plan/source-fields.ts';
 import { pathKind } from '../../platform/files.ts';
-import { runOrThrow } from '../../platform/process.ts';
 import { releasesIn } from '../../source/gitops/find-releases.ts';
 import { Repository } from '../../source/gitops/repository.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { destructiveWorkloads, relatedLeftOut } from '../../source/select/left-out.ts';
+import { textsIn } from '../../source/select/source-index.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
 import { isEncryptedSecret } from '../../source/stand-ins/declared-secrets.ts';
+import { chartFiles, type FileContext, filesDigest, pathDigest } from './chart-files.ts';
+import { clusterReads } from './cluster-reads.ts';
 
-export interface DigestContext {
+export interface DigestContext extends FileContext {
   readonly where: Where;
-  /** The real path of the base's checkout, which is no part of a chart around it. */
-  readonly base: string;
-  readonly signal: AbortSignal;
-  /** Only archives and the files that match count. */
-  readonly matching?: RegExp;
 }
 
 /** A set-up in the forms in which it is compared. It holds secrets, so it must not be printed. */
 export interface SetupDigest {
-  /**
-   * What decides whether to run. Manifests count as the objects that they yield. A chart counts as
-   * its files and values, because it may render differently in an upgrade or on a cluster.
-   */
+  /** What the set-up is made from. Equal inputs are no change, even if a chart draws certificates. */
   readonly inputs: unknown;
+  /** What decides whether other inputs need a run: the objects, and what a rendering may hide. */
+  readonly effects: unknown;
   /** What decides whether there is anything to roll out. */
   readonly rendered: unknown;
   /** What a run deploys. */
@@ -57,6 +51,7 @@ export async function setupDigest(plan: Plan, context: DigestContext): Promise<S
   const files = await Promise.all(certificateFiles(setup).map((one) => pathDigest(one, context)));
   return {
     inputs: [files, ...parts.map(({ inputs }) => inputs)],
+    effects: [files, ...parts.map(({ effects }) => effects)],
     rendered: [files, ...parts.map(({ rendered }) => rendered)],
     objects: parts.flatMap(({ objects }) => objects),
   };
@@ -85,32 +80,46 @@ function planOf(step: SetupStep, { helmfileEnvironment }: Plan['setup']): Promis
   return planFrom(null, { values, origins: {} }, 'kind');
 }
 
-/** With these, a template may render differently when Helm upgrades a release. */
-const readsCluster = /\blookup\b|\.Release\.(IsUpgrade|IsInstall|Revision)\b/;
-
 async function sourceParts(plan: Plan, context: DigestContext): Promise<SetupDigest> {
   const { setup } = plan;
-  if (isShipped(setup)) return { inputs: null, rendered: null, objects: [] };
+  if (isShipped(setup)) return { inputs: null, effects: null, rendered: null, objects: [] };
   const { where, signal } = context;
   const source = await objectsOf(allowingHelmfile(plan), where, { signal });
   const { objects, chart, leftOut = [] } = source;
   // With steps, what is left out depends on those.
   const related = setup.steps ? leftOut : relatedLeftOut(source);
   const ignored = new Set(leftOut.filter((object) => !related.includes(object)));
-  const manifests = chart ? chart.beside.objects : [...objects, ...leftOut];
-  const inputs = {
-    manifests: comparable(manifests.filter((object) => !ignored.has(object))),
+  const compared = comparable([...objects, ...related, ...(chart?.laterHooks ?? [])]);
+  const harm = {
     destructive: destructiveWorkloads(source).map((one) => [objectName(one.workload), one.effect]),
     blocked: blockedRoutes({ objects, leftOut, servers: subjectsOf(objects) }),
-    release: chart && (await releaseParts(chart.release, context)),
-    declaration: chart && (await declarationParts(setup.chart ?? '', context)),
   };
-  const rendered = {
-    objects: comparable([...objects, ...related, ...(chart?.laterHooks ?? [])]),
-    release: chart && [chart.release.name, chart.release.namespace],
-    templates: chart && (await chartDigest(chart.release, { ...context, matching: readsCluster })),
-  };
-  return { inputs, rendered, objects };
+  if (!chart) {
+    return { inputs: [compared, harm], effects: [compared, harm], rendered: compared, objects };
+  }
+
+  const { release } = chart;
+  const files = await chartFiles(release, context);
+  const declaration = await declarationParts(setup.chart ?? '', context);
+  const beside = comparable(chart.beside.objects.filter((object) => !ignored.has(object)));
+  const inputs = [
+    beside,
+    harm,
+    filesDigest(files),
+    await releaseParts(release, context),
+    declaration?.files,
+  ];
+  const whole = chart.whole ?? chart;
+  const hidden = clusterReads(files, [...whole.objects, ...whole.laterHooks], ignored);
+  const rendered = [compared, release.name, release.namespace, hidden];
+  // A stand-in for an encrypted value is the same on both sides.
+  const mayHaveStandIn =
+    declaration?.hasUnknowns &&
+    textsIn(compared).some((text) => release.passwords.some((one) => text.includes(one)));
+  const unapplied = declaration?.isPartlyApplied || mayHaveStandIn ? declaration.files : null;
+  // Steps may add APIs, for which the chart renders more.
+  const effects = setup.steps ? inputs : [rendered, harm, release.actions, unapplied];
+  return { inputs, effects, rendered, objects };
 }
 
 /** Secrets are decoded, so that a drawn password can be told from the text around it. */
@@ -129,16 +138,29 @@ function comparable(objects: readonly KubeObject[]): unknown {
     );
 }
 
+interface Declaration {
+  readonly files: readonly string[];
+  readonly hasUnknowns: boolean;
+  readonly isPartlyApplied: boolean;
+}
+
 /** A GitOps release's files also hold what is not applied, such as encrypted values. */
-async function declarationParts(path: string, context: DigestContext): Promise<unknown> {
+async function declarationParts(path: string, context: DigestContext): Promise<Declaration | null> {
   const hasDeclaration = isReleaseFile(path) && (await pathKind(path)) === 'file';
   if (!hasDeclaration) return null;
   const repository = Repository.around(path);
-  const inputs = releasesIn(repository, repository.inside('.', resolve(path)) ?? path)
+  const releases = releasesIn(repository, repository.inside('.', resolve(path)) ?? path);
+  const inputs = releases
     .flatMap((release) => release.inputs)
     .filter((input) => repository.has(input))
     .map((input) => repository.shown(input));
-  return Promise.all([path, ...inputs].map((input) => pathDigest(input, context)));
+  return {
+    files: await Promise.all([path, ...inputs].map((input) => pathDigest(input, context))),
+    hasUnknowns: releases.some(({ unknowns }) => unknowns.length > 0),
+    isPartlyApplied: releases.some(
+      ({ problems, remarks }) => problems.length + remarksOfKind(remarks, 'not-applied').length > 0,
+    ),
+  };
 }
 
 async function releaseParts(release: Release, context: DigestContext): Promise<unknown> {
@@ -148,47 +170,7 @@ async function releaseParts(release: Release, context: DigestContext): Promise<u
   return {
     name,
     namespace,
-    chart: await chartDigest(release, context),
     values: [declared, set, setString, setFile],
     files: await Promise.all(files.map((file) => pathDigest(file, context))),
   };
-}
-
-function chartDigest({ chart: { content } }: Release, context: DigestContext): Promise<string> {
-  return typeof content === 'string'
-    ? pathDigest(content, context)
-    : archiveDigest(content, context);
-}
-
-/** By its files, because an archive that Helm has just built holds the time. */
-async function archiveDigest(archive: Buffer, context: DigestContext): Promise<string> {
-  await using folder = await privateFolder();
-  const options = { stdin: archive, timeoutMs: 60_000, signal: context.signal };
-  await runOrThrow('tar', ['-xzf', '-', '-C', folder.path], options);
-  return await pathDigest(folder.path, context);
-}
-
-/** Follows symbolic links, as Helm does. The result is empty where no file counts. */
-async function pathDigest(path: string, context: DigestContext): Promise<string> {
-  context.signal.throwIfAborted();
-  const found = await stat(path);
-  if (found.isFile()) {
-    const content = await readFile(path);
-    if (context.matching?.test(content.toString()) === false && !path.endsWith('.tgz')) return '';
-    const isLock = ['Chart.lock', 'requirements.lock'].includes(basename(path));
-    return digest(isLock ? content.toString().replace(/^generated: .*/m, '') : content);
-  }
-  if (!found.isDirectory()) throw new Error(`${path} is neither a file nor a folder`);
-  const real = await realpath(path);
-  const entries: string[][] = [];
-  for (const name of (await readdir(path)).sort()) {
-    if (name === '.git' || join(real, name) === context.base) continue;
-    const inner = await pathDigest(join(path, name), context);
-    if (inner !== '') entries.push([name, inner]);
-  }
-  return entries.length === 0 ? '' : digest(JSON.stringify(entries));
-}
-
-function digest(content: string | Buffer): string {
-  return createHash('sha256').update(content).digest('hex');
 }

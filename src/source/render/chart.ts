@@ -131,7 +131,13 @@ export async function renderChart(
     throw chartError('template', release, result.error);
   }
   const rendered = renderedChart(release, result.stdout);
-  await rememberChartOrigins(helm, release, result.stdout, rendered.objects, flags);
+  await rememberChartOrigins(
+    helm,
+    release,
+    result.stdout,
+    [...rendered.objects, ...rendered.laterHooks],
+    flags,
+  );
   const assumed = `chart ${given} is rendered for helm's default Kubernetes version: ${unknown}`;
   return unknown === undefined
     ? rendered

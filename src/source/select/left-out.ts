@@ -113,7 +113,7 @@ export function destructiveWorkloads(source: SplitSource): readonly DestructiveW
   });
 }
 
-function destructiveCommands(script: string): readonly string[] {
+export function destructiveCommands(script: string): readonly string[] {
   const calls = script.split(/[\n;&]/).filter((call) => clientProgram.test(call));
   const found = [
     ...(script.match(flush) ?? []),

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { base, type Files, pullRequest, redis } from './pull-request.ts';
 
-/** Goal: every input of a chart or a GitOps release counts as a change, and nothing else does. */
+/** Goal: a chart or a GitOps release runs when Redis's objects change, or may do so in an upgrade. */
 
 const hasHelm = (await findOnPath('helm', process.env)) !== null;
 const template = redis.replace(
@@ -44,23 +44,20 @@ describe.skipIf(!hasHelm)('with a template that is random', { timeout: 60_000 },
     expect((await pullRequest(files, { 'README.md': 'Shop\n' })).faults).toEqual([]);
   });
 
-  test.each<[string, Files]>([
-    ['values', { 'prod.yaml': "aof: 'yes'\n" }],
-    [
-      'dependency',
-      { 'common/templates/_more.tpl': '{{ define "more" }}{{ .Release.IsUpgrade }}{{ end }}' },
-    ],
-  ])('a change to the %s of a chart is upgraded from the base', async (_, changes) => {
+  test('a change to the values of a chart is upgraded from the base', async () => {
+    const changes = { 'prod.yaml': "aof: 'yes'\n" };
     expect((await pullRequest(chart, changes)).runs[1]).toMatchObject({
       setup: { chart: `${base}/store`, values: [`${base}/prod.yaml`], releaseName: 'store' },
       faults: { toChart: 'store', toValues: ['prod.yaml'] },
     });
   });
 
-  test('a value that changes no object skips the upgrade', async () => {
-    const { faults, log } = await pullRequest(chart, { 'prod.yaml': "aof: 'no'\nweb: 2\n" });
-    expect(faults).toEqual(['master-delete']);
-    expect(log).toMatch(/^::notice .*upgrade skipped::the objects to deploy are the same/m);
+  test.each([
+    ['an unused value', 'values: {web: 2}', []],
+    ['a post-renderer', 'postRenderers: [{kustomize: {images: []}}]', ['master-delete']],
+  ])('a HelmRelease that gains %s', async (_, line, faults) => {
+    const changes = { 'apps/release.yaml': `${flux['apps/release.yaml']}  ${line}\n` };
+    expect((await pullRequest(flux, changes)).faults).toEqual(faults);
   });
 
   test("a Helmfile's new namespace leaves the claims behind", async () => {
@@ -85,5 +82,60 @@ describe.skipIf(!hasHelm)('with a template that is random', { timeout: 60_000 },
     const { faults, log } = await pullRequest(before, { 'plan.yaml': chart['plan.yaml'] ?? '' });
     expect(faults).toEqual(['master-delete']);
     expect(log).toMatch(/upgrade skipped::an upgrade cannot take a value out/);
+  });
+});
+
+describe.skipIf(!hasHelm)('with an app in the chart', { timeout: 60_000 }, () => {
+  const pod = (name: string, container: string, annotations = '{}') => `apiVersion: batch/v1
+kind: Job
+metadata: {name: ${name}, annotations: ${annotations}}
+spec:
+  template:
+    spec:
+      restartPolicy: Never
+      containers: [{name: main, ${container}}]
+`;
+  const web = 'image: "web:{{ .Values.tag }}", args: ["{{ .Release.Revision }}"]';
+  const flush = 'image: redis:7.0, command: [redis-cli, -h, store, flushall]';
+  const hook = '{helm.sh/hook: pre-upgrade}';
+  const helper = (setting: string) =>
+    `{{ define "later" }}{{ if lookup "v1" "Secret" "" "x" }}${setting} {{ .Values.later }}{{ end }}{{ end }}`;
+  const plan = (more = '') =>
+    `setup: {chart: store, values: [prod.yaml], onlyRedis: true${more}}\n`;
+  const server = redis.replace('appendonly no', '{{ include "later" . }}');
+  const shop: Files = {
+    ...chart,
+    'plan.yaml': plan(),
+    'prod.yaml': 'tag: 1\n',
+    'common/templates/_later.tpl': helper('maxmemory'),
+    'store/templates/redis.yaml': server,
+    'store/templates/web.yaml': pod('web', web),
+    'store/templates/migrate.yaml': pod('migrate', web, hook),
+  };
+  const subchart: Files = {
+    'store/templates/redis.yaml': '',
+    'store/charts/kv/Chart.yaml': 'apiVersion: v2\nname: kv\nversion: 1.0.0\n',
+    'store/charts/kv/templates/redis.yaml': server,
+  };
+  const newTag = { 'prod.yaml': 'tag: 2\n' };
+  const inUpgrade = (text: string) => `{{ if .Release.IsUpgrade }}\n${text}{{ end }}`;
+
+  test.each<[string, Files]>([
+    ['the chart', {}],
+    ['a subchart', subchart],
+  ])('a new tag starts no run, with Redis in %s', async (_, files) => {
+    const { outcome, faults } = await pullRequest({ ...shop, ...files }, newTag);
+    expect([outcome, faults]).toEqual(['success', []]);
+  });
+
+  test.each<[string, Files, Files]>([
+    ['a new tag of a deployed app', { 'plan.yaml': plan(', include: [Job/web]') }, newTag],
+    ['a hook that flushes', {}, { 'store/templates/flush.yaml': pod('flush', flush, hook) }],
+    ['a value behind lookup', {}, { 'prod.yaml': 'tag: 1\nlater: 1\n' }],
+    ["a subchart's value behind lookup", subchart, { 'prod.yaml': 'tag: 1\nkv: {later: 1}\n' }],
+    ["a dependency's text behind lookup", {}, { 'common/templates/_later.tpl': helper('port') }],
+    ['an object behind IsUpgrade', {}, { 'store/templates/x.yaml': inUpgrade(pod('x', flush)) }],
+  ])('%s is tested', async (_, files, changes) => {
+    expect((await pullRequest({ ...shop, ...files }, changes)).outputs.changed).toBe('true');
   });
 });
