@@ -121,6 +121,21 @@ export const ruleLimits: LimitsById<string> = {
   'secret-or-configmap-removed': [
     'Lint only warns when an unknown controller may now supply the Secret. Check that yourself.',
   ],
+  'client-host-unknown': [
+    'A host that the manifests lack may exist elsewhere, so a misspelt Service is only a warning, unless you set `fail-on: warning`.',
+  ],
+  'client-port-wrong': [
+    'Lint reads URLs, `host:port`, and pairs of variables such as `REDIS_HOST` and `REDIS_PORT`. It misses an address inside an image or a secret store, a host and a port under separate keys of a file, and the Services that an operator creates. Run your app to test those.',
+  ],
+  'client-mode-wrong': [
+    "Lint cannot see which client the app's code creates, so it misses a plain client of a cluster. Run your app to test that.",
+  ],
+  'client-master-name-wrong': [
+    'Lint reads the name from a URL or a variable, not from a separate key of a file. It says nothing if the Sentinels compute theirs.',
+  ],
+  'client-password-wrong': [
+    'Lint compares passwords only if the manifests show both, and the server has no ACL. It does not report a client that has no password.',
+  ],
   'service-removed': [knownClients],
   'policy-blocks-client': [
     knownClients,

@@ -1,3 +1,4 @@
+import type { ClientRule } from './clients.ts';
 import type { LintFinding } from './result.ts';
 import type { LintRule, ReleaseRule } from './rule.ts';
 import { accessRules } from './rules/access.ts';
@@ -5,6 +6,8 @@ import { budgetRules } from './rules/budgets.ts';
 import { capacityRules } from './rules/capacity.ts';
 import { changedFileRules } from './rules/changed-files.ts';
 import { claimRules } from './rules/claims.ts';
+import { clientAddressRules } from './rules/client-address.ts';
+import { clientLoginRules } from './rules/client-login.ts';
 import { clusterRules } from './rules/cluster.ts';
 import { handoverRules } from './rules/handover.ts';
 import { lifecycleRules } from './rules/lifecycle.ts';
@@ -36,14 +39,27 @@ export const serverRules: readonly LintRule[] = [
   ...upgradeRules,
 ];
 
-/** Every rule, in the order of the documentation. Ids are stable. */
-export const lintRules: readonly (LintRule | ReleaseRule)[] = [...serverRules, ...releaseRules];
+/** The rules that look at one client at a time. */
+export const clientRules: readonly ClientRule[] = [...clientAddressRules, ...clientLoginRules];
 
+/** Every rule, in the order of the documentation. Ids are stable. */
+export const lintRules: readonly (LintRule | ClientRule | ReleaseRule)[] = [
+  ...serverRules,
+  ...clientRules,
+  ...releaseRules,
+];
+
+export function isOfClient({ id }: LintFinding): boolean {
+  return clientRules.some((rule) => rule.id === id);
+}
+
+/** Whether its rule needs a whole release, with the objects that a run leaves out. */
 export function isOfRelease({ id }: LintFinding): boolean {
-  return releaseRules.some((rule) => rule.id === id);
+  return [...clientRules, ...releaseRules].some((rule) => rule.id === id);
 }
 
 /** Whether a finding is about the change from the release before. */
 export function isComparison(finding: LintFinding): boolean {
+  if (isOfClient(finding)) return finding.isNew === true;
   return isOfRelease(finding) || upgradeRules.some(({ id }) => id === finding.id);
 }

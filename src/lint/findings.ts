@@ -7,7 +7,8 @@ import { declaredServer } from '../source/parts/declared-servers.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import type { Origin } from '../source/server/pod.ts';
 import type { Source } from '../source/source.ts';
-import { lintRules, serverRules } from './catalogue.ts';
+import { clientRules, lintRules, serverRules } from './catalogue.ts';
+import { clientProblems } from './clients.ts';
 import { fixWriter } from './own-fix.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import type { LintedRelease } from './rule.ts';
@@ -102,6 +103,26 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       const finding = { id, severity, message, fix: { ...fix, snippet, place }, confirm };
       (ignoredRules(object).includes(id) ? suppressed : findings).push(finding);
     }
+  }
+  const ofClients = clientProblems(clientRules, release, previous.length > 0 ? oldRelease : null);
+  for (const { rule, workload, origin, ...problem } of ofClients) {
+    const { id, fix, confirm, comparedBy } = rule;
+    const { object, path, line } = origin;
+    const isNamed = [...findings, ...suppressed].some(
+      (one) =>
+        one.id === comparedBy &&
+        one.severity === 'error' &&
+        one.fix.place.object === objectName(workload),
+    );
+    const isIgnored = [object, workload].some((one) => ignoredRules(one).includes(id));
+    const key = [problem.message, isIgnored].join();
+    const keys = reported.get(object) ?? new Set();
+    if (isNamed || keys.has(key)) continue;
+    reported.set(object, keys.add(key));
+    const place = { ...placeOf(object, path, line), ...locate?.(origin) };
+    const snippet = suppression(object, id);
+    const finding = { id, ...problem, fix: { ...fix, snippet, place }, confirm };
+    (isIgnored ? suppressed : findings).push(finding);
   }
   return {
     servers: subjects.map(({ workload, container, kind, settings }) => ({

@@ -101,7 +101,7 @@ export async function lintSource(
     runCommand: '',
     locate: locatorOf(plan),
     selector: setup.selector,
-    rest: { leftOut },
+    rest: { leftOut, namespace: read.chart?.release.namespace },
     ...(base && { ...comparing(read, base.read), previousSelector: base.plan.setup.selector }),
   });
   const commandFor = confirmWriter(input, plan, objects);

@@ -11,6 +11,8 @@ export interface LintFinding {
   readonly fix: Fix & { readonly place: Place };
   /** The command that would show the effect in a running set-up. */
   readonly confirm: string;
+  /** For a finding about a client, when two releases are compared: whether the first one lacks it. */
+  readonly isNew?: boolean;
 }
 
 export interface LintedServer {

@@ -9,7 +9,7 @@ import type { PlanSource } from '../../plan/plan-source.ts';
 import { commentVerdict } from '../comment.ts';
 import { defaultProvider } from '../input-table.ts';
 import type { ActionInputs } from '../inputs.ts';
-import { reportLint } from '../lint-step.ts';
+import { annotateFindings, reportLint } from '../lint-step.ts';
 import { setOutputs } from '../outputs.ts';
 import { announce, announceSkip } from '../summary.ts';
 import { inBase } from './base-checkout.ts';
@@ -50,6 +50,18 @@ export async function lintChange(
   return old
     ? lintSource(head, old, signal)
     : lintSource(head, null, signal).catch(skipped('lint'));
+}
+
+/** For a change that needs no run: reports only the clients' mistakes that the base lacks. */
+export async function gateClients(
+  change: Change,
+  signal: AbortSignal,
+): Promise<'success' | 'failure'> {
+  const result = await lintChange(change, signal);
+  const findings = result?.findings.filter(({ isNew }) => isNew) ?? [];
+  if (result === null || findings.length === 0) return 'success';
+  annotateFindings(findings);
+  return gateChange({ ...result, findings }, change.inputs);
 }
 
 /** A release name that only comes from a chart's folder says nothing about production. */

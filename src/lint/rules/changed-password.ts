@@ -1,4 +1,4 @@
-/** Finds a changed password for which only the server or only its client restarts. */
+/** Finds a changed password for which the server and its client do not both restart. */
 import { isDeepStrictEqual } from 'node:util';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
@@ -30,7 +30,7 @@ interface Rotation {
 const updatesByScript = /\b(config\W+set|acl\W+(setuser|load)|rollout\W+restart)\b/i;
 
 /** What Flux, envsubst, a template or a vault's plugin replaces on the way to the cluster. */
-const placeholder =
+export const placeholder =
   /\$\{.+\}|\{\{.+\}\}|<path:.+>|^(<.+>|\$\w+|\$\(.+\)|#\{.+\}#?|__\w+__)$|^(vault:|[\w+]+:\/\/[^@]+$)/;
 
 export function oneSidedPasswords(
@@ -53,7 +53,16 @@ export function oneSidedPasswords(
         ({ name, keys, isWhole }) =>
           name === secret.metadata.name && (isWhole || keys.includes(key)),
       );
-      if (!use || !now.areNear(app, server) || rolls(both, app, secret) === serverRolls) return [];
+      if (!use || !now.areNear(app, server)) return [];
+      if (rolls(both, app, secret) === serverRolls) {
+        if (serverRolls || !values || isScripted || !use.path.includes('env')) return [];
+        // Open connections hide this from a run.
+        return {
+          origin: { object: server, path: ['metadata', 'name'] },
+          severity: 'error',
+          message: `key ${key} of ${objectName(secret)} changes, but nothing restarts this workload, so it will refuse the next pod of ${objectName(app)}`,
+        };
+      }
       const [rolled, stale] = serverRolls ? [server, app] : [app, server];
       // An app may read a file again, and a run judges an app that it deploys.
       const isSure =

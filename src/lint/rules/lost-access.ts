@@ -3,7 +3,8 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { portsOf } from '../../source/parts/redis-service.ts';
+import { addressPattern, quotedOrComment } from '../../source/parts/client-settings.ts';
+import { isHeadless, portsOf } from '../../source/parts/redis-service.ts';
 import { blockingPolicy } from '../../source/select/blocking-policy.ts';
 import { indexWhole } from '../../source/select/left-out.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
@@ -32,34 +33,26 @@ export function appsOf({ servers }: LintedRelease, index: SourceIndex): readonly
   });
 }
 
-/** A host with what precedes it, and its port. The user name of a URL does not match. */
-const address =
-  /(:\/\/|@|\s-h\s+|"value":"|[\s"'=,])(?:[\w-]+-\d+\.)?([a-z][\w.-]*)(?::(\d+))?(?=[\s"',/?;]|$)/g;
-
-/** A comment up to the end of its line, or a quoted text, in which none begins. */
-const quotedOrComment = /("[^"\n]*"|'[^'\n]*')|(?<!\S)(?:#|\/\/\s).*/g;
-
 function clientsOf(release: LintedRelease, index: SourceIndex, service: KubeObject): Client[] {
   const { name, namespace = release.namespace } = service.metadata;
   return appsOf(release, index).flatMap((workload) => {
     const text = podTexts(index, workload).configuration.replaceAll(quotedOrComment, '$1');
-    const found = [...text.matchAll(address)].flatMap(([, before = '', host = '', port]) => {
-      const [first, second, third] = host.split('.');
-      const isAddress = port !== undefined || /:\/\/|@|-h/.test(before) || third === 'svc';
-      if (first !== name || (third ?? 'svc') !== 'svc') return [];
-      if (!isAddress && before !== '"value":"') return [];
-      const isHere = second === undefined ? index.areNear(workload, service) : second === namespace;
-      const mayBeHere = third === 'svc' && !service.metadata.namespace;
-      return isHere || mayBeHere ? { port, isSure: isHere && isAddress } : [];
-    });
+    const found = [...text.matchAll(addressPattern)].flatMap(
+      ([, before = '', , host = '', port]) => {
+        const [first, second, third] = host.split('.');
+        const isAddress = port !== undefined || /:\/\/|@|-h/.test(before) || third === 'svc';
+        if (first !== name || (third ?? 'svc') !== 'svc') return [];
+        if (!isAddress && before !== '"value":"') return [];
+        const isHere =
+          second === undefined ? index.areNear(workload, service) : second === namespace;
+        const mayBeHere = third === 'svc' && !service.metadata.namespace;
+        return isHere || mayBeHere ? { port, isSure: isHere && isAddress } : [];
+      },
+    );
     const sure = found.filter(({ isSure }) => isSure);
     const ports = sure.flatMap(({ port }) => (port === undefined ? [] : Number(port)));
     return found.length === 0 ? [] : { workload, ports, isSure: sure.length > 0 };
   });
-}
-
-function isHeadless({ spec }: KubeObject): boolean {
-  return asMap(spec).clusterIP === 'None';
 }
 
 function problemAt(object: KubeObject, isSure: boolean, message: string): ReleaseProblem {

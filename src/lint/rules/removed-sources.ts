@@ -20,6 +20,8 @@ interface Use extends Pick<SecretUse, 'name' | 'reader' | 'path' | 'keys' | 'isW
   readonly kind: 'Secret' | 'ConfigMap';
 }
 
+type Reference = Pick<Use, 'kind' | 'name' | 'reader'>;
+
 /** What a release says of a Secret or a ConfigMap. */
 interface Declaration {
   readonly source: KubeObject;
@@ -72,7 +74,10 @@ const asksForContent =
   /\/(reflects|(replicate|sync|copy)-from|(auto)?generate)$|^secret-generator\./;
 
 /** The objects that may have a controller supply it, in a format that lint cannot read. */
-function possibleSuppliers(index: SourceIndex, { kind, name, reader }: Use): readonly KubeObject[] {
+function possibleSuppliers(
+  index: SourceIndex,
+  { kind, name, reader }: Reference,
+): readonly KubeObject[] {
   const annotated = index
     .named(reader, kind, name)
     .filter(({ metadata }) =>
@@ -150,7 +155,21 @@ function configMapPaths(value: unknown, name: string, path: YamlPath = []): Yaml
   return inner.flatMap(([step, one]) => configMapPaths(one, name, [...path, step]));
 }
 
-function declarationsOf(index: SourceIndex, { kind, name, reader }: Use): readonly Declaration[] {
+/** Whether the source creates that Secret or ConfigMap, and nothing in it can supply this key. */
+export function lacksKey(index: SourceIndex, reference: Reference, key: string): boolean {
+  const declared = declarationsOf(index, reference);
+  return (
+    declared.length > 0 &&
+    // One without any key is there to be filled.
+    declared.every(({ isOpen, entries }) => !isOpen && entries.size > 0 && !entries.has(key)) &&
+    possibleSuppliers(index, reference).length === 0
+  );
+}
+
+function declarationsOf(
+  index: SourceIndex,
+  { kind, name, reader }: Reference,
+): readonly Declaration[] {
   const plain = index
     .named(reader, kind, name)
     .filter((one) => isBatch(reader) || !isDeletedHook(one));

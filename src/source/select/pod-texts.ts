@@ -3,7 +3,7 @@
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { mentions } from '../parts/mentions.ts';
-import { containersIn } from '../server/pod.ts';
+import { below, type Container, containersIn, type Origin } from '../server/pod.ts';
 import { commandOf, namedFiles, withoutComments } from '../server/texts.ts';
 import { type SourceIndex, textsIn } from './source-index.ts';
 
@@ -32,13 +32,12 @@ function readTexts(index: SourceIndex, workload: KubeObject): PodTexts {
     const handlers = textsIn([lifecycle, readinessProbe, livenessProbe, startupProbe]).join(' ');
     const named = namedFiles(container, containers).map(({ text }) => text);
     const text = withoutComments([commandOf(container), handlers, ...named].join('\n'));
-    const variables = variablesOf(container.spec, lookup);
-    const expanded = text.replaceAll(
-      /\$(?:\((\w+)\)|\{(\w+)\}|(\w+))/g,
-      (whole, ...names) => variables.get(names[0] ?? names[1] ?? names[2]) ?? whole,
-    );
+    const variables = variablesOf(index, container);
+    const expanded = withValues(text, variables);
     const files = [...container.files.values()].map((file) => withoutComments(file.text));
-    const values = [...variables.values()].map((value) => `"value":"${value}"`);
+    const values = [...variables.values()].flatMap(({ value }) =>
+      value === null ? [] : `"value":"${value}"`,
+    );
     return {
       script: expanded.replaceAll('\\\n', ' '),
       rest: [...values, ...files].join('\n'),
@@ -48,28 +47,51 @@ function readTexts(index: SourceIndex, workload: KubeObject): PodTexts {
   return { script, configuration: [script, ...parts.map(({ rest }) => rest)].join('\n') };
 }
 
-function variablesOf(
-  { env, envFrom }: JsonMap,
-  lookup: (kind: string, name: unknown) => KubeObject | undefined,
-): ReadonlyMap<string, string> {
-  const content = (configMap: unknown, secret: unknown): JsonMap =>
-    contentOf(lookup(configMap ? 'ConfigMap' : 'Secret', asMap(configMap ?? secret).name));
-  const whole = asList(envFrom)
+export interface Variable {
+  readonly name: string;
+  /** Null when the source does not show it. */
+  readonly value: string | null;
+  /** Where the value is written, or else where the container asks for it. */
+  readonly origin: Origin;
+}
+
+/** A container's variables by name, with the values that its ConfigMaps and Secrets give them. */
+export function variablesOf(
+  index: SourceIndex,
+  { spec, origin }: Container,
+): ReadonlyMap<string, Variable> {
+  const entries = (configMap: unknown, secret: unknown): Variable[] => {
+    const kind = configMap ? 'ConfigMap' : 'Secret';
+    const object = index.named(origin.object, kind, asMap(configMap ?? secret).name).at(-1);
+    if (object === undefined) return [];
+    return Object.entries(contentOf(object)).map(([name, value]) => {
+      const path = [name in asMap(object.stringData) ? 'stringData' : 'data', name];
+      return { name, value: String(value), origin: { object, path } };
+    });
+  };
+  const whole = asList(spec.envFrom)
     .map(asMap)
     .flatMap(({ configMapRef, secretRef, prefix = '' }) =>
-      Object.entries(content(configMapRef, secretRef)).map(([key, value]) => [prefix + key, value]),
+      entries(configMapRef, secretRef).map((one) => ({ ...one, name: prefix + one.name })),
     );
-  const single = asList(env)
+  const single = asList(spec.env)
     .map(asMap)
-    .map(({ name, value, valueFrom }) => {
+    .map(({ name, value, valueFrom }, position): Variable => {
+      const own = { name: String(name), origin: below(origin, 'env', position) };
+      if (value != null) return { ...own, value: String(value) };
       const { configMapKeyRef, secretKeyRef } = asMap(valueFrom);
       const { key } = asMap(configMapKeyRef ?? secretKeyRef);
-      return [name, value ?? content(configMapKeyRef, secretKeyRef)[String(key)]];
+      const entry = entries(configMapKeyRef, secretKeyRef).find((one) => one.name === String(key));
+      return entry ? { ...entry, name: own.name } : { ...own, value: null };
     });
-  return new Map(
-    [...whole, ...single].flatMap(([name, value]) =>
-      value === undefined ? [] : [[String(name), String(value)]],
-    ),
+  return new Map([...whole, ...single].map((one) => [one.name, one]));
+}
+
+/** A text with the known variables replaced, as the kubelet or a shell would do it. */
+export function withValues(text: string, variables: ReadonlyMap<string, Variable>): string {
+  return text.replaceAll(
+    /\$(?:\((\w+)\)|\{(\w+)\}|(\w+))/g,
+    (whole, ...names) => variables.get(names[0] ?? names[1] ?? names[2])?.value ?? whole,
   );
 }
 

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { secret, server } from '../lint/releases.ts';
+import { pullRequest, redis } from './pull-request.ts';
+
+/** Goal: a pull request fails for a mistake that it adds to an app which no run deploys. */
+
+const app = (port: number, image = 'web:1', annotations = '') => ({
+  'deploy/web.yaml': `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, annotations: {${annotations}}}
+spec:
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers:
+        - name: web
+          image: ${image}
+          env:
+            - {name: REDIS_URL, value: 'redis://store:${port}/0'}
+            - {name: REDIS_PASSWORD, valueFrom: {secretKeyRef: {name: login, key: password}}}
+`,
+});
+const shop = (port: number) => ({
+  'plan.yaml': 'setup: {manifests: deploy, onlyRedis: true}\n',
+  'deploy/redis.yaml': redis,
+  ...app(port),
+});
+const tuned = { 'deploy/redis.yaml': redis.replace('appendonly no', 'hz 20') };
+
+test.each([
+  ['alone', {}],
+  ['beside a change to Redis', tuned],
+])('a new wrong port fails %s, at its line and without a run', async (_, more) => {
+  const { outcome, faults, log, outputs, comment } = await pullRequest(shop(6379), {
+    ...app(6380),
+    ...more,
+  });
+  expect([outcome, outputs.verdict, faults]).toEqual(['failure', 'fail', []]);
+  expect(log).toMatch(/^::error .*web\.yaml,line=13.*port 6380/m);
+  expect(comment).toContain('lint-ignore: client-port-wrong');
+});
+
+test.each([
+  ['a new image beside a wrong port of the base', 6380, app(6380, 'web:2')],
+  ['a change to Redis beside a wrong port of the base', 6380, tuned],
+  ['a corrected port', 6380, app(6379)],
+  [
+    'a suppressed finding',
+    6379,
+    app(6380, 'web:1', 'redis-k8s-chaos/lint-ignore: client-port-wrong'),
+  ],
+])('%s passes', async (_, port, changes) => {
+  const { outcome } = await pullRequest(shop(port), changes, { inputs: { 'fail-on': 'error' } });
+  expect(outcome).toBe('success');
+});
+
+test('a new password that restarts neither Redis nor the app fails', async () => {
+  const { outcome, log } = await pullRequest(
+    { ...shop(6379), 'deploy/redis.yaml': server, 'deploy/login.yaml': secret('password: first') },
+    { 'deploy/login.yaml': secret('password: second') },
+  );
+  expect(outcome).toBe('failure');
+  expect(log).toMatch(/^::error .*refuse the next pod of Deployment web/m);
+});

@@ -1,0 +1,167 @@
+import { describe, expect, test } from 'vitest';
+import { parseManifests } from '../../../src/kube/manifest-text.ts';
+import { isOfClient } from '../../../src/lint/catalogue.ts';
+import { lintObjects } from '../../../src/lint/findings.ts';
+import { selectRedis } from '../../../src/source/select/select-redis.ts';
+import { externalSecret, secret } from './releases.ts';
+
+/** Goal: a client's mistake is an error only where the manifests prove it. The app is left out. */
+
+const object = (kind: string, name: string, rest: object) =>
+  JSON.stringify({
+    apiVersion: /Set|Deployment/.test(kind) ? 'apps/v1' : 'v1',
+    kind,
+    metadata: { name },
+    ...rest,
+  });
+const service = (name: string, spec: object) =>
+  object('Service', name, { spec: { selector: { app: 'kv' }, ports: [{ port: 6379 }], ...spec } });
+const template = (app: string, spec: object) => ({
+  selector: { matchLabels: { app } },
+  template: { metadata: { labels: { app } }, spec },
+});
+const key = (name: string, from = 'login') => ({ secretKeyRef: { name: from, key: name } });
+
+type Env = Readonly<Record<string, string | object>>;
+const envOf = (env: Env) =>
+  Object.entries(env).map(([name, value]) =>
+    typeof value === 'string' ? { name, value } : { name, valueFrom: value },
+  );
+
+function redis(flags = '', env: Env = {}, ...beside: object[]): string[] {
+  const command = `redis-server ${flags}`.trim().split(' ');
+  const containers = [{ name: 'redis', image: 'redis:7.0', command, env: envOf(env) }, ...beside];
+  return [
+    object('StatefulSet', 'kv', {
+      spec: { serviceName: 'pods', replicas: 3, ...template('kv', { containers }) },
+    }),
+    service('kv', {}),
+    service('pods', { clusterIP: 'None' }),
+  ];
+}
+
+function sentinel(name: string, edit = ':'): string[] {
+  const script = `echo "sentinel monitor ${name} kv-0.pods 6379 2" > /tmp/s.conf\n${edit}\nexec redis-sentinel /tmp/s.conf`;
+  return redis('', {}, { name: 'sentinel', image: 'redis:7.0', command: ['sh', '-c', script] });
+}
+
+function findingsOf(env: Env, others: readonly string[]) {
+  const volumeMounts = [{ name: 'config', mountPath: '/config' }];
+  const containers = [{ name: 'shop', image: 'shop:1', env: envOf(env), volumeMounts }];
+  const volumes = [{ name: 'config', configMap: { name: 'shop' } }];
+  const app = object('Deployment', 'shop', { spec: template('shop', { containers, volumes }) });
+  const { kept, leftOut } = selectRedis(
+    parseManifests([app, ...others].join('\n---\n'), 'all.yaml'),
+  );
+  return lintObjects(kept, { rest: { leftOut } }).findings.filter(isOfClient);
+}
+
+type Case = [env: Env, severity: 'error' | 'warning' | null, others?: string[]];
+
+function cases(id: string, usual: string[], all: Case[]): void {
+  describe(id, () => {
+    test.for(all)('%j gives %s', ([env, severity, others = usual]) => {
+      expect(findingsOf(env, others).map((one) => [one.id, one.severity])).toEqual(
+        severity ? [[id, severity]] : [],
+      );
+    });
+  });
+}
+
+const file = (text: string) => [
+  ...redis(),
+  object('ConfigMap', 'shop', { data: { 'app.yaml': text } }),
+];
+const mapped = [...redis(), service('front', { ports: [{ port: 7000, targetPort: 6379 }] })];
+
+cases('client-port-wrong', redis(), [
+  [{ REDIS_URL: 'redis://kv:6379/0' }, null],
+  [{ REDIS_URL: 'redis://kv:6380/0' }, 'error'],
+  [{ CACHE_URL: 'redis://kv:6379/0', QUEUE_URL: 'redis://kv:6380/1' }, 'error'],
+  [{ STORE: 'kv:6380,password=a@b' }, 'error'],
+  [{ CACHE_HOST: 'kv', CACHE_PORT: '6380' }, 'error'],
+  [{ CACHE_HOST: 'kv', PORT: '8080', DB_PORT: '5432' }, null],
+  [{ P: '6380', URL: 'redis://kv:$(P)' }, 'error'],
+  [{ URL: 'redis://kv:$(UNKNOWN)' }, null],
+  [{ URL: 'redis://kv:6380/x@cache.example.com' }, null],
+  [{ URL: 'redis://kv.example.com:6380' }, null],
+  [{ URL: 'redis://kv.shop.svc.cluster.local:6380' }, 'warning'],
+  [{ URL: 'http://kv:9121', IMAGE: 'kv:7' }, null],
+  [{ URL: 'redis://kv-0.pods:6380' }, 'error'],
+  [{ URL: 'redis://pods:6380' }, null, redis('--port 6380')],
+  [{ URL: 'redis://pods:6380' }, 'warning', redis('', {}, { name: 'tunnel', image: 'tunnel:1' })],
+  [{ URL: 'redis://front:7000' }, null, mapped],
+  [{ URL: 'redis://front' }, 'error', mapped],
+  [{ REDIS_NODES: 'kv:6379,kv:6380' }, 'warning'],
+  [{ REDIS_HOST: 'kv', REDIS_SENTINELS: 'kv:26379' }, 'warning'],
+  [{ REDIS_URL: 'redis://kv:6380', REDIS_ENABLED: 'false' }, 'warning'],
+  [{ REDIS_URL: 'redis://kv:6380', REDIS_TLS_ENABLED: 'false' }, 'error'],
+  [{}, 'error', file('url: redis://kv:6380')],
+  [{}, null, file('url: redis://kv:6379 # was redis://kv:6380')],
+  [{ REDIS_URL: key('url') }, 'warning', file('url: redis://kv:6380')],
+]);
+
+cases('client-host-unknown', redis(), [
+  [{ REDIS_HOST: 'kv-2.pods' }, null],
+  [{ REDIS_HOST: 'kv-3.pods' }, 'error'],
+  [{ REDIS_HOST: 'kv-0.kv' }, 'error'],
+  [{ REDIS_NODES: 'kv-2.pods:6379,kv-3.pods:6379' }, 'warning'],
+  [{ REDIS_HOST: 'kw' }, 'warning'],
+  [{ REDIS_HOST: 'localhost' }, null],
+  [{ CACHE_STORE: 'redis', DB_HOST: 'postgres' }, null],
+]);
+
+cases('client-mode-wrong', redis(), [
+  [{ URL: 'rediss://kv:6379' }, 'error'],
+  [{ URL: 'rediss://kv:6379' }, null, redis('--port 0 --tls-port 6379')],
+  [{ URL: 'sentinel://kv:6379' }, 'error'],
+  [{ REDIS_SENTINELS: 'kv:6379' }, 'warning'],
+  [{ URL: 'redis+cluster://kv:6379' }, 'error'],
+  [{ URL: 'redis+cluster://kv:6379/0' }, null, redis('--cluster-enabled yes')],
+  [{ URL: 'redis://kv:6379/2' }, 'error', redis('--cluster-enabled yes')],
+  [{ URL: 'redis://kv:6379/2' }, null],
+]);
+
+const asking = (name: string) => ({ REDIS_SENTINELS: 'pods:26379', REDIS_MASTER_NAME: name });
+cases('client-master-name-wrong', sentinel('main'), [
+  [asking('main'), null],
+  [asking('mymaster'), 'error'],
+  [asking('mymaster'), null, sentinel('$NAME')],
+  [asking('mymaster'), null, sentinel('main', 'sed -i s/main/mymaster/ /tmp/s.conf')],
+  [{ ...asking('main'), QUEUE_MASTER_NAME: 'queue' }, null],
+  [{ ...asking('mymaster'), REDIS_SENTINELS: 'cache.example.com:26379' }, null],
+  [{ URL: 'redis+sentinel://kv-0.pods:26379,kv-1.pods:26379/main/0' }, null],
+  [{ URL: 'redis+sentinel://kv-0.pods:26379,kv-1.pods:26379/other/0' }, 'error'],
+  [{ STORE: 'pods:26379,serviceName=other' }, 'error'],
+]);
+
+const locked = redis('--requirepass $(PASSWORD)', { PASSWORD: key('password') });
+const withSecret = [...locked, secret('password: first, db: second')];
+const sending = (password: string | object) => ({ REDIS_HOST: 'kv', REDIS_PASSWORD: password });
+cases('client-password-wrong', withSecret, [
+  [sending(key('password')), null],
+  [sending(key('redis-password')), 'error'],
+  [sending(key('redis-password')), 'error', [...locked, externalSecret]],
+  [sending(key('db')), 'error'],
+  [sending(key('password', 'other')), null],
+  [
+    sending(key('password', 'other')),
+    'warning',
+    [...withSecret, secret('password: x').replace('login', 'other')],
+  ],
+  [{ REDIS_HOST: 'kv', DB_PASSWORD: key('db') }, null],
+  [sending('<path:kv#password>'), null],
+  [sending('second'), 'error', redis('--requirepass first')],
+  [sending('second'), null, redis('--requirepass first --user shop on >second')],
+  [{ URL: 'redis://:a%40b@kv' }, null, redis('--requirepass a@b')],
+  [{ URL: 'redis://:second@kv' }, 'error', redis('--requirepass first')],
+]);
+
+test("no finding quotes a password or a Secret's text", () => {
+  const findings = [
+    ...findingsOf({ URL: 'redis://:hidden1@kv' }, redis('--requirepass hidden2')),
+    ...findingsOf({ URL: key('url') }, [...redis(), secret('url: "redis://hidden3"')]),
+  ];
+  expect(findings).toHaveLength(2);
+  expect(JSON.stringify(findings)).not.toContain('hidden');
+});
