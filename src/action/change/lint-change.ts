@@ -6,6 +6,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import { allowingHelmfile, isReleaseFile } from '../../model/release-file.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
+import type { Source } from '../../source/source.ts';
 import { commentVerdict } from '../comment.ts';
 import { defaultProvider } from '../input-table.ts';
 import type { ActionInputs } from '../inputs.ts';
@@ -21,6 +22,11 @@ interface Change {
   readonly inputs: ActionInputs;
 }
 
+export interface LintedChange extends LintResult {
+  /** What lint read. It holds secrets, so it must not be printed. */
+  readonly sides: { readonly head: Source; readonly base: Source | null };
+}
+
 /**
  * Lints the pull request's set-up and compares it with the base's. What lint cannot read gives null.
  * That is left to the run, which knows the cluster and fails if it cannot read it either.
@@ -29,7 +35,7 @@ interface Change {
 export async function lintChange(
   { base, baseSettings, plan, inputs }: Change,
   signal: AbortSignal,
-): Promise<LintResult | null> {
+): Promise<LintedChange | null> {
   const { runHelmfile } = allowingHelmfile(plan).setup;
   const read = (planPath: string | null, { values, origins }: PlanSource) => {
     const flags = { values: { ...values, ...(runHelmfile && { runHelmfile }) }, origins };
@@ -47,9 +53,10 @@ export async function lintChange(
     (await inBase(base, () => read(null, asSameRelease(baseSettings, head))).catch(
       skipped('comparison with the base'),
     ));
-  return old
-    ? lintSource(head, old, signal)
-    : lintSource(head, null, signal).catch(skipped('lint'));
+  const result = old
+    ? await lintSource(head, old, signal)
+    : await lintSource(head, null, signal).catch(skipped('lint'));
+  return result && { ...result, sides: { head: head.read, base: old?.read ?? null } };
 }
 
 /** For a change that needs no run: reports only the clients' mistakes that the base lacks. */
