@@ -20,7 +20,7 @@ import {
   planFile,
   settingsOf,
 } from './compare-with-base.ts';
-import { gateChange, lintChange } from './lint-change.ts';
+import { gateChange, gateClients, lintChange } from './lint-change.ts';
 import { upgradeFromBase } from './upgrade-from-base.ts';
 
 type Outcome = StepResult['outcome'];
@@ -49,6 +49,8 @@ export async function changeStep(
   } = await compareWithBase(base, plan, inputs, signal);
   setOutputs({ changed: String(whyRun !== null), 'upgrade-verdict': 'skipped' });
   if (whyRun === null) {
+    const ofClients = await gateClients({ base, baseSettings, plan, inputs }, signal);
+    if (ofClients === 'failure') return 'failure';
     const why = 'the set-up, the plan and the workflow are the same as in the base';
     await announce('notice', 'no run', why);
     commentVerdict('pass', 'Redis is unchanged', `Nothing was tested, because ${why}.`);

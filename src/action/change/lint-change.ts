@@ -59,13 +59,16 @@ export async function lintChange(
   return result && { ...result, sides: { head: head.read, base: old?.read ?? null } };
 }
 
-/** For a change that needs no run: reports only the clients' mistakes that the base lacks. */
+/** For a change that needs no run: reports only what it breaks in the workloads that are left out. */
 export async function gateClients(
   change: Change,
   signal: AbortSignal,
 ): Promise<'success' | 'failure'> {
   const result = await lintChange(change, signal);
-  const findings = result?.findings.filter(({ isNew }) => isNew) ?? [];
+  const findings =
+    result?.findings.filter(
+      (one) => one.isNew ?? (isComparison(one) && one.severity === 'error'),
+    ) ?? [];
   if (result === null || findings.length === 0) return 'success';
   annotateFindings(findings);
   return gateChange({ ...result, findings }, change.inputs);

@@ -219,10 +219,10 @@ export const releaseRules: readonly ReleaseRule[] = [
   },
   {
     id: 'password-changed-on-one-side',
-    description: 'the next release changes a password, and restarts only Redis or only its client',
+    description: 'the next release changes a password, and does not restart both Redis and its client',
     severity: {
       errorWhen:
-        'both values are known, a workload that is left out has the key as a variable, and no script updates the other side',
+        'both values are known, the client has the key as a variable, it is left out or neither side restarts, and no script updates the other side',
     },
     fix: {
       summary:
