@@ -31,6 +31,8 @@ export interface StepResult {
 
 /** What differs for the second run of a step. */
 export interface FollowUp {
+  /** The report folder of the first run, with whose servers the upgraded ones are compared. */
+  readonly freshRun: string;
   /** True for a run that the caller explains, and that is not to be annotated or summarised. */
   isSetAside(report: Report, failure: unknown): boolean;
 }
@@ -79,6 +81,7 @@ export async function runStep(
       signal,
       baseline,
       verifyFix,
+      freshRun: followUp?.freshRun,
       lintSettings,
       // The first run has cleaned up by then, so `post` looks after the second.
       onSecondRun: (id) => saveRun({ runId: id, journalDir: journalDir(keptIn), keep: 'never' }),

@@ -20,6 +20,7 @@ import { type ClientEvidence, isExisting, type RunIndex } from './run-index.ts';
 import { assertOnlyFindings } from './structure/assert-only.ts';
 import { authFinding } from './structure/auth.ts';
 import { formedFinding } from './structure/formed.ts';
+import { masterServiceFinding, settingsFinding } from './structure/fresh-install.ts';
 import { metricsFinding } from './structure/metrics.ts';
 
 /** What the checks can read while the load still runs. */
@@ -66,6 +67,13 @@ const families: Readonly<Record<string, CheckFamily>> = {
         ),
       ),
   },
+  settings: {
+    live: false,
+    wasReached: hasInjected,
+    check: ({ run, perFault }) =>
+      settingsFinding(run, perFault.at(-1)?.recovery.recoveredUs !== null),
+  },
+  services: { live: false, wasReached: hasFaults, check: ({ run }) => masterServiceFinding(run) },
   assertOnly: {
     live: false,
     wasReached: (run) => !hasFaults(run) && wasObserved(run),

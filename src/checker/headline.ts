@@ -99,6 +99,8 @@ function wordsFor(symptom: Symptom, run: RunIndex, { id, faultId, cause }: Findi
     case 'rollout-stuck':
       return 'A workload did not become ready after the upgrade';
     case 'change-refused':
+    case 'setting-kept':
+    case 'replicas-behind-service':
     case 'inconsistent-values':
     case 'excess-increments':
     case 'too-few-before':

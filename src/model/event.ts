@@ -16,6 +16,7 @@ import type { PlacesEvent } from './event/places.ts';
 import type { ProfileEvent } from './event/profile.ts';
 import type { DeliveriesEvent } from './event/queue.ts';
 import type { ServerEvent } from './event/servers.ts';
+import type { SettingsEvent } from './event/settings.ts';
 
 /**
  * Everything but the requests, on one clock; each event is a line in events.ndjson. The checker
@@ -36,6 +37,7 @@ export type EventBody =
   | KubeEvent
   | ServerEvent
   | ProfileEvent
+  | SettingsEvent
   | PlacesEvent
   | AroundFaultEvent
   | CounterEvent

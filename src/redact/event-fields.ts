@@ -35,11 +35,11 @@ type Kept =
   | 'expected' | 'faultId' | 'fields' | 'file' | 'finalizers' | 'flags' | 'folder' | 'formerly'
   | 'functionLibraries' | 'hops' | 'id' | 'image' | 'imageDigest' | 'info' | 'instance' | 'ip'
   | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'master'
-  | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'maxmemoryPolicy' | 'members'
+  | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'masters' | 'maxmemoryPolicy' | 'members'
   | 'modules' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
   | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'own' | 'owner' | 'path'
   | 'pattern' | 'permissions' | 'phase' | 'pod' | 'podIpVariable' | 'pods' | 'probe'
-  | 'rejectedUsers' | 'removed' | 'repeats' | 'restarted' | 'right' | 'role' | 'runId' | 'save'
+  | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'runId' | 'save'
   | 'script' | 'secret' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'shard' | 'silent'
   | 'size' | 'slots' | 'spreadKeys' | 'state' | 'status' | 'summary' | 'template' | 'uid'
   | 'untried' | 'value' | 'variable' | 'version' | 'was' | 'who' | 'working' | 'workload' | 'zone';

@@ -22,7 +22,7 @@ export function newRunId(): string {
     .padStart(8, '0')}`;
 }
 
-interface LaunchOptions extends Pick<RunOptions, 'lintSettings'> {
+interface LaunchOptions extends Pick<RunOptions, 'lintSettings' | 'freshRun'> {
   readonly runId: string;
   /** Holds the journal and the kubeconfigs of created clusters; it must outlive the run. */
   readonly stateDir: string;
@@ -66,6 +66,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     signal,
     baseline: options.baseline ?? null,
     lintSettings: options.lintSettings,
+    freshRun: options.freshRun,
     where: { ...(await whereOf(plan, runId, signal)), ...(read && { read }) },
     ...(verifyFix && { runPatched }),
     // The provider is chosen only now, so that mistakes in the plan or the manifests are reported

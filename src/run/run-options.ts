@@ -25,6 +25,8 @@ export interface RunOptions {
   readonly baseline?: string | null;
   /** Given when a patch is to be verified by a second run. */
   readonly runPatched?: RunPatched;
+  /** For an upgrade: the report folder of a run that installed the new set-up, to compare with. */
+  readonly freshRun?: string | undefined;
   /** Lint's rules for the settings that the servers report; left out: they are not linted. */
   readonly lintSettings?: LintSettings | undefined;
 }

@@ -55,6 +55,16 @@ export function readClients(
   });
 }
 
+/** The events of a run of this version, without its ledgers. */
+export function readEvents(reportDir: string): readonly RunEvent[] {
+  const events: RunEvent[] = [];
+  readNdjson(join(reportDir, 'events.ndjson'), (value) => {
+    const event = asEvent(value);
+    if (event.kind !== 'ledger') events.push(event);
+  });
+  return events;
+}
+
 /** The history's path in the form that the run wrote, or else in the form that is there now. */
 export function historyPath(reportDir: string, plan: Plan, name?: string): string {
   const written = join(reportDir, historyFile(plan, name));

@@ -109,6 +109,7 @@ async function runAndUpgrade(
     { ...inputs, baseline: null, verifyFix: false },
     signal,
     {
+      freshRun: plan.reportDir,
       isSetAside(report, failure) {
         baseDefect = defectOfBase(from, report, failure);
         return baseDefect !== null;

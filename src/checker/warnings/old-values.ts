@@ -1,6 +1,8 @@
+import { shortened } from '../evidence.ts';
 import { inWorkload } from '../fixes/advice.ts';
 import { restartOnChange } from '../fixes/restart-on-change.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
+import { uncomparedSettings } from '../structure/fresh-install.ts';
 import type { Occurrence, WarningEntry } from './warning.ts';
 
 export const oldValueWarnings = {
@@ -10,7 +12,25 @@ export const oldValueWarnings = {
     detect: serversWithOldValues,
     fix: { ...restartOnChange, at: inWorkload },
   },
+  'settings-not-compared': {
+    summary:
+      'after the upgrade from the base, some settings could not be compared with a fresh install',
+    detect: settingsLeftOut,
+    fix: {
+      summary:
+        "Allow the run's user CONFIG GET and SENTINEL CONFIG GET, or confirm the changed settings on the servers after the rollout",
+      snippet: null,
+      at: [],
+    },
+  },
 } satisfies Record<string, WarningEntry>;
+
+function settingsLeftOut(run: RunIndex): readonly Occurrence[] {
+  const lines = uncomparedSettings(run);
+  if (lines.length === 0) return [];
+  const message = `The run does not show that every changed setting reaches the running servers: ${lines[0]}`;
+  return [{ message, evidence: shortened(lines) }];
+}
 
 function serversWithOldValues({ events }: Pick<RunIndex, 'events'>): readonly Occurrence[] {
   const kept = [

@@ -1,8 +1,6 @@
 /** Risks on the clients' way through a Service to the servers. */
 
-import { connectedPods } from '../../model/application/connections.ts';
 import { formatMs, lengthMs } from '../../model/duration.ts';
-import { serversBehind } from '../../topology/behind-service.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { longestGaps } from '../availability/outage/longest-gaps.ts';
@@ -10,6 +8,7 @@ import { isMostOf, readinessDelay } from '../availability/outage/readiness-delay
 import { type Advice, inWorkload } from '../fixes/advice.ts';
 import { phaseUs } from '../phases.ts';
 import { during, ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { plainRoutes, routesToReplicas } from '../structure/service-routes.ts';
 import type { Occurrence } from './warning.ts';
 
 /** The set-up before any fault; null when it never became healthy, or no endpoints were read. */
@@ -25,18 +24,8 @@ function healthyWorld({ events, faults, endUs }: RunIndex): WorldState | null {
 export function clientsOfAllRoles(run: RunIndex): readonly Occurrence[] {
   const world = healthyWorld(run);
   if (world === null || run.topology === topologyOf('cluster')) return [];
-  const sentinels = ofKind(run.events, 'connections-before')
-    .flatMap(({ servers }) => servers)
-    .filter(({ role }) => role === 'sentinel');
-  const routes = ofKind(run.events, 'service-clients')
-    .flatMap(({ clients }) => clients)
-    .filter(({ workload }) => sentinels.every((one) => connectedPods(one, workload) === 0))
-    .map((client) => ({ ...client, ...serversBehind(world, client.service) }))
-    .filter(({ masters }) => masters.length > 0);
-  // A workload that also names the master's own Service uses the other one to read.
-  const safe = routes.filter(({ replicas }) => replicas.length === 0).map((one) => one.workload);
-  return routes
-    .filter(({ workload }) => !safe.includes(workload))
+  return routesToReplicas(plainRoutes(run.events, world))
+    .filter(({ masters }) => masters.length > 0)
     .map(({ workload, service, replicas }) => ({
       message: `A workload reaches the master through Service ${service}, which also selects replicas. Any new connection may reach a replica, which answers writes with READONLY`,
       evidence: [`${workload} names Service ${service}, which also selects ${replicas.join(', ')}`],

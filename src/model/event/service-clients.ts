@@ -5,6 +5,12 @@ export interface ServiceClient {
   readonly service: string;
 }
 
+/** A client with the pods that its Service lists, by their role. */
+export interface ServiceRoute extends ServiceClient {
+  readonly masters: readonly string[];
+  readonly replicas: readonly string[];
+}
+
 /** Who reaches Redis through which Service. It is recorded before the first fault. */
 export interface ServiceClientsEvent {
   readonly kind: 'service-clients';

@@ -554,6 +554,38 @@ const entries = {
     excusedByPlan: true,
     decidedByRepeat: false,
   },
+  'settings-applied': {
+    passesWhen:
+      "no upgraded server or Sentinel keeps a base's setting that a fresh install changes",
+    failure: 'A changed setting did not reach the running servers',
+    breaks: 'structure',
+    appliesTo: "in the Action's upgrade from `base`",
+    passNeeds: 'nothing', // the servers told their settings
+    canFail: true,
+    aboutData: null,
+    aboutService: false,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: false,
+    excusedByPlan: false,
+    decidedByRepeat: false,
+  },
+  'service-keeps-master': {
+    passesWhen:
+      "a plain client's only Service leads to no replica, if it led only to the master in the base",
+    failure: "The change put replicas behind a client's only Service",
+    breaks: 'structure',
+    appliesTo: "in the Action's upgrade from `base`",
+    passNeeds: 'nothing', // the Service listed the master
+    canFail: true,
+    aboutData: null,
+    aboutService: false,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: false,
+    excusedByPlan: false,
+    decidedByRepeat: false,
+  },
 } satisfies Record<string, CheckTraits>;
 
 export type CheckId = keyof typeof entries;

@@ -136,6 +136,8 @@ interface UpgradeSymptom {
     | 'new-password-rejected'
     | 'restart-missing'
     | 'service-broken'
+    | 'setting-kept'
+    | 'replicas-behind-service'
     | 'rollout-stuck';
 }
 

@@ -21,9 +21,16 @@ export interface StepValues {
   readonly mustFail?: readonly CheckId[];
 }
 
-/** The checks that a plan may expect to fail; `expected-failure` judges that expectation. */
+/** The first judges the expectation, and no plan's own run has the others. */
+const neverExpected: readonly CheckId[] = [
+  'expected-failure',
+  'settings-applied',
+  'service-keeps-master',
+];
+
+/** The checks that a plan may expect to fail. */
 export const checksThatFail = checkIds.filter(
-  (id) => checkTraits[id].canFail && id !== 'expected-failure',
+  (id) => checkTraits[id].canFail && !neverExpected.includes(id),
 );
 
 /** `faults.steps`; settings that `faults` has too are named as there. */

@@ -6,6 +6,7 @@ import { dialServicesAfter, dialServicesBefore } from '../fault/rollout/upgrade-
 import { awaitOtherWorkloads, recordOtherWorkloads } from '../fault/rollout/upgrade-workloads.ts';
 import { awaitFreshPolls } from '../watch/fresh-polls.ts';
 import { askExporters } from './exporters.ts';
+import { recordSettings } from './server-settings.ts';
 import { takeSnapshots } from './snapshot.ts';
 import { recordFailedHooks, recordStopHooks } from './stop-hooks.ts';
 
@@ -22,6 +23,7 @@ export async function recordServers(
   await awaitFreshPolls(context, []);
   await Promise.all([
     takeSnapshots(context, when, faultId),
+    recordSettings(context, when, faultId),
     probeUnauthenticated(context, when, faultId),
     askExporters(context, when, faultId),
     when === 'after' ? probeNewPasswords(context, faultId) : null,

@@ -1,8 +1,10 @@
+import { freshInstall } from '../../checker/structure/fresh-install.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { partOfPod } from '../../source/parts/part.ts';
 import type { Setup } from '../../source/setup.ts';
+import { readEvents } from '../../stored/stored-evidence.ts';
 import { clientObjects, type PackedClient } from '../clients/client-objects.ts';
 import { builtImages } from '../clients/prepare-clients.ts';
 import { InsufficientLoad, type KeyCleanup, type RunContext } from '../context.ts';
@@ -60,6 +62,7 @@ export async function executeRun(
     failure: null,
   };
   try {
+    if (options.freshRun) recorder.record(freshInstall(readEvents(options.freshRun)));
     const undo = openJournal(options.journalDir, runId, onWriteFailure);
     execution.journal = undo;
     const keyCleanup = openKeyCleanup(undo, runId);

@@ -92,6 +92,36 @@ export const upgradeCauses = [
       at: [],
     },
   },
+  {
+    id: 'setting-kept-from-base',
+    checks: ['settings-applied'],
+    evidence:
+      "After the whole upgrade a server reported the base's value of a setting, and another on a fresh install",
+    explanation:
+      'The new value reaches only a fresh install, so servers that already exist keep the old one',
+    matches: anySymptom('setting-kept'),
+    fix: {
+      summary:
+        "If the configuration file, or one that it includes, stays on a volume, write the setting into it at every start; keep the rest of a Sentinel's file, which has its id and the current master",
+      snippet: null,
+      at: [],
+    },
+  },
+  {
+    id: 'replicas-added-behind-service',
+    checks: ['service-keeps-master'],
+    evidence:
+      'A Service listed only the master in the base and lists replicas in the new set-up, and a workload that asks no Sentinel names it',
+    explanation:
+      'Any new connection through the Service may reach a replica, which answers writes with READONLY',
+    matches: anySymptom('replicas-behind-service'),
+    fix: {
+      summary:
+        'Make the Service select only the master, by the label statefulset.kubernetes.io/pod-name if the master never moves; with Sentinels, let the workload ask them',
+      snippet: null,
+      at: [],
+    },
+  },
 ] as const satisfies readonly Cause[];
 
 function adviceForRefused({ refusal }: CauseContext, fix: Advice): Advice | null {

@@ -1,0 +1,129 @@
+/** The checks that hold an upgrade against a fresh install of its new set-up, which another run made. */
+
+import type { FreshInstallEvent } from '../../model/event/settings.ts';
+import type { RunEvent } from '../../model/event.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import { compareSettings, type KeptSetting, type SettingSides } from '../../rules/kept-settings.ts';
+import { serversBehind } from '../../topology/behind-service.ts';
+import { topologyOf } from '../../topology/catalogue.ts';
+import { shortened } from '../evidence.ts';
+import { inOrder, ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { plainRoutes, routesToReplicas } from './service-routes.ts';
+
+/** What an upgrade stores of the run with these events, so that it can be judged without that run. */
+export function freshInstall(events: readonly RunEvent[]): FreshInstallEvent {
+  const ordered = inOrder(events);
+  const installed = ofKind(ordered, 'server-settings').find(({ stage }) => stage === 'installed');
+  return {
+    kind: 'fresh-install',
+    servers: installed?.servers ?? [],
+    routes: installed ? plainRoutes(ordered, worldAt(ordered, installed.atUs)) : [],
+  };
+}
+
+/** Null without a fresh install, and unless the upgrade was applied. */
+function settingSides({ events, faults }: RunIndex): SettingSides | null {
+  const [fresh] = ofKind(events, 'fresh-install');
+  if (!fresh || !ofKind(events, 'rollout').some(({ refusal }) => refusal === null)) return null;
+  const at = (stage: string) =>
+    ofKind(events, 'server-settings').findLast((one) => one.stage === stage)?.servers ?? [];
+  // A pod that the rollout did not reach has its old settings for that reason.
+  const isWhole = faults.some(({ targets, confirmed }) =>
+    targets.every(({ uid }) => confirmed.has(uid)),
+  );
+  return { base: at('installed'), upgraded: isWhole ? at('upgraded') : [], fresh: fresh.servers };
+}
+
+/** `settings-applied`; null where nothing can be compared, which `uncomparedSettings` says. */
+export function settingsFinding(run: RunIndex, hasRecovered: boolean): Finding | null {
+  const sides = settingSides(run);
+  const fault = run.faults.at(-1);
+  if (sides === null || !fault) return null;
+  const { kept, compared, undecided, secret } = compareSettings(sides);
+  const result = (
+    verdict: Finding['verdict'],
+    observed: string,
+    lines: readonly string[],
+  ): Finding => ({
+    id: 'settings-applied',
+    verdict,
+    expected: "no server or Sentinel keeps a base's setting that a fresh install changes",
+    observed,
+    evidence: shortened(lines),
+    faultId: fault.id,
+  });
+  const lines = [...Map.groupBy(kept, keptText)].map(
+    ([text, same]) => `on ${same.map(({ server }) => server.pod).join(', ')}, ${text}`,
+  );
+  if (lines[0] !== undefined) {
+    return { ...result('fail', lines[0], lines), symptoms: [{ kind: 'setting-kept' }] };
+  }
+  const silent = Object.values(sides)
+    .flat()
+    .find(({ unread }) => unread?.isRefused === false);
+  // Without a recovery, another check has the reason for the silence.
+  if (silent) {
+    const observed = `${silent.pod} did not answer when it was asked for its settings`;
+    return hasRecovered ? result('inconclusive', observed, undecided) : null;
+  }
+  if (compared.length === 0) return null;
+  return result(
+    'pass',
+    `no old setting was found on ${compared.length} of ${sides.upgraded.length} servers and Sentinels`,
+    [...undecided, ...secret.map((name) => `${name} is secret, so its value was not compared`)],
+  );
+}
+
+function keptText({ server: { configFile }, name, value, freshValue }: KeptSetting): string {
+  const source =
+    configFile === null
+      ? 'no configuration file is in use'
+      : `the configuration file is ${configFile}`;
+  return `${name} is still ${value || 'empty'} after the upgrade, but ${freshValue || 'empty'} on a fresh install; ${source}`;
+}
+
+/** What `settings-applied` had to leave out. */
+export function uncomparedSettings(run: RunIndex): readonly string[] {
+  const sides = settingSides(run);
+  return sides === null ? [] : compareSettings(sides).undecided;
+}
+
+/**
+ * `service-keeps-master`; null unless a plain client names a Service that led only to the master in the
+ * base. The fresh install decides, because a failover during the rollout may move the master away from
+ * a Service without any change to it.
+ */
+export function masterServiceFinding({
+  events,
+  faults: [fault],
+  topology,
+}: RunIndex): Finding | null {
+  if (!fault || topology === topologyOf('cluster')) return null;
+  const routes = ofKind(events, 'fresh-install').flatMap((fresh) => fresh.routes);
+  const judged = routes.filter((route) => {
+    const { masters, replicas } = serversBehind(fault.before, route.service);
+    const leadsToServer = route.masters.length + route.replicas.length > 0;
+    return leadsToServer && masters.length > 0 && replicas.length === 0;
+  });
+  if (judged.length === 0) return null;
+  const lines = routesToReplicas(routes)
+    .filter((route) => judged.includes(route))
+    .map(
+      ({ workload, service, replicas }) =>
+        `Service ${service} led only to the master in the base and now leads to replicas (${replicas.join(', ')}), and ${workload} names no Service of the master alone`,
+    );
+  return {
+    id: 'service-keeps-master',
+    verdict: lines.length > 0 ? 'fail' : 'pass',
+    expected:
+      "a plain client's only Service leads to no replica, if it led only to the master in the base",
+    observed: lines[0] ?? 'each such client still has a Service of the master alone',
+    evidence: shortened(
+      lines.length > 0
+        ? lines
+        : judged.map((one) => `${one.workload} names Service ${one.service}`),
+    ),
+    faultId: fault.id,
+    ...(lines.length > 0 && { symptoms: [{ kind: 'replicas-behind-service' }] }),
+  };
+}

@@ -1,0 +1,40 @@
+import type { ServiceRoute } from './service-clients.ts';
+
+export type SettingsEvent = ServerSettingsEvent | FreshInstallEvent;
+
+/** Every server and Sentinel that the run deployed, before the first fault and after an upgrade. */
+interface ServerSettingsEvent {
+  readonly kind: 'server-settings';
+  readonly stage: 'installed' | 'upgraded';
+  readonly servers: readonly ServerSettings[];
+}
+
+/** What another run saw of the set-up that this run upgrades to, before its first fault. */
+export interface FreshInstallEvent {
+  readonly kind: 'fresh-install';
+  /** Empty when that run did not get so far. */
+  readonly servers: readonly ServerSettings[];
+  readonly routes: readonly ServiceRoute[];
+}
+
+export interface ServerSettings {
+  readonly pod: string;
+  readonly workload: string;
+  readonly role: 'master' | 'replica' | 'sentinel';
+  /** The configuration file that it started from; null without one. */
+  readonly configFile: string | null;
+  /** By the words of the directive: `maxmemory`, `sentinel failover-timeout mymaster`. */
+  readonly settings: Readonly<Record<string, string>>;
+  /** Why some or all of them are missing. `isRefused` is false if the server did not answer. */
+  readonly unread?: { readonly answer: string; readonly isRefused: boolean };
+}
+
+/**
+ * What is stored in place of a secret value. A digest could be guessed, and would differ between two
+ * installs that each draw their password.
+ */
+export const secretValues = {
+  current: '[the password]',
+  replaced: '[the old password]',
+  other: '[a secret]',
+} as const;
