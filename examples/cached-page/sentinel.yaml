@@ -76,14 +76,18 @@ spec:
           args:
             - |
               until getent hosts redis-0.redis; do sleep 0.5; done
-              # Sentinel keeps its id and the current master in this file.
-              [ -e /data/sentinel.conf ] || cat > /data/sentinel.conf <<EOF
+              # Sentinel keeps its state in its configuration file. Only that state is carried over,
+              # so that a changed setting arrives at the next start.
+              master=$(grep -s '^sentinel monitor ' /data/sentinel.conf | cut -d ' ' -f 4)
+              cat > /data/new.conf <<EOF
               sentinel resolve-hostnames yes
               sentinel announce-hostnames yes
-              sentinel monitor mymaster redis-0.redis 6379 2
+              sentinel monitor mymaster ${master:-redis-0.redis} 6379 2
               sentinel down-after-milliseconds mymaster 2000
               sentinel failover-timeout mymaster 5000
               EOF
+              grep -sE '^sentinel (myid|known-|[a-z]+-epoch)' /data/sentinel.conf >> /data/new.conf
+              mv /data/new.conf /data/sentinel.conf
               exec redis-server /data/sentinel.conf --sentinel
           ports: [{name: sentinel, containerPort: 26379}]
           readinessProbe:
