@@ -18,6 +18,7 @@ const benchmarks = {
   overhead: 'overhead.ts',
   porcupine: 'porcupine.ts',
   probes: 'probes.ts',
+  'pull-request': 'pull-request.ts',
   scale: 'scale.ts',
   starved: 'starved.ts',
   tilt: 'tilt.ts',

@@ -1,0 +1,69 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import {
+  type ChangedManifests,
+  changeOf,
+  fixThatNeverArrives,
+  openChangeStep,
+} from '../../support/changed-manifests.ts';
+import { takeRunSlot } from '../../support/machine/run-slot.ts';
+import { finding, readReport, redChecks } from '../../support/run-tool.ts';
+import { root, toolProgram } from '../../support/tool-program.ts';
+
+const example = readFileSync(join(root, 'examples/sentinel.yaml'), 'utf8').replaceAll(
+  'redis:8.0',
+  'redis:7.0',
+);
+const moreReplicas = changeOf('service-of-one-server.yaml', 'replicas: 1', 'replicas: 3');
+const options = { tags: 'nightly', timeout: 600_000 } as const;
+
+async function upgradeOf(change: ChangedManifests, verdict: 'pass' | 'fail') {
+  using _slot = await takeRunSlot('few');
+  await using step = openChangeStep(change, {
+    main: toolProgram('action'),
+    post: toolProgram('post'),
+  });
+  const { exitCode, output } = await step.startMain().ended;
+  expect(step.outputs()['upgrade-verdict'], output).toBe(verdict);
+  expect(exitCode, output).toBe(verdict === 'pass' ? 0 : 1);
+  return readReport(join(step.dir, 'report', 'upgrade')).report;
+}
+
+test(
+  'a setting that never reaches the Sentinels fails the step, after one upgrade',
+  options,
+  async () => {
+    const report = await upgradeOf(fixThatNeverArrives, 'fail');
+    expect(redChecks(report)).toEqual(['settings-applied']);
+    expect(finding(report, 'settings-applied').observed).toMatch(
+      /down-after-milliseconds mymaster is still 30000 .* 2000 .*\/data\/sentinel\.conf/,
+    );
+    expect(report.plan.faults.failovers).toBe(1);
+  },
+);
+
+test("the example's start script brings that setting to the same Sentinels", options, async () => {
+  const { base } = fixThatNeverArrives;
+  const head = base.slice(0, base.lastIndexOf('---')) + example.slice(example.lastIndexOf('---'));
+  const report = await upgradeOf({ base, head }, 'pass');
+  expect(finding(report, 'settings-applied').observed).toContain('6 of 6');
+  expect(report.warnings?.map(({ id }) => id)).not.toContain('settings-not-compared');
+});
+
+test("replicas behind a left-out app's only Service fail the step", options, async () => {
+  const report = await upgradeOf(moreReplicas, 'fail');
+  expect(redChecks(report)).toEqual(['service-keeps-master']);
+  expect(finding(report, 'service-keeps-master').observed).toMatch(
+    /^Service kv .*kv-1, kv-2.*shop/,
+  );
+});
+
+test('replicas pass when that Service selects only the master', options, async () => {
+  const head = moreReplicas.head.replace(
+    'spec:\n  selector: {app: kv',
+    '$&, statefulset.kubernetes.io/pod-name: kv-0',
+  );
+  const report = await upgradeOf({ ...moreReplicas, head }, 'pass');
+  expect(finding(report, 'service-keeps-master').verdict).toBe('pass');
+});
