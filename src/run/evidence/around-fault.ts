@@ -1,7 +1,7 @@
 import type { TopologyContext } from '../context.ts';
 import { probeUnauthenticated } from '../fault/recovery/auth-probe.ts';
 import { recordOldValues } from '../fault/rollout/old-values.ts';
-import { probeNewPasswords } from '../fault/rollout/upgrade.ts';
+import { appliedUpgrade, probeNewPasswords } from '../fault/rollout/upgrade.ts';
 import { dialServicesAfter, dialServicesBefore } from '../fault/rollout/upgrade-services.ts';
 import { awaitOtherWorkloads, recordOtherWorkloads } from '../fault/rollout/upgrade-workloads.ts';
 import { awaitFreshPolls } from '../watch/fresh-polls.ts';
@@ -23,7 +23,7 @@ export async function recordServers(
   await awaitFreshPolls(context, []);
   await Promise.all([
     takeSnapshots(context, when, faultId),
-    recordSettings(context, when, faultId),
+    when === 'before' && faultId === 'f1' ? recordSettings(context, 'installed') : null,
     probeUnauthenticated(context, when, faultId),
     askExporters(context, when, faultId),
     when === 'after' ? probeNewPasswords(context, faultId) : null,
@@ -41,4 +41,5 @@ async function recordUpgraded(
 ): Promise<void> {
   await (when === 'before' ? recordOtherWorkloads : awaitOtherWorkloads)(context, faultId);
   await (when === 'before' ? dialServicesBefore : dialServicesAfter)(context, faultId);
+  if (appliedUpgrade(context)?.faultId === faultId) await recordSettings(context, 'upgraded');
 }

@@ -3,7 +3,6 @@ import { asList } from '../../model/json-value.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import type { TopologyContext } from '../context.ts';
-import { appliedUpgrade } from '../fault/rollout/upgrade.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
 
 type Setting = readonly [name: string, value: string];
@@ -23,20 +22,17 @@ const secretName = /^(sentinel )?\S*(pass|secret|token|credential|auth$|key$)/i;
 const refusals = ['ERR', 'NOPERM', 'NOAUTH', 'WRONGPASS'];
 const maxAttempts = 3;
 
-/** Records the settings of every server and Sentinel before the first fault, and after an upgrade. */
+/** Records the settings of every server and Sentinel. */
 export async function recordSettings(
   context: TopologyContext,
-  when: 'before' | 'after',
-  faultId: string,
+  stage: 'installed' | 'upgraded',
 ): Promise<void> {
-  const dueAt = when === 'before' ? 'f1' : appliedUpgrade(context)?.faultId;
   // The run does not know every secret of a set-up that it did not deploy.
-  if (faultId !== dueAt || context.plan.setup.existing) return;
+  if (context.plan.setup.existing) return;
   const servers = await Promise.all([
     ...redisServers(context).map((server) => readSettings(context, server, false)),
     ...sentinelServers(context).map((server) => readSettings(context, server, true)),
   ]);
-  const stage = when === 'before' ? 'installed' : 'upgraded';
   context.recorder.record({ kind: 'server-settings', stage, servers });
 }
 
