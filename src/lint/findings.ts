@@ -3,6 +3,7 @@ import { placeOf } from '../kube/place.ts';
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { didYouMean } from '../model/text/suggestion.ts';
 import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
+import type { Proposal } from '../remedy/remedy.ts';
 import { declaredServer } from '../source/parts/declared-servers.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import type { Origin } from '../source/server/pod.ts';
@@ -32,6 +33,8 @@ export interface LintContext {
   readonly previousSelector?: string | null;
   readonly rest?: ReleaseRest;
   readonly previousRest?: ReleaseRest;
+  /** Gets the correction of each finding that is not suppressed, once for each of its servers. */
+  readonly onProposal?: (proposal: Proposal) => void;
   /** The file for an object that is in none of the user's. */
   readonly locate?: (origin: Origin) => Pick<Place, 'file' | 'line'> | null;
 }
@@ -60,6 +63,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     `${kind} ${workload.kind} ${workload.metadata.name}`;
   const before = new Map(oldSubjects.map((one) => [keyOf(one), one]));
   const fixFor = fixWriter(subjects);
+  const propose = context.onProposal && fixWriter(subjects, context.onProposal);
   const findings: LintFinding[] = [];
   const suppressed: LintFinding[] = [];
   // Servers share pods and ConfigMaps, and one place needs one finding.
@@ -75,6 +79,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       const { origin, message, confirm = rule.confirm } = problem;
       const { object, path, line } = origin;
       const isIgnored = [object, server.workload].some((one) => ignored.get(one)?.includes(id));
+      if (!isIgnored) propose?.(rule, problem, server);
       const key = [id, ...path, line, isIgnored].join();
       const keys = reported.get(object) ?? new Set();
       if (keys.has(key)) continue;

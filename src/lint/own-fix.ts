@@ -1,6 +1,7 @@
-import { tailored } from '../checker/fixes/tailor.ts';
+import { fixFrom, tailored } from '../checker/fixes/tailor.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import type { Fix } from '../model/verdict/fix.ts';
+import { isRemedy, type OwnSetup, type Proposal } from '../remedy/remedy.ts';
 import { serverFacts } from '../source/server-facts.ts';
 import { type LintRule, type Problem, wordsOf } from './rule.ts';
 import type { Subject } from './subject.ts';
@@ -8,7 +9,29 @@ import type { Subject } from './subject.ts';
 /** Returns what writes a rule's fix for one of these servers, as the report of a run does. */
 export function fixWriter(
   subjects: readonly Subject[],
+  onProposal?: (proposal: Proposal) => void,
 ): (rule: LintRule, problem: Problem, server: Subject) => Omit<Fix, 'place'> {
+  const setupOf = setupReader(subjects);
+  return ({ id, fix }, problem, subject) => {
+    const { snippet = fix.snippet, message: reason } = problem;
+    const setup = setupOf(subject);
+    const remedy = isRemedy(snippet) ? snippet : null;
+    const correction = problem.correction ?? (onProposal && setup && remedy?.write(setup));
+    if (correction) {
+      const [workload, title] = [subject.workload.metadata.name, remedy?.title ?? fix.summary];
+      onProposal?.({ source: 'lint', id, reason, workload, title, correction });
+    }
+    if (problem.correction) return fixFrom(fix.summary, problem.correction);
+    // A plain snippet of a problem has the set-up's own names already.
+    return tailored(
+      { ...fix, snippet: snippet ?? null },
+      problem.snippet && !remedy ? null : setup,
+    );
+  };
+}
+
+/** Returns what gives the facts of a server and of those that belong with it. */
+function setupReader(subjects: readonly Subject[]): (server: Subject) => OwnSetup | null {
   const known = new Map<Subject, ServerFacts | null>();
   const factsOf = (server: Subject) => {
     if (!known.has(server)) known.set(server, serverFacts(server, server.selectedBy));
@@ -30,10 +53,9 @@ export function fixWriter(
           .map(({ subject }) => subject)
           .filter((one) => one.kind === 'sentinel' && one.selectedBy.includes(service)),
       );
-  return ({ fix }, { snippet }, subject) => {
-    if (snippet !== undefined) return { summary: fix.summary, ...(snippet && { snippet }) };
+  return (subject) => {
     const server = factsOf(subject);
-    if (server === null) return tailored(fix, null);
+    if (server === null) return null;
     const isNear = ({ namespace }: Subject) => namespace === subject.namespace;
     const followed = byName.get(followedName(subject) ?? '')?.map((one) => one.subject) ?? [];
     const masters = [subject, ...followed.filter(isNear)];
@@ -49,7 +71,7 @@ export function fixWriter(
       ...subject.sentinels.flatMap(peersOf),
     ]);
     const servers = [...related].flatMap((one) => factsOf(one) ?? []);
-    return tailored(fix, { server, servers, victimWorkloads: [], outageBudgetMs: null });
+    return { server, servers, victimWorkloads: [], outageBudgetMs: null };
   };
 }
 

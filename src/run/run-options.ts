@@ -1,11 +1,11 @@
 import type { Plan, ProviderName } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
+import type { RunPatched } from '../patch/verify.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider, ProviderOptions } from '../provider/provider.ts';
 import type { Comparison } from '../report/compare/compare.ts';
 import type { Where } from '../source/source.ts';
 import type { ProviderNeeds } from '../source/target/choose-provider.ts';
-import type { RunPatched } from './patch/verify.ts';
 import type { LintSettings } from './profile/lint-settings.ts';
 import type { Progress } from './watch/progress.ts';
 

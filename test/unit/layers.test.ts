@@ -14,7 +14,9 @@ const root = join(import.meta.dirname, '..', '..', 'src');
 const layers: readonly (readonly string[])[] = [
   ['.'],
   ['action', 'cli'],
+  ['fix'],
   ['run', 'init', 'lint'],
+  ['patch'],
   ['stored'],
   ['redact'],
   ['source'],
@@ -24,6 +26,7 @@ const layers: readonly (readonly string[])[] = [
   ['provider'],
   ['report'],
   ['checker'],
+  ['remedy'],
   ['kube', 'plan'],
   ['rules'],
   ['pod'],
@@ -40,7 +43,7 @@ const sideways: ReadonlySet<string> = new Set([
 ]);
 /** All of topology/ but the forming is pure, and the checker shares it with the live run. */
 const pureTopology = /^topology\/(?!.*\bform\.ts$)/;
-const pure = ['model', 'checker', 'report', 'plan', 'rules'];
+const pure = ['model', 'checker', 'remedy', 'report', 'plan', 'rules'];
 
 interface Import {
   readonly from: string;
@@ -114,7 +117,6 @@ const subfolders: Readonly<Record<string, readonly string[]>> = {
   run: [
     'stages',
     'suite',
-    'patch',
     'clients',
     'consumers',
     'fault',
@@ -216,7 +218,7 @@ test('availability and structure import nothing about counters', () => {
 });
 
 const readsMaxmemory =
-  /(directive-snippets|server\/facts|keyspace|capacity|read-memory|read-profile|replica-differences|data-loss)\.ts$/;
+  /(remedy\/\w+|server\/facts|keyspace|capacity|read-memory|read-profile|replica-differences|data-loss)\.ts$/;
 
 test('fault-specific logic stays in the fault’s file: no other layer tests its name', () => {
   const wrong = sources()

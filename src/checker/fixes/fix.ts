@@ -9,7 +9,7 @@ import { workloadsServingProbe } from '../applications/probes/serving-workloads.
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
 import { type Advice, type SuggestedFlag, type Variant, wholeParts } from './advice.ts';
-import { destinationsOf, type RecordedSetup, tailoredAdvice } from './tailor.ts';
+import { destinationsOf, type RecordedSetup, remedyOf, tailoredAdvice } from './tailor.ts';
 import { forLibraryInUse, type LibraryUser } from './timeout-advice.ts';
 
 /** What a run adds to the catalogue's advice. */
@@ -98,7 +98,8 @@ export function fixOf(general: Advice, context: FixContext): Fix {
   const place = advice.place ?? placeOfChange(advice, context);
   const mode = topologyVariant ? modeOfVariant[topologyVariant] : 'single';
   const tuned = forLibraryInUse({ ...advice, summary }, context.libraryUsers ?? [], mode);
-  return { ...tailoredAdvice(tuned, context), ...(place && { place }) };
+  const remedy = remedyOf(advice, context);
+  return { ...tailoredAdvice(tuned, context), ...(place && { place }), ...(remedy && { remedy }) };
 }
 
 /** The place that the snippet changes. The advice's own line wins only if it is in that object. */

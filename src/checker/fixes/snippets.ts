@@ -3,23 +3,14 @@
  * example set-up, which tailor.ts replaces; a template writes itself.
  */
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
-import { inContainer, inSpecOf } from './forms.ts';
+import { inContainer, inSpecOf } from '../../remedy/forms.ts';
 
 // biome-ignore lint/performance/noBarrelFile: a fix names its snippet without knowing its form
-export {
-  announcePodIp,
-  fence,
-  lowerDownAfter,
-  lowerNodeTimeout,
-  maxmemoryForLimit,
-  quorumOfTwo,
-  sameMaxmemory,
-  samePassword,
-  sentinelHostNames,
-} from './directive-snippets.ts';
-export { inContainer, inPodSpec, inSpecOf } from './forms.ts';
-export * from './pod-snippets.ts';
-export * from './script-snippets.ts';
+export { inContainer, inPodSpec, inSpecOf } from '../../remedy/forms.ts';
+export * from '../../remedy/pod.ts';
+export * from '../../remedy/scripts.ts';
+export * from '../../remedy/sentinels.ts';
+export * from '../../remedy/settings.ts';
 
 export const askForMaster = shell(
   'redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name mymaster',

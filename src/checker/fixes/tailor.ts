@@ -2,19 +2,17 @@
 
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { type Fix, type Snippet, yaml } from '../../model/verdict/fix.ts';
-import type { Advice } from './advice.ts';
-import { aboveOwn, directiveName, directives } from './directive-snippets.ts';
+import { aboveOwn, directiveName, directives } from '../../remedy/directives.ts';
+import { dataServerOf, extended, labelMap, sentinelOf } from '../../remedy/forms.ts';
 import {
+  type Correction,
   type Destination,
-  dataServerOf,
-  extended,
-  labelMap,
+  isRemedy,
   nothingToPaste,
   type OwnSetup,
-  sentinelOf,
   type Template,
-  type Written,
-} from './forms.ts';
+} from '../../remedy/remedy.ts';
+import type { Advice } from './advice.ts';
 
 interface General {
   readonly summary: string;
@@ -27,7 +25,10 @@ export function tailored(
   setup: OwnSetup | null,
 ): Omit<Fix, 'place'> {
   if (!snippet) return { summary };
-  const own: Written = setup === null ? { snippet } : write(snippet, setup);
+  return fixFrom(summary, setup === null ? { snippet } : write(snippet, setup));
+}
+
+export function fixFrom(summary: string, own: Correction): Omit<Fix, 'place'> {
   const text = [own.summary ?? summary, ...(own.caveat ? [own.caveat] : [])].join('; ');
   if (own.snippet === null) return { summary: text };
   return { summary: text, snippet: { language: own.snippet.language, text: own.snippet.text } };
@@ -41,6 +42,21 @@ export interface RecordedSetup extends Partial<Omit<OwnSetup, 'server'>> {
 /** The same for a run, which does not know which of several servers has the defect. */
 export function tailoredAdvice(advice: Advice, recorded: RecordedSetup): Omit<Fix, 'place'> {
   return agreedFix(advice, setupsFor(advice, recorded)) ?? tailored(advice, null);
+}
+
+/** The advice's remedy, with the servers for which it has goals or a question. */
+export function remedyOf(advice: Advice, recorded: RecordedSetup): Fix['remedy'] {
+  const { snippet } = advice;
+  if (!isRemedy(snippet)) return undefined;
+  // The fault chose one victim, but the other workloads may have the same mistake.
+  const { inVictim: _, ...forAll } = advice;
+  const servers = setupsFor(forAll, recorded)
+    .filter((setup) => {
+      const { goals = [], question } = snippet.write(setup) ?? {};
+      return goals.length > 0 || question !== undefined;
+    })
+    .map(({ server }) => ({ workload: server.workload.name, container: server.container }));
+  return servers.length > 0 ? { id: snippet.id, servers } : undefined;
 }
 
 /** Where the snippet of `tailoredAdvice` goes, for each server that it was written for. */
@@ -68,7 +84,7 @@ function agreedFix(advice: Advice, setups: readonly OwnSetup[]): Omit<Fix, 'plac
   return (isAgreed && fixes[0]) || null;
 }
 
-function write(snippet: Snippet | Template, setup: OwnSetup): Written {
+function write(snippet: Snippet | Template, setup: OwnSetup): Correction {
   const { language } = snippet;
   const text = replaceEach(snippet.text, ownNames(setup));
   if ('write' in snippet) return snippet.write(setup) ?? { snippet: { language, text } };
@@ -89,7 +105,7 @@ function write(snippet: Snippet | Template, setup: OwnSetup): Written {
 function ownField(
   server: ServerFacts,
   [where = '', first = '', ...rest]: readonly string[],
-): Written {
+): Correction {
   const [key = '', value = ''] = first.split(':');
   const proposed = Number.parseInt(value, 10);
   const { podDomain, gracePeriodSeconds } = server;

@@ -1,11 +1,11 @@
 /** Claims that a server has, but that do not serve it. */
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
-import { inContainer, inNamedContainer, inSpecOf } from '../../checker/fixes/forms.ts';
 import { replacementBeforeSave } from '../../checker/warnings/last-save.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Snippet } from '../../model/verdict/fix.ts';
+import { inContainer, inNamedContainer, inSpecOf } from '../../remedy/forms.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { below, type Container, mountAt } from '../../source/server/pod.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';

@@ -1,8 +1,8 @@
-import { addToExisting, inNamedContainer } from '../../checker/fixes/forms.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { fieldAt, valueAt } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import { yaml } from '../../model/verdict/fix.ts';
+import { addToExisting, inNamedContainer } from '../../remedy/forms.ts';
 import { advisedClaimGib, diskNeed } from '../../rules/claim-size.ts';
 import { maxmemoryBytes } from '../../source/server/facts.ts';
 import { below, mountAt, type Origin } from '../../source/server/pod.ts';

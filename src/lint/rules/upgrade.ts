@@ -1,8 +1,9 @@
 /** Rules that compare a server with itself in the release before. They are silent without one. */
-import { cliFor, inNamedContainer, loginNote, quoted } from '../../checker/fixes/forms.ts';
+
 import { valueAt } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
+import { cliFor, inNamedContainer, loginNote, quoted } from '../../remedy/forms.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
 import { below } from '../../source/server/pod.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';

@@ -25,10 +25,22 @@ const place = object('Where to make the change', {
   value: optional(text('The value of the chart whose change alters it, as --set names it')),
 });
 
+const remedy = object('The mechanical correction that a patch can be made from', {
+  id: text('Id of the remedy'),
+  servers: list(
+    object('A server or Sentinel', {
+      workload: text('Name of its workload'),
+      container: text('Name of its container'),
+    }),
+    'Those that it applies to',
+  ),
+});
+
 export const fix = object('What to change', {
   summary: text('One sentence, without a final period'),
   snippet: optional(snippet),
   place: optional(place),
+  remedy: optional(remedy),
 });
 
 const verification = object('With --verify-fix: the same run on the patched manifests', {

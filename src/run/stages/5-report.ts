@@ -1,12 +1,12 @@
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
+import { type Patch, patchFor } from '../../patch/patch.ts';
+import { verifyPatch } from '../../patch/verify.ts';
 import type { ProviderEnvironment } from '../../provider/provider.ts';
 import { hideChartSecrets } from '../../redact/chart-secrets.ts';
 import { redactError } from '../../redact/redact.ts';
 import { compareWithPrevious } from '../../report/compare/previous-run.ts';
 import type { Records } from '../evidence/records.ts';
-import { type Patch, patchFor } from '../patch/patch.ts';
-import { verifyPatch } from '../patch/verify.ts';
 import type { RunOptions, RunResult } from '../run-options.ts';
 import type { Execution } from './2-execute.ts';
 import type { Judgement } from './3-judge.ts';

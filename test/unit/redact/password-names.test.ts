@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { isPasswordKey, suggestsSecret } from '../../../src/kube/helm/chart-values.ts';
 import type { ProbePlan } from '../../../src/model/application/probes/probe.ts';
+import { unifiedDiff } from '../../../src/patch/diff.ts';
 import { commandSecrets } from '../../../src/redact/command-secrets.ts';
 import { probeSecrets } from '../../../src/redact/probe-secrets.ts';
 import { redactWeak } from '../../../src/redact/weak-passwords.ts';
-import { unifiedDiff } from '../../../src/run/patch/diff.ts';
 import { spelledPasswords } from '../../../src/source/server/passwords.ts';
 import { namesPassword } from '../../../src/source/stand-ins/secret-uses.ts';
 

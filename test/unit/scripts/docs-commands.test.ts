@@ -45,7 +45,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/integration/fresh-clone.test.ts',
     'clone',
   ],
-  'git apply report/fix.patch': ['test/unit/run/patch/repository.ts', "'apply'"],
+  'git apply report/fix.patch': ['test/unit/patch/repository.ts', "'apply'"],
   'npm install --global .': ['test/bundle/pack.test.ts', "'--global'"],
   'npx redis-k8s-chaos': ['test/bundle/pack.test.ts', "'npx', ['--offline', 'redis-k8s-chaos'"],
   'npm run measure -- NAME': ['test/unit/scripts/measure.test.ts', 'can be planned'],

@@ -1,8 +1,8 @@
 import { findFault } from '../../../fault/catalogue.ts';
 import { masteredShard } from '../../../model/fault.ts';
+import { inSpecOf } from '../../../remedy/forms.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
-import { inSpecOf } from '../../fixes/forms.ts';
 import type { CauseContext } from '../context.ts';
 
 const recreate: Advice = {

@@ -15,7 +15,7 @@ import { serversOf } from '../../../../src/source/server/server.ts';
 import { factsOfServers } from '../../../../src/source/server-facts.ts';
 import { type Form, type OwnParts, ownSetup } from '../../../support/own-setup.ts';
 import { manifestsOf, pasted } from '../../../support/paste.ts';
-import { failedFor, patchedRepository } from '../../run/patch/repository.ts';
+import { failedFor, patchedRepository } from '../../patch/repository.ts';
 
 function fixIn(objects: readonly KubeObject[], advice: Advice, ...victimWorkloads: string[]) {
   const servers = factsOfServers({ objects, selector: null });

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { objectName } from '../../kube/manifest-source.ts';
-import { parseManifests } from '../../kube/manifest-text.ts';
-import { placeOf } from '../../kube/place.ts';
-import { describeError, InterruptedError, UsageError } from '../../model/errors.ts';
-import type { Plan } from '../../model/plan.ts';
-import type { Report } from '../../model/report.ts';
-import type { Verification } from '../../model/verdict/fix.ts';
-import { manifestsOf, type Where } from '../../source/source.ts';
+import { objectName } from '../kube/manifest-source.ts';
+import { parseManifests } from '../kube/manifest-text.ts';
+import { placeOf } from '../kube/place.ts';
+import { describeError, InterruptedError, UsageError } from '../model/errors.ts';
+import type { Plan } from '../model/plan.ts';
+import type { Report } from '../model/report.ts';
+import type { Verification } from '../model/verdict/fix.ts';
+import { manifestsOf, type Where } from '../source/source.ts';
 import type { Patch } from './patch.ts';
 
 /** Runs a plan on manifests that were read already. */

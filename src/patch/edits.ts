@@ -1,15 +1,18 @@
-/** The edits that the rules are made of. Each is null where the manifests leave a doubt. */
+/** The edits that goals are met with. Each is null where the manifests leave a doubt. */
 
-import { asList, fieldAt } from '../../model/json-value.ts';
-import type { Plan } from '../../model/plan.ts';
-import { podIpVariableOf } from '../../source/server/facts.ts';
-import { below, type Container, type Origin } from '../../source/server/pod.ts';
-import type { Server } from '../../source/server/server.ts';
-import { takesArguments } from '../../source/server/start-facts.ts';
-import { environmentOf, fileAt } from '../../source/server/trace.ts';
-import type { Setup } from '../../source/setup.ts';
+import { withSourceOf } from '../kube/manifest-source.ts';
+import { asList, asMap, fieldAt } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { YamlPath } from '../model/yaml/document.ts';
+import { podIpVariableOf } from '../source/server/facts.ts';
+import { below, type Container, type Origin } from '../source/server/pod.ts';
+import type { Server } from '../source/server/server.ts';
+import { takesArguments } from '../source/server/start-facts.ts';
+import { environmentOf, fileAt } from '../source/server/trace.ts';
 
+/** One change of a rendered object. In a list, each applies to the result of those before it. */
 export type Edit =
+  /** Replaces a whole value. Maps above it may not exist yet. */
   | { readonly kind: 'set'; readonly origin: Origin; readonly value: unknown }
   /** Adds to a list, which may not exist yet. */
   | { readonly kind: 'append'; readonly origin: Origin; readonly item: unknown }
@@ -22,26 +25,56 @@ export type Edit =
       readonly to: readonly string[];
     };
 
-/** What a rule knows besides the server. */
-export interface RuleContext {
-  readonly plan: Plan;
-  readonly setup: Setup;
-  /** The servers and Sentinels under test. */
-  readonly servers: readonly Server[];
+/** A new object, which belongs in the same place as `beside`. */
+export interface Creation {
+  readonly kind: 'create';
+  readonly object: KubeObject;
+  readonly beside: KubeObject;
 }
 
-/** Corrects one kind of mistake in one server; null when the server does not certainly have it. */
-export type Rule = (server: Server, context: RuleContext) => Change | null;
+export type ObjectEdit = Edit | Creation;
 
-export interface Change {
-  /** Without a final period, and without a value from the manifests. */
-  readonly summary: string;
-  readonly edits: readonly Edit[];
+/** The objects as a faithful writer of these edits would render them. */
+export function applyEdits(
+  objects: readonly KubeObject[],
+  edits: readonly ObjectEdit[],
+): readonly KubeObject[] {
+  const edited = objects.map((object) => {
+    const own = edits.flatMap((edit) =>
+      edit.kind !== 'create' && edit.origin.object === object ? edit : [],
+    );
+    const copy = own.reduce<unknown>(
+      (value, edit) => editedAt(value, edit.origin.path, edit),
+      object,
+    );
+    return withSourceOf(copy as KubeObject, object);
+  });
+  return [...edited, ...edits.flatMap((edit) => (edit.kind === 'create' ? edit.object : []))];
 }
 
-export function change(summary: string, ...parts: readonly (Edit | readonly Edit[] | null)[]) {
-  const edits = parts.flat();
-  return edits.length > 0 && edits.every((edit) => edit !== null) ? { summary, edits } : null;
+function editedAt(old: unknown, [step, ...rest]: YamlPath, edit: Edit): unknown {
+  if (step === undefined) return editedValue(old, edit);
+  const inner = editedAt(fieldAt(old, [step]), rest, edit);
+  if (typeof step === 'number')
+    return asList(old).toSpliced(step, 1, ...(inner === undefined ? [] : [inner]));
+  const { [step]: _, ...others } = asMap(old);
+  return inner === undefined ? others : { ...asMap(old), [step]: inner };
+}
+
+function editedValue(old: unknown, edit: Edit): unknown {
+  switch (edit.kind) {
+    case 'set':
+      return edit.value;
+    case 'remove':
+      return undefined;
+    case 'append':
+      return [...asList(old), edit.item];
+    case 'line':
+      return String(old)
+        .split('\n')
+        .toSpliced(edit.origin.line ?? 0, 1, ...edit.to)
+        .join('\n');
+  }
 }
 
 export function lineAt({ object, path, line }: Origin): string | null {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { redactor } from '../../../../src/redact/redact.ts';
-import { unifiedDiff } from '../../../../src/run/patch/diff.ts';
+import { unifiedDiff } from '../../../src/patch/diff.ts';
+import { redactor } from '../../../src/redact/redact.ts';
 
 const weak = [{ value: 'redis', after: ['WORD'] }];
 const redact = redactor({ anywhere: [], asWords: [], weak });

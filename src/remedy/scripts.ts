@@ -1,23 +1,36 @@
 /** Snippets for a server's start script. A container without one gets a shell around its command. */
 
-import type { ServerFacts } from '../../model/server-facts.ts';
-import { shell } from '../../model/verdict/fix.ts';
-import { modulesFolder } from '../../rules/image-modules.ts';
-import { announcePodIp, ownValue } from './directive-snippets.ts';
+import type { ServerFacts } from '../model/server-facts.ts';
+import { shell } from '../model/verdict/fix.ts';
+import { modulesFolder } from '../rules/image-modules.ts';
+import { ownValue } from './directives.ts';
 import {
-  aroundStart,
-  beforeStart,
+  asFlags,
   cliFor,
   envComment,
-  headlessNote,
+  inContainer,
   loginNote,
-  nothingToPaste,
-  podHosts,
   podIp,
+  podIpEntry,
   sentinelOf,
-  template,
-  written,
 } from './forms.ts';
+import { variableMark } from './goal.ts';
+import { nothingToPaste, template, written } from './remedy.ts';
+import { aroundStart, beforeStart, headlessNote, podHosts } from './script-forms.ts';
+
+export const announcePodIp = template(
+  inContainer(
+    'env:',
+    `  - ${podIpEntry}`,
+    'args: # after those that it has',
+    '  - --cluster-announce-ip',
+    "  - '$(POD_IP)'",
+  ),
+  ({ server }) =>
+    server.announcesPodIp
+      ? nothingToPaste
+      : written(asFlags(server, [`cluster-announce-ip ${variableMark}`], podIp(server))),
+);
 
 /** fix.patch writes the same command. */
 export function rewriteCommand(variable: string, nodesConf: string): string {

@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { UsageError } from '../../../../src/model/errors.ts';
-import { patchLines, patchMarkdown } from '../../../../src/report/text/fix-text.ts';
-import { requireVerifiable, verifyPatch } from '../../../../src/run/patch/verify.ts';
+import { UsageError } from '../../../src/model/errors.ts';
+import { requireVerifiable, verifyPatch } from '../../../src/patch/verify.ts';
+import { patchLines, patchMarkdown } from '../../../src/report/text/fix-text.ts';
 import { failedFor, patchedRepository } from './repository.ts';
 
 const config = (...lines: readonly string[]) => `apiVersion: v1

@@ -12,9 +12,9 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
-import { UsageError } from '../../model/errors.ts';
-import { asMap, canonicalJson, fieldAt } from '../../model/json-value.ts';
-import { parseYaml, type YamlPath } from '../../model/yaml/document.ts';
+import { UsageError } from '../model/errors.ts';
+import { asMap, canonicalJson, fieldAt } from '../model/json-value.ts';
+import { parseYaml, type YamlPath } from '../model/yaml/document.ts';
 
 /** A new value for one path of a document. */
 export interface YamlEdit {

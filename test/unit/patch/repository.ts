@@ -3,13 +3,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { parseArguments } from '../../../../src/cli/arguments.ts';
-import type { Finding } from '../../../../src/model/verdict/finding.ts';
-import { redactor } from '../../../../src/redact/redact.ts';
-import { secretsOf } from '../../../../src/redact/secrets.ts';
-import { patchFor } from '../../../../src/run/patch/patch.ts';
-import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
-import { planFrom } from '../../../../src/source/plan-from.ts';
+import { parseArguments } from '../../../src/cli/arguments.ts';
+import type { Finding } from '../../../src/model/verdict/finding.ts';
+import { patchFor } from '../../../src/patch/patch.ts';
+import { redactor } from '../../../src/redact/redact.ts';
+import { secretsOf } from '../../../src/redact/secrets.ts';
+import { prepareSetup } from '../../../src/run/setup/prepare.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
 
 /** A git repository with these manifests, and the patch for a run of them. */
 export async function patchedRepository(

@@ -1,8 +1,9 @@
 /** Snippets for the pod around a server: its volumes, probes, resources and placement. */
 
-import type { ServerFacts } from '../../model/server-facts.ts';
-import { redisConf, yaml } from '../../model/verdict/fix.ts';
-import { directives, limitPerMaxmemory } from './directive-snippets.ts';
+import type { ServerFacts } from '../model/server-facts.ts';
+import { redisConf, yaml } from '../model/verdict/fix.ts';
+import { directives } from './directives.ts';
+import { fields, yamlLines } from './fields.ts';
 import {
   addToExisting,
   cliFor,
@@ -14,13 +15,16 @@ import {
   into,
   labelMap,
   loginNote,
-  nothingToPaste,
   quoted,
   replaced,
-  type Template,
-  template,
-  type Written,
 } from './forms.ts';
+import { type Correction, nothingToPaste, remedy, type Template, template } from './remedy.ts';
+import { limitPerMaxmemory } from './settings.ts';
+
+export const claimRequest = (storage: string) => ({
+  accessModes: ['ReadWriteOnce'],
+  resources: { requests: { storage } },
+});
 
 const claimSpec = (size: string) => [
   '    spec:',
@@ -28,7 +32,7 @@ const claimSpec = (size: string) => [
   `      resources: { requests: { storage: ${size} } }`,
 ];
 
-function claimFor(server: ServerFacts): Written | null {
+function claimFor(server: ServerFacts): Correction | null {
   const { data, workload, container } = server;
   if (data === null) return null;
   if (data.isPersistent) return nothingToPaste;
@@ -77,20 +81,33 @@ export const keepNodesConf = template(exampleClaim, ({ server }) => {
 });
 
 /** Whichever of the volume and the append-only file is missing. */
-export const appendOnly = template(
+export const appendOnly = remedy(
+  { id: 'append-only', title: 'Turn on the append-only file' },
   redisConf('# /data is a volume that outlives the pod', 'dir /data', 'appendonly yes'),
   ({ server }) => {
     if (!server.data?.isPersistent) return claimFor(server);
     const note = '# on running servers first CONFIG SET appendonly yes, or they start empty';
-    return directives(server, note, 'appendonly yes');
+    const migration = {
+      reason: 'a server that restarts with appendonly and has no such file yet starts empty',
+      steps: [
+        'Run CONFIG SET appendonly yes on every server',
+        'Wait until INFO persistence shows aof_rewrite_in_progress:0, aof_rewrite_scheduled:0 and aof_last_bgrewrite_status:ok',
+        'Roll out the change',
+      ],
+    };
+    return { ...directives(server, note, 'appendonly yes'), migration };
   },
 );
 
-export const ownVolume = template(inPodSpec('securityContext:', '  fsGroup: 999'), ({ server }) => {
-  if (server.fields.includes('pod.securityContext.fsGroup')) return nothingToPaste;
-  const group = server.runAs.group || server.runAs.user || 999;
-  return { snippet: inPodSpec(extended(server, 'pod.securityContext'), `  fsGroup: ${group}`) };
-});
+export const ownVolume = remedy(
+  { id: 'fs-group', title: "Set the pod's fsGroup" },
+  inPodSpec('securityContext:', '  fsGroup: 999'),
+  ({ server }) => {
+    if (server.fields.includes('pod.securityContext.fsGroup')) return nothingToPaste;
+    const group = server.runAs.group || server.runAs.user || 999;
+    return fields(server, { of: 'pod' }, { path: ['securityContext', 'fsGroup'], value: group });
+  },
+);
 
 interface Probe {
   readonly name: string;
@@ -199,6 +216,14 @@ export const exporterPassword = template(
 const topologyKeys = { node: 'kubernetes.io/hostname', zone: 'topology.kubernetes.io/zone' };
 type Domain = keyof typeof topologyKeys;
 
+/** It binds nothing, so that a cluster with few nodes still runs every pod. */
+export const spreadConstraint = (topologyKey: string, matchLabels: ServerFacts['labels']) => ({
+  topologyKey,
+  maxSkew: 1,
+  whenUnsatisfiable: 'ScheduleAnyway',
+  labelSelector: { matchLabels },
+});
+
 const constraints = (domains: readonly Domain[], labels: string) =>
   domains.flatMap((domain) => [
     `  - topologyKey: ${topologyKeys[domain]}${domain === 'zone' ? ' # a node without this label gets no pod' : ''}`,
@@ -222,19 +247,21 @@ export const spreadOver = (...domains: readonly Domain[]): Template =>
     },
   );
 
-const budget = (metadata: string, labels: string) =>
-  yaml(
-    '# a new object',
-    'apiVersion: policy/v1',
-    'kind: PodDisruptionBudget',
-    `metadata: { ${metadata} }`,
-    'spec:',
-    '  maxUnavailable: 1',
-    `  selector: { matchLabels: ${labels} }`,
-  );
-
-export const disruptionBudget = template(budget('name: redis', '{ app: redis }'), ({ server }) => {
-  const { name, namespace } = server.workload;
-  const metadata = `name: ${name}${namespace === null ? '' : `, namespace: ${quoted(namespace)}`}`;
-  return { snippet: budget(metadata, labelMap(server)) };
+const budget = (name: string, namespace: string | null, matchLabels: ServerFacts['labels']) => ({
+  apiVersion: 'policy/v1',
+  kind: 'PodDisruptionBudget',
+  metadata: { name, ...(namespace !== null && { namespace }) },
+  spec: { maxUnavailable: 1, selector: { matchLabels } },
 });
+
+export const disruptionBudget = remedy(
+  { id: 'disruption-budget', title: 'Add a PodDisruptionBudget that lets one pod go at a time' },
+  yaml('# a new object', ...yamlLines(budget('redis', null, { app: 'redis' }))),
+  ({ server }) => {
+    const object = budget(server.workload.name, server.workload.namespace, server.labels);
+    return {
+      goals: [{ kind: 'budget', server, object }],
+      snippet: yaml('# a new object', ...yamlLines(object)),
+    };
+  },
+);

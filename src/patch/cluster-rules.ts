@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { rewriteCommand } from '../../checker/fixes/script-snippets.ts';
-import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+import { asList, asMap, fieldAt } from '../model/json-value.ts';
+import { rewriteCommand } from '../remedy/scripts.ts';
 import {
   announcesNoIp,
   ephemeralNodesConf,
@@ -10,20 +10,19 @@ import {
   requiresFullCoverage,
   soleSedRewrite,
   unexpandedDirectives,
-} from '../../source/server/mistakes.ts';
-import { below, mountAt } from '../../source/server/pod.ts';
-import { dataFolderOf, type Server } from '../../source/server/server.ts';
-import type { Step } from '../../source/server/trace.ts';
+} from '../source/server/mistakes.ts';
+import { below, mountAt } from '../source/server/pod.ts';
+import { dataFolderOf, type Server } from '../source/server/server.ts';
+import type { Step } from '../source/server/trace.ts';
 import {
   addArguments,
-  change,
   type Edit,
   lineAt,
   podIpVariable,
-  type Rule,
   replaceInLine,
   setDirective,
 } from './edits.ts';
+import { change, type Rule } from './rule.ts';
 
 /** The only command of the server's own start that edits nodes.conf in place. */
 function rewriteOf(server: Server): (Step & { readonly file: string }) | null {

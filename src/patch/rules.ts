@@ -1,13 +1,13 @@
-import type { CauseId } from '../../checker/causes/catalogue.ts';
-import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+import type { CauseId } from '../checker/causes/catalogue.ts';
+import { asList, asMap, fieldAt } from '../model/json-value.ts';
 import {
   fittingTimeoutMs,
   hasSpareReplica,
   majorityOf,
   writeFenceCost,
-} from '../../model/server-facts.ts';
-import { exporterPorts } from '../../source/parts/exporters.ts';
-import { settingOrigins } from '../../source/places.ts';
+} from '../model/server-facts.ts';
+import { exporterPorts } from '../source/parts/exporters.ts';
+import { settingOrigins } from '../source/places.ts';
 import {
   getsNoPassword,
   lacksMasterauth,
@@ -19,20 +19,19 @@ import {
   unexecutableScripts,
   unnamedPods,
   withExecuteBits,
-} from '../../source/server/mistakes.ts';
-import { below } from '../../source/server/pod.ts';
-import { settingValue } from '../../source/server/server.ts';
+} from '../source/server/mistakes.ts';
+import { below } from '../source/server/pod.ts';
+import { settingValue } from '../source/server/server.ts';
 import * as cluster from './cluster-rules.ts';
 import {
   addArguments,
   argumentsOf,
-  change,
   type Edit,
   lineAt,
-  type Rule,
   replaceInLine,
   setDirective,
 } from './edits.ts';
+import { change, type Rule } from './rule.ts';
 
 const persistData: Rule = (server) => {
   const { kind, beforeStart } = server;

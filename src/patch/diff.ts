@@ -1,6 +1,6 @@
 import { isMap, isPair, isScalar, isSeq, type Node, visit } from 'yaml';
-import { cautiousPasswordWord } from '../../model/text/password-names.ts';
-import type { Redact } from '../../redact/redact.ts';
+import { cautiousPasswordWord } from '../model/text/password-names.ts';
+import type { Redact } from '../redact/redact.ts';
 import { changedRange, rangeOf, rootsOf } from './yaml-edit.ts';
 
 /** A line of a unified diff, with its line break. */

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { bases } from '../../../../scripts/known-bad/bases.ts';
-import { entries } from '../../../../scripts/known-bad/entries.ts';
-import { knownBadFolder } from '../../../../scripts/known-bad/manifests.ts';
-import { replay } from '../../../../scripts/known-bad/recordings.ts';
+import { bases } from '../../../scripts/known-bad/bases.ts';
+import { entries } from '../../../scripts/known-bad/entries.ts';
+import { knownBadFolder } from '../../../scripts/known-bad/manifests.ts';
+import { replay } from '../../../scripts/known-bad/recordings.ts';
 import { patchedRepository } from './repository.ts';
 
 const rewrite = String.raw`"/myself/s/^([^ ]+) [^ ,]*:([0-9]+)/\1 $POD_IP:\2/"`;

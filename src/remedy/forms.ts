@@ -1,30 +1,9 @@
 /** The forms that a snippet takes in a given set-up. Its first line says where it goes. */
 
-import type { Anchor } from '../../model/event/places.ts';
-import type { ServerFacts } from '../../model/server-facts.ts';
-import { type Snippet, shell, yaml } from '../../model/verdict/fix.ts';
-
-/** The set-up that a snippet is written for. */
-export interface OwnSetup {
-  /** The server or Sentinel that has the defect. */
-  readonly server: ServerFacts;
-  /** All servers and Sentinels of its set-up. */
-  readonly servers: readonly ServerFacts[];
-  /** The workloads of the fault's victims. */
-  readonly victimWorkloads: readonly string[];
-  readonly outageBudgetMs: number | null;
-}
-
-/** Where a snippet goes. The workload itself is the last anchor. */
-export interface Destination {
-  readonly workload: string;
-  readonly at: readonly Anchor[];
-}
-
-/** It has a destination if the set-up decides its form, so that the catalogue cannot know it. */
-export interface PlacedSnippet extends Snippet {
-  readonly destination?: Destination;
-}
+import type { ServerFacts } from '../model/server-facts.ts';
+import { type Snippet, shell, yaml } from '../model/verdict/fix.ts';
+import { type Variable, variableMark } from './goal.ts';
+import type { OwnSetup, PlacedSnippet } from './remedy.ts';
 
 export function into(
   { kind, workload }: ServerFacts,
@@ -34,24 +13,6 @@ export function into(
   const whose = kind === 'data' ? 'server' : 'sentinel';
   const at = [`${whose}-${part}`, `${whose}-workload`] as const;
   return { ...snippet, destination: { workload: workload.name, at } };
-}
-
-/** Without a snippet where the set-up has all that it would propose. */
-export interface Written {
-  readonly snippet: PlacedSnippet | null;
-  /** Replaces the fix's summary. */
-  readonly summary?: string;
-  /** Is added to the fix's summary. */
-  readonly caveat?: string;
-}
-
-/** An example, and how to write it for a set-up; null where the manifests show too little for that. */
-export interface Template extends Snippet {
-  write(setup: OwnSetup): Written | null;
-}
-
-export function template(example: Snippet, write: Template['write']): Template {
-  return { ...example, write };
 }
 
 export const inContainer = (...lines: readonly string[]) => yaml('# in the container', ...lines);
@@ -91,28 +52,25 @@ export function labelMap({ labels }: ServerFacts): string {
   return `{ ${pairs.join(', ')} }`;
 }
 
-export const podIpEntry = '{ name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }';
+const envEntry = ({ name, fieldPath }: Variable) =>
+  `{ name: ${name}, valueFrom: { fieldRef: { fieldPath: ${fieldPath} } } }`;
 
-/** A variable that a snippet uses, with its entry for `env` if the container lacks it. */
-export interface Variable {
-  readonly name: string;
-  readonly entry: string | null;
-}
+const newPodIp: Variable = { name: 'POD_IP', fieldPath: 'status.podIP' };
+export const podIpEntry = envEntry(newPodIp);
 
 export function podIp({ podIpVariable }: ServerFacts): Variable {
-  return { name: podIpVariable ?? 'POD_IP', entry: podIpVariable === null ? podIpEntry : null };
+  return podIpVariable === null ? newPodIp : { name: podIpVariable, fieldPath: null };
 }
 
-function envLines(server: ServerFacts, variable: Variable | undefined): readonly string[] {
-  return variable?.entry ? [extended(server, 'container.env'), `  - ${variable.entry}`] : [];
+export function envLines(server: ServerFacts, variable: Variable | undefined): readonly string[] {
+  return variable?.fieldPath
+    ? [extended(server, 'container.env'), `  - ${envEntry(variable)}`]
+    : [];
 }
 
 export function envComment(variable: Variable | undefined): readonly string[] {
-  return variable?.entry ? [`# add to the container's env: ${variable.entry}`] : [];
+  return variable?.fieldPath ? [`# add to the container's env: ${envEntry(variable)}`] : [];
 }
-
-/** Stands in a flag's value for the variable that is given with it. */
-export const variableMark = '\u0000';
 
 /**
  * Further flags of the server, which override its file and its earlier flags. Each is a directive's
@@ -152,45 +110,6 @@ export function asFlags(
   return into(server, 'script', snippet);
 }
 
-/** A shell in place of the container's command, which gets that command and `args` as "$@". */
-function wrapped(server: ServerFacts, lines: readonly string[], variable?: Variable) {
-  const { start } = server;
-  if (start?.form !== 'arguments' || start.command === null) return null;
-  const snippet = inNamedContainer(
-    server.container,
-    ...envLines(server, variable),
-    replaced(server, 'container.command'),
-    '  - sh',
-    '  - -c',
-    '  - |',
-    ...[...lines, 'exec "$@"'].map((line) => `    ${line}`),
-    '  - sh',
-    ...start.command.map((word) => `  - ${quoted(word)}`),
-  );
-  return into(server, 'command', snippet);
-}
-
-/** Commands that run before the server starts. */
-export function beforeStart(
-  server: ServerFacts,
-  lines: readonly string[],
-  variable?: Variable,
-): PlacedSnippet | null {
-  const { start } = server;
-  if (start?.form !== 'script') return wrapped(server, lines, variable);
-  const where = `# in ${start.script}, before the command that starts the server`;
-  return into(server, 'script', shell(where, ...envComment(variable), ...lines));
-}
-
-/** Commands that have the server's own command in "$@", and may add to it. */
-export function aroundStart(server: ServerFacts, lines: readonly string[]): PlacedSnippet | null {
-  const { start } = server;
-  if (start?.form !== 'script') return wrapped(server, lines);
-  if (start.line === null) return null;
-  const where = `# in ${start.script}, in place of the command that starts the server`;
-  return into(server, 'script', shell(where, `set -- ${start.line}`, ...lines, 'exec "$@"'));
-}
-
 /** The client for `target`, as the container of `server` runs it. */
 export function cliFor(server: ServerFacts, target: ServerFacts = server, prefix = ''): string {
   const variable = target.password && server.password?.variable;
@@ -207,21 +126,6 @@ export function loginNote(server: ServerFacts, target: ServerFacts = server): re
     : [];
 }
 
-/** The host names of a StatefulSet's pods as words of a shell; null for other workloads. */
-export function podHosts({ workload, podDomain, replicas }: ServerFacts): string | null {
-  if (podDomain === null || !replicas) return null;
-  const host = (ordinal: number | string) => `${workload.name}-${ordinal}.${podDomain.name}`;
-  return replicas <= 3
-    ? Array.from({ length: replicas }, (_, ordinal) => host(ordinal)).join(' ')
-    : `$(seq 0 ${replicas - 1} | sed 's/.*/${host('&')}/')`;
-}
-
-export function headlessNote({ podDomain }: ServerFacts): readonly string[] {
-  return podDomain && !podDomain.isHeadless
-    ? [`# the pods have these names only if the Service ${podDomain.name} has clusterIP: None`]
-    : [];
-}
-
 export function podsOf({ servers }: OwnSetup, kind: ServerFacts['kind']): number {
   const own = servers.filter((one) => one.kind === kind);
   return own.reduce((sum, { replicas }) => sum + (replicas ?? Number.NaN), 0);
@@ -234,9 +138,3 @@ export function sentinelOf({ server, servers }: OwnSetup): ServerFacts | undefin
 export function dataServerOf({ server, servers }: OwnSetup): ServerFacts | undefined {
   return [server, ...servers].find(({ kind }) => kind === 'data');
 }
-
-export function written(snippet: Snippet | null): Written | null {
-  return snippet && { snippet };
-}
-
-export const nothingToPaste: Written = { snippet: null };

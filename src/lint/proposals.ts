@@ -1,0 +1,32 @@
+/** What lint gives to the making of a patch. */
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { Proposal } from '../remedy/remedy.ts';
+import { type LintContext, lintObjects } from './findings.ts';
+
+/** The corrections of lint's findings, in the order of the servers and the rules. */
+export function lintProposals(
+  objects: readonly KubeObject[],
+  context: LintContext = {},
+): readonly Proposal[] {
+  const proposals: Proposal[] = [];
+  lintObjects(objects, { ...context, onProposal: (one) => proposals.push(one) });
+  return proposals;
+}
+
+/** A key for each finding and for each server with hidden settings. A patch may add none. */
+export function findingKeys(
+  objects: readonly KubeObject[],
+  context: LintContext = {},
+): ReadonlySet<string> {
+  const { findings, servers } = lintObjects(objects, context);
+  const ids = [
+    ...findings.map(({ id }) => id),
+    ...servers.flatMap(({ settingsHidden }) => (settingsHidden ? 'hidden settings' : [])),
+  ];
+  // They are counted, because a patch may move a finding or rename its object.
+  return new Set(
+    [...Map.groupBy(ids, (id) => id).values()].flatMap((same) =>
+      same.map((id, index) => (index === 0 ? id : `${id} (${index + 1})`)),
+    ),
+  );
+}

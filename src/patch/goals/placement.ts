@@ -1,0 +1,62 @@
+import { podTemplatePath } from '../../kube/pod-template.ts';
+import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { matchesSelector } from '../../model/kube/label-selector.ts';
+import type { BudgetGoal, SpreadGoal } from '../../remedy/goal.ts';
+import { spreadConstraint } from '../../remedy/pod.ts';
+import { below } from '../../source/server/pod.ts';
+import { namespacesIn, type Server } from '../../source/server/server.ts';
+import { type Reading, stateOf } from './reading.ts';
+
+const preferred = [
+  'affinity',
+  'podAntiAffinity',
+  'preferredDuringSchedulingIgnoredDuringExecution',
+];
+
+export function readSpread(
+  { server, topologyKey }: SpreadGoal,
+  { container, labels }: Server,
+): Reading {
+  const { pod, podOrigin } = container;
+  const constraints = asList(pod.topologySpreadConstraints).map(asMap);
+  const isMet = [
+    ...constraints.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'ScheduleAnyway'),
+    ...asList(valueAt(pod, preferred)).map((one) => asMap(asMap(one).podAffinityTerm)),
+  ].some((one) => one.topologyKey === topologyKey && matchesSelector(one.labelSelector, labels));
+  const origin = below(podOrigin, 'topologySpreadConstraints');
+  return {
+    state: stateOf(isMet),
+    edits: [{ kind: 'append', origin, item: spreadConstraint(topologyKey, server.labels) }],
+    mayChange: [origin, below(podOrigin, ...preferred)],
+  };
+}
+
+export function readBudget(
+  { object }: BudgetGoal,
+  { workload, labels, replicas }: Server,
+  objects: readonly KubeObject[],
+): Reading {
+  const namespaceOf = namespacesIn(objects);
+  const near = objects.filter((one) => namespaceOf(one) === namespaceOf(workload));
+  const budgets = near.filter(({ kind }) => kind === object.kind);
+  const covers = ({ spec }: KubeObject, pod: JsonMap) => matchesSelector(asMap(spec).selector, pod);
+  const own = budgets.filter((one) => covers(one, labels));
+  const { maxUnavailable = null, minAvailable = null } = asMap(own[0]?.spec);
+  const letsOneGo =
+    minAvailable === null
+      ? maxUnavailable === 1
+      : maxUnavailable === null && minAvailable === Number(replicas) - 1;
+  // A pod with two budgets cannot be evicted at all.
+  const overlaps = near.some((one) => {
+    const path = podTemplatePath(one);
+    const pod = path && asMap(valueAt(one, [...path, 'metadata', 'labels']));
+    return pod && covers(object, pod) && budgets.some((other) => covers(other, pod));
+  });
+  const isTaken = budgets.some(({ metadata }) => metadata.name === object.metadata.name);
+  return {
+    state: stateOf(own.length === 1 && letsOneGo),
+    edits: overlaps || isTaken ? null : [{ kind: 'create', object, beside: workload }],
+    mayChange: own.map((one) => ({ object: one, path: [] })),
+  };
+}

@@ -1,0 +1,65 @@
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { ServerFacts } from '../../model/server-facts.ts';
+import type { Goal, ObjectRef } from '../../remedy/goal.ts';
+import { type Server, serversOf } from '../../source/server/server.ts';
+import { readField, readLine, readValue } from './fields.ts';
+import { readBudget, readSpread } from './placement.ts';
+import { type Reading, unreachable } from './reading.ts';
+import { readScript } from './script.ts';
+import { readSetting } from './setting.ts';
+import { readClaim, readStatefulSet } from './storage.ts';
+
+/** Whether the objects meet a goal, and the edits with which they would. Pure. */
+export function readGoal(goal: Goal, objects: readonly KubeObject[]): Reading {
+  if (goal.kind === 'value' || goal.kind === 'line') {
+    const object = objectFor(goal.object, objects);
+    if (object === null) return unreachable;
+    return goal.kind === 'value' ? readValue(goal, object) : readLine(goal, object);
+  }
+  const server = serverFor(goal.server, objects);
+  if (server === null) return unreachable;
+  switch (goal.kind) {
+    case 'setting':
+      return readSetting(goal, server);
+    case 'field':
+    case 'entry':
+      return readField(goal, server, objects);
+    case 'claim':
+      return readClaim(goal, server, objects);
+    case 'stateful-set':
+      return readStatefulSet(goal, server, objects);
+    case 'spread':
+      return readSpread(goal, server);
+    case 'budget':
+      return readBudget(goal, server, objects);
+    default:
+      return readScript(goal, server);
+  }
+}
+
+/** Other goals may have made a StatefulSet of a Deployment, or changed the hash in a generated name. */
+function objectFor(ref: ObjectRef, objects: readonly KubeObject[]): KubeObject | null {
+  const stem = (name: string) => name.replace(/-[24-9bcdfghkmt]{10}$/, '-');
+  const kinds = ref.kind === 'Deployment' ? [ref.kind, 'StatefulSet'] : [ref.kind];
+  const alike = objects.filter(
+    ({ kind, metadata }) => kinds.includes(kind) && stem(metadata.name) === stem(ref.name),
+  );
+  // A run moves the objects into a namespace of its own.
+  if (alike.length === 1) return alike[0] ?? null;
+  const isSame = ({ kind, metadata: { name, namespace } }: KubeObject) =>
+    kind === ref.kind && name === ref.name && (namespace ?? null) === ref.namespace;
+  return alike.find(isSame) ?? null;
+}
+
+/** The server that these facts were taken from, as the objects have it now. */
+export function serverFor(facts: ServerFacts, objects: readonly KubeObject[]): Server | null {
+  const workload = objectFor(facts.workload, objects);
+  if (workload === null) return null;
+  const known = new Map(facts.kind === 'data' ? [[workload, facts.container]] : []);
+  const near = objects.filter(
+    (one) => one === workload || ['ConfigMap', 'Secret', 'Service'].includes(one.kind),
+  );
+  const isSame = ({ kind, container }: Server) =>
+    kind === facts.kind && container.name === facts.container;
+  return serversOf(near, known).find(isSame) ?? null;
+}

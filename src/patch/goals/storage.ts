@@ -1,0 +1,125 @@
+import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { serviceSelects } from '../../model/kube/label-selector.ts';
+import type { ClaimGoal, StatefulSetGoal } from '../../remedy/goal.ts';
+import { claimRequest } from '../../remedy/pod.ts';
+import { below, mountAt, type Origin } from '../../source/server/pod.ts';
+import type { Server } from '../../source/server/server.ts';
+import type { Edit, ObjectEdit } from '../edits.ts';
+import { type Reading, stateOf } from './reading.ts';
+
+const inSpec = ({ workload }: Server, field: string): Origin => ({
+  object: workload,
+  path: ['spec', field],
+});
+
+export function readClaim(
+  goal: ClaimGoal,
+  server: Server,
+  objects: readonly KubeObject[],
+): Reading {
+  const { container, containers, workload } = server;
+  const mount = mountAt(container, goal.folder);
+  const claimName =
+    mount && fieldAt(workload, [...mount.origin.path, 'persistentVolumeClaim', 'claimName']);
+  const claims = objects.filter(
+    ({ kind, metadata }) => kind === 'PersistentVolumeClaim' && metadata.name === claimName,
+  );
+  // Pods must not share one claim, and a new one must be among the objects.
+  const isOwn = !claimName || (server.replicas === 1 && (goal.size === null || claims.length > 0));
+  return {
+    state: stateOf(mount?.source === 'persistentVolumeClaim' && isOwn),
+    edits: claimEdits(goal, server),
+    mayChange: [
+      inSpec(server, 'volumeClaimTemplates'),
+      below(container.podOrigin, 'volumes'),
+      ...containers.map(({ origin }) => below(origin, 'volumeMounts')),
+      ...claims.map((object) => ({ object, path: [] })),
+    ],
+  };
+}
+
+function claimEdits(
+  { folder, name, size }: ClaimGoal,
+  server: Server,
+): readonly ObjectEdit[] | null {
+  const { container, workload, replicas } = server;
+  const old = mountAt(container, folder);
+  const mounts = below(container.origin, 'volumeMounts');
+  const mounted: Edit[] = old
+    ? []
+    : [{ kind: 'append', origin: mounts, item: { name, mountPath: folder } }];
+  if (size === null) return old ? null : mounted;
+  // A volume in memory is a choice, and other kinds bring files.
+  if (
+    old &&
+    (old.source !== 'emptyDir' || fieldAt(workload, [...old.origin.path, 'emptyDir', 'medium']))
+  )
+    return null;
+  const volumes = below(container.podOrigin, 'volumes');
+  const spec = claimRequest(size);
+  if (workload.kind === 'StatefulSet') {
+    const isOnly = asList(container.pod.volumes).length === 1;
+    const item = { metadata: { name: old?.name ?? name }, spec };
+    return [
+      ...(old ? [{ kind: 'remove', origin: isOnly ? volumes : old.origin } as const] : mounted),
+      { kind: 'append', origin: inSpec(server, 'volumeClaimTemplates'), item },
+    ];
+  }
+  if (replicas !== 1) return null;
+  const { namespace } = workload.metadata;
+  const metadata = { name: `${workload.metadata.name}-data`, ...(namespace && { namespace }) };
+  const volume = { name: old?.name ?? name, persistentVolumeClaim: { claimName: metadata.name } };
+  return [
+    ...mounted,
+    old
+      ? { kind: 'set', origin: old.origin, value: volume }
+      : { kind: 'append', origin: volumes, item: volume },
+    {
+      kind: 'create',
+      object: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec },
+      beside: workload,
+    },
+  ];
+}
+
+const onlyOfDeployments = ['strategy', 'progressDeadlineSeconds', 'paused'];
+const onlyOfStatefulSets = ['serviceName', 'podManagementPolicy', 'updateStrategy'];
+
+export function readStatefulSet(
+  goal: StatefulSetGoal,
+  server: Server,
+  objects: readonly KubeObject[],
+): Reading {
+  const { workload, labels } = server;
+  const { name } = workload.metadata;
+  const headless = objects.filter(
+    (one) => serviceSelects(one, labels) && asMap(one.spec).clusterIP === 'None',
+  );
+  // An autoscaler would lose its target.
+  const isTarget = objects.some(({ spec }) =>
+    ['scaleTargetRef', 'targetRef'].some((field) => valueAt(spec, [field, 'name']) === name),
+  );
+  const kind = { object: workload, path: ['kind'] };
+  const edits: Edit[] = [
+    {
+      kind: 'set',
+      origin: inSpec(server, 'serviceName'),
+      value: headless[0]?.metadata.name ?? goal.server.service ?? name,
+    },
+    ...onlyOfDeployments
+      .filter((field) => field in asMap(workload.spec))
+      .map((field): Edit => ({ kind: 'remove', origin: inSpec(server, field) })),
+    // Last, because a writer finds the object by its kind.
+    { kind: 'set', origin: kind, value: 'StatefulSet' },
+  ];
+  return {
+    state: stateOf(workload.kind === 'StatefulSet'),
+    edits: workload.kind === 'Deployment' && !isTarget ? edits : null,
+    mayChange: [
+      kind,
+      ...[...onlyOfDeployments, ...onlyOfStatefulSets].map((field) => inSpec(server, field)),
+      ...headless.map((object) => ({ object, path: [] })),
+    ],
+  };
+}

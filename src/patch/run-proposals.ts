@@ -1,0 +1,42 @@
+import type { ServerFacts } from '../model/server-facts.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import type { Fix } from '../model/verdict/fix.ts';
+import type { Warning } from '../model/verdict/warning.ts';
+import { remedies } from '../remedy/catalogue.ts';
+import type { Proposal } from '../remedy/remedy.ts';
+
+/** The remedies that a run's failures and warnings name, written for the servers as they are now. */
+export function runProposals(
+  {
+    checks,
+    warnings = [],
+  }: { readonly checks: readonly Finding[]; readonly warnings?: readonly Warning[] },
+  servers: readonly ServerFacts[],
+  outageBudgetMs: number | null,
+): readonly Proposal[] {
+  const proposalsOf = (
+    finding: Pick<Proposal, 'source' | 'id' | 'reason'>,
+    fix: Fix | undefined,
+  ) => {
+    const remedy = remedies.find(({ id }) => id === fix?.remedy?.id);
+    return (fix?.remedy?.servers ?? []).flatMap(({ workload, container }) => {
+      const server = servers.find(
+        (one) => one.workload.name === workload && one.container === container,
+      );
+      const correction =
+        server && remedy?.write({ server, servers, victimWorkloads: [], outageBudgetMs });
+      if (!remedy || !correction) return [];
+      const key = [finding.id, remedy.id, workload, container].join();
+      return [[key, { ...finding, workload, title: remedy.title, correction }] as const];
+    });
+  };
+  const ofCauses = checks.flatMap(({ verdict, expectedRed, cause, explanation, observed, fix }) =>
+    verdict === 'fail' && !expectedRed && cause
+      ? proposalsOf({ source: 'cause', id: cause.id, reason: explanation ?? observed }, fix)
+      : [],
+  );
+  const ofWarnings = warnings.flatMap(({ id, message, fix }) =>
+    proposalsOf({ source: 'warning', id, reason: message }, fix),
+  );
+  return [...new Map([...ofCauses, ...ofWarnings]).values()];
+}
