@@ -24,6 +24,8 @@ import {
   unsupportedServers,
 } from '../source/server/unsupported.ts';
 import { objectsOf, type Source, type Where } from '../source/source.ts';
+import { withFluxForce } from '../source/upgrade/refused-updates.ts';
+import { withAllowedLoss } from './allowed-loss.ts';
 import { capabilitiesFor } from './capabilities.ts';
 import { isComparison, isOfRelease } from './catalogue.ts';
 import { lintWithChartValues } from './chart-values.ts';
@@ -90,7 +92,8 @@ export async function lintSource(
   signal: AbortSignal,
 ): Promise<LintResult> {
   const { setup } = plan;
-  const { objects, remarks, leftOut = [] } = read;
+  const { remarks, leftOut = [] } = read;
+  const objects = withFluxForce(read.objects, base?.read.objects, setup.manifests);
   const input = {
     planPath,
     ofPlan: file.values,
@@ -153,7 +156,8 @@ export async function lintSource(
       objects,
     )(ruleFlags);
   const first = { plan, source: read, where, result: whole, commandWith };
-  return withNextRelease(first, locatorOf, signal);
+  const compared = await withNextRelease(first, locatorOf, signal);
+  return (flags.values.loss ?? file.values.loss) === 'any' ? withAllowedLoss(compared) : compared;
 }
 
 /** Only a note, because the namespace that these manifests are meant for may have it already. */

@@ -15,6 +15,14 @@ export const settingRuleIds = [
 
 export type SettingRuleId = (typeof settingRuleIds)[number];
 
+/** The rules that do not apply with `--loss any`, because the data may go. */
+export const lossRuleIds: readonly SettingRuleId[] = [
+  'persistence-off',
+  'data-not-persistent',
+  'aof-never-synced',
+  'no-write-fence',
+];
+
 export function isSettingRule(id: string): id is SettingRuleId {
   return settingRuleIds.some((one) => one === id);
 }

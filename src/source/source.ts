@@ -20,6 +20,7 @@ import { crlfWarnings } from './render/crlf-scripts.ts';
 import type { ProgramSearch } from './render/kustomize-program.ts';
 import { loadManifests, readManifests } from './render/manifests.ts';
 import { keptBeside, type Surroundings, selectForPlan } from './select/plan-selection.ts';
+import { withFluxForce } from './upgrade/refused-updates.ts';
 
 /** Where the objects go if neither the plan nor the manifests name a namespace. */
 export interface Where extends Surroundings {
@@ -124,7 +125,8 @@ async function usersObjects(
     selected && where.clusterScoped === 'refuse'
       ? withoutDefinitions(selected, { capabilities, context: provider.allowContext })
       : selected;
-  const objects = eachOnce([...beside, ...(chart?.objects ?? [])]);
+  const manifests = withFluxForce(beside, where.previous?.objects, paths);
+  const objects = eachOnce([...manifests, ...(chart?.objects ?? [])]);
   const remarks = [...(chart?.remarks ?? []), ...files.remarks, ...selection.remarks];
   if (context.isNext) {
     const ofFiles = [...beside, ...(files.laterHooks ?? [])];

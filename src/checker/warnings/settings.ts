@@ -1,4 +1,4 @@
-import { type SettingRuleId, settingRuleIds } from '../../model/setting-rules.ts';
+import { lossRuleIds, type SettingRuleId, settingRuleIds } from '../../model/setting-rules.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
 import { shortened } from '../evidence.ts';
@@ -26,14 +26,6 @@ export const saidBy: Readonly<Record<SettingRuleId, readonly string[]>> = {
   'limit-without-maxmemory': ofMemory,
 };
 
-/** With `--loss any` the data may go. */
-const aboutLoss: readonly SettingRuleId[] = [
-  'persistence-off',
-  'data-not-persistent',
-  'aof-never-synced',
-  'no-write-fence',
-];
-
 /** The warnings, and then one for each lint rule that the servers' reported settings break. */
 export function withSettingWarnings(
   { events, plan }: RunIndex,
@@ -48,7 +40,7 @@ export function withSettingWarnings(
   const added = settingRuleIds.flatMap((id): Warning[] => {
     const all = found.filter((one) => one.id === id);
     const [first] = all;
-    const isAllowed = plan.assert.loss === 'any' && aboutLoss.includes(id);
+    const isAllowed = plan.assert.loss === 'any' && lossRuleIds.includes(id);
     if (!first || isAllowed || saidBy[id].some((other) => said.has(other))) return [];
     return [{ ...first, evidence: shortened(all.flatMap(({ evidence }) => evidence)) }];
   });

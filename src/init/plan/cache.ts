@@ -4,7 +4,7 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { dataServerOf } from '../../source/parts/declared-servers.ts';
-import { maxmemoryBytes } from '../../source/server/facts.ts';
+import { evictionPolicy, isCacheWithNodesConf } from '../../source/server/cache.ts';
 import { containersIn, isPersistent } from '../../source/server/pod.ts';
 import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
 import { takesExtraFlags } from '../../source/server/settings.ts';
@@ -71,7 +71,8 @@ function singleServer(
 /** Whether anything suggests that its owner wants to keep the data. */
 function mayKeepData(server: Server): boolean {
   const policy = settingValue(server, 'maxmemory-policy', '');
-  return mayPersist(server) || hasDataVolume(server) || policy?.toLowerCase() === 'noeviction';
+  const hasVolumeForData = hasDataVolume(server) && !isCacheWithNodesConf(server);
+  return mayPersist(server) || hasVolumeForData || policy?.toLowerCase() === 'noeviction';
 }
 
 function hasDataVolume(server: Server): boolean {
@@ -99,10 +100,4 @@ function mayPersist(server: Server): boolean {
     server.inPod.steps.some(({ words }) => savingCommand.test(words.join(' '))) ||
     (takesExtraFlags(server.container) && asList(server.container.spec.envFrom).length > 0)
   );
-}
-
-/** The policy of a server that may evict any key. Without maxmemory it evicts none. */
-function evictionPolicy(server: Server): string | null {
-  const policy = settingValue(server, 'maxmemory-policy', '');
-  return maxmemoryBytes(server) && policy?.toLowerCase().startsWith('allkeys-') ? policy : null;
 }

@@ -11,6 +11,7 @@ import { podTexts } from '../../source/select/pod-texts.ts';
 import { isBatch, podSpecOf } from '../../source/select/source-index.ts';
 import { below, containersIn, mountAt } from '../../source/server/pod.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
+import { refusedUpdates } from '../../source/upgrade/refused-updates.ts';
 import type { LintedRelease, ReleaseProblem, ReleaseRule } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, type Subject } from '../subject.ts';
@@ -139,6 +140,31 @@ function addedDestruction(release: LintedRelease, previous: LintedRelease): Rele
     }));
 }
 
+function refusedChanges(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
+  const before = Map.groupBy(previous.objects, objectName);
+  const whole = [...release.objects, ...(release.leftOut ?? [])];
+  return release.objects.flatMap((object) => {
+    const to = knownNamespace(object, release);
+    const old = before
+      .get(objectName(object))
+      ?.find((one) => to === null || (knownNamespace(one, previous) ?? to) === to);
+    if (old === undefined) return [];
+    const isSame = knownNamespace(old, previous) === to;
+    return refusedUpdates(old, object, whole).map(({ message, path, isCertain }) => {
+      const doubts = [
+        ...(isCertain ? [] : [' unless the value in the cluster stays the same']),
+        ...(isSame ? [] : [' if the namespace is the same']),
+        ...(object.kind === 'Job' ? [' while the old Job exists'] : []),
+      ];
+      return {
+        origin: { object, path },
+        severity: doubts.length > 0 ? 'warning' : 'error',
+        message: `${message}, so the API server refuses this update${doubts.join(', and')}`,
+      };
+    });
+  });
+}
+
 export const releaseRules: readonly ReleaseRule[] = [
   {
     id: 'secret-or-configmap-removed',
@@ -231,5 +257,18 @@ export const releaseRules: readonly ReleaseRule[] = [
     confirm: 'redis-cli acl log',
     of: 'release',
     check: oneSidedPasswords,
+  },
+  {
+    id: 'immutable-field-changed',
+    description:
+      'the API server refuses a change of the next release, as to a claim template or a selector',
+    severity: { errorWhen: 'the manifests show both values, and the object is not a Job' },
+    fix: {
+      summary:
+        'Keep the old value; if you recreate the object yourself (a StatefulSet with kubectl delete --cascade=orphan, which keeps its pods and claims as they are), suppress this rule',
+    },
+    confirm: 'kubectl apply --dry-run=server -f NEW_MANIFESTS',
+    of: 'release',
+    check: refusedChanges,
   },
 ];

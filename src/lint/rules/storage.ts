@@ -1,6 +1,7 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { asMap } from '../../model/json-value.ts';
 import { redisConf } from '../../model/verdict/fix.ts';
+import { isCacheWithNodesConf } from '../../source/server/cache.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { below, mountAt } from '../../source/server/pod.ts';
 import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
@@ -28,6 +29,7 @@ export const storageRules: readonly LintRule[] = [
     check(server) {
       const folder = persistentFolder(server);
       if (folder === null || persists(server) !== false || isOnlyReplica(server)) return null;
+      if (isCacheWithNodesConf(server)) return null;
       // A hook or a sidecar may ask for snapshots.
       if (/-cli\b.*\b(bg)?save\b/i.test(server.inPod.text)) return null;
       return {

@@ -1,16 +1,15 @@
-import { withSourceOf } from '../../kube/manifest-source.ts';
+import { objectName, withSourceOf } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { nameOf } from '../upgrade/rollout.ts';
 
 /** The same object in the other set-up of an upgrade. */
 export function counterpart(
   objects: readonly KubeObject[],
   object: KubeObject,
 ): KubeObject | undefined {
-  return objects.find((one) => nameOf(one) === nameOf(object));
+  return objects.find((one) => objectName(one) === objectName(object));
 }
 
 /** Whether pods or claims are made from it. An operator's resource may have their fields anywhere. */

@@ -2,14 +2,13 @@
  * Stand-ins for StorageClasses. The claims keep their class's name, so that an upgrade that changes
  * it is still refused.
  */
-import { withSourceOf } from '../../kube/manifest-source.ts';
+import { objectName, withSourceOf } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { quantityOf } from '../../kube/validation/quantity.ts';
 import type { HiddenChanges } from '../../model/event/fault.ts';
 import { asList, asMap, changeAt, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { StandIn } from '../../model/report.ts';
-import { nameOf } from '../upgrade/rollout.ts';
 import { counterpart, mapsIn, withMaps } from './specs.ts';
 
 /** The name of kind's default class. */
@@ -69,6 +68,21 @@ export function withStorageStandIns(
 
 const sizePath = ['spec', 'resources', 'requests', 'storage'];
 
+/** The StorageClass that a claim names, or else the default one, if it is among the objects. */
+export function declaredClass(
+  claim: KubeObject,
+  all: readonly KubeObject[],
+): KubeObject | undefined {
+  const name = classOf(asMap(claim.metadata)) ?? classOf(asMap(claim.spec));
+  return all.find(
+    ({ kind, metadata }) =>
+      kind === 'StorageClass' &&
+      (name === null
+        ? String(asMap(metadata.annotations)[defaultAnnotation]) === 'true'
+        : metadata.name === name),
+  );
+}
+
 /**
  * Keeps the old size of each claim that an upgrade grows. Neither the default class nor its copies
  * can expand a volume, so the API server would refuse what production may accept.
@@ -86,25 +100,17 @@ export function withoutGrowth(
     const [from, to] = [valueAt(old, sizePath), valueAt(claim, sizePath)];
     const spec = asMap(claim.spec);
     const name = classOf(asMap(claim.metadata)) ?? classOf(spec);
-    const classIn = (all: readonly KubeObject[]) =>
-      all.find(
-        ({ kind, metadata }) =>
-          kind === 'StorageClass' &&
-          (name === null
-            ? String(asMap(metadata.annotations)[defaultAnnotation]) === 'true'
-            : metadata.name === name),
-      );
     // Production cannot expand a volume that no class provisioned either.
     const isStatic =
       spec.storageClassName === '' ||
       before.some((one) => one.kind === 'PersistentVolume' && classOf(asMap(one.spec)) === name);
-    const hasOwnStorage = isStatic || classIn([...before, ...after]);
+    const hasOwnStorage = isStatic || declaredClass(claim, [...before, ...after]);
     if (hasOwnStorage || (quantityOf(to) ?? 0n) <= (quantityOf(from) ?? 0n)) return claim;
-    const grows = `${nameOf(claim)} grows from ${from} to ${to}, which the run does not apply`;
-    const declared = classIn(leftOut);
+    const grows = `${objectName(claim)} grows from ${from} to ${to}, which the run does not apply`;
+    const declared = declaredClass(claim, leftOut);
     if (declared && declared.allowVolumeExpansion !== true) {
       undecided.push(
-        `${grows}; ${nameOf(declared)} lacks allowVolumeExpansion: true, without which Kubernetes refuses that`,
+        `${grows}; ${objectName(declared)} lacks allowVolumeExpansion: true, without which Kubernetes refuses that`,
       );
     } else {
       const itsClass = name === null ? 'default StorageClass' : `StorageClass ${name}`;

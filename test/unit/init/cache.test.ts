@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { cacheReason, lossWarning } from '../../../src/init/plan/cache.ts';
+import { lintObjects } from '../../../src/lint/findings.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 
 function judged(
@@ -24,7 +25,7 @@ function judged(
   };
   const all = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'kv' }, spec }];
   const objects = [...all, ...beside];
-  return { reason: cacheReason(objects, all), warning: lossWarning(objects, all) };
+  return { objects, reason: cacheReason(objects, all), warning: lossWarning(objects, all) };
 }
 
 const off = ['--save', ''];
@@ -68,10 +69,26 @@ test.each([
 });
 
 test('a server with a claim is no cache, and is told that it saves nothing', () => {
-  expect(judged(off, 1, { persistentVolumeClaim: { claimName: 'kv' } })).toEqual({
+  expect(judged(off, 1, { persistentVolumeClaim: { claimName: 'kv' } })).toMatchObject({
     reason: null,
     warning: expect.stringContaining('saves nothing to its volume'),
   });
+});
+
+const cluster = ['--cluster-enabled', 'yes'];
+const evicts = [...policy, '--maxmemory', '8gb'];
+
+test.each([
+  [[...cluster, ...evicts], true],
+  [cluster, false],
+  [evicts, false],
+  [[...cluster, ...evicts, '--cluster-config-file', '/tmp/nodes.conf'], false],
+])('init and lint take the claim of %j as only for nodes.conf: %s', (args, isCache) => {
+  const { reason, objects } = judged([...off, ...args], 6, {
+    persistentVolumeClaim: { claimName: 'kv' },
+  });
+  expect(reason !== null).toBe(isCache);
+  expect(lintObjects(objects).findings.some(({ id }) => id === 'persistence-off')).toBe(!isCache);
 });
 
 test.each([

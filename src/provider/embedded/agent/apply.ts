@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import { immutableChanges } from '../../../kube/immutable-fields.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
-import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
+import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { admissionRefusal } from './kubelet/pod-admission.ts';
 import { freeClusterIp, refuseTakenIp } from './network/cluster-ip.ts';
@@ -14,37 +15,6 @@ export interface AddressSource {
   clusterIp(): string;
   loadBalancerIp(): string;
 }
-
-/**
- * Fields of the spec that may change after creation. The API refuses any other change for these
- * kinds.
- */
-const mutableSpec: Readonly<Record<string, readonly string[]>> = {
-  StatefulSet: [
-    'replicas',
-    'template',
-    'updateStrategy',
-    'minReadySeconds',
-    'ordinals',
-    'persistentVolumeClaimRetentionPolicy',
-    'revisionHistoryLimit',
-  ],
-  Pod: [],
-  Job: [
-    'parallelism',
-    'completions',
-    'ttlSecondsAfterFinished',
-    'suspend',
-    'backoffLimit',
-    'activeDeadlineSeconds',
-  ],
-};
-
-/** The other way round: fields that may not change, where all others may. */
-const fixedSpec: Readonly<Record<string, readonly string[]>> = {
-  Deployment: ['selector'],
-  Service: ['clusterIP'],
-};
 
 /**
  * Accepts objects as server-side apply by a single manager does: spec, labels and annotations are
@@ -139,52 +109,26 @@ export function replaceObject(store: ObjectStore, present: AnyObject, given: New
 }
 
 function refuseImmutable(present: AnyObject, given: NewObject): void {
-  const mutable = mutableSpec[present.kind];
-  const old = withDefaults(present.kind, Reflect.get(present, 'spec'));
-  const now = withDefaults(present.kind, given.spec);
-  const roleRef = [Reflect.get(present, 'roleRef'), given.roleRef].map((ref) =>
-    JSON.stringify(ref),
+  const refusal =
+    present.kind === 'Pod'
+      ? podRefusal(present, given)
+      : immutableChanges(present, given).find(({ isCertain }) => isCertain)?.message;
+  if (refusal === undefined) return;
+  throw new UsageError(
+    `${present.kind}/${present.metadata.name}: ${refusal}; delete the object first`,
   );
-  if (roleRef[0] !== roleRef[1]) {
-    throw new UsageError(
-      `${present.kind}/${present.metadata.name}: roleRef cannot be changed after creation; delete the object first`,
-    );
-  }
-  const frozen =
-    Reflect.get(present, 'immutable') === true ? ['data', 'binaryData', 'immutable'] : [];
-  for (const field of frozen) {
-    if (isDeepStrictEqual(Reflect.get(present, field), given[field])) continue;
-    throw new UsageError(
-      `${present.kind}/${present.metadata.name}: ${field} cannot be changed when immutable is set; delete the object first`,
-    );
-  }
-  const fixed = mutable
-    ? Object.keys({ ...old, ...now }).filter((field) => !mutable.includes(field))
-    : (fixedSpec[present.kind] ?? []);
-  for (const field of fixed) {
-    if (field === 'nodeName') continue;
-    const isFilledIn = present.kind === 'Pod' || present.kind === 'Service';
-    if (isFilledIn && (now[field] ?? '') === '') continue; // by us
-    if (isDeepStrictEqual(asJson(old[field]), asJson(now[field]))) continue;
-    throw new UsageError(
-      `${present.kind}/${present.metadata.name}: spec.${field} cannot be changed after creation; delete the object first`,
-    );
-  }
 }
 
-/** The API server compares after defaulting, so spelling out a default is no change. */
-function withDefaults(kind: string, given: unknown): JsonMap {
-  const spec = asMap(given);
-  if (kind !== 'StatefulSet') return spec;
-  const claims = asList(spec.volumeClaimTemplates).map(asMap);
-  return {
-    ...spec,
-    podManagementPolicy: spec.podManagementPolicy ?? 'OrderedReady',
-    volumeClaimTemplates: claims.map((claim) => ({
-      metadata: claim.metadata,
-      spec: { volumeMode: 'Filesystem', ...asMap(claim.spec) },
-    })),
-  };
+/** Embedded changes no field of a pod. Those that the update leaves out were filled in here. */
+function podRefusal(present: AnyObject, given: NewObject): string | undefined {
+  const old = asMap(Reflect.get(present, 'spec'));
+  const changed = Object.entries(asMap(given.spec)).find(
+    ([field, value]) =>
+      field !== 'nodeName' &&
+      (value ?? '') !== '' &&
+      !isDeepStrictEqual(asJson(old[field]), asJson(value)),
+  );
+  return changed && `spec.${changed[0]} cannot be changed after creation`;
 }
 
 /** Drops undefined fields, which the API server never sees. */

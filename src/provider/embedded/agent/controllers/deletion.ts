@@ -107,7 +107,7 @@ export function bindClaims(store: ObjectStore): void {
   for (const claim of store.list('PersistentVolumeClaim')) {
     if (claim.status.phase === 'Bound') continue;
     claim.metadata.finalizers.push(claimProtection);
-    claim.spec.volumeName = `pvc-${claim.metadata.uid}`;
+    claim.spec.volumeName ||= `pvc-${claim.metadata.uid}`;
     const spec = claim.spec as { resources?: { requests?: object }; accessModes?: unknown };
     claim.status = {
       phase: 'Bound',
