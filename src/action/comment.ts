@@ -17,7 +17,7 @@ interface Part {
   readonly markdown: string;
   /** What the part is about, where it is a report. */
   readonly label?: string;
-  /** What a pass lost all the same. */
+  /** What a pass lost or left open all the same; such a pass comes first. */
   readonly loss?: string | null;
 }
 
@@ -55,6 +55,10 @@ export async function commentReport(
 /** Adds a verdict that no report has. */
 export function commentVerdict(verdict: Verdict, why: string, markdown = ''): void {
   comment?.parts.push(verdictPart(verdict, why, markdown));
+}
+
+export function commentPart(part: Part): void {
+  comment?.parts.push(part);
 }
 
 export function commentNote(markdown: string): void {

@@ -119,7 +119,7 @@ export async function runStep(
 }
 
 /** Says in one line why the step failed; the checks have annotations of their own. */
-function conclude(
+export function conclude(
   report: Pick<Report, 'verdict' | 'reasons'> & { readonly run: Pick<Report['run'], 'seed'> },
   failOnInconclusive: boolean,
 ): 'success' | 'failure' {
@@ -136,7 +136,7 @@ function conclude(
 }
 
 /** Says in one line which warnings fail the step. */
-function hasNoWarnings({ warnings = [] }: Pick<Report, 'warnings'>): boolean {
+export function hasNoWarnings({ warnings = [] }: Pick<Report, 'warnings'>): boolean {
   if (warnings.length === 0) return true;
   const ids = warnings.map(({ id }) => id).join(', ');
   const why = `fail-on is warning, and the report has warnings: ${ids}`;

@@ -1,7 +1,6 @@
-import { objectError, objectName } from '../kube/manifest-source.ts';
+import { objectName } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
-import { didYouMean } from '../model/text/suggestion.ts';
 import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import { declaredServer } from '../source/parts/declared-servers.ts';
@@ -10,15 +9,13 @@ import type { Origin } from '../source/server/pod.ts';
 import type { Source } from '../source/source.ts';
 import { clientRules, lintRules, serverRules } from './catalogue.ts';
 import { clientProblems } from './clients.ts';
+import { ignoredIds, ignoreEntries, ignoreLine } from './ignore-annotation.ts';
 import { fixWriter } from './own-fix.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import type { LintedRelease } from './rule.ts';
 import { releaseRules } from './rules/release.ts';
 import { severityFor } from './severity.ts';
 import { type Subject, subjectsOf } from './subject.ts';
-
-/** The annotation that lists the ids of rules to suppress. */
-export const ignoreAnnotation = 'redis-k8s-chaos/lint-ignore';
 
 /** What a release has besides its deployed objects. */
 type ReleaseRest = Pick<LintedRelease, 'leftOut' | 'namespace'>;
@@ -161,21 +158,14 @@ function suppression(object: KubeObject, id: string): Snippet {
     `# in ${objectName(object)}, to suppress this rule`,
     'metadata:',
     '  annotations:',
-    `    ${ignoreAnnotation}: ${[...new Set([...ignoredRules(object), id])].join(', ')}`,
+    `    ${ignoreLine([...ignoreEntries(object), { id, reason: null }])}`,
   );
 }
 
 const ruleIds = lintRules.map(({ id }) => id);
 
 function ignoredRules(object: KubeObject): readonly string[] {
-  const ids = String(object.metadata.annotations?.[ignoreAnnotation] ?? '').match(/[^\s,]+/g) ?? [];
-  const unknown = ids.find((id) => !ruleIds.includes(id));
-  if (unknown === undefined) return ids;
-  throw objectError(
-    object,
-    ['metadata', 'annotations', ignoreAnnotation],
-    `${ignoreAnnotation}: there is no rule ${unknown}${didYouMean(unknown, ruleIds)}`,
-  );
+  return ignoredIds(object, ruleIds);
 }
 
 function errorsFirst(a: LintFinding, b: LintFinding): number {

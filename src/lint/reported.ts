@@ -8,7 +8,7 @@ import {
 } from '../model/setting-rules.ts';
 import type { Setting } from '../source/server/settings.ts';
 import { serverRules } from './catalogue.ts';
-import { ignoreAnnotation } from './findings.ts';
+import { ignoreEntries } from './ignore-annotation.ts';
 import { fixWriter } from './own-fix.ts';
 import { originOf } from './rule.ts';
 import { type Subject, subjectsOf } from './subject.ts';
@@ -124,6 +124,6 @@ function asRunning(
 }
 
 /** An id that names no rule is for `lint` to refuse; it must not end a run. */
-function ignores({ metadata }: KubeObject, id: string): boolean {
-  return (metadata.annotations?.[ignoreAnnotation] ?? '').split(/[\s,]+/).includes(id);
+function ignores(object: KubeObject, id: string): boolean {
+  return ignoreEntries(object).some((entry) => entry.id === id);
 }

@@ -1,8 +1,8 @@
 import { isComparison } from '../../lint/catalogue.ts';
-import { ImageGoneError, UsageError } from '../../model/errors.ts';
+import type { IgnoreEntry } from '../../lint/ignore-annotation.ts';
+import { UsageError } from '../../model/errors.ts';
+import { upgradeFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { Report } from '../../model/report.ts';
-import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
 import { escapedCell } from '../../report/markdown.ts';
 import { hasUpgrade } from '../../source/upgrade/upgraded-plan.ts';
 import { commentNote, commentVerdict } from '../comment.ts';
@@ -11,17 +11,15 @@ import { annotateFindings } from '../lint-step.ts';
 import { setOutputs } from '../outputs.ts';
 import { maskPassword, runStep, type StepResult } from '../run-step.ts';
 import { logFolded, logText } from '../step-log.ts';
-import { announce, announceSkip } from '../summary.ts';
+import { announce } from '../summary.ts';
 import { requireBase } from './base-checkout.ts';
-import {
-  type BaseSetup,
-  type Comparison,
-  compareWithBase,
-  planFile,
-  settingsOf,
-} from './compare-with-base.ts';
-import { gateChange, gateClients, lintChange } from './lint-change.ts';
-import { upgradeFromBase } from './upgrade-from-base.ts';
+import { compareWithBase } from './compare-with-base.ts';
+import { gateChange, gateClients, type LintedChange, lintChange } from './lint-change.ts';
+import { NotTested } from './not-tested.ts';
+import { secondRedis } from './second-redis.ts';
+import { type Upgrade, upgradeStep } from './upgrade-step.ts';
+import { showWayThrough, wayAfter } from './waiver-line.ts';
+import { newWaivers, wholeOf } from './waivers.ts';
 
 type Outcome = StepResult['outcome'];
 
@@ -48,9 +46,11 @@ export async function changeStep(
     weakened = [],
   } = await compareWithBase(base, plan, inputs, signal);
   setOutputs({ changed: String(whyRun !== null), 'upgrade-verdict': 'skipped' });
+  const notTested = new NotTested();
   if (whyRun === null) {
-    const ofClients = await gateClients({ base, baseSettings, plan, inputs }, signal);
+    const ofClients = await gateClients({ base, baseSettings, plan, inputs, notTested }, signal);
     if (ofClients === 'failure') return 'failure';
+    if ((await notTested.conclude(inputs.failOn)) === 'failure') return 'failure';
     const why = 'the set-up, the plan and the workflow are the same as in the base';
     await announce('notice', 'no run', why);
     commentVerdict('pass', 'Redis is unchanged', `Nothing was tested, because ${why}.`);
@@ -64,10 +64,23 @@ export async function changeStep(
     await announce('warning', 'assertions changed', why, inputs.planPath);
     commentNote(`⚠️ **Assertions changed:** ${escapedCell(why)}`);
   }
-  const linted = await lintChange({ base, baseSettings, plan, inputs }, signal);
+  const linted = await lintChange({ base, baseSettings, plan, inputs, notTested }, signal);
   try {
     if (linted && (await gateChange(linted, inputs)) === 'failure') return 'failure';
-    return await runAndUpgrade({ base, from, plan, inputs, run }, signal);
+    const waivers = await announceWaivers(linted);
+    const tested = await withOneRedis({ plan, inputs }, linted, notTested);
+    const first = await run(tested.plan, tested.inputs, signal);
+    if (first.outcome === 'failure') {
+      await showWayThrough(wayAfter[first.verdict]);
+      return 'failure';
+    }
+    if ('why' in from) {
+      await notTested.skipped(upgradeFault, from.why, from.level);
+    } else {
+      const upgrade = { ...tested, base, from, first, linted, waivers, notTested, run };
+      if ((await upgradeStep(upgrade, signal)) === 'failure') return 'failure';
+    }
+    return await notTested.conclude(inputs.failOn);
   } finally {
     // The runner keeps the first ten annotations of a level, so lint's come after the runs'.
     const findings = linted?.findings ?? [];
@@ -76,79 +89,34 @@ export async function changeStep(
   }
 }
 
-interface Runs {
-  readonly base: string;
-  readonly from: Comparison['from'];
-  readonly plan: Plan;
-  readonly inputs: ActionInputs;
-  readonly run: typeof runStep;
+/** Reviewers see each new waiver, also one that no run needs. */
+async function announceWaivers(linted: LintedChange | null): Promise<readonly IgnoreEntry[]> {
+  if (!linted?.sides.base) return [];
+  const rules = linted.suppressed.filter(isComparison).map(({ id }) => id);
+  const waivers = newWaivers(wholeOf(linted.sides.head), wholeOf(linted.sides.base), rules);
+  for (const { id, reason } of waivers) {
+    const what = rules.includes(id) ? `what the rule ${id} predicts` : `a failure of ${id}`;
+    const text = `this change accepts ${what} in its upgrade${reason === null ? '' : `: ${reason}`}`;
+    await announce('warning', 'waiver', text);
+    commentNote(`⚠️ **Waiver:** ${escapedCell(text)}`);
+  }
+  return waivers;
 }
 
-async function runAndUpgrade(
-  { base, from, plan, inputs, run }: Runs,
-  signal: AbortSignal,
-): Promise<Outcome> {
-  const first = await run(plan, inputs, signal);
-  if (first.outcome === 'failure') return 'failure';
-  if ('why' in from) return skipUpgrade(inputs, from.why, from.level);
-  // The embedded provider refuses such a set-up before any pod could fail to pull.
-  const unknown = from.droppedImages.find((image) => matchImage(image) === null);
-  if (plan.provider.name === 'embedded' && unknown !== undefined) {
-    return skipUpgrade(inputs, `the embedded provider cannot pull the base's image ${unknown}`);
-  }
+type Tested = Pick<Upgrade, 'plan' | 'inputs'>;
 
-  const settings = settingsOf(await planFile(inputs.planPath, signal), inputs);
-  const upgrade = await upgradeFromBase({ base, from: from.plan, to: plan, settings }, signal);
-  if (typeof upgrade === 'string') return skipUpgrade(inputs, upgrade);
-  logText('testing the upgrade from the base');
-  // These stay if the step is killed.
-  setOutputs({ verdict: 'error', 'upgrade-verdict': 'error' });
-  let baseDefect: string | null = null;
-  const { outcome, verdict } = await run(
-    upgrade,
-    { ...inputs, baseline: null, verifyFix: false },
-    signal,
-    {
-      freshRun: plan.reportDir,
-      isSetAside(report, failure) {
-        baseDefect = defectOfBase(from, report, failure);
-        return baseDefect !== null;
-      },
-    },
-  );
-  if (baseDefect !== null) {
-    setOutputs({ verdict: first.verdict, 'upgrade-verdict': 'skipped' });
-    return skipUpgrade(inputs, `${baseDefect}; see ${upgrade.reportDir}`);
-  }
-  setOutputs({ verdict: verdict === 'pass' ? first.verdict : verdict, 'upgrade-verdict': verdict });
-  return outcome;
-}
-
-/** Why the base cannot start, if that is its own defect. It must not block its repair. */
-function defectOfBase(
-  from: BaseSetup,
-  { faults, checks }: Report,
-  failure: unknown,
-): string | null {
-  if (faults.length > 0) return null;
-  if (failure instanceof ImageGoneError && from.droppedImages.includes(failure.image)) {
-    return `the base's image ${failure.image} cannot be pulled`;
-  }
-  const neverFormed = checks.some(
-    ({ id, verdict }) => id === 'topology-formed' && verdict === 'fail',
-  );
-  return failure === null && neverFormed ? "the base's set-up does not become healthy" : null;
-}
-
-async function skipUpgrade(
-  { failOn }: ActionInputs,
-  why: string,
-  level: 'notice' | 'warning' = 'warning',
-): Promise<Outcome> {
-  await announceSkip(level, 'upgrade skipped', why);
-  if (level === 'notice' || failOn !== 'warning') return 'success';
-  const failure = 'fail-on is warning, and the upgrade was skipped';
-  await announce('error', 'warnings', failure);
-  commentVerdict('fail', failure);
-  return 'failure';
+/** A run tests one Redis, so beside a new one the step goes on with that of the base. */
+async function withOneRedis(
+  { plan, inputs }: Tested,
+  linted: LintedChange | null,
+  notTested: NotTested,
+): Promise<Tested> {
+  const { head, base } = linted?.sides ?? {};
+  const second =
+    head && base && plan.setup.selector === null && secondRedis(head.objects, base.objects);
+  if (!second) return { plan, inputs };
+  const { selector, warning } = second;
+  await notTested.part(warning);
+  const source = { ...inputs.source, values: { ...inputs.source.values, selector } };
+  return { plan: { ...plan, setup: { ...plan.setup, selector } }, inputs: { ...inputs, source } };
 }

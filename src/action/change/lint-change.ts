@@ -1,5 +1,4 @@
 import { isComparison } from '../../lint/catalogue.ts';
-import { ignoreAnnotation } from '../../lint/findings.ts';
 import { type LintSource, lintSource, readSource } from '../../lint/lint.ts';
 import type { LintResult } from '../../lint/result.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -12,14 +11,18 @@ import { defaultProvider } from '../input-table.ts';
 import type { ActionInputs } from '../inputs.ts';
 import { annotateFindings, reportLint } from '../lint-step.ts';
 import { setOutputs } from '../outputs.ts';
-import { announce, announceSkip } from '../summary.ts';
+import { announce } from '../summary.ts';
 import { inBase } from './base-checkout.ts';
+import type { NotTested } from './not-tested.ts';
+import { showSuppressions } from './waiver-line.ts';
+import { wholeOf } from './waivers.ts';
 
 interface Change {
   readonly base: string;
   readonly baseSettings: PlanSource | undefined;
   readonly plan: Plan;
   readonly inputs: ActionInputs;
+  readonly notTested: NotTested;
 }
 
 export interface LintedChange extends LintResult {
@@ -33,7 +36,7 @@ export interface LintedChange extends LintResult {
  * @throws UsageError for an annotation that names no rule, which must not turn the comparison off
  */
 export async function lintChange(
-  { base, baseSettings, plan, inputs }: Change,
+  { base, baseSettings, plan, inputs, notTested }: Change,
   signal: AbortSignal,
 ): Promise<LintedChange | null> {
   const { runHelmfile } = allowingHelmfile(plan).setup;
@@ -43,7 +46,7 @@ export async function lintChange(
   };
   const skipped = (what: string) => async (error: unknown) => {
     if (!(error instanceof UsageError)) throw error;
-    await announceSkip(baseSettings ? 'warning' : 'notice', `${what} skipped`, error.message);
+    await notTested.skipped(what, error.message, baseSettings ? 'warning' : 'notice');
     return null;
   };
   const head = await read(inputs.planPath, inputs.source).catch(skipped('lint'));
@@ -84,17 +87,16 @@ function asSameRelease(settings: PlanSource, head: LintSource): PlanSource {
 
 /** An error of the comparison fails the step whatever `fail-on` says, because a run may not show it. */
 export async function gateChange(
-  result: LintResult,
+  { sides, ...result }: LintedChange,
   inputs: ActionInputs,
 ): Promise<'success' | 'failure'> {
   const outcome = await reportLint(result, inputs);
   const errors = result.findings.filter((one) => one.severity === 'error' && isComparison(one));
+  await showSuppressions(result, wholeOf(sides.head), inputs.failOn);
   if (errors.length === 0) return outcome;
-  const ids = [...new Set(errors.map(({ id }) => id))].join(', ');
   setOutputs({ verdict: 'fail' });
   const why = 'lint finds that this change harms the running set-up';
-  const advice = `If you have prepared for it, annotate the object that the finding names with "${ignoreAnnotation}: ${ids}"`;
-  await announce('error', 'fail', `${why}. ${advice}`);
-  commentVerdict('fail', why, `${advice}.`);
+  await announce('error', 'fail', why);
+  commentVerdict('fail', why);
   return 'failure';
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { withoutReplaced } from '../../kube/helm/chart-values.ts';
 import { UsageError } from '../../model/errors.ts';
+import type { HiddenChanges } from '../../model/event/fault.ts';
 import { upgradeFault } from '../../model/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
@@ -30,6 +31,12 @@ export interface UpgradeSides {
   readonly settings: PlanSource;
 }
 
+export interface PlannedUpgrade {
+  readonly plan: Plan;
+  /** The changes that its run cannot make as production would. */
+  readonly hidden: HiddenChanges | undefined;
+}
+
 /** An upgrade has one value of each of these for both of its set-ups. */
 const sharedIds = [
   'repo',
@@ -49,7 +56,7 @@ const sharedIds = [
 export async function upgradeFromBase(
   sides: UpgradeSides,
   signal: AbortSignal,
-): Promise<Plan | string> {
+): Promise<PlannedUpgrade | string> {
   const { to, settings } = sides;
   const obstacle = await obstacleTo(sides);
   if (obstacle !== null) return obstacle;
@@ -75,10 +82,11 @@ export async function upgradeFromBase(
   const { clients, ...withoutClients } = values;
   try {
     const { plan, setup } = await checked(withoutClients);
-    if (!clients?.length) return plan;
-    if (!mayChangePassword(setup)) return (await checked(values)).plan;
+    const hidden = setup.upgrade?.hidden;
+    if (!clients?.length) return { plan, hidden };
+    if (!mayChangePassword(setup)) return { plan: (await checked(values)).plan, hidden };
     logText("the upgrade runs without the plan's clients, which could not follow a new password");
-    return plan;
+    return { plan, hidden };
   } catch (error) {
     if (error instanceof UsageError) return error.message;
     throw error;

@@ -1,0 +1,174 @@
+/** Tells the user which line accepts a change, and where it goes. */
+import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { placeOf } from '../../kube/place.ts';
+import { podTemplatePath } from '../../kube/pod-template.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { isComparison, serverRules } from '../../lint/catalogue.ts';
+import { failsOn } from '../../lint/gate.ts';
+import {
+  annotationPaths,
+  entriesAt,
+  type IgnoreEntry,
+  ignoreAnnotation,
+  ignoreLine,
+  reasonPlaceholder,
+} from '../../lint/ignore-annotation.ts';
+import type { LintFinding, LintResult } from '../../lint/result.ts';
+import { valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { type Place, type Snippet, yaml } from '../../model/verdict/fix.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
+import type { FailOn } from '../../model/verdict/warning.ts';
+import { escapedCell } from '../../report/markdown.ts';
+import { placeText, snippetMarkdown } from '../../report/text/fix-text.ts';
+import { commentNote } from '../comment.ts';
+import { logAnnotation } from '../step-log.ts';
+import { addToSummary } from '../summary.ts';
+
+/** What to do about a run that fails the step with this verdict, where no waiver applies. */
+export const wayAfter: Readonly<Record<Verdict, string>> = {
+  fail: 'The set-up fails on a fresh install, and a waiver covers only the upgrade. Apply the fix that the report names, or state in the plan what you accept for good, as with assert.outageBudget or assert.mustFail.',
+  inconclusive:
+    'An inconclusive run cannot be waived. Run the job again. If the result stays, follow the advice in the report, or set fail-on-inconclusive to false in the workflow.',
+  pass: 'The run passed, but its warnings or its baseline fail the step. Fix what they name, or change fail-on or baseline in the workflow.',
+  error: 'The run could not be completed. Correct what the log names, and run the job again.',
+};
+
+/** Says in the log, the summary and the comment how a failed step can pass. `text` has no secret. */
+export async function showWayThrough(
+  text: string,
+  snippet?: Snippet,
+  place?: Place,
+): Promise<void> {
+  // The runner keeps ten annotations of a level, and a failed run may use up the errors.
+  logAnnotation('notice', snippet ? `${text}\n${snippet.text}` : text, {
+    title: 'redis-k8s-chaos: how to proceed',
+    ...(place?.file !== undefined && { file: place.file }),
+    ...(place?.line !== undefined && { startLine: place.line }),
+  });
+  const block = snippet ? snippetMarkdown(snippet) : [];
+  const markdown = ['### How to proceed', '', escapedCell(text), '', ...block, ''].join('\n');
+  await addToSummary(markdown);
+  commentNote(markdown);
+}
+
+/** The lines that suppress those of lint's findings which fail the step. */
+export function showSuppressions(
+  result: LintResult,
+  objects: readonly KubeObject[],
+  failOn: FailOn,
+): Promise<void> {
+  const findings = result.findings.filter(
+    (one) =>
+      (one.severity === 'error' && isComparison(one)) ||
+      failsOn(failOn, { ...result, findings: [one] }),
+  );
+  const entries = findings.map(({ id }) => ({ id, reason: null }));
+  return showWaiverLines(entries, objects, { ...result, findings });
+}
+
+/** A rule's entry goes on each object that its findings name, and a check's on the servers. */
+export async function showWaiverLines(
+  entries: readonly IgnoreEntry[],
+  objects: readonly KubeObject[],
+  { findings, suppressed, servers }: LintResult,
+): Promise<void> {
+  const named = (name: string | undefined) => objects.find((one) => objectName(one) === name);
+  const ofServers = named(servers[0]?.workload) ?? objects.find(isCustomResource) ?? objects[0];
+  const holdersOf = ({ id, fix }: LintFinding) => {
+    const object = named(fix.place.object);
+    const of = serverRules.find((rule) => rule.id === id)?.of;
+    if (!of || !object || !chartOriginOf(object) || podTemplatePath(object)) return [object];
+    // Charts seldom have a value that annotates a ConfigMap, and the server's workload does as well.
+    return servers
+      .filter(({ kind }) => [kind, 'both'].includes(of))
+      .map((one) => named(one.workload));
+  };
+  const placed = entries.flatMap((entry) => {
+    const ofRule = [findings, suppressed]
+      .map((some) => some.filter(({ id }) => id === entry.id))
+      .find(({ length }) => length > 0);
+    const holders = ofRule?.flatMap(holdersOf) ?? [ofServers];
+    return holders.flatMap((object) => (object ? { object, entry } : []));
+  });
+  for (const [object, own] of Map.groupBy(placed, (one) => one.object)) {
+    const added = own.map(({ entry }) => entry);
+    const { keys, path, place, note } = await spotFor(object);
+    const lines = [
+      ...keys.map((key) => `${key}:`),
+      ignoreLine([...entriesAt(object, path), ...added]),
+    ];
+    const reason = added.some((one) => one.reason !== null)
+      ? `, with a new reason in place of ${reasonPlaceholder}`
+      : '';
+    await showWayThrough(
+      `Fix the change. If you have prepared for it or accept its effect, set this in ${placeText(place)}${reason}.${note}`,
+      yaml(...lines.map((line, depth) => `${'  '.repeat(depth)}${line}`)),
+      place,
+    );
+  }
+}
+
+interface Spot {
+  /** The keys above the line in the user's file. */
+  readonly keys: readonly string[];
+  /** Where the annotation then is in the object. */
+  readonly path: readonly string[];
+  readonly place: Place;
+  readonly note: string;
+}
+
+async function spotFor(object: KubeObject): Promise<Spot> {
+  const [own = [], ...ofPods] = annotationPaths(object);
+  const inObject = {
+    keys: own.slice(0, -1),
+    path: own,
+    place: placeOf(object, ['metadata']),
+    note: '',
+  };
+  const chart = chartOriginOf(object);
+  if (chart === null) return inObject;
+  const isEditable = chart.templateFile !== null;
+  for (const path of isEditable ? [own] : [own, ...ofPods]) {
+    const value = await valueThatAnnotates(chart, object, path);
+    if (value === null) continue;
+    // The last values file wins, and the chart's defaults may serve other releases too.
+    const [last, setIn] = [chart.valuesFile(null), chart.valuesFile(value)];
+    const place = {
+      object: objectName(object),
+      ...(setIn?.file === last?.file ? setIn : last),
+      value,
+    };
+    const note = path === own ? '' : ' A new annotation of the pods restarts them.';
+    return { keys: value.split('.'), path, place, note };
+  }
+  const note =
+    ' No value of the chart was found that annotates this object, so look for one in that template.';
+  return isEditable ? inObject : { ...inObject, note };
+}
+
+/** Each try is a run of Helm. */
+const maxTries = 24;
+const usualValues = ['annotations', 'commonAnnotations', 'podAnnotations', 'master.podAnnotations'];
+
+/** The chart's value that puts the annotation at `path`, shown by rendering the chart with it. */
+async function valueThatAnnotates(
+  chart: ChartOrigin,
+  object: KubeObject,
+  path: readonly string[],
+): Promise<string | null> {
+  // Helm does not show the default values of a subchart.
+  const subchart = [...chart.template.matchAll(/\/charts\/([^/]+)/g)].map(([, name]) => `${name}.`);
+  const declared = [...chart.values.keys()].filter((name) => /^[\w.-]*annotations$/i.test(name));
+  const names = [...new Set([...declared, ...usualValues.map((one) => subchart.join('') + one)])];
+  // One rendering with all of them decides, unless the chart's schema refuses one.
+  for (const tried of [names, ...names.slice(0, maxTries).map((name) => [name])]) {
+    const rendered = await chart.renderWith(
+      Object.fromEntries(tried.map((name) => [`${name}.${ignoreAnnotation}`, name])),
+    );
+    const same = rendered?.find((one) => objectName(one) === objectName(object));
+    const found = same && tried.find((name) => name === valueAt(same, path));
+    if (found || (same && tried === names)) return found ?? null;
+  }
+  return null;
+}

@@ -1,0 +1,149 @@
+/** Which failures of the upgrade a pull request accepts. A waiver ends when the base has it too. */
+import type { CauseId } from '../../checker/causes/catalogue.ts';
+import { mayClear, reasonOf } from '../../checker/excuses.ts';
+import {
+  type IgnoreEntry,
+  ignoreEntries,
+  reasonPlaceholder,
+} from '../../lint/ignore-annotation.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Report } from '../../model/report.ts';
+import { type CheckId, checkIds, checkTraits } from '../../model/verdict/checks.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
+import type { Source } from '../../source/source.ts';
+
+const startsEmpty: readonly CauseId[] = [
+  'empty-after-upgrade',
+  'master-restarted-empty',
+  'empty-replica-promoted',
+];
+const losesFolder: readonly CauseId[] = [...startsEmpty, 'nodes-conf-lost'];
+
+/** The causes of failure that each comparing rule predicts. */
+export const predictedCauses: Readonly<Record<string, readonly CauseId[]>> = {
+  'appendonly-switched-on': startsEmpty,
+  'data-folder-changed': losesFolder,
+  'claims-left-behind': losesFolder,
+  'older-server-on-newer-data': ['container-crashes', 'replica-cannot-sync'],
+  'scale-in-drops-slots': ['removed-master-owned-slots'],
+  'destructive-command-added': ['keys-deleted-elsewhere', 'counter-rolled-back'],
+  'secret-or-configmap-removed': ['volume-source-missing'],
+  'immutable-field-changed': ['change-refused'],
+  'service-removed': ['service-broken-by-upgrade'],
+  'policy-blocks-client': ['workload-broken-by-upgrade', 'workload-not-ready'],
+  'password-changed-on-one-side': ['app-login-refused', 'workload-refused'],
+};
+
+export function wholeOf({ objects, leftOut = [] }: Source): readonly KubeObject[] {
+  return [...objects, ...leftOut];
+}
+
+/**
+ * The entries that the base lacks: checks with a reason, and rules that found something. An entry
+ * that only moves to another object, or loses its reason, is not new.
+ */
+export function newWaivers(
+  head: readonly KubeObject[],
+  base: readonly KubeObject[],
+  suppressedRules: readonly string[],
+): readonly IgnoreEntry[] {
+  const old = base.flatMap(ignoreEntries);
+  const waivers = head
+    .flatMap(ignoreEntries)
+    .filter(({ id, reason }) =>
+      checkIds.some((check) => check === id) ? reason !== null : suppressedRules.includes(id),
+    )
+    .filter(
+      ({ id, reason }) => !old.some((one) => one.id === id && [null, one.reason].includes(reason)),
+    );
+  // A chart's common annotations repeat an entry on every object.
+  return [...new Map(waivers.map((one) => [one.id, one])).values()];
+}
+
+/** Lost writes fail `linearizable` too, and its other failures are violations. */
+function waivedAs({ id }: Finding): string {
+  return id === 'linearizable' ? 'counter-continuity' : id;
+}
+
+export function covers(id: string, failure: Finding): boolean {
+  const isPredicted = predictedCauses[id]?.some((cause) => cause === failure.cause?.id);
+  return isPredicted ?? id === waivedAs(failure);
+}
+
+/** The entries that would waive these failures: a rule that predicted one, or else its check. */
+export function entriesFor(
+  failures: readonly Finding[],
+  foundRules: readonly string[],
+  base: readonly KubeObject[],
+): readonly IgnoreEntry[] {
+  const used = base.flatMap(ignoreEntries).map(({ id }) => id);
+  const ids = failures.map((one) => foundRules.find((id) => covers(id, one)) ?? waivedAs(one));
+  return [...new Set(ids)].map((id) => ({
+    id,
+    reason: foundRules.includes(id) && !used.includes(id) ? null : reasonPlaceholder,
+  }));
+}
+
+/** The upgrade as the pull request's check judges it. Its report stays as the run wrote it. */
+export interface Review {
+  readonly verdict: Verdict;
+  readonly waived: readonly Finding[];
+  /** Failures that a waiver could accept. */
+  readonly unwaived: readonly Finding[];
+  readonly violations: readonly Finding[];
+  /** Checks that a waived failure left with nothing to judge. */
+  readonly unreached: readonly Finding[];
+  readonly undecided: readonly Finding[];
+}
+
+export interface ReviewContext {
+  readonly waivers: readonly IgnoreEntry[];
+  /** The changes that the run could not make, in the words of `upgrade-accepted`. */
+  readonly untestable: readonly string[];
+  /** The findings of the same evidence under `--loss any`, which tells loss from wrong data. */
+  withLossAllowed(): readonly Finding[];
+}
+
+export function reviewUpgrade(report: Report, context: ReviewContext): Review {
+  const deciding = report.checks.filter(({ expectedRed }) => !expectedRed);
+  const failures = deciding.filter(({ verdict }) => verdict === 'fail');
+  const violations = violationsAmong(failures, context);
+  const waivable = failures.filter((one) => !violations.includes(one));
+  const waived = waivable.filter((one) => context.waivers.some(({ id }) => covers(id, one)));
+  const unwaived = waivable.filter((one) => !waived.includes(one));
+
+  const open = deciding.filter(({ verdict }) => verdict === 'inconclusive');
+  const untested = open.filter(
+    ({ id, observed }) => id === 'upgrade-accepted' && context.untestable.includes(observed),
+  );
+  const unreached = open.filter((one) => followsFrom(waived, one));
+  const undecided = open.filter((one) => !untested.includes(one) && !unreached.includes(one));
+
+  const verdictOfRest = (): Verdict => {
+    if (report.verdict === 'error' || waived.length + untested.length === 0) return report.verdict;
+    if (waived.length < failures.length) return 'fail';
+    if (undecided.length > 0) return 'inconclusive';
+    return report.leftovers ? 'error' : 'pass';
+  };
+  return { verdict: verdictOfRest(), waived, unwaived, violations, unreached, undecided };
+}
+
+/** Two owners, two values, a duplicate or an impossible count. Data that is only missing is none. */
+function violationsAmong(failures: readonly Finding[], context: ReviewContext): readonly Finding[] {
+  const isSuspect = ({ id, contradiction }: Finding): boolean =>
+    contradiction === 'sure' || (checkTraits[id].aboutData === 'wrong' && id !== 'linearizable');
+  const suspects = failures.filter(isSuspect);
+  if (suspects.length === 0) return [];
+  const remaining = context.withLossAllowed().filter(({ verdict }) => verdict !== 'pass');
+  return suspects.filter(({ id }) => remaining.some((one) => one.id === id));
+}
+
+/** Whether a check is undecided because of a waived failure, and not because of a busy machine. */
+function followsFrom(waived: readonly Finding[], finding: Finding): boolean {
+  const { id, starved, dataLoss } = finding;
+  if (starved || mayClear('repeat', reasonOf(finding)) || dataLoss !== undefined) return false;
+  const has = (check: CheckId): boolean => waived.some((one) => one.id === check);
+  const staysDown = has('topology-converged') || has('slots-covered');
+  return staysDown || (id === 'fault-landed' && has('upgrade-accepted'));
+}
