@@ -134,7 +134,7 @@ export const ruleLimits: LimitsById<string> = {
     'Lint reads the name from a URL or a variable, not from a separate key of a file. It says nothing if the Sentinels compute theirs.',
   ],
   'client-password-wrong': [
-    'Lint compares passwords only if the manifests show both, and the server has no ACL. It does not report a client that has no password.',
+    'Lint compares passwords only if the manifests show both, the server has no ACL, and the client connects to it without Sentinels. It does not report a client that has no password.',
   ],
   'service-removed': [knownClients],
   'policy-blocks-client': [

@@ -3,7 +3,7 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { didYouMean } from '../../model/text/suggestion.ts';
-import { isHeadless, portsOf } from '../../source/parts/redis-service.ts';
+import { isHeadless, portsOf, selects } from '../../source/parts/redis-service.ts';
 import { redisWord } from '../../source/select/source-index.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { redisPort, sentinelPort } from '../../source/server/signs.ts';
@@ -20,7 +20,7 @@ import type { Subject } from '../subject.ts';
 
 /**
  * Whether the client depends on this address. A list needs only one that works, a variable may
- * override a file, and charts often render the settings of a mode that is not in use.
+ * override a file or a script, and charts often render the settings of a mode that is not in use.
  */
 function isNeeded(route: Route, { routes, variables }: Client): boolean {
   const { variable, scheme, setting, port, isSure } = route;
@@ -28,7 +28,7 @@ function isNeeded(route: Route, { routes, variables }: Client): boolean {
     (one) => one !== route && one.reached.length > 0 && missingPod(one) === null,
   );
   if (!isSure || working.some((one) => one.setting === setting)) return false;
-  if (setting.startsWith('file ')) {
+  if (variable === '') {
     const mayBeOverridden = [...variables.keys()].some((name) =>
       /redis.*(url|host|port|addr)/i.test(name),
     );
@@ -80,6 +80,8 @@ function unknownHost(route: Route, client: Client): ClientProblem | null {
   const isLocal = clusterDomain.test(host) || !/[._]|^localhost$/.test(host);
   if (!isLocal || !route.variable || container.pod.hostAliases || routes.some((one) => one.service))
     return null;
+  // A bare word under another name may be a switch or a master's name.
+  if (!route.scheme && !/host|addr|node/i.test(route.variable)) return null;
   // An operator's Services are in no manifest.
   if (index.objects.some((one) => isCustomResource(one) && redisWord.test(one.kind))) return null;
   const services = release.servers
@@ -127,16 +129,25 @@ function wrongPort(route: Route, client: Client): ClientProblem | null {
   const isDirect = isHeadless(service) || route.pod !== null;
   const listed = portsOf(service).map((one) => Number(one.port));
   const ports = isDirect ? behind.flatMap((server) => podPorts(server, behind)) : listed;
-  const isKnown = !ports.includes(Number.NaN);
-  if (ports.length === 0 || ports.includes(port) || (!isKnown && listed.includes(port)))
-    return null;
+  if (ports.length === 0 || ports.includes(port)) return null;
+  const hasOtherPods =
+    isDirect &&
+    client.index.workloads.some(
+      (one) => selects(service, one) && !behind.some(({ workload }) => workload === one),
+    );
+  const isKnown = !ports.includes(Number.NaN) && !hasOtherPods;
+  if (!isKnown && listed.includes(port)) return null;
+  // The host may go with another of the client's ports, such as that for the Sentinels.
+  const hasOtherPort =
+    portVariable &&
+    related.some(({ value }) => value && ports.some((one) => one > 0 && one === Number(value)));
   const setting = portVariable ? `variable ${portVariable.name}` : route.setting;
   const lacks = isDirect
     ? `the pods of ${objectName(service)} do not have`
     : `${objectName(service)} does not have`;
   return {
     origin: (portVariable ?? route).origin,
-    severity: isKnown && isNeeded(route, client) ? 'error' : 'warning',
+    severity: isKnown && !hasOtherPort && isNeeded(route, client) ? 'error' : 'warning',
     message: `${setting} ${route.port === null ? 'implies' : 'names'} port ${port}, which ${lacks}`,
     hint: ` (only ${[...new Set(ports.filter(Boolean))].join(', ')})`,
   };

@@ -125,7 +125,10 @@ function mayBeDrawn({ value, origin }: Omit<Given, 'setting'>): boolean {
   );
 }
 
-function differentPassword(route: Route, { index, variables }: Client): ClientProblem | null {
+function differentPassword(
+  route: Route,
+  { container, index, variables }: Client,
+): ClientProblem | null {
   const { reached, related, login } = route;
   const [server] = reached;
   if (!server || reached.some(({ kind }) => kind !== 'data')) return null;
@@ -146,13 +149,17 @@ function differentPassword(route: Route, { index, variables }: Client): ClientPr
   const forms = sent.flatMap(({ value }) => [String(value).trim(), percentDecoded(String(value))]);
   if (accepted.some(({ value }) => forms.includes(String(value).trim())) || all.some(mayBeDrawn))
     return null;
+  const mayBeOverridden =
+    route.variable === '' ||
+    (first.origin.object.kind === 'ConfigMap' &&
+      asList(container.spec.envFrom).some((one) => asMap(one).secretRef));
   // A Secret in a repository is often a sample that is replaced on the way to the cluster.
   const secrets = new Set(
     all.map(({ origin: { object } }) => (object.kind === 'Secret' ? object : null)),
   );
   return {
     origin: first.origin,
-    severity: route.isSure && route.variable !== '' && secrets.size === 1 ? 'error' : 'warning',
+    severity: route.isSure && !mayBeOverridden && secrets.size === 1 ? 'error' : 'warning',
     message: `${first.setting} has another password than ${objectName(server.workload)} requires`,
   };
 }
@@ -175,7 +182,8 @@ export const clientLoginRules: readonly ClientRule[] = [
     description:
       "a client's password differs from the server's, or is in a key that its Secret lacks",
     severity: {
-      errorWhen: 'the key is missing, or both passwords are in the same Secret or in none',
+      errorWhen:
+        'the key is missing, or both passwords are in the same Secret or in none and cannot be overridden',
     },
     fix: {
       summary:

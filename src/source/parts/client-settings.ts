@@ -32,7 +32,8 @@ export interface ClientAddress {
 }
 
 const redisScheme = /redis|valkey|sentinel/;
-const addressName = /(host(_?name)?|addr(ess(es)?)?|server|endpoint|node|ur[il]|sentinel)s?$/i;
+const addressName =
+  /(host(_?name)?|addr(ess(es)?)?|server|endpoint|node|ur[il]|sentinel|(redis|sentinel)_service)s?$/i;
 /** The words that say which part of a connection a variable holds, but not of which connection. */
 const partWord =
   /^((host(name)?|addr(ess(es)?)?|server|endpoint|node|ur[il]|sentinel)s?|port|pass(word|wd)?|auth|user(name)?|master(name|set)?|name|set|group|service|cluster|tls|ssl|use|enabled?)$/;
@@ -80,7 +81,7 @@ export function clientAddresses(
       ({ name }) => variable !== '' && connectionOf(name) === connection,
     );
     const portName = variable
-      .replace(/(host(_?name)?|addr(ess)?|server)s?$/i, 'port')
+      .replace(/(host(_?name)?|addr(ess)?|server|service)s?$/i, 'port')
       .toLowerCase();
     // A bare PORT is the one that the app listens on.
     const paired = related.find(

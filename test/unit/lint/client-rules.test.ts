@@ -72,6 +72,9 @@ const file = (text: string) => [
   ...redis(),
   object('ConfigMap', 'shop', { data: { 'app.yaml': text } }),
 ];
+const tunnel = object('Deployment', 'tunnel', {
+  spec: template('kv', { containers: [{ name: 'tunnel', image: 'tunnel:1' }] }),
+});
 const mapped = [...redis(), service('front', { ports: [{ port: 7000, targetPort: 6379 }] })];
 
 cases('client-port-wrong', redis(), [
@@ -81,6 +84,9 @@ cases('client-port-wrong', redis(), [
   [{ STORE: 'kv:6380,password=a@b' }, 'error'],
   [{ CACHE_HOST: 'kv', CACHE_PORT: '6380' }, 'error'],
   [{ CACHE_HOST: 'kv', PORT: '8080', DB_PORT: '5432' }, null],
+  [{ REDIS_HOST: 'kv', REDIS_PORT: '6380', REDIS_TLS_PORT: '6379' }, 'warning'],
+  [{ REDIS_SERVICE: 'kv', REDIS_PORT: '6380' }, 'error'],
+  [{ URL: 'redis://pods:6380' }, 'warning', [...redis(), tunnel]],
   [{ P: '6380', URL: 'redis://kv:$(P)' }, 'error'],
   [{ URL: 'redis://kv:$(UNKNOWN)' }, null],
   [{ URL: 'redis://kv:6380/x@cache.example.com' }, null],
@@ -108,6 +114,7 @@ cases('client-host-unknown', redis(), [
   [{ REDIS_NODES: 'kv-2.pods:6379,kv-3.pods:6379' }, 'warning'],
   [{ REDIS_HOST: 'kw' }, 'warning'],
   [{ REDIS_HOST: 'localhost' }, null],
+  [{ REDIS_IS_SENTINEL: 'true', REDIS_SENTINEL_SERVICE: 'main' }, null],
   [{ CACHE_STORE: 'redis', DB_HOST: 'postgres' }, null],
 ]);
 
