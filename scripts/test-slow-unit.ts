@@ -7,6 +7,7 @@ export const slowUnit: string[] = [
   'action/change-step',
   'action/post-step',
   'action/trend-step',
+  'action/waivers',
   'action/workflows',
   'checker/applications/connections',
   'checker/applications/event-lines/final-states',
