@@ -21,6 +21,7 @@ export interface Logins {
  * users that it does not know. With `REDIS_TLS_CA`
  * (PEM) both use TLS; `REDIS_TLS_CERT` and `REDIS_TLS_KEY` (PEM) are for servers that ask for a
  * client certificate. `REDIS_NEXT_PASSWORD` and `SENTINEL_NEXT_PASSWORD` are those after an upgrade.
+ * `REDIS_USER_IS_NEW` says that until the upgrade the servers lack the user and let everybody in.
  */
 export function loginsOf(env: Environment): Logins {
   const tls = tlsOf(env);
@@ -30,11 +31,18 @@ export function loginsOf(env: Environment): Logins {
     ...(nextPassword && { nextPassword }),
     tls,
   });
-  const data = login(env.REDIS_USERNAME, env.REDIS_PASSWORD, env.REDIS_NEXT_PASSWORD);
+  const data = {
+    ...login(env.REDIS_USERNAME, env.REDIS_PASSWORD, env.REDIS_NEXT_PASSWORD),
+    ...(env.REDIS_USER_IS_NEW && { borrowed: true }),
+  };
+  // Sentinels that get their first own password had the servers' password, or none.
+  const shared = env.SENTINEL_NEXT_PASSWORD
+    ? login(undefined, env.SENTINEL_NEXT_PASSWORD, env.REDIS_PASSWORD)
+    : data;
   const own = env.SENTINEL_PASSWORD !== undefined;
   const sentinel = own
     ? login(env.SENTINEL_USERNAME, env.SENTINEL_PASSWORD, env.SENTINEL_NEXT_PASSWORD)
-    : { ...data, borrowed: true };
+    : { ...shared, borrowed: true };
   return { data, sentinel };
 }
 

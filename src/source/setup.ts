@@ -82,7 +82,7 @@ export interface Setup {
   readonly liveSecrets?: readonly KubeObject[];
   /** What the fault `upgrade` rolls out, with its passwords; left out without that fault. */
   readonly upgrade?: DescribedRollout &
-    Pick<Setup, 'password' | 'sentinelPassword'> & {
+    Pick<Setup, 'user' | 'password' | 'sentinelPassword'> & {
       /** Where its parts are in the user's files. */
       readonly places: readonly AnchoredPlace[];
       readonly servers: readonly ServerFacts[];

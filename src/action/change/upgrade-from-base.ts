@@ -20,6 +20,7 @@ import { contentOf } from '../../source/select/pod-texts.ts';
 import type { Setup } from '../../source/setup.ts';
 import { defaultProvider } from '../input-table.ts';
 import { logText } from '../step-log.ts';
+import { asUpgradeFromBase } from './from-base.ts';
 import { filesSet } from './setup-digest.ts';
 
 export interface UpgradeSides {
@@ -76,7 +77,8 @@ export async function upgradeFromBase(
     Object.entries(given).filter(([, value]) => value !== undefined),
   );
   const checked = async (some: PlanValues): Promise<{ plan: Plan; setup: Setup }> => {
-    const plan = await planFrom(null, { values: some, origins: settings.origins }, defaultProvider);
+    const source = { values: some, origins: settings.origins };
+    const plan = asUpgradeFromBase(await planFrom(null, source, defaultProvider), sides);
     return { plan, setup: (await checkPlan(allowingHelmfile(plan), signal)).setup };
   };
   const { clients, ...withoutClients } = values;
@@ -94,7 +96,8 @@ export async function upgradeFromBase(
 }
 
 /** Without `auth`, only the running servers tell which Secret has the password. */
-function mayChangePassword({ objects, upgrade }: Setup): boolean {
+function mayChangePassword({ objects, password, upgrade }: Setup): boolean {
+  if (upgrade?.password !== password) return true;
   const valuesIn = (some: readonly KubeObject[]): unknown[] =>
     some.filter(({ kind }) => kind === 'Secret').flatMap((one) => Object.values(contentOf(one)));
   const old = valuesIn(objects);

@@ -8,7 +8,7 @@ import type { Finding } from '../../model/verdict/finding.ts';
 import type { CheckVerdict } from '../../model/verdict/verdict.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { accountsOf } from '../counter/accounting.ts';
-import { allowsAnyLoss } from '../data/allowed-loss.ts';
+import { allowsAnyLoss, anyLossOf } from '../data/allowed-loss.ts';
 import { acknowledgedBy, type LossWindow } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { withClaims } from '../expectations.ts';
@@ -179,7 +179,7 @@ function findingOf(run: RunIndex, result: ClientResult, parts: readonly Finding[
     client: result.id,
     verdict,
     expected: allowsAnyLoss(run)
-      ? 'the client resumes within the outage budget and applies no write twice; writes may be lost (--loss any)'
+      ? `the client resumes within the outage budget and applies no write twice; writes may be lost (${anyLossOf(run)?.name})`
       : 'the client resumes within the outage budget, loses no acknowledged write outside a loss window, and applies none twice',
     observed: `${label}: ${reason}`,
     evidence: shortened((open.length > 0 ? open : parts).map(({ observed }) => observed)),

@@ -1,6 +1,5 @@
 import { allOf, isOrAre, quantity, wasOrWere } from '../../model/text/quantity.ts';
 import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
-import { allowedLoss } from '../data/allowed-loss.ts';
 import { acknowledgedBy } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { spansWithin } from '../guards/coverage.ts';
@@ -43,8 +42,8 @@ export function continuityResult(
       : `none is missing except those acknowledged ${windows}`;
   const result = findingsOf(
     'counter-continuity',
-    losses.allowsAny
-      ? 'increments may be lost (--loss any); only a loss makes a counter go back'
+    losses.anyLoss
+      ? `increments may be lost (${losses.anyLoss.name}); only a loss makes a counter go back`
       : kept,
   );
   if (run.history.size === 0) return result.inconclusive(['there was no load'], []);
@@ -82,13 +81,13 @@ export function continuityResult(
     );
   }
   const observed = `${losses.allowed.size} of ${total} were lost${whyAllowed(losses)}`;
-  if (losses.allowsAny) {
+  if (losses.anyLoss) {
     const note = `${losses.allowed.size} of ${quantity(total, 'acknowledged increment')} ${wasOrWere(losses.allowed.size)} lost${whyAllowed(losses)}`;
     return {
       ...result.pass(observed, lines),
       note,
       dataLoss: 'allowed',
-      exemptions: [allowedLoss],
+      exemptions: [losses.anyLoss.exemption],
     };
   }
   const allowed = losses.windows.map(({ faultId, text }) => `${faultId}: allowed ${text}`);

@@ -1,5 +1,5 @@
 import { quantity, wasOrWere } from '../../model/text/quantity.ts';
-import { allowedByPlan, allowsAnyLoss } from '../data/allowed-loss.ts';
+import { type AnyLoss, anyLossOf } from '../data/allowed-loss.ts';
 import {
   acknowledgedBy,
   clockErrorUs,
@@ -26,8 +26,8 @@ const maxClockErrorUs = 5000;
  */
 export interface Losses {
   readonly windows: readonly LossWindow[];
-  /** Whether the plan allows every loss (`--loss any`), so that none is forbidden. */
-  readonly allowsAny: boolean;
+  /** What allows every loss, so that none is forbidden; null when nothing does. */
+  readonly anyLoss: AnyLoss | null;
   readonly allowed: ReadonlySet<OpIndex>;
   readonly forbidden: readonly OpIndex[];
   /** Whether an operation ran during a window, whoever acknowledged it. */
@@ -58,14 +58,15 @@ export function lossesOf(
   accounts: readonly KeyAccount[],
   windows: readonly LossWindow[],
 ): Losses {
-  if (!allowsAnyLoss(run)) return lossesInWindows(run, accounts, windows);
+  const anyLoss = anyLossOf(run);
+  if (anyLoss === null) return lossesInWindows(run, accounts, windows);
   const allowed = new Set(accounts.flatMap(({ lost }) => lost));
-  return { ...lossesInWindows(run, [], windows), allowsAny: true, allowed };
+  return { ...lossesInWindows(run, [], windows), anyLoss, allowed };
 }
 
 /** Why the allowed losses are no failure, for the end of a sentence that counts them. */
-export function whyAllowed({ allowsAny }: Losses): string {
-  return allowsAny ? `; ${allowedByPlan}` : ", all within the fault's window";
+export function whyAllowed({ anyLoss }: Losses): string {
+  return anyLoss ? `; ${anyLoss.exemption.reason}` : ", all within the fault's window";
 }
 
 /** It counts all that were lost, as the RPO does, although only the forbidden ones fail the check. */
@@ -138,7 +139,7 @@ function lossesInWindows(
       : `the clocks may differ by ${worstUs / 1000} ms, more than the ${maxClockErrorUs / 1000} ms that the window of loss allows, and ${quantity(doubted.length, 'lost write')} ${wasOrWere(doubted.length)} that near its edge`;
   return {
     windows,
-    allowsAny: false,
+    anyLoss: null,
     allowed: new Set(windowOf.keys()),
     forbidden,
     mayCost: (index) =>

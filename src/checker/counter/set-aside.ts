@@ -1,6 +1,6 @@
 import { quantity, wasOrWere } from '../../model/text/quantity.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { allowedByPlan, allowedLoss, allowsAnyLoss, howToAllow } from '../data/allowed-loss.ts';
+import { allowsAnyLoss, howToAllow } from '../data/allowed-loss.ts';
 import { cacheOf } from '../data/evictions.ts';
 import { shortened } from '../evidence.ts';
 import { isAcknowledged } from '../history.ts';
@@ -37,7 +37,7 @@ export function withoutLostCounters(
     const evidence = shortened([...lines, ...finding.evidence]);
     if (finding.verdict !== 'pass') return finding;
     const isOfLoss = finding.id === 'counter-continuity';
-    if (!allowsAnyLoss(run)) {
+    if (losses.anyLoss === null) {
       const observed = `${text}, so what the fault lost is unknown; ${howToAllow}`;
       const undecided = { ...finding, verdict: 'inconclusive', observed, evidence } as const;
       return isOfLoss ? { ...undecided, dataLoss: 'unexplained' } : undecided;
@@ -48,14 +48,14 @@ export function withoutLostCounters(
         count > 0
           ? `${quantity(count, 'acknowledged increment')} ${wasOrWere(count)} lost: ${text}`
           : text;
-      const note = `${observed}; ${allowedByPlan}`;
+      const note = `${observed}; ${losses.anyLoss.exemption.reason}`;
       return {
         ...finding,
         observed,
         evidence,
         note,
         dataLoss: 'allowed',
-        exemptions: [allowedLoss],
+        exemptions: [losses.anyLoss.exemption],
       };
     }
     const skipped = `the order of ${lines.length} of ${quantity(accounts.length, 'key')} was not judged, because they lost their values`;

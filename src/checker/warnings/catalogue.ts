@@ -19,6 +19,7 @@ import { unfitReplicas } from '../profile/replica-differences.ts';
 import { capacityWarnings } from './capacity.ts';
 import {
   appRestarts,
+  lossOfBase,
   persistenceWithAnyLoss,
   staleSentinelReplicas,
   unpersistedMasters,
@@ -56,6 +57,16 @@ const entries = {
     detect: persistenceWithAnyLoss,
     fix: {
       summary: "If the data matters, remove --loss any, or the plan's loss: any",
+      snippet: null,
+      at: [],
+    },
+  },
+  'base-loses-data': {
+    summary:
+      "a pull request's upgrade lost the data of a single server whose data already ends with its pod in the base",
+    detect: lossOfBase,
+    fix: {
+      summary: 'If the present data matters, copy it out before the rollout and restore it after',
       snippet: null,
       at: [],
     },

@@ -2,7 +2,7 @@ import { masteredShard } from '../../model/fault.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import { losesDataOnRestart } from '../../topology/plain-delete.ts';
 import { appDisruption } from '../availability/terminations.ts';
-import { allowsAnyLoss } from '../data/allowed-loss.ts';
+import { replacedOnlyCopy } from '../data/allowed-loss.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import type { Occurrence } from './warning.ts';
 
@@ -29,7 +29,7 @@ export function unpersistedMasters(run: RunIndex, findings: readonly Finding[]) 
 
 /** Servers that are set up to keep their data, in a run that would not fail if they lost it. */
 export function persistenceWithAnyLoss(run: RunIndex): readonly Occurrence[] {
-  if (!allowsAnyLoss(run)) return [];
+  if (run.plan.assert.loss !== 'any') return [];
   return ofKind(run.events, 'server-profile').flatMap(({ pod, settings, container }) => {
     const hasAof = settings.appendonly === 'yes';
     if (!container?.dataClaim || !(hasAof || settings.save)) return [];
@@ -41,6 +41,19 @@ export function persistenceWithAnyLoss(run: RunIndex): readonly Occurrence[] {
       ],
     };
   });
+}
+
+/** A loss in a pull request's upgrade that any new pod of the base would bring too. */
+export function lossOfBase(run: RunIndex, findings: readonly Finding[]): readonly Occurrence[] {
+  const pod = run.plan.assert.loss === 'any' ? null : replacedOnlyCopy(run);
+  const losses = findings.filter(({ dataLoss }) => dataLoss === 'allowed');
+  if (pod === null || losses.length === 0) return [];
+  return [
+    {
+      message: `Rolling this change out loses the data in Redis. The base's only server, ${pod}, saves nothing to a volume that outlives its pod, so any new pod starts empty`,
+      evidence: losses.map(({ observed }) => observed),
+    },
+  ];
 }
 
 /** Restarts of the app during an outage that stayed within its budget. */

@@ -235,6 +235,8 @@ export interface SnapshotEvent {
    * manifests; null when unknown. Old versions left it out.
    */
   readonly mayForget?: boolean | null;
+  /** Its data is known to end with its pod. Recorded only for the base of a pull request. */
+  readonly endsWithPod?: true;
   /**
    * How long after losing its replicas the server stops taking writes (`min-replicas-max-lag`), ms;
    * null when it never does. Left out when this was not asked or answered.

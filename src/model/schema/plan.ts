@@ -51,6 +51,17 @@ const image = object('An image and its replacement', {
 const passwordSource = (title: string) =>
   openUnion<PasswordSource>(object(title, { kind: oneOf(['env', 'secret'], 'Kind of source') }));
 
+const passwordPlace = object('Where a password is, never the password', {
+  place: text('Object, with its key or variable'),
+  index: count('Which of the possible passwords there, number'),
+});
+
+const foundLogin = object('The login that the servers accepted, where no flag gave it', {
+  user: orNull(text('ACL user; null: the default user')),
+  servers: orNull(passwordPlace),
+  sentinels: orNull(passwordPlace),
+});
+
 const certificate = (title: string) =>
   object(title, { kind: oneOf(['auto', 'secret', 'file'], 'Kind of source') });
 
@@ -154,6 +165,7 @@ export const plan = object('The plan as carried out', {
     auth: orNull(passwordSource('Where the password comes from, never the password')),
     authUser: optional(orNull(text('ACL user to log in as; null: the default user'))),
     sentinelAuth: optional(orNull(passwordSource('Where the Sentinels’ own password comes from'))),
+    foundLogin: optional(foundLogin),
     tls: optional(
       orNull(
         openUnion<CertificateSource>(
@@ -199,6 +211,15 @@ export const plan = object('The plan as carried out', {
     toChartVersion: optional(text('Version of the chart that upgrade rolls out')),
     toValues: optional(list(text('File'), 'Values of the chart after the upgrade')),
     toSet: optional(list(text('KEY=VALUE'), 'Single values that the upgrade adds')),
+    fromBase: optional(flag('Whether the Action added this upgrade from a pull request’s base')),
+    toLogin: optional(
+      object('The login after that upgrade, for a base that needs none', {
+        auth: optional(passwordSource('Where the password comes from')),
+        authUser: optional(text('ACL user to log in as')),
+        sentinelAuth: optional(passwordSource('Where the Sentinels’ own password comes from')),
+        foundLogin: optional(foundLogin),
+      }),
+    ),
     operator: optional(orNull(text('Deployment of the operator; null: found'))),
     named: optional(
       flag('On an existing set-up: whether the user asked for master-delete by name'),

@@ -19,6 +19,8 @@ export const exemptionBounds = {
   'other-shard': 'Only a subscriber on servers that no fault hit',
   'channel-replaced': 'Only if a new channel has a like name and stays; never one in --subscribers',
   'loss-allowed': 'Only with --loss any; changed values and duplicates still fail',
+  'loss-of-base':
+    "Only when a pull request's upgrade replaces a single server whose data ends with its pod; changed values and duplicates still fail",
   'transient-keys': 'Only keys that came and went without a fault; the key count is still judged',
   'keys-in-use':
     'Only up to half of a sample, or one of fewer than 20 keys, that other clients may have removed',

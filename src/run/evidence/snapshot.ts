@@ -4,7 +4,7 @@ import type { SnapshotEvent } from '../../model/event/fault.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { redactByPattern } from '../../model/text/secret-patterns.ts';
 import { nodeTimeoutElsewhere } from '../../source/parts/node-timeout.ts';
-import { mayLoseDataOnRestart } from '../../source/parts/restart-data-loss.ts';
+import { dataEndsWithPod, mayLoseDataOnRestart } from '../../source/parts/restart-data-loss.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { diskFacts, nothingOnDisk } from '../../stored/disk-facts.ts';
 import type { TopologyContext } from '../context.ts';
@@ -33,11 +33,12 @@ async function takeSnapshot(
 ): Promise<void> {
   const { pod, uid } = server;
   const event = { kind: 'snapshot', stage: when, faultId, pod, uid } as const;
+  const isBase = context.plan.faults.fromBase === true && when === 'before' && faultId === 'f1';
   // Redacted only by pattern, because the rest is evidence that the checker judges.
   const saveFile = (name: string, text: string) =>
     context.folder.write(`nodes/${faultId}-${when}/${pod}.${name}`, redactByPattern(text));
   try {
-    context.recorder.record({ ...event, ...(await readServer(context, server, saveFile)) });
+    context.recorder.record({ ...event, ...(await readServer(context, server, isBase, saveFile)) });
   } catch (error) {
     context.signal.throwIfAborted();
     if (error instanceof WriteError) throw error;
@@ -56,6 +57,7 @@ async function takeSnapshot(
 async function readServer(
   context: TopologyContext,
   server: RedisServer,
+  isBase: boolean,
   saveFile: (name: string, text: string) => void,
 ): Promise<Omit<SnapshotEvent, 'kind' | 'stage' | 'faultId' | 'pod' | 'uid'>> {
   const ask = async (...argv: string[]) => {
@@ -103,6 +105,10 @@ async function readServer(
       ? { text: null, error: null }
       : await readDisk(context, server, pathOf(dir, file ?? disk.name));
   if (text !== null && disk !== null) saveFile(disk.name, text);
+  const workload = workloadOfServer(context, server);
+  const saves = persists(aof, save, typeof info === 'string' ? info : '');
+  const endsWithPod =
+    isBase && dataEndsWithPod({ saves, dataFolder: dir }, context.setup.objects, workload);
   return {
     ...(text === null ? nothingOnDisk : diskFacts(text)),
     announceIp,
@@ -110,7 +116,8 @@ async function readServer(
       nodeTimeout === null
         ? nodeTimeoutElsewhere(context.setup, await configFile(context, server, info))
         : Number(nodeTimeout),
-    persists: persists(aof, save, typeof info === 'string' ? info : ''),
+    persists: saves,
+    ...(endsWithPod && { endsWithPod }),
     mayForget: mayLoseDataOnRestart(
       {
         aof: hasAof(aof, info),
@@ -120,7 +127,7 @@ async function readServer(
         stateFolder: disk && dirname(pathOf(dir, file ?? disk.name)),
       },
       context.setup.objects,
-      workloadOfServer(context, server),
+      workload,
       server.container,
     ),
     ...fenced(...fence),

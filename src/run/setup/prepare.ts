@@ -53,6 +53,7 @@ import { appService, connectionSettings, ownAppObjects } from './harness/own-app
 import { memoryLimitsMib } from './harness/pod-memory.ts';
 import { probeObjects } from './harness/probe-objects.ts';
 import { bothOpenings, openingsOf } from './harness/used-ports.ts';
+import { withAddedLogin } from './login/added-login.ts';
 import { openQuestions, upgradedCredentials } from './login/pending-login.ts';
 import { withPrintedSecrets, withPrintedTls } from './printed-secrets.ts';
 import { type PreparedSetup, withUpgrade } from './upgrade/prepare-upgrade.ts';
@@ -85,12 +86,23 @@ export async function prepareSetup(
   );
   const standIns = standInFields(plan, [first.completed, next.completed]);
   const openings = bothOpenings(first.openings, next.openings);
+  const added = { given: next.credentials, objects: next.setup.objects };
+  const alsoProbed = plan.faults.fromBase ? next.source.objects : [];
   const assembleBoth = async (from: Credentials, to: Credentials) =>
-    [await first.assemble(from, openings), await next.assemble(to, openings)] as const;
-  const given = await assembleBoth(first.credentials, next.credentials);
+    [await first.assemble(from, openings, alsoProbed), await next.assemble(to, openings)] as const;
+  // Until the first servers have answered, it may be unknown whether the upgrade adds a login.
+  const { toLogin } = plan.faults;
+  const isOpen = toLogin !== undefined && first.open?.password === true;
+  const { user, password, sentinelPassword } = first.credentials;
+  const given = await assembleBoth(
+    first.credentials,
+    isOpen
+      ? { ...next.credentials, user, password, sentinelPassword }
+      : withAddedLogin(plan, { ...next.credentials, ...(toLogin?.auth && { password }) }, added),
+  );
   return withLogin({ ...withUpgrade(plan, runId, ...given), ...standIns }, first, async (found) => {
     const after = upgradedCredentials(plan, found, first.setup.objects, next.setup.objects);
-    const [from, to] = await assembleBoth(found, after.credentials);
+    const [from, to] = await assembleBoth(found, withAddedLogin(plan, after.credentials, added));
     return withUpgrade(after.plan, runId, from, to);
   });
 }
@@ -98,7 +110,12 @@ export async function prepareSetup(
 /** A set-up with the credentials that the flags give. */
 interface Provisional extends PreparedSetup {
   readonly open: OpenQuestions | null;
-  assemble(credentials: Credentials, openings?: Openings): Promise<PreparedSetup>;
+  /** @param alsoProbed the objects of a pull request, which its probes may name */
+  assemble(
+    credentials: Credentials,
+    openings?: Openings,
+    alsoProbed?: readonly KubeObject[],
+  ): Promise<PreparedSetup>;
 }
 
 function withLogin(
@@ -152,10 +169,11 @@ async function prepareOne(
   // An upgrade may rely on an object of the first set-up.
   if (!existing && first === null) requireReferences(plan, userObjects, { namespace, where });
   // The probes' pods stay as they are through an upgrade.
-  const probes = first === null ? (plan.probes ?? []) : [];
+  const planned = first === null ? (plan.probes ?? []) : [];
   const probed = { namespace, objects: userObjects, leftOut: source.leftOut };
-  refuseHiddenValues(probes);
-  checkProbes(probes, probed);
+  refuseHiddenValues(planned);
+  // The run of the pull request's own set-up has checked its probes.
+  if (!plan.faults.fromBase) checkProbes(planned, probed);
   const open = openQuestions(setup, userObjects, [...redis, ...sentinels]);
   const withTls = withPrintedTls(setup, userObjects);
   if (!shipped) requireAccess(userObjects, redis, withTls, open);
@@ -188,7 +206,10 @@ async function prepareOne(
   async function assemble(
     credentials: Credentials,
     openings = ownOpenings,
+    alsoProbed: readonly KubeObject[] = [],
   ): Promise<PreparedSetup> {
+    const probes = plan.faults.fromBase && alsoProbed.length === 0 ? [] : planned;
+    const targets = { ...probed, objects: [...alsoProbed, ...userObjects] };
     const policies =
       existing && forwarded
         ? []
@@ -208,7 +229,7 @@ async function prepareOne(
     );
     const harness = [
       ...appAndObserver,
-      ...(await probeObjects({ ...probed, probes, plan, access, credentials, connection })),
+      ...(await probeObjects({ ...targets, probes, plan, access, credentials, connection })),
     ];
     // From here on labels tell the parts apart, because a replaced image no longer shows what it is.
     const labelled = userObjects.flatMap((object) => {

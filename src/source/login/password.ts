@@ -36,16 +36,43 @@ export interface Passwords {
   readonly sentinelPassword: string | null;
 }
 
-/** Passes our own pods the passwords that an upgrade introduces; null is one that does not change. */
+/**
+ * The variables with which our pods follow an upgrade (pod/logins.ts). Where the servers had no
+ * password, the new login is the only one from the start, so that a probe's image has it too.
+ */
+export function nextLoginVariables(
+  now: Passwords,
+  next: Passwords,
+): Readonly<Record<string, string>> {
+  const { user, password, sentinelPassword } = next;
+  const ofServers = (value: string): Record<string, string> =>
+    now.password === null
+      ? { REDIS_PASSWORD: value, ...(user && { REDIS_USERNAME: user, REDIS_USER_IS_NEW: 'yes' }) }
+      : { REDIS_NEXT_PASSWORD: value };
+  return {
+    ...(password && password !== now.password && ofServers(password)),
+    ...(sentinelPassword &&
+      sentinelPassword !== now.sentinelPassword && { SENTINEL_NEXT_PASSWORD: sentinelPassword }),
+  };
+}
+
+/** Passes our own pods the login that an upgrade introduces. */
 export function withNextPassword(
   objects: readonly KubeObject[],
-  { password, sentinelPassword }: Omit<Passwords, 'user'>,
+  now: Passwords,
+  next: Passwords,
 ): KubeObject[] {
-  const held = [
-    { variable: 'REDIS_NEXT_PASSWORD', key: 'password', value: password },
-    { variable: 'SENTINEL_NEXT_PASSWORD', key: 'sentinel-password', value: sentinelPassword },
-  ].flatMap(({ value, ...place }) => (value === null ? [] : [{ ...place, value }]));
-  return withSecret(objects, `${secretName}-next`, held);
+  const variables = Object.entries(nextLoginVariables(now, next));
+  const held = variables
+    .filter(([variable]) => variable.endsWith('PASSWORD'))
+    .map(([variable, value]) => {
+      const key = variable.startsWith('SENTINEL') ? 'sentinel-password' : 'password';
+      return { variable, key, value };
+    });
+  const plain = variables.flatMap(([name, value]) =>
+    name.endsWith('PASSWORD') ? [] : { name, value },
+  );
+  return withSecret(objects, `${secretName}-next`, held, plain);
 }
 
 /** Passes the passwords, if any, to our own pods through a Secret. */

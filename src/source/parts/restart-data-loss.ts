@@ -2,9 +2,11 @@ import { posix } from 'node:path';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asList, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { hasDataVolume, mayPersist, savesOnRequest } from '../server/persistence.ts';
 import { containersIn } from '../server/pod.ts';
 import { mountedFiles, withoutComments } from '../server/texts.ts';
 import { outlivesPod } from './data-volume.ts';
+import { dataServerOf } from './declared-servers.ts';
 import { mayRemove } from './removed-files.ts';
 
 /** Redis commands in a script that may destroy a server's data: NOSAVE, a flush. */
@@ -57,6 +59,20 @@ export function mayLoseDataOnRestart(
       : [dataFolder];
   const data = folders.flatMap((folder) => aofFiles(disk).map((file) => posix.join(folder, file)));
   return mayRemove(texts, containers, container, data);
+}
+
+/**
+ * Whether a server is known to lose all its data with its pod. Its own answers go before the
+ * manifests; null is one that it did not give. A script that asks for a snapshot may copy it away. Pure.
+ */
+export function dataEndsWithPod(
+  { saves, dataFolder }: Pick<Disk, 'dataFolder'> & { readonly saves: boolean | null },
+  objects: readonly KubeObject[],
+  workload: KubeObject | undefined,
+): boolean {
+  const server = workload && dataServerOf(objects, workload);
+  if (!server || savesOnRequest(server)) return false;
+  return !(saves ?? mayPersist(server)) || !hasDataVolume(server, dataFolder ?? undefined);
 }
 
 /**

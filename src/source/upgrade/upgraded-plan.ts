@@ -32,6 +32,7 @@ export function upgradedPlan(plan: Plan, namespace: string, installed?: string):
     provider: { ...plan.provider, namespace },
     setup: {
       ...rest,
+      ...faults.toLogin,
       manifests: faults.toManifests ?? (hasBoth ? setup.manifests : null),
       chart,
       ...(isInRepo && { repo }),

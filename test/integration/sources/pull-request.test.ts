@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openActionStep } from '../../support/action-step.ts';
 import { takeRunSlot } from '../../support/machine/run-slot.ts';
-import { finding, readReport, redChecks } from '../../support/run-tool.ts';
+import { finding, readReport } from '../../support/run-tool.ts';
 import { root, toolProgram } from '../../support/tool-program.ts';
 
 const hasHelm = spawnSync('helm', ['version', '--short'], { stdio: 'ignore' }).status === 0;
@@ -28,7 +28,7 @@ spec:
 }
 
 test.skipIf(!hasHelm)(
-  'a Flux release that gains persistence survives a container restart, but not the upgrade from its base',
+  'a Flux release that gains persistence survives a container restart, and is only warned of the loss of its base',
   async () => {
     using _slot = await takeRunSlot('few');
     await using step = openActionStep({
@@ -49,10 +49,10 @@ test.skipIf(!hasHelm)(
     const { exitCode, output } = await step.startMain().ended;
     expect(step.outputs(), output).toMatchObject({
       changed: 'true',
-      verdict: 'fail',
-      'upgrade-verdict': 'fail',
+      verdict: 'pass',
+      'upgrade-verdict': 'pass',
     });
-    expect(exitCode, output).toBe(1);
+    expect(exitCode, output).toBe(0);
 
     const { report, file } = readReport(join(step.dir, 'report'));
     expect(report.verdict, output).toBe('pass');
@@ -62,6 +62,6 @@ test.skipIf(!hasHelm)(
     expect(file('manifests.yaml')).toContain('team: cache');
 
     const upgrade = readReport(join(step.dir, 'report', 'upgrade')).report;
-    expect(redChecks(upgrade), output).toContain('data-kept');
+    expect(upgrade.warnings?.map(({ id }) => id)).toContain('base-loses-data');
   },
 );

@@ -4,7 +4,7 @@ import type { JobCounts } from '../../../model/schema/event-line-results.ts';
 import { allOf, quantity, wasOrWere } from '../../../model/text/quantity.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
-import { allowedByPlan, allowedLoss, allowsAnyLoss } from '../../data/allowed-loss.ts';
+import { allowsAnyLoss, anyLossOf } from '../../data/allowed-loss.ts';
 import { clockErrorUs } from '../../data/loss-window.ts';
 import { shortened } from '../../evidence.ts';
 import { blamedFault, faultOfJob } from './blamed-fault.ts';
@@ -106,7 +106,7 @@ export function jobsDone(
     finding: {
       id: 'jobs-done' as const,
       verdict,
-      expected: expectedText[run.plan.assert.loss],
+      expected: expectedText(run),
       observed,
       evidence: [],
       subjects: workerSubjects(unserved.length > 0 ? unserved : everyone),
@@ -168,7 +168,8 @@ export function jobsDone(
     const observed = 'no job was done after a fault; jobs must be enqueued throughout the run';
     return result('inconclusive', observed, { evidence: listed(allowed), unanswered: true });
   }
-  const why = run.plan.assert.loss === 'any' ? allowedByPlan : 'acknowledged inside a loss window';
+  const { exemption } = anyLossOf(run) ?? {};
+  const why = exemption?.reason ?? 'acknowledged inside a loss window';
   const remarks = [
     ...(allowed.count > 0 ? [`${notDone(allowed)} (${why})`] : []),
     ...(counts.doneTwice > 0
@@ -180,16 +181,19 @@ export function jobsDone(
     evidence: listed(allowed),
     subjects: workerSubjects(working),
     ...(allowed.count > 0 && { dataLoss: 'allowed' }),
-    ...(allowed.count > 0 && allowsAnyLoss(run) && { exemptions: [allowedLoss] }),
+    ...(allowed.count > 0 && exemption && { exemptions: [exemption] }),
     ...(remarks.length > 0 && { note: remarks.join('; ') }),
   });
 }
 
-const expectedText = {
-  strict: 'every acknowledged job is done',
-  window: 'every acknowledged job is done, except those acknowledged inside a loss window',
-  any: 'every job that was acknowledged after the last recovery is done (--loss any)',
-} as const;
+function expectedText(run: LineEvidence['run']): string {
+  const anyLoss = anyLossOf(run);
+  if (anyLoss)
+    return `every job that was acknowledged after the last recovery is done (${anyLoss.name})`;
+  return run.plan.assert.loss === 'strict'
+    ? 'every acknowledged job is done'
+    : 'every acknowledged job is done, except those acknowledged inside a loss window';
+}
 
 function noJobs(): Tally {
   return { count: 0, shown: [] };
@@ -197,7 +201,7 @@ function noJobs(): Tally {
 
 /** Whether the plan lets this job go. `--loss any` lets a fault take every job that came before. */
 function allowance({ run, perFault, index: { lines } }: LineEvidence): (job: Undone) => boolean {
-  const { loss } = run.plan.assert;
+  const loss = allowsAnyLoss(run) ? 'any' : run.plan.assert.loss;
   const recoveredUs = perFault.at(-1)?.recovery.recoveredUs ?? Infinity;
   return (job) => {
     if (loss === 'any' && job.atUs <= recoveredUs) return true;

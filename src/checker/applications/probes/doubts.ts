@@ -21,7 +21,7 @@ function undecided(doubt: Doubt, observed: string): Outcome {
 /** A client may need this long after a stall to replace the connections that timed out in it, µs. */
 const afterStallUs = 1_000_000;
 
-function isDueToStall(run: RunIndex, one: ProbeTry): boolean {
+export function isDueToStall(run: RunIndex, one: ProbeTry): boolean {
   return (
     !wasRefused(one) &&
     !isRateLimited(one) &&
@@ -29,7 +29,7 @@ function isDueToStall(run: RunIndex, one: ProbeTry): boolean {
   );
 }
 
-function doubtOfTries(run: RunIndex, failures: readonly ProbeTry[]): Doubt {
+export function doubtOfTries(run: RunIndex, failures: readonly ProbeTry[]): Doubt {
   return failures.length > 0 && failures.every((one) => isDueToStall(run, one))
     ? 'stall'
     : 'ambiguous';

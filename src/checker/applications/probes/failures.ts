@@ -21,7 +21,7 @@ export type Outcome = Pick<Finding, 'verdict' | 'observed'> & Partial<Finding>;
 /** A probe that succeeds only once may change something that its next try needs. */
 const leastSuccesses = 2;
 /** Stalls for this share of the time may explain failures that come and go. */
-const stalledShare = 0.2;
+export const stalledShare = 0.2;
 /** A recovery this soon after a release is always put down to it, µs. */
 const rescueUs = 5_000_000;
 

@@ -15,6 +15,7 @@ import {
   type ProbeEvidence,
   type ProbeMeasures,
 } from './measure.ts';
+import { newProbeOutcome } from './new-probe.ts';
 import { longest } from './outages.ts';
 import { boundsText, budgetText, nameOf, redisText, relapseText } from './texts.ts';
 import { isOk } from './tries.ts';
@@ -44,7 +45,7 @@ function findingOf(run: RunIndex, { whole, pods }: ProbeMeasures, usesRedis: boo
       ...about,
       expected,
       evidence: [],
-      ...(refusedBeforeFault(run, whole) ?? unmeasured(run, whole)),
+      ...(newProbeOutcome(run, whole) ?? refusedBeforeFault(run, whole) ?? unmeasured(run, whole)),
     };
   }
   const { kind, budgetMs } = whole.allowance;

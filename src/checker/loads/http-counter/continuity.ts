@@ -83,13 +83,13 @@ export function behindTotals(
   finding: Finding,
   accounts: readonly KeyAccount[],
   dataKept: Finding | null,
-  allowsAnyLoss = false,
+  anyLoss: Losses['anyLoss'] = null,
 ): Finding {
   const isEmptied =
     dataKept?.verdict === 'fail' && dataKept.symptoms?.some(({ kind }) => kind === 'key-missing');
   const unknown = accounts.reduce((sum, { counts }) => sum + counts.indeterminate, 0);
   if (finding.verdict !== 'pass' || !isEmptied || unknown === 0) return finding;
   const observed = `a server came back empty, and ${quantity(unknown, 'request')} without an answer may have filled up the total since: the number of acknowledged increments lost is unknown`;
-  if (allowsAnyLoss) return asAllowedLoss({ ...finding, observed }, finding.expected);
+  if (anyLoss) return asAllowedLoss({ ...finding, observed }, finding.expected, anyLoss);
   return { ...finding, verdict: 'inconclusive', observed };
 }

@@ -16,7 +16,7 @@ import { sinceReset, sinceRestart } from './since-reset.ts';
 
 export const boundsRules: CounterRules = {
   findings: (run, accounts, losses, dataKept) => [
-    behindTotals(continuityFinding(run, accounts, losses), accounts, dataKept, losses.allowsAny),
+    behindTotals(continuityFinding(run, accounts, losses), accounts, dataKept, losses.anyLoss),
     duplicatesFinding(run, accounts),
     linearizableFinding(run, accounts, losses),
   ],

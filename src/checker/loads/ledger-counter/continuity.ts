@@ -36,7 +36,7 @@ export function continuityFinding(
     ({ ledger, stale }) => ledger !== null && stale.deepest(1, followsLoss).length > 0,
   );
   const resets = accounts
-    .filter(({ ledger }) => ledger?.reset && !losses.allowsAny)
+    .filter(({ ledger }) => ledger?.reset && !losses.anyLoss)
     .map(({ key, initial, ledger }) => ({
       text: `${key} was started again: its ledger has only ${ledger?.entries.length ?? 0} entries, and the counter was ${initial} before the load`,
       symptom: inconsistent,

@@ -5,7 +5,7 @@ import type { Finding } from '../../../model/verdict/finding.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import { type Losses, lossesOf, lossHeadline, whyAllowed } from '../../counter/losses.ts';
 import { repeatedIds } from '../../counter/unread.ts';
-import { allowedLoss, howToAllow } from '../../data/allowed-loss.ts';
+import { howToAllow } from '../../data/allowed-loss.ts';
 import { cacheOf } from '../../data/evictions.ts';
 import { clockErrorUs, isDuring, type LossWindow } from '../../data/loss-window.ts';
 import { shortened } from '../../evidence.ts';
@@ -92,8 +92,8 @@ export function processedFinding(
   losses: Losses,
 ): Finding {
   const windows = [...new Set(losses.windows.map(({ text }) => text))].join('; ');
-  const expected = losses.allowsAny
-    ? 'jobs may be lost (--loss any); every job that Redis kept is processed'
+  const expected = losses.anyLoss
+    ? `jobs may be lost (${losses.anyLoss.name}); every job that Redis kept is processed`
     : `every acknowledged job is kept and processed${windows && `, except those acknowledged ${windows}`}`;
   const finding = (verdict: Finding['verdict'], observed: string, evidence: readonly string[]) => ({
     id: 'jobs-processed' as const,
@@ -107,7 +107,7 @@ export function processedFinding(
   const { idle, incomplete, times } = deliveries;
   const isProcessed = (index: OpIndex) => (times[index] ?? 0) > 0;
 
-  const evictions = queues.map((queue) => (losses.allowsAny ? null : evictionOf(run, queue)));
+  const evictions = queues.map((queue) => (losses.anyLoss ? null : evictionOf(run, queue)));
   const forbidden = queues
     .filter((_, at) => evictions[at] === null)
     .flatMap((queue) =>
@@ -186,13 +186,13 @@ export function processedFinding(
     losses.allowed.size === 0
       ? `${allOf(total, 'acknowledged job')} ${wasOrWere(total)} processed`
       : `${losses.allowed.size} of ${quantity(total, 'job')} ${wasOrWere(losses.allowed.size)} lost${whyAllowed(losses)}`;
-  if (losses.allowsAny && losses.allowed.size > 0) {
+  if (losses.anyLoss && losses.allowed.size > 0) {
     const evidence = taken > 0 ? [takenText(taken), ...lines] : lines;
     return {
       ...finding('pass', observed, evidence),
       note: observed,
       dataLoss: 'allowed',
-      exemptions: [allowedLoss],
+      exemptions: [losses.anyLoss.exemption],
     };
   }
   return { ...finding('pass', observed, lines), ...(taken > 0 && { note: takenText(taken) }) };

@@ -2,44 +2,26 @@
 
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import { type ProbePlan, podPeriodMs } from '../../../model/application/probes/probe.ts';
+import {
+  endsWell,
+  isOk,
+  latest,
+  steadyTries,
+  triesAfterRelapse,
+} from '../../../rules/steady-tries.ts';
 import type { TryLoop } from './try-loop.ts';
 
 type Tried = Pick<TryLoop, 'tries' | 'triesByPod'>;
 
-/** One success proves little: only some of an app's connections may be stuck. */
-const steadyTries = 3;
-const triesAfterRelapse = 5;
-/** A slow probe needs only two successes in a row if they took this long. */
-const steadyUs = 10_000_000;
 /** Finding a pod and killing a command may take this long. */
 const marginUs = 3_000_000;
 
-const isOk = ({ outcome }: ProbeTry): boolean => outcome === 'ok';
 const isFailure = ({ outcome }: ProbeTry): boolean => outcome === 'failed' || outcome === 'timeout';
-
-/** The tries that pass a test of their time. It reads only those, because a run may last hours. */
-function latest(tries: readonly ProbeTry[], test: (one: ProbeTry) => boolean): readonly ProbeTry[] {
-  return tries.slice(tries.findLastIndex((one) => !test(one)) + 1);
-}
 
 /** Whether the probe has worked steadily since a moment, and in each of its pods. */
 export function worksSince({ tries, triesByPod }: Tried, sinceUs: number): boolean {
   return (
     endsWell(tries, sinceUs, steadyTries) && triesByPod.every((own) => endsWell(own, sinceUs, 1))
-  );
-}
-
-/** Whether the tries that began since a moment end with enough successes in a row. */
-function endsWell(tries: readonly ProbeTry[], sinceUs: number, leastTries: number): boolean {
-  const since = latest(tries, ({ startUs }) => startUs >= sinceUs).filter(
-    ({ outcome }) => outcome !== 'untried',
-  );
-  const row = latest(since, isOk);
-  const hasRelapsed = since.findIndex(isOk) < since.length - row.length;
-  const spanUs = (row.at(-1)?.endUs ?? 0) - (row[0]?.startUs ?? 0);
-  return (
-    row.length >= (hasRelapsed ? triesAfterRelapse : leastTries) ||
-    (row.length >= 2 && spanUs >= steadyUs)
   );
 }
 

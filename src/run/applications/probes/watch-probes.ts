@@ -2,6 +2,7 @@ import { servedAgainMs } from '../../../checker/availability/outage/served-again
 import { podState } from '../../../kube/pod-state.ts';
 import type { ProbePlan } from '../../../model/application/probes/probe.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
+import { firstSuccessUs } from '../../../rules/steady-tries.ts';
 import { containerOf } from '../../../source/probe-targets.ts';
 import type { RunContext, TopologyContext } from '../../context.ts';
 import { podIdOf, probeContainer } from '../../setup/harness/probe-objects.ts';
@@ -17,9 +18,14 @@ import { urlTries } from './try-url.ts';
 export function watchProbes(context: TopologyContext): ApplicationWatcher | null {
   const { probes = [] } = context.plan;
   if (probes.length === 0) return null;
+  const { fromBase = false } = context.plan.faults;
+  const { objects, upgrade } = context.setup;
+  // A pull request's probes may name what only its own set-up has.
+  const added = fromBase ? (upgrade?.objects ?? []) : [];
+  const probed = { ...context, setup: { ...context.setup, objects: [...added, ...objects] } };
   return watchTries(
-    { ...context, podStartMs: context.provider.traits.podStartMs },
-    probes.map((probe, index) => ({ probe, ...trierOf(context, probe, index) })),
+    { ...context, fromBase, podStartMs: context.provider.traits.podStartMs },
+    probes.map((probe, index) => ({ probe, ...trierOf(probed, probe, index) })),
   );
 }
 
@@ -88,6 +94,8 @@ export interface WatchContext extends LoopContext {
   readonly progress: Pick<RunContext['progress'], 'say' | 'status' | 'waiting'>;
   /** How long a pod of ours may take to start, ms. */
   readonly podStartMs: number;
+  /** In the upgrade from a pull request's base, a probe may begin to work only afterwards. */
+  readonly fromBase?: boolean;
 }
 
 interface Watched {
@@ -97,8 +105,6 @@ interface Watched {
   worked: boolean | null;
 }
 
-/** How long a probe that can be tried may take to work before a fault, µs. */
-const firstSuccessUs = 30_000_000;
 const pollMs = 50;
 
 export function watchTries(
@@ -149,6 +155,17 @@ export function watchTries(
         isUndecided(one.probe, one.loop, { ...wait, nowUs: recorder.nowUs() }),
     );
   };
+  let firstSuccessMs = firstSuccessUs / 1000;
+  const awaitFirstSuccess = (sinceUs: number): Promise<void> => {
+    const dueUs = recorder.nowUs() + firstSuccessMs * 1000;
+    return awaitAll(
+      firstSuccessMs,
+      ({ probe, loop, worked }) =>
+        worked === false &&
+        !(worksSince(loop, 0) && worksSince(loop, sinceUs)) &&
+        recorder.nowUs() < dueUs + triesTakeUs(probe, loop),
+    );
+  };
 
   return {
     async beforeFault() {
@@ -190,15 +207,19 @@ export function watchTries(
           return worked === true && isUndecided(probe, loop, wait);
         })
         .map(({ probe }) => `probe ${probe.name}`),
-    async afterFault({ healedUs }) {
+    async afterFault({ healedUs, deadlineMs }) {
+      // A workload that the upgrade adds may need as long to start as the set-up has to recover.
+      firstSuccessMs = Math.max(firstSuccessMs, deadlineMs);
       lastHealedUs = healedUs;
       stuck.clear();
       await awaitRecovery(healedUs);
       for (const one of all) if (!worksSince(one.loop, healedUs)) stuck.add(one);
     },
     async finish() {
+      if (lastHealedUs === null) return;
+      if (context.fromBase) await awaitFirstSuccess(lastHealedUs);
       // A probe that has just begun to fail gets the time to show whether that lasts.
-      if (lastHealedUs !== null) await awaitRecovery(lastHealedUs);
+      await awaitRecovery(lastHealedUs);
     },
     stop,
     [Symbol.asyncDispose]: stop,

@@ -29,7 +29,7 @@ export async function rejectedPasswords(
     );
   };
   const rejections = await Promise.all([
-    ...tryOn(redisServers(context), 'password', setup.user === null ? [] : [setup.user]),
+    ...tryOn(redisServers(context), 'password', setup.upgrade?.user ? [setup.upgrade.user] : []),
     ...tryOn(sentinelServers(context), 'sentinelPassword', []),
   ]);
   return rejections.flat();

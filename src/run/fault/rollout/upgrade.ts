@@ -188,7 +188,7 @@ export async function probeNewPasswords(context: TopologyContext, faultId: strin
     }
   };
   const { password, sentinelPassword } = upgrade;
-  const user = setup.user === null ? [] : [setup.user];
+  const user = upgrade.user === null ? [] : [upgrade.user];
   await Promise.all([
     ...(password === null || password === setup.password
       ? []

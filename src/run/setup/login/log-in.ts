@@ -4,12 +4,13 @@ import type { AskReply } from '../../../pod/observer/observer-protocol.ts';
 import { isServerWord } from '../../../redis/outcome.ts';
 import { tlsProblemOf } from '../../../redis/tls.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
-import { type Candidates, candidatesOf } from '../../../source/login/candidates.ts';
+import type { Candidates } from '../../../source/login/candidates.ts';
 import {
   type Credentials,
   credentialsOf,
   type OpenQuestions,
 } from '../../../source/login/credentials.ts';
+import { nextLoginVariables, type Passwords } from '../../../source/login/password.ts';
 import { secretReferences } from '../../../source/login/secret-references.ts';
 import { tlsFilesOf } from '../../../source/login/tls-files.ts';
 import { mountedCa, withMountedCa } from '../../../source/parts/mounted-tls.ts';
@@ -22,6 +23,7 @@ import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
 import { withPrintedTls } from '../printed-secrets.ts';
 import { watchStarts } from '../start/ready.ts';
+import { loginCandidates, placesOfLogin } from './added-login.ts';
 import { type Ask, acceptedLogin, chooseLogin, isDenied, neededCommands } from './try-logins.ts';
 
 /** How long a running server may take to listen. */
@@ -64,8 +66,7 @@ export async function logIn(given: ObservedContext): Promise<ObservedContext> {
   const { observer, provider, signal } = context;
   const objects = currentObjects(context.setup);
   const servers = serversIn(objects);
-  const sentinels = objects.filter((object) => markedPart(object) === 'sentinel');
-  const candidates = candidatesOf(objects, [...servers, ...sentinels]);
+  const candidates = loginCandidates(objects);
   const remarks: string[] = [];
   let plan = { ...context.plan, setup: withPrintedTls(context.plan.setup, objects) };
   let credentials = await credentialsOf(withMountedCa(plan.setup, objects, servers), objects);
@@ -79,7 +80,11 @@ export async function logIn(given: ObservedContext): Promise<ObservedContext> {
     remarks.push(`the servers use TLS; their CA is from Secret ${ca.name}, key ${ca.key}`);
   }
   const found = await findPasswords(context, login.open, credentials, candidates);
-  remarks.push(...remarksOn(credentials, found, candidates));
+  const discoveries = remarksOn(credentials, found, candidates);
+  remarks.push(...discoveries);
+  if (discoveries.length > 0) {
+    plan = { ...plan, setup: { ...plan.setup, foundLogin: placesOfLogin(found, candidates) } };
+  }
 
   const { objects: all, applied, upgrade, ...completed } = await login.complete(found);
   const { password, user, sentinelPassword, tls, clientAccess } = completed;
@@ -117,16 +122,13 @@ function currentObjects({ objects, liveSecrets = [] }: Setup): readonly KubeObje
 /** The credentials as our pods read them from their environment (pod/logins.ts). */
 function variablesOf(
   { user, password, sentinelPassword, tls }: Credentials,
-  upgrade?: Pick<Credentials, 'password' | 'sentinelPassword'>,
+  upgrade?: Passwords,
 ): Readonly<Record<string, string>> {
-  const changed = (next: string | null | undefined, now: string | null) =>
-    next === now ? null : next;
   const variables = {
     REDIS_USERNAME: user,
     REDIS_PASSWORD: password,
-    REDIS_NEXT_PASSWORD: changed(upgrade?.password, password),
     SENTINEL_PASSWORD: sentinelPassword,
-    SENTINEL_NEXT_PASSWORD: changed(upgrade?.sentinelPassword, sentinelPassword),
+    ...(upgrade && nextLoginVariables({ user, password, sentinelPassword }, upgrade)),
     REDIS_TLS_CA: tls?.ca,
     REDIS_TLS_CERT: tls?.client?.certificate,
     REDIS_TLS_KEY: tls?.client?.key,

@@ -68,17 +68,15 @@ export function withUpgrade(
     !rollout.objects.some((one) => nameOf(one) === `Secret ${source.name}` && !tested.includes(one))
       ? setup
       : next.setup;
-  const { password } = holderOf(auth);
+  const { user, password } = holderOf(auth);
   const { sentinelPassword } = holderOf(sentinelAuth);
   if (password !== setup.password || sentinelPassword !== setup.sentinelPassword) {
     refuseJudgedClients(plan);
   }
   const harness = withNextPassword(
     setup.applied.filter((object) => !tested.includes(object)),
-    {
-      password: password === setup.password ? null : password,
-      sentinelPassword: sentinelPassword === setup.sentinelPassword ? null : sentinelPassword,
-    },
+    setup,
+    { user, password, sentinelPassword },
   );
   const labels = { runId, namespace: setup.namespace, clusterScoped: 'allow' } as const;
   const upgraded = objectsAfter(tested, rollout);
@@ -114,6 +112,7 @@ export function withUpgrade(
       changes: [...undecided, ...assumed, ...rollout.changes],
       ...(undecided.length + assumed.length > 0 && { hidden: { undecided, assumed } }),
       objects: labelRecreatable(rollout.objects, rollout.objects),
+      user,
       password,
       sentinelPassword,
       places: placesOf(next.setup),

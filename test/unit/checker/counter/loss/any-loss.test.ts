@@ -31,6 +31,44 @@ const withoutLedger = (events: readonly RunEvent[]): RunEvent[] => [
   { kind: 'app', atUs: 5e6, own: false, service: 'web', exclusive: true },
 ];
 
+describe("a loss in the upgrade from a pull request's base", () => {
+  const upgrade = (
+    { fromBase = true, endsWithPod = true, servers = 1, stays = false },
+    history = wiped,
+  ) =>
+    judge({
+      history,
+      plan: (plan) => ({ ...plan, faults: { ...plan.faults, fromBase } }),
+      events: (all) =>
+        all.flatMap((one): RunEvent[] => {
+          if (one.kind !== 'snapshot') return [one];
+          if (Number(one.pod.at(-1)) >= servers) return [];
+          return [{ ...one, ...(endsWithPod && { endsWithPod }), ...(stays && { uid: 'same' }) }];
+        }),
+    });
+
+  test('is a warning where the data of its only server ends with the pod', () => {
+    const evaluation = upgrade({});
+    expect(failedChecks(evaluation)).toEqual([]);
+    expect(evaluation.warnings.map(({ id }) => id)).toContain('base-loses-data');
+    expect(JSON.stringify(evaluation)).not.toMatch(/loss:? any/);
+  });
+
+  test.each([
+    { fromBase: false },
+    { endsWithPod: false },
+    { servers: 2 },
+    { stays: true },
+  ])('fails with %o', (options) => {
+    expect(failedChecks(upgrade(options))).toContain('data-kept');
+  });
+
+  test('does not cover a changed value', () => {
+    const evaluation = upgrade({}, ({ canaries }) => void canaries.set('c1', 'other'));
+    expect(failedChecks(evaluation)).toContain('data-kept');
+  });
+});
+
 describe('--loss any', () => {
   test('passes a shard that came back empty, and counts what it lost', () => {
     const lossChecks = ['counter-continuity', 'linearizable', 'data-kept'];

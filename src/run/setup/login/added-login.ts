@@ -1,0 +1,59 @@
+/** Carries the login that a fresh install accepted over to the upgrade that introduces it. */
+
+import { UsageError } from '../../../model/errors.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { Plan, SetupPlan } from '../../../model/plan.ts';
+import { type Candidates, candidatesOf } from '../../../source/login/candidates.ts';
+import type { Credentials } from '../../../source/login/credentials.ts';
+import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
+
+type FoundLogin = NonNullable<SetupPlan['foundLogin']>;
+
+/** What the pods of the servers and the Sentinels are given. */
+export function loginCandidates(objects: readonly KubeObject[]): Candidates {
+  const sentinels = objects.filter((object) => markedPart(object) === 'sentinel');
+  return candidatesOf(objects, [...serversIn(objects), ...sentinels]);
+}
+
+/** A login by its places, because stand-ins and charts draw other values in each run. */
+export function placesOfLogin(found: Credentials, { passwords }: Candidates): FoundLogin {
+  const placeOf = (password: string | null): FoundLogin['servers'] => {
+    const candidate = passwords.find(({ value }) => value === password);
+    if (!candidate) return null;
+    const { place } = candidate;
+    return { place, index: passwords.filter((one) => one.place === place).indexOf(candidate) };
+  };
+  const { user, password, sentinelPassword } = found;
+  return { user, servers: placeOf(password), sentinels: placeOf(sentinelPassword) };
+}
+
+/**
+ * Adds to the credentials after an upgrade the passwords that the first set-up does without.
+ * @param given what the plan names for the new set-up
+ * @throws UsageError for a password that exists only once the new set-up runs
+ */
+export function withAddedLogin(
+  { faults: { toLogin } }: Plan,
+  followed: Credentials,
+  { given, objects }: { readonly given: Credentials; readonly objects: readonly KubeObject[] },
+): Credentials {
+  if (!toLogin) return followed;
+  const { user = null, servers = null, sentinels = null } = toLogin.foundLogin ?? {};
+  const valueAt = (where: FoundLogin['servers']): string | null => {
+    if (where === null) return null;
+    const there = loginCandidates(objects).passwords.filter(({ place }) => place === where.place);
+    const value = there[where.index]?.value;
+    if (value !== undefined) return value;
+    throw new UsageError(
+      `fault upgrade cannot follow the new password from ${where.place}, because the manifests do not have its value`,
+    );
+  };
+  return {
+    ...followed,
+    ...(followed.password === null && {
+      user: given.user ?? user,
+      password: given.password ?? valueAt(servers),
+    }),
+    sentinelPassword: followed.sentinelPassword ?? given.sentinelPassword ?? valueAt(sentinels),
+  };
+}
