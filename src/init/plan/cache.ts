@@ -1,13 +1,13 @@
 /** What the servers' settings say about lost data. One that a script or an image may change says nothing. */
 
 import { objectName } from '../../kube/manifest-source.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { dataServerOf } from '../../source/parts/declared-servers.ts';
 import { evictionPolicy, isCacheWithNodesConf } from '../../source/server/cache.ts';
-import { containersIn, isPersistent } from '../../source/server/pod.ts';
+import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
+import { containersIn } from '../../source/server/pod.ts';
 import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
-import { takesExtraFlags } from '../../source/server/settings.ts';
 import {
   declaredPorts,
   imageWords,
@@ -73,31 +73,4 @@ function mayKeepData(server: Server): boolean {
   const policy = settingValue(server, 'maxmemory-policy', '');
   const hasVolumeForData = hasDataVolume(server) && !isCacheWithNodesConf(server);
   return mayPersist(server) || hasVolumeForData || policy?.toLowerCase() === 'noeviction';
-}
-
-function hasDataVolume(server: Server): boolean {
-  const { container } = server;
-  const folder = dataFolderOf(server);
-  // A data directory that is not known may be in any volume.
-  const folders =
-    folder === null
-      ? asList(container.spec.volumeMounts).map((mount) => String(asMap(mount).mountPath))
-      : [folder];
-  return folders.some((one) => isPersistent(container, one));
-}
-
-const savingCommand = /-cli\b.*[\s"'](save|bgsave|bgrewriteaof|--rdb)\b/i;
-
-/** Redis takes snapshots unless it is told not to. A signal, a hook or a sidecar can ask for one. */
-function mayPersist(server: Server): boolean {
-  const save = server.setting('save');
-  const hasNoSnapshots = save.state === 'set' && save.words.every((word) => word === '');
-  const onSignal = server.setting('shutdown-on-sigterm');
-  return (
-    !hasNoSnapshots ||
-    settingValue(server, 'appendonly', 'no')?.toLowerCase() !== 'no' ||
-    (onSignal.state === 'set' && onSignal.words.some((word) => /\bsave\b/i.test(word ?? 'save'))) ||
-    server.inPod.steps.some(({ words }) => savingCommand.test(words.join(' '))) ||
-    (takesExtraFlags(server.container) && asList(server.container.spec.envFrom).length > 0)
-  );
 }
