@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openActionStep } from '../../support/action-step.ts';
@@ -14,6 +14,9 @@ if (!hasHelm) console.log('skipped: helm is not on PATH');
 function writeCheckout(dir: string, persistence: boolean): void {
   mkdirSync(join(dir, '.git'), { recursive: true });
   cpSync(join(root, 'test/fixtures/chart/single'), join(dir, 'single'), { recursive: true });
+  // The embedded provider applies no upgrade hook, so the settings become an ordinary object.
+  const settings = join(dir, 'single/templates/settings.yaml');
+  writeFileSync(settings, readFileSync(settings, 'utf8').replace(/.*helm\.sh\/hook:.*\n/, ''));
   writeFileSync(join(dir, 'pods.yaml'), 'metadata: {labels: {team: cache}}\n');
   writeFileSync(
     join(dir, 'release.yaml'),
