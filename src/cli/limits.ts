@@ -56,6 +56,15 @@ export const checkLimits: LimitsById<CheckId> = {
     'A stuck producer process or lock is missed if it printed few lines before the first fault, or if new ones appear and work steadily.',
     'A worker pod that is stuck until the old master returns gives only the warning `worker-pod-idle`, if its peers do all jobs.',
   ],
+  'settings-applied': [
+    "ACL users and a Sentinel's passwords are not compared. Of other secrets than the servers' password, only their presence is.",
+    'A random value that a script chooses once for a single server looks like a kept setting. Waive the check.',
+    'A changed value is missed if servers of another role still have the old one on the fresh install.',
+    "The finding names the server's main configuration file, even if an included file keeps the old value.",
+  ],
+  'service-keeps-master': [
+    'The check cannot know that a client only reads. Waive it for such a client.',
+  ],
   'jobs-done': [
     'A job that a worker drops just before the fault can count as an allowed loss. Print `started` lines, so that the run sees that a worker had it.',
   ],
@@ -117,6 +126,10 @@ export const ruleLimits: LimitsById<string> = {
   'claims-left-behind': [
     'Lint does not compare the PersistentVolumeClaims that an operator creates. It also misses that Redis leaves its volumes behind when it moves to or from the namespace `default`, or a namespace that the manifests do not name. Set `fail-on: warning`, so that the skipped upgrade fails the step.',
     'A plan that switches to another set-up can look like a renamed StatefulSet. Suppress `claims-left-behind` for that pull request.',
+  ],
+  'immutable-field-changed': [
+    "Lint does not compare objects that are left out, bare Pods, custom resources, PersistentVolumes, StorageClasses, or the data of a chart's or an encrypted Secret.",
+    "Lint does not read an Argo CD Application's own sync options. Suppress the rule if they force the replacement.",
   ],
   'secret-or-configmap-removed': [
     'Lint only warns when an unknown controller may now supply the Secret. Check that yourself.',

@@ -7,11 +7,17 @@ import { root } from './tool-program.ts';
 /** The pages of the guide that follow the sample in docs/shop. */
 type Page = 'test-your-redis' | 'fix-a-failure' | 'pull-requests' | 'nightly';
 
-/** The code blocks of a page in one language, joined. */
-export function tutorialText(page: Page, language: 'sh' | 'text' | 'diff' | 'yaml'): string {
+type Language = 'sh' | 'text' | 'diff' | 'yaml';
+
+/** The code blocks of a page in one language. */
+export function tutorialBlocks(page: Page, language: Language): string[] {
   const text = readFileSync(join(root, `docs/${page}.md`), 'utf8');
   const blocks = [...text.matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)];
-  return blocks.flatMap(([, name, body = '']) => (name === language ? body : [])).join('');
+  return blocks.flatMap(([, name, body = '']) => (name === language ? body : []));
+}
+
+export function tutorialText(page: Page, language: Language): string {
+  return tutorialBlocks(page, language).join('');
 }
 
 /** The arguments of a page's first command that begins with these words. */

@@ -5,7 +5,14 @@ import { parse } from 'yaml';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { runTool } from '../../support/run-tool.ts';
 import { root } from '../../support/tool-program.ts';
-import { openShop, runGit, tutorialArguments, tutorialText } from '../../support/tutorial.ts';
+import {
+  openShop,
+  runGit,
+  tutorialArguments,
+  tutorialBlocks,
+  tutorialText,
+} from '../../support/tutorial.ts';
+import { pullRequest } from '../action/pull-request.ts';
 
 /** The tutorial's failing run, and that it writes this patch, is in test/integration/applications/shop.test.ts. */
 test("the tutorial's plan deploys only Redis, and its patch removes the mistake that lint finds", async () => {
@@ -47,22 +54,33 @@ test("the tutorial's nightly workflow runs the same suite as its command", () =>
   });
 });
 
-test('lint reports a renamed StatefulSet as the guide shows, until its annotation is added', async () => {
+const sample = readFileSync(join(root, 'docs/shop/deploy/redis.yaml'), 'utf8');
+const renamed = (metadata = 'metadata:\n'): string =>
+  sample.replace('StatefulSet\nmetadata:\n  name: redis', `StatefulSet\n${metadata}  name: cache`);
+
+test('lint reports a renamed StatefulSet as the guide shows', async () => {
   using shop = openShop();
   cpSync(join(shop.dir, 'deploy'), join(shop.dir, 'base/deploy'), { recursive: true });
-  const file = join(shop.dir, 'deploy/redis.yaml');
-  const original = readFileSync(file, 'utf8');
+  writeFileSync(join(shop.dir, 'deploy/redis.yaml'), renamed());
   const args = tutorialArguments('pull-requests', 'redis-k8s-chaos lint').map((word) =>
     word.replace('../', ''),
   );
-  const lintRenamed = async (metadata: string) => {
-    const renamed = `StatefulSet\n${metadata}  name: cache`;
-    writeFileSync(file, original.replace('StatefulSet\nmetadata:\n  name: redis', renamed));
-    return (await runTool(shop, args)).stdout;
-  };
+  expect((await runTool(shop, args)).stdout).toContain(tutorialBlocks('pull-requests', 'text')[0]);
+});
 
-  expect(await lintRenamed('metadata:\n')).toContain(tutorialText('pull-requests', 'text'));
-  const annotated = await lintRenamed(tutorialText('pull-requests', 'yaml'));
-  expect(annotated).toContain('1 suppressed');
-  expect(annotated).not.toContain('claims-left-behind');
+test("the required check prints the guide's waiver, and accepts both of its annotations", async () => {
+  const base = {
+    'plan.yaml': 'setup: {manifests: deploy, onlyRedis: true}\n',
+    'deploy/redis.yaml': sample,
+  };
+  const check = (text: string) => pullRequest(base, { 'deploy/redis.yaml': text });
+  const advice = tutorialBlocks('pull-requests', 'text')[1] ?? '';
+
+  const blocked = await check(renamed());
+  expect(blocked.outcome).toBe('failure');
+  expect(blocked.log).toContain(advice.trimEnd().replaceAll('\n', '%0A'));
+  expect((await check(renamed(advice.slice(advice.indexOf('metadata:'))))).outcome).toBe('success');
+
+  const ofCheck = await check(sample.replace('metadata:\n', tutorialText('pull-requests', 'yaml')));
+  expect(ofCheck.log).toContain('accepts a failure of outage-within-budget');
 });
