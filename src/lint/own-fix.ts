@@ -16,12 +16,16 @@ export function fixWriter(
     const { snippet = fix.snippet, message: reason } = problem;
     const setup = setupOf(subject);
     const remedy = isRemedy(snippet) ? snippet : null;
-    const correction = problem.correction ?? (onProposal && setup && remedy?.write(setup));
+    const own =
+      typeof problem.correction === 'function'
+        ? setup && problem.correction(setup)
+        : problem.correction;
+    const correction = own ?? (onProposal && setup && remedy?.write(setup));
     if (correction) {
       const [workload, title] = [subject.workload.metadata.name, remedy?.title ?? fix.summary];
       onProposal?.({ source: 'lint', id, reason, workload, title, correction });
     }
-    if (problem.correction) return fixFrom(fix.summary, problem.correction);
+    if (own) return fixFrom(fix.summary, own);
     // A plain snippet of a problem has the set-up's own names already.
     return tailored(
       { ...fix, snippet: snippet ?? null },
@@ -70,7 +74,9 @@ function setupReader(subjects: readonly Subject[]): (server: Subject) => OwnSetu
         .flatMap((one) => [one, ...one.sentinels]),
       ...subject.sentinels.flatMap(peersOf),
     ]);
-    const servers = [...related].flatMap((one) => factsOf(one) ?? []);
+    // The subject may be a copy with the settings that its server reported.
+    const others = [...related].filter(({ container }) => container !== subject.container);
+    const servers = [server, ...others.flatMap((one) => factsOf(one) ?? [])];
     return { server, servers, victimWorkloads: [], outageBudgetMs: null };
   };
 }

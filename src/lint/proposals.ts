@@ -1,7 +1,9 @@
 /** What lint gives to the making of a patch. */
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { ReportedSettings } from '../model/setting-rules.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import { type LintContext, lintObjects } from './findings.ts';
+import { lintSettings } from './reported.ts';
 
 /** The corrections of lint's findings, in the order of the servers and the rules. */
 export function lintProposals(
@@ -10,6 +12,16 @@ export function lintProposals(
 ): readonly Proposal[] {
   const proposals: Proposal[] = [];
   lintObjects(objects, { ...context, onProposal: (one) => proposals.push(one) });
+  return proposals;
+}
+
+/** The same for the mistakes that only the running servers' settings show. */
+export function settingProposals(
+  objects: readonly KubeObject[],
+  reports: readonly ReportedSettings[],
+): readonly Proposal[] {
+  const proposals: Proposal[] = [];
+  lintSettings(objects, reports, (one) => proposals.push({ ...one, source: 'warning' }));
   return proposals;
 }
 

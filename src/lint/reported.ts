@@ -6,6 +6,7 @@ import {
   type ReportedSettings,
   type SettingFinding,
 } from '../model/setting-rules.ts';
+import type { Proposal } from '../remedy/remedy.ts';
 import type { Setting } from '../source/server/settings.ts';
 import { serverRules } from './catalogue.ts';
 import { ignoreEntries } from './ignore-annotation.ts';
@@ -20,8 +21,10 @@ const defaultSaves = ['3600 1 300 100 60 10000', '900 1 300 10 60 10000'];
 export function lintSettings(
   objects: readonly KubeObject[],
   reports: readonly ReportedSettings[],
+  onProposal?: (proposal: Proposal) => void,
 ): readonly SettingFinding[] {
   const subjects = subjectsOf(objects, dataContainers(objects, reports));
+  const propose = onProposal && fixWriter(subjects, onProposal);
   const fixFor = fixWriter(subjects);
   const sentinels = subjects.filter(
     (one) => one.kind === 'sentinel' && reportsOf(one, reports).length > 0,
@@ -45,6 +48,10 @@ export function lintSettings(
       if (problem === null) return [];
       const { object, path, line } = problem.origin;
       if ([object, declared.workload].some((one) => ignores(one, id))) return [];
+      // The master that a Sentinel reports is an address of this run.
+      const setting = (name: string) =>
+        (name === 'sentinel monitor' ? declared : running).setting(name);
+      propose?.(rule, problem, { ...running, setting });
       const evidence = [...asked].flatMap((name) => {
         const words = report.settings[name];
         return words ? `${report.pod} reports ${name} ${words.join(' ') || '""'}` : [];

@@ -1,6 +1,6 @@
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Fix, Snippet } from '../model/verdict/fix.ts';
-import type { Correction } from '../remedy/remedy.ts';
+import type { Correction, Template } from '../remedy/remedy.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
 import type { Origin } from '../source/server/pod.ts';
 import type { Server } from '../source/server/server.ts';
@@ -17,7 +17,7 @@ export interface Problem {
   /** Replaces the rule's snippet, where it depends on what was found; null for none. */
   readonly snippet?: Snippet | null;
   /** Replaces the rule's remedy, where the goals depend on what was found. */
-  readonly correction?: Correction;
+  readonly correction?: Correction | Template['write'];
 }
 
 export interface LintRule {

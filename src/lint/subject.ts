@@ -150,7 +150,9 @@ function linkSentinels(subjects: readonly Subject[]): void {
     const pods = (text.match(/[a-z\d-]+/g) ?? []).flatMap(
       (word) => /^(.+)-\d+$/.exec(word)?.[1] ?? [],
     );
-    const named = [...new Set(pods)].flatMap((name) => data.get(name) ?? []);
+    const alike = [...new Set(pods)].flatMap((name) => data.get(name) ?? []);
+    // Only the pods of a StatefulSet have such names.
+    const named = alike.filter((one) => one.workload.kind === 'StatefulSet');
     for (const server of beside?.length ? beside : named) {
       server.sentinels.push(sentinel);
       sentinel.watched.push(server);

@@ -1,7 +1,7 @@
 /**
  * What the manifests say of a server or a Sentinel, as far as a snippet needs it. Lint and a run
  * write their snippets from the same facts. They hold no secret, and every name and path in them is
- * safe in a shell and in YAML without quotes.
+ * safe in a shell and in YAML without quotes. Old versions did not record the optional ones.
  */
 export interface ServerFacts {
   readonly kind: 'data' | 'sentinel';
@@ -53,7 +53,7 @@ export interface ServerFacts {
   /** Null when it is not set or not known. */
   readonly maxmemoryBytes: number | null;
   readonly runAs: { readonly user: number | null; readonly group: number | null };
-  /** The topology keys of its spread constraints. */
+  /** The topology keys of its spread constraints and anti-affinity terms. */
   readonly spreadKeys: readonly string[];
   readonly gracePeriodSeconds: number;
   /** Of its dnsConfig. */
@@ -64,7 +64,17 @@ export interface ServerFacts {
     readonly readinessWaitsForSync: boolean;
     readonly livenessAcceptsLoading: boolean;
     readonly startupSeconds: number;
+    /** The numbers of each probe, by the probe's field. */
+    readonly timing?: Readonly<Record<string, Readonly<Record<string, number>>>>;
   };
+  /** Its image does not rule out Redis 6.0 or older. */
+  readonly mayPredate62?: boolean;
+  /** It has no argument, and with any it may lose its default snapshots. */
+  readonly needsSaveFlags?: boolean;
+  /** An ACL or a hidden configuration may ask for a login that `password` does not show. */
+  readonly mayHideLogin?: boolean;
+  /** Its StatefulSet creates a pod only when those before it are ready. */
+  readonly startsInOrder?: boolean;
   readonly exporter: {
     readonly container: string;
     readonly hasEnv: boolean;
@@ -105,7 +115,14 @@ export interface DataFacts {
   readonly isPersistent: boolean;
   /** The volume that the folder is on, and the sizeLimit of an emptyDir. */
   readonly volume: { readonly name: string; readonly size: string | null } | null;
+  /** The claims that the server may write to, and those that no container mounts. */
+  readonly claims?: readonly string[];
+  /** A command before the start removes files in the folder, or files that are not known. */
+  readonly mayBeCleared?: boolean;
 }
+
+/** Redis's default snapshots. Before 6.2 any argument ends them, and a line takes only one. */
+export const defaultSaveLines = ['save 3600 1', 'save 300 100', 'save 60 10000'];
 
 /** Only whether these are set is recorded. */
 export const secretSettings: readonly string[] = [
@@ -133,6 +150,7 @@ export const recordedSettings: Readonly<Record<string, string | null>> = {
   maxmemory: '0',
   'maxmemory-policy': 'noeviction',
   'min-replicas-to-write': '0',
+  'no-appendfsync-on-rewrite': 'no',
   port: '6379',
   'repl-backlog-size': '1mb',
   'repl-timeout': '60',

@@ -56,6 +56,8 @@ export interface PatchInput {
   readonly earlier: readonly MadeChange[];
   /** A key for each thing that lint objects to or cannot read. A change may add none. */
   findings(objects: readonly KubeObject[]): ReadonlySet<string>;
+  /** Lint's proposals. Those for the findings that a change brings are made together with it. */
+  followUps(objects: readonly KubeObject[]): readonly Proposal[];
   readonly redact: Redact;
 }
 

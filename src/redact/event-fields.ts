@@ -30,7 +30,7 @@ const maps = ['labels', 'settings'] as const;
 type Kept =
   | 'addedSentinels' | 'addedServers' | 'address' | 'addresses' | 'among' | 'announceIp'
   | 'announced' | 'answeredId' | 'appendfsync' | 'as' | 'astray' | 'boot' | 'by' | 'changes'
-  | 'cli' | 'clusterState' | 'command' | 'configFile' | 'configPath' | 'container' | 'containers'
+  | 'claims' | 'cli' | 'clusterState' | 'command' | 'configFile' | 'configPath' | 'container' | 'containers'
   | 'cronJob' | 'dataClaim' | 'delivered' | 'dialled' | 'diskMyselfIp' | 'drawn' | 'entries'
   | 'expected' | 'faultId' | 'fields' | 'file' | 'finalizers' | 'flags' | 'folder' | 'formerly'
   | 'functionLibraries' | 'hops' | 'id' | 'image' | 'imageDigest' | 'info' | 'instance' | 'ip'

@@ -11,6 +11,8 @@ import { type SettingGoal, type Variable, variableMark } from './goal.ts';
 import type { Correction } from './remedy.ts';
 import { beforeStart } from './script-forms.ts';
 
+export const whichVariable = 'Which Secret has the password? No variable of the container shows it';
+
 const isComment = (line: string) => line.startsWith('#');
 
 export function directiveName(line: string): string {
@@ -71,18 +73,26 @@ export function directives(server: ServerFacts, ...wanted: readonly string[]): C
     isComment(line) ? [] : settingGoal(server, line, variable),
   );
   // Without a variable, only the password itself would do, and no patch may have that.
-  const goals = all.some(({ value }) => value.includes('PASSWORD')) ? [] : all;
+  const wants = all.some(({ value }) => value.includes('PASSWORD'))
+    ? { question: whichVariable }
+    : { goals: all };
   // A mounted file can have a password only in the clear.
   if (server.configFile === null || isOverridden || name) {
     const snippet = names.some((one) => one.startsWith('sentinel '))
       ? appended(server, marked, name || '')
       : asFlags(server, marked, variable);
-    return { goals, snippet: snippet ?? inFile(...lines) };
+    return { ...wants, snippet: snippet ?? inFile(...lines) };
   }
   const set = names.filter((one) => one in server.settings);
   const how = set.length > 0 ? `in place of ${set.join(' and ')}` : 'at the end';
   const snippet = into(server, 'config', inFile(`# in ${server.configFile}, ${how}`, ...lines));
-  return { goals, snippet };
+  return { ...wants, snippet };
+}
+
+export function appendCommand(line: string, variable: string, file: string): string {
+  return line.includes(variableMark)
+    ? `printf '\\n${line.replace(variableMark, '"%s"')}\\n' "$${variable}" >> ${file}`
+    : `printf '\\n${line}\\n' >> ${file}`;
 }
 
 /** A Sentinel's file is writable, and a later line overrides any but `sentinel monitor`. */
@@ -90,13 +100,9 @@ function appended(server: ServerFacts, lines: readonly string[], variable: strin
   const { configPath } = server;
   if (configPath === null || lines.some((line) => line.startsWith('sentinel monitor ')))
     return null;
-  const command = (line: string) =>
-    line.includes(variableMark)
-      ? `printf '\\n${line.replace(variableMark, '"%s"')}\\n' "$${variable}" >> ${configPath}`
-      : `printf '\\n${line}\\n' >> ${configPath}`;
   return beforeStart(
     server,
-    lines.map((line) => (isComment(line) ? line : command(line))),
+    lines.map((line) => (isComment(line) ? line : appendCommand(line, variable, configPath))),
   );
 }
 

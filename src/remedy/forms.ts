@@ -1,6 +1,6 @@
 /** The forms that a snippet takes in a given set-up. Its first line says where it goes. */
 
-import type { ServerFacts } from '../model/server-facts.ts';
+import { defaultSaveLines, type ServerFacts } from '../model/server-facts.ts';
 import { type Snippet, shell, yaml } from '../model/verdict/fix.ts';
 import { type Variable, variableMark } from './goal.ts';
 import type { OwnSetup, PlacedSnippet } from './remedy.ts';
@@ -72,15 +72,25 @@ export function envComment(variable: Variable | undefined): readonly string[] {
   return variable?.fieldPath ? [`# add to the container's env: ${envEntry(variable)}`] : [];
 }
 
+export function shellWord(text: string, variable: Variable | undefined): string {
+  if (text.includes(variableMark)) return `"${text.replace(variableMark, `$${variable?.name}`)}"`;
+  return [...'*&~<>'].some((special) => text.includes(special)) ? `'${text}'` : text;
+}
+
 /**
  * Further flags of the server, which override its file and its earlier flags. Each is a directive's
  * words, or a comment.
  */
 export function asFlags(
   server: ServerFacts,
-  lines: readonly string[],
+  wanted: readonly string[],
   variable?: Variable,
 ): PlacedSnippet | null {
+  const saves = [
+    '# before Redis 6.2, any argument ends the default snapshots',
+    ...defaultSaveLines,
+  ];
+  const lines = [...wanted, ...(server.needsSaveFlags ? saves : [])];
   const { start } = server;
   if (start === null) return null;
   const wordsOf = (line: string) => `--${line}`.split(' ');
@@ -94,17 +104,13 @@ export function asFlags(
     const snippet = inNamedContainer(server.container, ...envLines(server, variable), ...args);
     return into(server, 'command', snippet);
   }
-  const word = (text: string) => {
-    if (text.includes(variableMark)) return `"${text.replace(variableMark, `$${variable?.name}`)}"`;
-    return [...'*&~<>'].some((special) => text.includes(special)) ? `'${text}'` : text;
-  };
   const snippet = shell(
     `# in ${start.script}, at the end of the command that starts the server`,
     ...envComment(variable),
     ...lines.filter((line) => line.startsWith('#')),
     lines
       .flatMap((line) => (line.startsWith('#') ? [] : wordsOf(line)))
-      .map(word)
+      .map((word) => shellWord(word, variable))
       .join(' '),
   );
   return into(server, 'script', snippet);

@@ -61,6 +61,8 @@ export interface ClaimGoal extends OfServer {
   readonly name: string;
   /** What a new claim requests; null where the pod has this claim, and only its mount is missing. */
   readonly size: string | null;
+  /** Nothing needs the claim where it is mounted now. */
+  readonly movesMount?: true;
 }
 
 /** A StatefulSet of the same name runs the pods of this Deployment. */

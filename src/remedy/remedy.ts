@@ -59,7 +59,7 @@ export function template(example: Snippet, write: Template['write']): Template {
   return { ...example, write };
 }
 
-interface RemedyName {
+export interface RemedyName {
   /** Kebab-case. Reports store it, so it never changes. */
   readonly id: string;
   /** What it changes: one imperative sentence without a final period. */
@@ -89,6 +89,17 @@ export interface Proposal {
   /** What it changes, unless the correction has a title of its own. */
   readonly title: string;
   readonly correction: Correction;
+}
+
+/** Both at once. Only one snippet can be shown, so `also` says in words what the second one does. */
+export function together(main: Correction, second: Correction, also: string): Correction {
+  if (!second.goals?.length) return main;
+  return {
+    ...main,
+    goals: [...(main.goals ?? []), ...second.goals],
+    caveat: main.caveat ? `${also}; ${main.caveat}` : also,
+    ...(main.otherwise && { otherwise: together(main.otherwise, second, also) }),
+  };
 }
 
 export function written(snippet: Snippet | null): Correction | null {

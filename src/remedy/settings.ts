@@ -1,14 +1,46 @@
 /** Remedies that set directives. */
 
-import { fittingTimeoutMs, hasSpareReplica } from '../model/server-facts.ts';
+import { fittingTimeoutMs, hasSpareReplica, writeFenceCost } from '../model/server-facts.ts';
 import { redisConf, type Snippet, sentinelConf } from '../model/verdict/fix.ts';
 import { directiveName, directives, missingLines, ownValue } from './directives.ts';
 import { inSpecOf, into, podsOf } from './forms.ts';
-import { nothingToPaste, type OwnSetup, type Template, template } from './remedy.ts';
+import {
+  nothingToPaste,
+  type OwnSetup,
+  type Remedy,
+  type RemedyName,
+  remedy,
+  template,
+} from './remedy.ts';
+
+/** For directives that have one right value. */
+export function settingRemedy(name: RemedyName, ...lines: readonly string[]): Remedy {
+  return remedy(name, redisConf(...lines), ({ server }) => directives(server, ...lines));
+}
+
+const setTo = (id: string, line: string) => settingRemedy({ id, title: `Set ${line}` }, line);
+
+export const inForeground = setTo('in-foreground', 'daemonize no');
+export const syncEverySecond = setTo('sync-every-second', 'appendfsync everysec');
+export const syncDuringRewrite = setTo('sync-during-rewrite', 'no-appendfsync-on-rewrite no');
+export const partialCoverage = setTo('partial-coverage', 'cluster-require-full-coverage no');
+export const allowFailover = setTo('allow-failover', 'cluster-replica-no-failover no');
+export const readOnlyReplicas = setTo('read-only-replicas', 'replica-read-only yes');
+
+/** Any other priority than 0 is the owner's order of preference. */
+export const allowPromotion = remedy(
+  { id: 'allow-promotion', title: 'Set replica-priority 100' },
+  redisConf('replica-priority 100'),
+  ({ server }) =>
+    Number(ownValue(server, 'replica-priority')) > 0
+      ? null
+      : directives(server, 'replica-priority 100'),
+);
 
 const fenceLine = 'min-replicas-to-write 1';
 
-export const fence = template(
+export const fence = remedy(
+  { id: 'write-fence', title: `Set ${fenceLine}; ${writeFenceCost}` },
   redisConf('# needs two replicas for each master', fenceLine),
   (setup) => {
     const { server } = setup;
@@ -25,6 +57,7 @@ export const fence = template(
       snippet: isOneWorkload
         ? into(server, 'workload', inSpecOf(server.workload.kind, 'replicas: 3'))
         : null,
+      question: 'Can each master have two replicas? A write fence needs them',
       caveat:
         'first give each master two replicas: with fewer, min-replicas-to-write stops all writes after each failover',
     };
@@ -58,33 +91,42 @@ export const sameMaxmemory = template(
 /** A fork may double the memory. */
 export const limitPerMaxmemory = 2;
 
-export const maxmemoryForLimit = template(
+export const maxmemoryForLimit = remedy(
+  { id: 'maxmemory-for-limit', title: 'Set maxmemory to half of the memory limit' },
   redisConf('# for a limit of 2Gi', 'maxmemory 1gb'),
   ({ server }) => {
     const mib = Math.floor((server.memoryLimitBytes ?? 0) / limitPerMaxmemory / 2 ** 20);
     const note = '# at this size writes are refused, unless maxmemory-policy evicts';
-    return mib > 0 ? directives(server, note, `maxmemory ${mib}mb`) : null;
+    const question = `Does the data fit into ${mib} MiB, and should a full server evict keys or refuse writes?`;
+    return mib > 0 ? { ...directives(server, note, `maxmemory ${mib}mb`), question } : null;
   },
 );
 
-function detectSooner(example: Snippet, directive: (setup: OwnSetup) => string | null): Template {
-  return template(example, (setup) => {
+function detectSooner(
+  name: string,
+  example: Snippet,
+  directive: (setup: OwnSetup) => string | null,
+): Remedy {
+  return remedy({ id: `lower-${name}`, title: `Lower ${name}` }, example, (setup) => {
     const [start, timeoutMs] = [directive(setup), fittingTimeoutMs(setup.outageBudgetMs)];
     if (start === null) return null;
     const ownMs = Number(ownValue(setup.server, directiveName(start))?.split(' ').at(-1));
     if (timeoutMs === null || ownMs <= timeoutMs) return nothingToPaste;
-    return directives(setup.server, `${start} ${timeoutMs}`);
+    return {
+      ...directives(setup.server, `${start} ${timeoutMs}`),
+      title: `Lower ${name} to ${timeoutMs}`,
+    };
   });
 }
 
 export const lowerNodeTimeout = detectSooner(
+  'cluster-node-timeout',
   redisConf('cluster-node-timeout 5000'),
   () => 'cluster-node-timeout',
 );
 
 export const lowerDownAfter = detectSooner(
+  'down-after-milliseconds',
   sentinelConf('sentinel down-after-milliseconds mymaster 5000'),
   ({ server: { masterName } }) => masterName && `sentinel down-after-milliseconds ${masterName}`,
 );
-
-export const samePassword = redisConf('requirepass PASSWORD', 'masterauth PASSWORD');

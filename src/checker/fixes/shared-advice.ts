@@ -34,7 +34,7 @@ export const addReplica: Advice = {
 
 export const spreadSentinels: Advice = {
   summary: 'Spread the Sentinels over at least three nodes and zones',
-  snippet: snippets.spreadOver('node', 'zone'),
+  snippet: snippets.spreadOverNodesAndZones,
   at: sentinelWorkload,
 };
 

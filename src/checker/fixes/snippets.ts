@@ -6,11 +6,15 @@ import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { inContainer, inSpecOf } from '../../remedy/forms.ts';
 
 // biome-ignore lint/performance/noBarrelFile: a fix names its snippet without knowing its form
+export * from '../../remedy/access.ts';
 export { inContainer, inPodSpec, inSpecOf } from '../../remedy/forms.ts';
 export * from '../../remedy/pod.ts';
+export * from '../../remedy/probes.ts';
 export * from '../../remedy/scripts.ts';
 export * from '../../remedy/sentinels.ts';
 export * from '../../remedy/settings.ts';
+export * from '../../remedy/storage.ts';
+export * from '../../remedy/workload.ts';
 
 export const askForMaster = shell(
   'redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name mymaster',

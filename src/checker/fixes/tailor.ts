@@ -51,6 +51,7 @@ export function remedyOf(advice: Advice, recorded: RecordedSetup): Fix['remedy']
   // The fault chose one victim, but the other workloads may have the same mistake.
   const { inVictim: _, ...forAll } = advice;
   const servers = setupsFor(forAll, recorded)
+    .filter(({ server }) => server.workload.name === (advice.workload ?? server.workload.name))
     .filter((setup) => {
       const { goals = [], question } = snippet.write(setup) ?? {};
       return goals.length > 0 || question !== undefined;
@@ -112,7 +113,6 @@ function ownField(
   const isThere: Readonly<Record<string, boolean | undefined>> = {
     replicas: Number(server.replicas) >= proposed,
     dnsConfig: server.setsNdots,
-    affinity: server.mustBeApart,
     clusterIP: podDomain?.isHeadless && podDomain.publishesUnready,
   };
   if (isThere[key]) return nothingToPaste;

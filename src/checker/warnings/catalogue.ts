@@ -147,7 +147,7 @@ const entries = {
     fix: {
       summary:
         'Spread the pods over nodes and zones, and pair each replica with a master in another of them',
-      snippet: snippets.spreadOver('node', 'zone'),
+      snippet: snippets.spreadOverNodesAndZones,
       at: inWorkload,
     },
   },
@@ -157,7 +157,7 @@ const entries = {
     fix: {
       summary:
         'Spread the pods over at least three nodes and zones, and move a master by running CLUSTER FAILOVER on its replica',
-      snippet: snippets.spreadOver('node', 'zone'),
+      snippet: snippets.spreadOverNodesAndZones,
       at: inWorkload,
     },
   },

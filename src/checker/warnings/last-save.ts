@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/verdict/finding.ts';
+import { waitForOldPod } from '../../remedy/storage.ts';
 import { allowsAnyLoss } from '../data/allowed-loss.ts';
 import { inWorkload } from '../fixes/advice.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
@@ -30,7 +31,7 @@ export const replacementBeforeSave = {
   fix: {
     summary:
       'Run the server in a StatefulSet with the same claim, which waits for the old pod to end; the strategy Recreate waits only in a rollout',
-    snippet: null,
+    snippet: waitForOldPod,
     at: inWorkload,
   },
 } satisfies WarningEntry;

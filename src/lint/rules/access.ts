@@ -1,7 +1,7 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { redisConf, sentinelConf, yaml } from '../../model/verdict/fix.ts';
+import { yaml } from '../../model/verdict/fix.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
 import {
   getsNoPassword,
@@ -12,6 +12,7 @@ import {
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { exporterOf } from '../../source/server-facts.ts';
+import { valueGoal } from '../exact-goals.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenNoReplicaIsNamed } from '../severity.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
@@ -94,12 +95,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'the ACL denies PSYNC and SYNC to the user that replicas log in as',
     fix: {
       summary: 'Give the replicas a user of their own',
-      snippet: redisConf(
-        '# PASSWORD is that of masterauth',
-        'user replica on >PASSWORD +psync +replconf +ping',
-        'masteruser replica',
-        'masterauth PASSWORD',
-      ),
+      snippet: snippets.replicaUser,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -121,7 +117,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'the servers have a password, and their Sentinels no auth-pass',
     fix: {
       summary: "Give the Sentinels the servers' password",
-      snippet: sentinelConf('sentinel auth-pass mymaster PASSWORD'),
+      snippet: snippets.sentinelPassword,
     },
     confirm: '--fault master-delete',
     of: 'sentinel',
@@ -164,7 +160,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'a Service leads to a server that listens only on the loopback address',
     fix: {
       summary: "Listen on the pod's address, and set a password",
-      snippet: redisConf('# before Redis 6.2: bind 0.0.0.0', 'bind * -::*'),
+      snippet: snippets.listenOnPodAddress,
     },
     confirm: '--fault noop',
     of: 'both',
@@ -233,11 +229,17 @@ export const accessRules: readonly LintRule[] = [
       if (!rules[0] || pod === undefined) return null;
       return {
         origin: rules[0].origin,
-        snippet: yaml(
-          '# in this rule of the Role',
-          'resourceNames: # add to the existing one',
-          ...missing.map((name) => `  - ${plainWord(name) ?? 'POD'}`),
-        ),
+        correction: {
+          goals:
+            rules.length > 1
+              ? []
+              : [valueGoal(rules[0].origin, [...asList(rules[0].rule.resourceNames), ...missing])],
+          snippet: yaml(
+            '# in this rule of the Role',
+            'resourceNames: # add to the existing one',
+            ...missing.map((name) => `  - ${plainWord(name) ?? 'POD'}`),
+          ),
+        },
         message: `pod ${pod} may not be patched, so its labels cannot follow a failover`,
       };
     },

@@ -1,10 +1,13 @@
 /** Disruption budgets that each look careful, and still let every copy of some keys be evicted. */
+
 import { stringify } from 'yaml';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
-import { type Snippet, yaml } from '../../model/verdict/fix.ts';
+import { yaml } from '../../model/verdict/fix.ts';
+import type { Correction } from '../../remedy/remedy.ts';
+import { valueGoal } from '../exact-goals.ts';
 import { type LintRule, wordsOf } from '../rule.ts';
 import { isReplicated, type Namespace, type Subject } from '../subject.ts';
 
@@ -174,21 +177,26 @@ function oneBudget(
   { servers }: Copies,
   budgets: readonly KubeObject[],
   namespace: Namespace,
-): Snippet | null {
+): Correction {
   const [first] = budgets;
   const coversAll = budgets.length === 1 && servers.every((one) => budgetsOf(one).length === 1);
   const selector = coversAll ? asMap(first?.spec).selector : selectorFor(servers, namespace);
-  if (first === undefined || selector === null) return null;
+  if (first === undefined || selector === null) return { snippet: null };
   const budget = {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
     metadata: { name: first.metadata.name, namespace: first.metadata.namespace },
     spec: { maxUnavailable: 1, selector },
   };
-  return yaml(
+  const snippet = yaml(
     `# in place of the ${namesOf(budgets)}`,
     stringify(budget, { version: '1.1', lineWidth: 0 }).trimEnd(),
   );
+  if (budgets.length > 1) return { snippet, question: `Which of the ${namesOf(budgets)} may go?` };
+  const goals = Object.entries({ ...budget.spec, minAvailable: undefined }).map(([field, value]) =>
+    valueGoal({ object: first, path: ['spec', field] }, value),
+  );
+  return { snippet, goals };
 }
 
 function namesOf(budgets: readonly KubeObject[]): string {
@@ -224,7 +232,7 @@ export const budgetRules: readonly LintRule[] = [
       return {
         origin: { object: budget, path: ['spec', field] },
         message: `with the ${namesOf(found.budgets)}, ${found.pods} of the ${podsOf(copies.servers)} servers may be evicted at once, so a drain may take a master together with all its replicas`,
-        snippet: oneBudget(copies, found.budgets, server.namespace),
+        correction: oneBudget(copies, found.budgets, server.namespace),
       };
     },
   },

@@ -98,7 +98,7 @@ export const capacityRules: readonly LintRule[] = [
     description: 'replicated servers or Sentinels have no anti-affinity and no spread constraint',
     fix: {
       summary: 'Spread the pods over the nodes',
-      snippet: snippets.spreadOver('node'),
+      snippet: snippets.spreadOverNodes,
     },
     confirm: '--nodes 4 --fault node-stop',
     of: 'both',

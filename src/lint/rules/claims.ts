@@ -1,14 +1,18 @@
 /** Claims that a server has, but that do not serve it. */
+
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { replacementBeforeSave } from '../../checker/warnings/last-save.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Snippet } from '../../model/verdict/fix.ts';
-import { inContainer, inNamedContainer, inSpecOf } from '../../remedy/forms.ts';
+import { inContainer, inNamedContainer } from '../../remedy/forms.ts';
+import { movedData, waitForOldPod } from '../../remedy/storage.ts';
+import { recreate } from '../../remedy/workload.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { below, type Container, mountAt } from '../../source/server/pod.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
+import { takesSnapshots } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, type Namespace, type Subject } from '../subject.ts';
@@ -54,9 +58,7 @@ function savedNames(server: Server): readonly (string | null)[] {
 export function misplacedClaim(server: Subject): { mount: VolumeMount; folder: string } | null {
   const { container, containers, settings, inPod } = server;
   const folder = ephemeralFolder(server);
-  const saves =
-    settingValue(server, 'appendonly', 'no') === 'yes' ||
-    /^\d/.test(settingValue(server, 'save', '3600') ?? '');
+  const saves = settingValue(server, 'appendonly', 'no') === 'yes' || takesSnapshots(server);
   if (folder === null || !saves || isOnlyReplica(server) || !inPod.isComplete) return null;
   const text = [
     inPod.text,
@@ -156,7 +158,20 @@ export const claimRules: readonly LintRule[] = [
       return {
         origin: below(server.container.origin, 'volumeMounts', mount.index, 'mountPath'),
         message: `the claim ${mount.name} is mounted at ${mount.path}, but the server saves its data to ${folder}, which is deleted with the pod`,
-        snippet: movedMount(server, mount, folder),
+        correction: ({ server: facts }) => ({
+          goals: [
+            {
+              kind: 'claim',
+              server: facts,
+              folder,
+              name: mount.name,
+              size: null,
+              movesMount: true,
+            },
+          ],
+          snippet: movedMount(server, mount, folder),
+          migration: movedData(facts),
+        }),
       };
     },
   },
@@ -166,12 +181,7 @@ export const claimRules: readonly LintRule[] = [
     severity: 'warning',
     fix: {
       summary: 'Stop the old pod first, with the strategy Recreate',
-      snippet: inSpecOf(
-        'Deployment',
-        'strategy: # in place of the existing one',
-        '  type: Recreate',
-        '  rollingUpdate: null # removes the defaults from a Deployment that exists',
-      ),
+      snippet: recreate,
     },
     confirm: '--fault rolling-restart',
     of: 'data',
@@ -194,15 +204,14 @@ export const claimRules: readonly LintRule[] = [
     description:
       "a Deployment's new server can start before the old one has saved its last snapshot",
     severity: 'warning',
-    fix: { summary: replacementBeforeSave.fix.summary },
+    fix: { summary: replacementBeforeSave.fix.summary, snippet: waitForOldPod },
     confirm: '--fault master-delete --hold none --data 256Mi',
     of: 'data',
     check(server) {
       const { workload } = server;
       const folder = persistentFolder(server);
       const hasOnlySnapshots =
-        settingValue(server, 'appendonly', 'no') === 'no' &&
-        /^\d/.test(settingValue(server, 'save', '3600') ?? '');
+        settingValue(server, 'appendonly', 'no') === 'no' && takesSnapshots(server);
       if (workload.kind !== 'Deployment' || folder === null || !hasOnlySnapshots) return null;
       // The scheduler holds back the second pod of such a claim.
       const claim = exclusiveClaim(server);

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import * as snippets from '../../checker/fixes/snippets.ts';
-import { redisConf, shell } from '../../model/verdict/fix.ts';
+import { shell } from '../../model/verdict/fix.ts';
 import {
   announcesNoIp,
   ephemeralNodesConf,
@@ -24,6 +24,7 @@ function keptStateFile(server: Subject): string | null {
   return file !== null && isPersistent(container, file) && !container.pod.hostNetwork ? file : null;
 }
 
+const creates = /cluster\W{1,3}(create|addslots)/i;
 const meets = /\bcluster\W+meet\b/i;
 
 const [oldIp, peerIp, newIp] = ['10.11.12.13', '10.11.12.14', '10.21.22.23'];
@@ -167,7 +168,7 @@ export const clusterRules: readonly LintRule[] = [
       'a cluster has fewer than the six pods that three masters with a replica each need',
     fix: {
       summary: 'Run at least three masters with one replica each',
-      snippet: snippets.inSpecOf('StatefulSet', 'replicas: 6'),
+      snippet: snippets.sixPods,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -177,6 +178,12 @@ export const clusterRules: readonly LintRule[] = [
       if (Number(replicas) >= 6) return null;
       return {
         origin: below({ object: workload, path: [] }, 'spec', 'replicas'),
+        ...(namespace.mentions(creates) && {
+          correction: (setup) => ({
+            ...snippets.replicasOf(setup.server, 6),
+            question: 'Does the script that forms the cluster make replicas of the new pods?',
+          }),
+        }),
         message: `with ${replicas} pods, a master has no replica, or too few masters are left to elect one`,
       };
     },
@@ -187,7 +194,7 @@ export const clusterRules: readonly LintRule[] = [
     description: 'one shard without a master stops the whole cluster',
     fix: {
       summary: 'Let the other shards go on serving',
-      snippet: redisConf('cluster-require-full-coverage no'),
+      snippet: snippets.partialCoverage,
     },
     confirm: '--fault shard-delete --outage-budget 3s --claims one-pod,shard --away 10s',
     of: 'data',

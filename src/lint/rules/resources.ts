@@ -2,12 +2,14 @@ import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { fieldAt, valueAt } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import { yaml } from '../../model/verdict/fix.ts';
-import { addToExisting, inNamedContainer } from '../../remedy/forms.ts';
+import { raisedLimit } from '../../remedy/pod.ts';
+import type { Correction } from '../../remedy/remedy.ts';
 import { advisedClaimGib, diskNeed } from '../../rules/claim-size.ts';
 import { maxmemoryBytes } from '../../source/server/facts.ts';
 import { below, mountAt, type Origin } from '../../source/server/pod.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
-import { plainWord } from '../../source/server/start-facts.ts';
+import { takesSnapshots } from '../../source/server/version.ts';
+import { valueGoal } from '../exact-goals.ts';
 import type { LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 import { dataFlag, shardsOf } from './capacity.ts';
@@ -34,6 +36,31 @@ function valueIn({ object, path }: Origin): unknown {
   return fieldAt(object, path);
 }
 
+function largerClaim(origin: Origin, size: string): Correction {
+  const isTemplate = origin.object.kind === 'StatefulSet';
+  const note =
+    '# on a running StatefulSet, first expand its claims and delete it with --cascade=orphan';
+  return {
+    title: `Request a claim of ${size}`,
+    goals: [valueGoal(origin, size)],
+    snippet: yaml(
+      "# in place of the claim's storage request",
+      ...(isTemplate ? [note] : []),
+      `storage: ${size}`,
+    ),
+    migration: {
+      reason: isTemplate ? 'volumeClaimTemplates is immutable' : 'not every volume can be expanded',
+      steps: [
+        `Raise each existing claim to ${size}, which needs a StorageClass with allowVolumeExpansion`,
+        ...(isTemplate
+          ? ['Delete the StatefulSet with --cascade=orphan, which keeps its pods']
+          : []),
+        'Apply the change',
+      ],
+    },
+  };
+}
+
 export const resourceRules: readonly LintRule[] = [
   {
     id: 'claim-too-small',
@@ -45,13 +72,13 @@ export const resourceRules: readonly LintRule[] = [
     check(server) {
       const maxBytes = maxmemoryBytes(server);
       const aof = settingValue(server, 'appendonly', 'no');
-      const save = settingValue(server, 'save', '3600');
-      if (!maxBytes || aof === null || save === null) return null;
+      const snapshots = takesSnapshots(server);
+      if (!maxBytes || aof === null || snapshots === null) return null;
       const claim = dataClaimOf(server);
       if (claim === null) return null;
       const origin = below(claim, 'spec', 'resources', 'requests', 'storage');
       const claimBytes = Number((quantityOf(valueIn(origin)) ?? 0n) / oneUnit);
-      const persistence = { appendOnly: aof === 'yes', snapshots: /^\d/.test(save) };
+      const persistence = { appendOnly: aof === 'yes', snapshots };
       const { peakBytes } = diskNeed(maxBytes, persistence);
       if (claimBytes === 0 || peakBytes <= claimBytes) return null;
       const maxMib = Math.ceil(maxBytes / 2 ** 20);
@@ -59,15 +86,7 @@ export const resourceRules: readonly LintRule[] = [
         origin,
         confirm: `${dataFlag(32, server)} --project-to ${sizeArgument(maxMib * shardsOf(server) * 2 ** 20)}`,
         message: `the claim has ${formatBytes(claimBytes)}, but at a maxmemory of ${formatBytes(maxBytes)} the files and their rewrite need ${formatBytes(peakBytes)} unless the data compresses: on a full disk the server refuses writes`,
-        snippet: yaml(
-          "# in place of the claim's storage request",
-          ...(claim.object === server.workload
-            ? [
-                '# on a running StatefulSet, first expand its claims and delete it with --cascade=orphan',
-              ]
-            : []),
-          `storage: ${advisedClaimGib(maxBytes, persistence)}Gi`,
-        ),
+        correction: largerClaim(origin, `${advisedClaimGib(maxBytes, persistence)}Gi`),
       };
     },
   },
@@ -84,17 +103,13 @@ export const resourceRules: readonly LintRule[] = [
       if (millicores === 0 || millicores >= minSentinelMillicores) return null;
       const probes = ['livenessProbe', 'readinessProbe'];
       if (!probes.some((probe) => valueAt(container.spec, [probe, 'exec']))) return null;
-      // A missing request would rise with the limit.
-      const hasRequest = valueAt(container.spec, ['resources', 'requests', 'cpu']) !== undefined;
       return {
         origin,
         message: `a CPU limit of ${millicores}m, which exec probes share, can stall the Sentinel: after a stall of 2 s it enters TILT mode and starts no failover for 30 s`,
-        snippet: inNamedContainer(
-          plainWord(container.name) ?? 'of the Sentinel',
-          `resources: ${addToExisting}`,
-          ...(hasRequest ? [] : [`  requests: { cpu: ${millicores}m }`]),
-          `  limits: { cpu: ${advisedMillicores}m }`,
-        ),
+        correction: ({ server }) => ({
+          ...raisedLimit(server, 'cpu', `${millicores}m`, `${advisedMillicores}m`),
+          title: `Raise the Sentinel's CPU limit to ${advisedMillicores}m`,
+        }),
       };
     },
   },

@@ -1,6 +1,7 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { fieldAt } from '../../model/json-value.ts';
-import { redisConf, type Snippet, shell, yaml } from '../../model/verdict/fix.ts';
+import { shell, yaml } from '../../model/verdict/fix.ts';
+import type { Correction } from '../../remedy/remedy.ts';
 import { crlfFiles } from '../../source/render/crlf-scripts.ts';
 import {
   misspeltDirectives,
@@ -11,19 +12,21 @@ import {
 import type { MountedFile } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
+import { replacementGoals, valueGoal } from '../exact-goals.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { whenScriptStartsContainer, whenValueIsUnusable } from '../severity.ts';
 
-/** Adds the execute bit wherever the read bit is, as fix.patch does. */
-function executableMode({ mode, modeOrigin: { object, path } }: MountedFile): Snippet | null {
+/** Adds the execute bit wherever the read bit is. */
+function executableMode({ mode, modeOrigin: { object, path } }: MountedFile): Correction {
   // The file has a mode of its own if the volume's differs.
-  if ((fieldAt(object, path) ?? 0o644) !== mode) return null;
+  if ((fieldAt(object, path) ?? 0o644) !== mode) return { snippet: null };
   const volume = plainWord(fieldAt(object, [...path.slice(0, -2), 'name']));
   const executable = withExecuteBits(mode);
-  return yaml(
+  const snippet = yaml(
     `# in the ${path.at(-2)} of the volume ${volume ?? 'with the script'}`,
     `defaultMode: ${executable} # 0${executable.toString(8)}`,
   );
+  return { snippet, goals: [valueGoal({ object, path }, executable)] };
 }
 
 export const startRules: readonly LintRule[] = [
@@ -41,6 +44,12 @@ export const startRules: readonly LintRule[] = [
       if (!found) return null;
       return {
         origin: found.origin,
+        correction: {
+          snippet: null,
+          goals: misspeltDirectives(server).flatMap(({ origin, name, meant }) =>
+            replacementGoals(origin, name, meant),
+          ),
+        },
         message: `the server exits at the unknown directive ${found.name}; did you mean ${found.meant}?`,
       };
     },
@@ -86,7 +95,7 @@ export const startRules: readonly LintRule[] = [
       const { container, file } = found;
       return {
         origin: file.modeOrigin,
-        snippet: executableMode(file),
+        correction: executableMode(file),
         message: `${file.key} has mode 0${file.mode.toString(8)}, so container ${container.name} fails with "permission denied"`,
       };
     },
@@ -115,7 +124,7 @@ export const startRules: readonly LintRule[] = [
     id: 'server-daemonizes',
     severity: 'error',
     description: "daemonize yes ends the container's main process",
-    fix: { summary: 'Keep the server in the foreground', snippet: redisConf('daemonize no') },
+    fix: { summary: 'Keep the server in the foreground', snippet: snippets.inForeground },
     confirm: '--fault noop',
     of: 'both',
     check(server) {

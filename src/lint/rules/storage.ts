@@ -1,10 +1,10 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { asMap } from '../../model/json-value.ts';
-import { redisConf } from '../../model/verdict/fix.ts';
 import { isCacheWithNodesConf } from '../../source/server/cache.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { below, mountAt } from '../../source/server/pod.ts';
 import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
+import { takesSnapshots } from '../../source/server/version.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica } from '../subject.ts';
@@ -13,9 +13,9 @@ import { misplacedClaim } from './claims.ts';
 /** Whether the server writes its data to disk; null when that is not known. */
 export function persists(server: Server): boolean | null {
   const aof = settingValue(server, 'appendonly', 'no');
-  const save = settingValue(server, 'save', '3600');
-  if (aof === 'yes' || /^\d/.test(save ?? '')) return true;
-  return aof === 'no' && save === '' ? false : null;
+  const snapshots = takesSnapshots(server);
+  if (aof === 'yes' || snapshots) return true;
+  return aof === 'no' ? snapshots : null;
 }
 
 export const storageRules: readonly LintRule[] = [
@@ -68,7 +68,7 @@ export const storageRules: readonly LintRule[] = [
       'appendfsync no leaves it to the kernel when the append-only file reaches the disk',
     fix: {
       summary: 'Sync the append-only file every second',
-      snippet: redisConf('appendfsync everysec'),
+      snippet: snippets.syncEverySecond,
     },
     confirm: '--nodes 2 --fault node-stop',
     of: 'data',

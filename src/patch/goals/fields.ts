@@ -18,6 +18,8 @@ function editsTo(origin: Origin, value: unknown): readonly Edit[] {
   const old = fieldAt(origin.object, origin.path);
   if (canonicalJson(old) === canonicalJson(value)) return [];
   if (value === undefined) return [{ kind: 'remove', origin }];
+  if (Array.isArray(old) && Array.isArray(value) && isSame(old, value.slice(0, old.length)))
+    return value.slice(old.length).map((item) => ({ kind: 'append', origin, item }));
   if (!isMap(old) || !isMap(value)) return [{ kind: 'set', origin, value }];
   return Object.keys({ ...value, ...old }).flatMap((key) =>
     editsTo(below(origin, key), value[key]),

@@ -3,32 +3,27 @@ import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts'
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import type { BudgetGoal, SpreadGoal } from '../../remedy/goal.ts';
-import { spreadConstraint } from '../../remedy/pod.ts';
+import { preferApart } from '../../remedy/pod.ts';
 import { below } from '../../source/server/pod.ts';
 import { namespacesIn, type Server } from '../../source/server/server.ts';
 import { type Reading, stateOf } from './reading.ts';
-
-const preferred = [
-  'affinity',
-  'podAntiAffinity',
-  'preferredDuringSchedulingIgnoredDuringExecution',
-];
 
 export function readSpread(
   { server, topologyKey }: SpreadGoal,
   { container, labels }: Server,
 ): Reading {
   const { pod, podOrigin } = container;
+  const { path, value: item } = preferApart(topologyKey, server.labels);
   const constraints = asList(pod.topologySpreadConstraints).map(asMap);
   const isMet = [
     ...constraints.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'ScheduleAnyway'),
-    ...asList(valueAt(pod, preferred)).map((one) => asMap(asMap(one).podAffinityTerm)),
+    ...asList(valueAt(pod, path)).map((one) => asMap(asMap(one).podAffinityTerm)),
   ].some((one) => one.topologyKey === topologyKey && matchesSelector(one.labelSelector, labels));
-  const origin = below(podOrigin, 'topologySpreadConstraints');
+  const origin = below(podOrigin, ...path);
   return {
     state: stateOf(isMet),
-    edits: [{ kind: 'append', origin, item: spreadConstraint(topologyKey, server.labels) }],
-    mayChange: [origin, below(podOrigin, ...preferred)],
+    edits: [{ kind: 'append', origin, item }],
+    mayChange: [origin, below(podOrigin, 'topologySpreadConstraints')],
   };
 }
 

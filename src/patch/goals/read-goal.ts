@@ -2,6 +2,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import type { Goal, ObjectRef } from '../../remedy/goal.ts';
 import { type Server, serversOf } from '../../source/server/server.ts';
+import { applyEdits } from '../edits.ts';
 import { readField, readLine, readValue } from './fields.ts';
 import { readBudget, readSpread } from './placement.ts';
 import { type Reading, unreachable } from './reading.ts';
@@ -20,7 +21,9 @@ export function readGoal(goal: Goal, objects: readonly KubeObject[]): Reading {
   if (server === null) return unreachable;
   switch (goal.kind) {
     case 'setting':
-      return readSetting(goal, server);
+      return readSetting(goal, server, (edits) =>
+        serverFor(goal.server, applyEdits(objects, edits)),
+      );
     case 'field':
     case 'entry':
       return readField(goal, server, objects);

@@ -1,16 +1,89 @@
-import type { SettingGoal } from '../../remedy/goal.ts';
-import { likelyLines } from '../../source/server/likely.ts';
+import { asList, asMap } from '../../model/json-value.ts';
+import { type SettingGoal, variableMark } from '../../remedy/goal.ts';
+import { type Line, likelyLines } from '../../source/server/likely.ts';
+import { nodesConfOf } from '../../source/server/mistakes.ts';
 import { below } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
-import { setDirective } from '../edits.ts';
+import { computed, podAddress } from '../../source/server/shell.ts';
+import { environmentOf } from '../../source/server/trace.ts';
+import type { Edit } from '../edits.ts';
+import { waysToSet } from './directive-edits.ts';
 import type { Reading } from './reading.ts';
 
-export function readSetting({ name, value, variable }: SettingGoal, server: Server): Reading {
-  const hasValue = likelyLines(server, name).at(-1)?.words.join(' ') === value;
-  const ifThere = server.setting(name).state === 'hidden' ? 'likely' : 'met';
+/** The line that decides. The first word of some directives says which user or master is meant. */
+function lineFor({ name, value }: SettingGoal, server: Server): Line | undefined {
+  const [first, second] = value.split(' ');
+  const isKeyed = second !== undefined && /^(user$|sentinel )/.test(name);
+  return likelyLines(server, name).findLast(
+    ({ words }) => !isKeyed || (words[0] ?? first) === first,
+  );
+}
+
+function stateIn(goal: SettingGoal, server: Server): Reading['state'] {
+  const { name, value, variable } = goal;
+  const filled = environmentOf(server.container).get(variable?.name ?? '') ?? computed;
+  const wanted = value.split(' ').map((word) => word.replace(variableMark, () => filled));
+  const { words = [] } = lineFor(goal, server) ?? {};
+  const fits = (word: string, at: number) =>
+    words[at] === null
+      ? word.includes(computed) || word.includes(podAddress) || at < wanted.length - 1
+      : words[at] === word;
+  if (words.length !== wanted.length || !wanted.every(fits)) return 'unmet';
+  const setting = server.setting(name);
+  if (setting.state !== 'set') return 'likely';
+  return wanted[0] === podAddress && !setting.isPodAddress ? 'unmet' : 'met';
+}
+
+/** Null where the container has another variable of that name. */
+function variableEdits({ variable }: SettingGoal, { container }: Server): readonly Edit[] | null {
+  if (!variable?.fieldPath) return [];
+  const { name, fieldPath } = variable;
+  const known = asList(container.spec.env)
+    .map(asMap)
+    .find((one) => one.name === name);
+  if (known) return asMap(asMap(known.valueFrom).fieldRef).fieldPath === fieldPath ? [] : null;
+  const item = { name, valueFrom: { fieldRef: { fieldPath } } };
+  return [{ kind: 'append', origin: below(container.origin, 'env'), item }];
+}
+
+/** Scripts must follow a moved nodes.conf. They do if only the server's own variables name it. */
+function followingEdits({ name, value }: SettingGoal, server: Server): readonly Edit[] | null {
+  const { container, containers, inPod } = server;
+  const from = nodesConfOf(server);
+  if (from === null || !inPod.isComplete) return null;
+  const others = JSON.stringify(containers.flatMap((one) => (one === container ? [] : one.spec)));
+  const scripts = inPod.steps.map(({ text }) => text).filter((text) => !text.includes(name));
+  if ([others, ...scripts].some((text) => text.includes(from))) return null;
+  return asList(container.spec.env).flatMap((one, index): Edit[] =>
+    asMap(one).value === from
+      ? [{ kind: 'set', origin: below(container.origin, 'env', index, 'value'), value }]
+      : [],
+  );
+}
+
+/** The server as some edits leave it. */
+type After = (edits: readonly Edit[]) => Server | null;
+
+/** The first way after which the setting is surely in force, or else the first after which it likely is. */
+function editsFor(goal: SettingGoal, server: Server, after: After): readonly Edit[] | null {
+  const also = (goal.name === 'cluster-config-file' ? followingEdits : variableEdits)(goal, server);
+  if (also === null) return null;
+  let likely: readonly Edit[] | null = null;
+  for (const way of waysToSet(goal, server, lineFor(goal, server))) {
+    const edits = [...way, ...also];
+    const edited = after(edits);
+    const state = edited && stateIn(goal, edited);
+    if (state === 'met') return edits;
+    if (state === 'likely' && server.setting(goal.name).state === 'hidden') likely ??= edits;
+  }
+  return likely;
+}
+
+export function readSetting(goal: SettingGoal, server: Server, after: After): Reading {
+  const state = stateIn(goal, server);
   return {
-    state: hasValue ? ifThere : 'unmet',
-    edits: variable ? null : setDirective(server, name, value),
+    state,
+    edits: state === 'unmet' ? editsFor(goal, server, after) : [],
     mayChange: server.containers
       .filter((one) => one.isInit || one === server.container)
       .flatMap(({ origin, files }) => [

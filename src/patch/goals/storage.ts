@@ -2,8 +2,8 @@ import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';
 import type { ClaimGoal, StatefulSetGoal } from '../../remedy/goal.ts';
-import { claimRequest } from '../../remedy/pod.ts';
-import { below, mountAt, type Origin } from '../../source/server/pod.ts';
+import { claimRequest } from '../../remedy/storage.ts';
+import { below, type Container, mountAt, type Origin } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
 import type { Edit, ObjectEdit } from '../edits.ts';
 import { type Reading, stateOf } from './reading.ts';
@@ -29,7 +29,7 @@ export function readClaim(
   const isOwn = !claimName || (server.replicas === 1 && (goal.size === null || claims.length > 0));
   return {
     state: stateOf(mount?.source === 'persistentVolumeClaim' && isOwn),
-    edits: claimEdits(goal, server),
+    edits: goal.size === null ? mountEdits(goal, server) : claimEdits(goal, goal.size, server),
     mayChange: [
       inSpec(server, 'volumeClaimTemplates'),
       below(container.podOrigin, 'volumes'),
@@ -39,8 +39,32 @@ export function readClaim(
   };
 }
 
+/** Null where the volume that is at the folder now brings files, or shares them with a container. */
+function mountEdits(
+  { folder, name, movesMount }: ClaimGoal,
+  { container, containers }: Server,
+): readonly Edit[] | null {
+  const mountsOf = ({ spec }: Container) => asList(spec.volumeMounts).map(asMap);
+  const old = mountAt(container, folder);
+  const elsewhere = containers.filter((one) => one !== container).flatMap(mountsOf);
+  if (old && (old.source !== 'emptyDir' || elsewhere.some((one) => one.name === old.name)))
+    return null;
+  const [mounts, origin] = [mountsOf(container), below(container.origin, 'volumeMounts')];
+  const moved = movesMount ? mounts.findIndex((one) => one.name === name) : -1;
+  const displaced = mounts.findIndex(({ mountPath }) =>
+    [folder, `${folder}/`].includes(String(mountPath)),
+  );
+  return [
+    moved < 0
+      ? { kind: 'append', origin, item: { name, mountPath: folder } }
+      : { kind: 'set', origin: below(origin, moved, 'mountPath'), value: folder },
+    ...(displaced < 0 ? [] : [{ kind: 'remove', origin: below(origin, displaced) } as const]),
+  ];
+}
+
 function claimEdits(
-  { folder, name, size }: ClaimGoal,
+  { folder, name }: ClaimGoal,
+  size: string,
   server: Server,
 ): readonly ObjectEdit[] | null {
   const { container, workload, replicas } = server;
@@ -49,7 +73,6 @@ function claimEdits(
   const mounted: Edit[] = old
     ? []
     : [{ kind: 'append', origin: mounts, item: { name, mountPath: folder } }];
-  if (size === null) return old ? null : mounted;
   // A volume in memory is a choice, and other kinds bring files.
   if (
     old &&
@@ -100,6 +123,7 @@ export function readStatefulSet(
   const isTarget = objects.some(({ spec }) =>
     ['scaleTargetRef', 'targetRef'].some((field) => valueAt(spec, [field, 'name']) === name),
   );
+  const isTaken = objects.some((one) => one.kind === 'StatefulSet' && one.metadata.name === name);
   const kind = { object: workload, path: ['kind'] };
   const edits: Edit[] = [
     {
@@ -115,7 +139,7 @@ export function readStatefulSet(
   ];
   return {
     state: stateOf(workload.kind === 'StatefulSet'),
-    edits: workload.kind === 'Deployment' && !isTarget ? edits : null,
+    edits: workload.kind === 'Deployment' && !isTarget && !isTaken ? edits : null,
     mayChange: [
       kind,
       ...[...onlyOfDeployments, ...onlyOfStatefulSets].map((field) => inSpec(server, field)),

@@ -13,9 +13,10 @@ import { likelyLines, likelyNumber } from './likely.ts';
 import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
 import { type Container, isPersistent, mountAt } from './pod.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
-import { podAddress } from './shell.ts';
+import { computed, podAddress } from './shell.ts';
 import { fileName, passwordFacts, plainWord, startFacts } from './start-facts.ts';
 import { environmentOf, traceHandler } from './trace.ts';
+import { hasRelease, needsSaveFlags } from './version.ts';
 
 const requiredAntiAffinity = [
   'affinity',
@@ -49,6 +50,7 @@ export function factsOf(
     container: containerName,
     fields: [
       ...fieldsOf('container', container.spec),
+      ...fieldsOf('container.resources.requests', asMap(asMap(container.spec.resources).requests)),
       ...fieldsOf('pod', container.pod),
       ...fieldsOf('pod.securityContext', asMap(container.pod.securityContext)),
       ...fieldsOf('workload', asMap(workload.spec)),
@@ -75,15 +77,18 @@ export function factsOf(
     memoryLimitBytes: memoryLimitBytes(container) || null,
     maxmemoryBytes: maxmemoryBytes(server) || null,
     runAs: { user: idOf(container, 'runAsUser'), group: idOf(container, 'runAsGroup') },
-    spreadKeys: asList(container.pod.topologySpreadConstraints)
-      .map(asMap)
-      .flatMap(({ topologyKey }) => plainWord(topologyKey) ?? []),
+    spreadKeys: spreadKeysOf(container.pod),
     gracePeriodSeconds: Number(container.pod.terminationGracePeriodSeconds ?? 30) || 0,
     setsNdots: asList(asMap(container.pod.dnsConfig).options).some(
       (one) => asMap(one).name === 'ndots',
     ),
     mustBeApart: asList(valueAt(container.pod, requiredAntiAffinity)).length > 0,
     probes: probesOf(container),
+    mayPredate62: !hasRelease(server, [6, 2]),
+    needsSaveFlags: needsSaveFlags(server),
+    mayHideLogin: mayHideLogin(server),
+    startsInOrder:
+      workload.kind === 'StatefulSet' && asMap(workload.spec).podManagementPolicy !== 'Parallel',
     exporter:
       exporter && exporterName
         ? {
@@ -112,6 +117,35 @@ export function podIpVariableOf(container: Container): string | null {
     .map(asMap)
     .find(({ name, valueFrom }) => valueFrom && env.get(String(name)) === podAddress);
   return asText(known?.name);
+}
+
+function spreadKeysOf(pod: JsonMap): readonly string[] {
+  const terms = Object.values(asMap(valueAt(pod, ['affinity', 'podAntiAffinity']))).flatMap(asList);
+  return [...asList(pod.topologySpreadConstraints), ...terms]
+    .map((one) => asMap(asMap(one).podAffinityTerm ?? one))
+    .flatMap(({ topologyKey }) => plainWord(topologyKey) ?? []);
+}
+
+function mayHideLogin(server: Server): boolean {
+  const hasAcl = ['aclfile', 'user'].some((name) => likelyLines(server, name).length > 0);
+  return hasAcl || server.setting('requirepass').state === 'hidden';
+}
+
+function claimsOf({ container, containers, workload }: Server): readonly string[] {
+  const mountsOf = ({ spec }: Container) => asList(spec.volumeMounts).map(asMap);
+  const templates = asList(asMap(workload.spec).volumeClaimTemplates).map(
+    (one) => asMap(one).metadata,
+  );
+  const volumes = asList(container.pod.volumes).filter((one) => asMap(one).persistentVolumeClaim);
+  // Several pods would share a claim that is not made from a template.
+  return [...templates, ...(Number(asMap(workload.spec).replicas ?? 1) === 1 ? volumes : [])]
+    .flatMap((one) => plainWord(asMap(one).name) ?? [])
+    .filter(
+      (claim) =>
+        mountsOf(container).some(
+          ({ name, readOnly, subPath }) => name === claim && !readOnly && !subPath,
+        ) || !containers.flatMap(mountsOf).some(({ name }) => name === claim),
+    );
 }
 
 function fieldsOf(prefix: string, map: JsonMap): readonly string[] {
@@ -187,7 +221,13 @@ function settingsOf(server: Server): Readonly<Record<string, SettingFacts>> {
 
 function masterNameOf(server: Server): string | null {
   const names = ['monitor', 'down-after-milliseconds', 'failover-timeout']
-    .flatMap((name) => likelyLines(server, `sentinel ${name}`))
+    .flatMap((name) => {
+      const setting = server.setting(`sentinel ${name}`);
+      return [
+        ...likelyLines(server, `sentinel ${name}`),
+        ...(setting.state === 'set' ? [setting] : []),
+      ];
+    })
     .flatMap(({ words }) => plainWord(words[0]) ?? []);
   if (names.length > 0) return names[0] ?? null;
   const written = [...server.container.files.values()].map(({ text }) => text).join('\n');
@@ -196,8 +236,10 @@ function masterNameOf(server: Server): string | null {
 
 function dataOf(server: Server): DataFacts | null {
   const { container, workload } = server;
-  const folder = plainWord(dataFolderOf(server));
-  if (folder === null) return null;
+  const folder = plainWord(dataFolderOf(server) ?? likelyLines(server, 'dir').at(-1)?.words[0]);
+  if (!folder?.startsWith('/')) return null;
+  const mayBeInFolder = (word: string) =>
+    word.startsWith(folder) || word.includes(computed) || !/^[-/]/.test(word);
   const mount = mountAt(container, folder);
   const name = plainWord(mount?.name);
   const size = mount && asMap(asMap(fieldAt(workload, mount.origin.path)).emptyDir).sizeLimit;
@@ -205,12 +247,24 @@ function dataOf(server: Server): DataFacts | null {
     folder,
     isPersistent: isPersistent(container, folder),
     volume: name === null ? null : { name, size: plainWord(size) },
+    claims: claimsOf(server),
+    mayBeCleared: server.beforeStart.steps.some(
+      ({ program, words }) => program === 'rm' && words.slice(1).some(mayBeInFolder),
+    ),
   };
 }
 
 function idOf({ spec, pod }: Container, field: string): number | null {
   const id = asMap(spec.securityContext)[field] ?? asMap(pod.securityContext)[field];
   return typeof id === 'number' ? id : null;
+}
+
+function numbersOf(map: unknown): Readonly<Record<string, number>> {
+  return Object.fromEntries(
+    Object.entries(asMap(map)).flatMap(([key, value]) =>
+      typeof value === 'number' ? [[key, value]] : [],
+    ),
+  );
 }
 
 function probesOf(container: Container): ServerFacts['probes'] {
@@ -228,5 +282,11 @@ function probesOf(container: Container): ServerFacts['probes'] {
       readiness.includes('master_link_status') && `${readiness} ${startup}`.includes('PONG'),
     livenessAcceptsLoading: liveness.includes('LOADING') && liveness.includes('MASTERDOWN'),
     startupSeconds: container.spec.startupProbe ? seconds || 0 : 0,
+    timing: Object.fromEntries(
+      ['readinessProbe', 'livenessProbe', 'startupProbe'].map((name) => [
+        name,
+        numbersOf(container.spec[name]),
+      ]),
+    ),
   };
 }

@@ -5,7 +5,7 @@
 import { fieldAt } from '../../model/json-value.ts';
 import { linesBelow, type MountedFile, type Origin } from './pod.ts';
 import type { Server } from './server.ts';
-import { type Directive, wordsOf } from './settings.ts';
+import { canonical, type Directive, wordsOf } from './settings.ts';
 import {
   commandOf,
   isScript,
@@ -20,8 +20,9 @@ export type Line = Pick<Directive, 'name' | 'words' | 'origin'>;
 /** The directives of one name in a configuration or ACL file. */
 export function linesIn({ text, origin }: MountedFile, name: string): Line[] {
   return text.split('\n').flatMap((line, index) => {
-    const [first, ...words] = wordsOf(line);
-    return first?.toLowerCase() === name ? { name, words, origin: linesBelow(origin, index) } : [];
+    const words = wordsOf(line);
+    const first = words.splice(0, name.split(' ').length).join(' ');
+    return canonical(first) === name ? { name, words, origin: linesBelow(origin, index) } : [];
   });
 }
 

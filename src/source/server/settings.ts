@@ -228,7 +228,7 @@ export function takesExtraFlags({ spec }: Container): boolean {
   );
 }
 
-function canonical(name: string): string {
+export function canonical(name: string): string {
   return name.toLowerCase().replaceAll('slave', 'replica').replaceAll('primary', 'master');
 }
 

@@ -1,6 +1,6 @@
 /** The version of a server, as far as the name of its image tells it. */
 import { parseImageName } from '../../kube/image-name.ts';
-import type { Server } from './server.ts';
+import { type Server, settingValue } from './server.ts';
 
 /** A major and a minor version. */
 export type Release = readonly [major: number, minor: number];
@@ -62,6 +62,24 @@ export function hasRelease(server: Server, release: Release): boolean {
   const version = imageVersionOf(server);
   if (version === null) return false;
   return isAtLeast(version.family === 'valkey' ? [7, 2] : version.pulled, release);
+}
+
+/** Whether the server has no argument, and may lose its default snapshots with the first one. */
+export function needsSaveFlags(server: Server): boolean {
+  return server.launch?.words.length === 1 && !hasRelease(server, [6, 2]);
+}
+
+/** Whether a `save` rule is in force; null when that is not known. */
+export function takesSnapshots(server: Server): boolean | null {
+  const newest = imageVersionOf(server)?.newest;
+  // Before 6.2, any argument ends the default rules (redis/redis#5629).
+  const isReset =
+    newest &&
+    !isAtLeast(newest, [6, 2]) &&
+    Number(server.launch?.words.length) > 1 &&
+    server.settings.get('save').state === 'default';
+  const save = settingValue(server, 'save', isReset ? '' : '3600');
+  return save === '' ? false : /^\d/.test(save ?? '') || null;
 }
 
 /** Valkey left the numbers from 12 to 79 to Redis, and reads none of those. */

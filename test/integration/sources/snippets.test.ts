@@ -230,6 +230,23 @@ test('the readiness probe fails on a master that loads its data, and passes afte
   expect((await ask(command)).code).toBe(1);
 });
 
+test('a replica is ready once it has synced, and stays so while its master is down', async () => {
+  const master = await startedServer('--repl-diskless-sync-delay', '0');
+  const replica = await startedServer('--replicaof', '127.0.0.1', String(unusedPort));
+  const objects = ownSetup('command', watched({ conf: [`port ${replica.port}`] }));
+  const { command } = parse(snippetOf(objects, 'ready-before-sync').text).readinessProbe.exec;
+  const { run } = await containerOf(objects, 'data', [replica.port]);
+  const info = () => replica.call('INFO', 'replication');
+  expect((await run(command)).code).toBe(1);
+
+  await replica.call('REPLICAOF', '127.0.0.1', String(master.port));
+  await expect.poll(info, { timeout: 30_000 }).toContain('master_link_status:up');
+  expect((await run(command)).code).toBe(0);
+  await master.kill();
+  await expect.poll(info, { timeout: 30_000 }).toContain('master_link_status:down');
+  expect((await run(command)).code).toBe(0);
+});
+
 describe('the start that asks Sentinels with a password', () => {
   async function started(change: (text: string) => string) {
     const master = await startedServer();

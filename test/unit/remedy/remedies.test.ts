@@ -1,7 +1,15 @@
 import { expect, test } from 'vitest';
-import { findingKeys } from '../../../src/lint/proposals.ts';
+import { persist } from '../../../src/checker/fixes/shared-advice.ts';
+import { remedyOf } from '../../../src/checker/fixes/tailor.ts';
+import { validateManifests } from '../../../src/kube/validate.ts';
+import { findingKeys, settingProposals } from '../../../src/lint/proposals.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
+import type { Finding } from '../../../src/model/verdict/finding.ts';
+import { runProposals } from '../../../src/patch/run-proposals.ts';
 import { remedies } from '../../../src/remedy/catalogue.ts';
-import { type OwnParts, ownSetup } from '../../support/own-setup.ts';
+import { serversOf } from '../../../src/source/server/server.ts';
+import { factsOfServers } from '../../../src/source/server-facts.ts';
+import { type Form, forms, type OwnParts, ownSetup } from '../../support/own-setup.ts';
 import { corrected, correctionFor } from '../../support/remedied.ts';
 
 test('each remedy has an id of its own', () => {
@@ -9,12 +17,174 @@ test('each remedy has an id of its own', () => {
   expect(new Set(remedies.map(({ id }) => id)).size).toBe(remedies.length);
 });
 
-test.each<[string, OwnParts]>([
+const cluster = (...conf: string[]): OwnParts => ({
+  conf: ['cluster-enabled yes', ...conf],
+  replicas: 6,
+});
+const monitor = 'sentinel monitor main 10.0.0.1 6379 2';
+const watched: OwnParts = { sentinel: [monitor], replicas: 3 };
+const limit = { resources: { limits: { memory: '1Gi' } } };
+const runs = (script: string) => ({ exec: { command: ['sh', '-c', script] } });
+const pong = runs('redis-cli ping | grep -q PONG');
+const files = { name: 'files', mountPath: '/etc/cache' };
+const claimAt = (mountPath: string) => ({ volumeMounts: [files, { name: 'store', mountPath }] });
+const looseBudget = {
+  apiVersion: 'policy/v1',
+  kind: 'PodDisruptionBudget',
+  metadata: { name: 'cache' },
+  spec: { minAvailable: 0, selector: { matchLabels: { shard: '1' } } },
+};
+const after = (objects: readonly KubeObject[], rule: string) =>
+  corrected(objects, correctionFor(objects, rule));
+const serverAfter = (parts: OwnParts, rule: string) =>
+  serversOf(after(ownSetup('command', parts), rule))[0];
+
+const mistakes: readonly (readonly [rule: string, parts: OwnParts, only?: readonly Form[]])[] = [
+  ['misspelt-directive', { conf: ['apendonly yes'] }],
+  ['script-not-executable', { mode: 0o644 }, ['script']],
+  ['server-daemonizes', { conf: ['daemonize yes'] }],
   ['persistence-off', { conf: ['save ""'] }],
+  ['data-not-persistent', { conf: ['appendonly yes', 'maxmemory 4gb'], isEphemeral: true }],
+  ['aof-never-synced', { conf: ['appendonly yes', 'appendfsync no'] }],
   ['claim-not-writable', { pod: { securityContext: { runAsUser: 1001 } } }],
-  ['no-disruption-budget', { conf: ['cluster-enabled yes'], replicas: 6 }],
-])('the edits for %s remove that finding and no other', (rule, parts) => {
-  const objects = ownSetup('command', parts);
-  const after = findingKeys(corrected(objects, correctionFor(objects, rule)));
-  expect([...findingKeys(objects)].sort()).toEqual([...after, rule].sort());
+  ['claim-beside-data', { container: claimAt('/mnt') }],
+  ['claim-too-small', { conf: ['maxmemory 2gb'] }],
+  ['rollout-shares-claim', { isDeployment: true }],
+  ['replacement-before-save', { isDeployment: true }],
+  ['cluster-too-small', { ...cluster(), replicas: 3 }],
+  ['full-coverage-required', cluster()],
+  ['slow-failure-detection', watched],
+  ['no-write-fence', { ...watched, conf: ['min-slaves-to-write 0'] }],
+  ['masterauth-missing', { ...cluster(), hasPassword: true }],
+  [
+    'acl-denies-replication',
+    { ...cluster('user default on nopass +@all -@admin'), hasPassword: true },
+  ],
+  ['sentinel-without-password', { ...watched, hasPassword: true }],
+  [
+    'exporter-without-password',
+    { hasPassword: true, sidecar: { name: 'metrics', image: 'oliver006/redis_exporter:v1' } },
+  ],
+  ['bound-to-loopback', { conf: ['bind 127.0.0.1'], hasPassword: true }],
+  ['liveness-kills-loading', { container: { livenessProbe: pong } }],
+  [
+    'liveness-needs-master',
+    {
+      ...watched,
+      container: { livenessProbe: runs('redis-cli info | grep -q master_link_status:up') },
+    },
+  ],
+  [
+    'ready-before-sync',
+    { ...watched, container: { readinessProbe: { tcpSocket: { port: 6379 } } } },
+  ],
+  ['no-room-for-fork', { conf: ['maxmemory 900mb'], container: limit }],
+  ['pods-not-spread', cluster()],
+  ['no-disruption-budget', cluster()],
+  ['budgets-allow-whole-shard', { ...watched, others: [looseBudget] }],
+];
+
+test.each(
+  mistakes,
+)('the edits for %s remove that finding and bring none', (rule, parts, only = forms) => {
+  for (const form of only) {
+    const objects = ownSetup(form, parts);
+    expect(correctionFor(objects, rule)).not.toHaveProperty('question');
+    const edited = after(objects, rule);
+    validateManifests(edited);
+    expect(findingKeys(edited), form).not.toContain(rule);
+    expect([...findingKeys(objects)], form).toEqual(
+      expect.arrayContaining([...findingKeys(edited)]),
+    );
+  }
+});
+
+test.each<[string, OwnParts]>([
+  ['limit-without-maxmemory', { container: limit }],
+  ['no-write-fence', { ...watched, replicas: 2 }],
+  ['bound-to-loopback', { conf: ['bind 127.0.0.1'] }],
+  ['masterauth-missing', cluster('requirepass hunter2')],
+  ['ready-before-sync', cluster('requirepass hunter2')],
+])('%s is a question where only the owner can decide', (rule, parts) => {
+  const correction = correctionFor(ownSetup('command', parts), rule);
+  expect(correction?.question).toContain('?');
+  expect(JSON.stringify(correction)).not.toContain('hunter2');
+});
+
+test.each<[string, OwnParts]>([
+  ['is not mounted', { conf: ['appendonly yes'], container: { volumeMounts: [files] } }],
+  ['has other files', { conf: ['appendonly yes', 'logfile /mnt/log'], container: claimAt('/mnt') }],
+])('a claim that %s serves in place of a second one', (_, parts) => {
+  const server = serverAfter(parts, 'data-not-persistent');
+  expect(server?.workload.spec).toMatchObject({
+    volumeClaimTemplates: [{ metadata: { name: 'store' } }],
+  });
+  expect(server?.container.spec.volumeMounts).toContainEqual({ name: 'store', mountPath: '/data' });
+});
+
+test('the first argument of Redis 6.0 comes with its default snapshots', () => {
+  const setup = (image: string, ...args: string[]) =>
+    ownSetup('flags', { container: { ...limit, image, args } });
+  expect(findingKeys(setup('redis:6.0', '--hz', '20'))).toContain('persistence-off');
+  expect(findingKeys(setup('redis:6.2', '--hz', '20'))).not.toContain('persistence-off');
+  const rule = 'limit-without-maxmemory';
+  expect(findingKeys(after(setup('redis:6.0'), rule))).not.toContain('persistence-off');
+  expect(correctionFor(setup('redis:6.0'), rule)?.snippet?.text).toContain('--save');
+  expect(correctionFor(setup('redis:6.2'), rule)?.snippet?.text).not.toContain('--save');
+});
+
+test('a higher limit does not raise the request, and a new probe keeps the patience of the old', () => {
+  const raised = serverAfter({ conf: ['maxmemory 1gb'], container: limit }, 'no-room-for-fork');
+  expect(raised?.container.spec.resources).toEqual({
+    requests: { memory: '1Gi' },
+    limits: { memory: '2Gi' },
+  });
+  const timing = { timeoutSeconds: 20, failureThreshold: 9 };
+  const probed = serverAfter(
+    { ...watched, container: { readinessProbe: { ...pong, ...timing } } },
+    'ready-before-sync',
+  );
+  expect(probed?.container.spec.readinessProbe).toMatchObject(timing);
+});
+
+test.each([
+  ['exec redis-server \\\n  --save "" \\\n  --appendonly no', '\n  --appendonly yes'],
+  ['exec redis-server \\\n  --save "" # none', '--save "" --appendonly yes # none'],
+  ['cat > /tmp/c <<EOF\nsave ""\nEOF\nexec redis-server /tmp/c', 'save ""\nappendonly yes\nEOF'],
+  ['echo "appendonly no" > /tmp/c\nexec redis-server /tmp/c --save ""', 'echo "appendonly yes" >'],
+])('a directive is set within the script %j', (script, wanted) => {
+  const server = serverAfter({ container: runs(script).exec }, 'persistence-off');
+  expect(String(server?.container.spec.command)).toContain(wanted);
+});
+
+test('a size comes from the running server where the manifests hide it', () => {
+  const objects = ownSetup('command', {
+    conf: ['include /etc/of-the-image.conf'],
+    container: limit,
+  });
+  const settings = { maxmemory: [String(2 ** 30)], appendonly: ['yes'] };
+  const [proposal] = settingProposals(objects, [
+    { pod: 'cache-0', workload: 'cache', container: 'server', role: 'master', settings },
+  ]);
+  expect(proposal?.correction.goals?.at(-1)).toMatchObject({ value: '2Gi' });
+});
+
+test("a failed check's remedy is written again from its id", () => {
+  const objects = ownSetup('command', { conf: ['save ""'], isEphemeral: true });
+  const servers = factsOfServers({ objects, selector: null });
+  const remedy = remedyOf(persist, { servers, victimWorkloads: [] });
+  const check: Finding = {
+    id: 'data-kept',
+    verdict: 'fail',
+    expected: '',
+    observed: '',
+    evidence: [],
+    cause: { id: 'only-copy-not-persisted' },
+    fix: { summary: '', ...(remedy && { remedy }) },
+  };
+  const proposals = runProposals({ checks: [check, check] }, servers, null);
+  expect(proposals.map(({ correction }) => correction.goals?.map(({ kind }) => kind))).toEqual([
+    ['claim', 'setting'],
+  ]);
+  expect(proposals[0]?.correction.migration).toBeDefined();
 });

@@ -43,7 +43,7 @@ export function isOfLostData(symptoms: readonly Symptom[], context: CauseContext
 const waitForOldPod: Advice = {
   summary:
     'Run the server in a StatefulSet with the same claim, which waits for the old pod to end; the strategy Recreate waits only in a rollout, and not after a delete or an eviction',
-  snippet: null,
+  snippet: snippets.waitForOldPod,
   at: inWorkload,
   inVictim: true,
 };
@@ -119,7 +119,7 @@ export const dataLossCauses = [
     },
     fix: {
       summary: 'Set replica-read-only yes, and route the app to the master',
-      snippet: redisConf('replica-read-only yes'),
+      snippet: snippets.readOnlyReplicas,
       at: atSetting('replica-read-only'),
     },
   },

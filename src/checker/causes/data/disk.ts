@@ -75,7 +75,7 @@ export const diskCauses = [
       context.disk?.durability?.syncSuspended === true && lostFromFiles(symptoms, context),
     fix: {
       summary: 'Set no-appendfsync-on-rewrite no; writes may then be slower during a rewrite',
-      snippet: redisConf('no-appendfsync-on-rewrite no'),
+      snippet: snippets.syncDuringRewrite,
       at: atSetting('no-appendfsync-on-rewrite'),
       inVictim: true,
     },

@@ -116,7 +116,7 @@ export function diskFactsOf(run: RunIndex, fault: IndexedFault): DiskFacts | nul
 const appendOnlyOnClaim: Advice = {
   summary:
     'Turn on appendonly, because a snapshot lacks the writes since it was taken; on servers that have data, run CONFIG SET appendonly yes before the rollout',
-  snippet: redisConf('appendonly yes'),
+  snippet: snippets.appendOnly,
   at: ['appendonly-off', ...atSetting('appendonly')],
   inVictim: true,
 };

@@ -57,7 +57,7 @@ export const orderedStartCauses = [
     fix: {
       summary:
         'Set podManagementPolicy: Parallel; the field is immutable, so first delete the StatefulSet with --cascade=orphan, which keeps its pods',
-      snippet: snippets.inSpecOf('StatefulSet', 'podManagementPolicy: Parallel'),
+      snippet: snippets.parallelStart,
       at: inWorkload,
     },
     narrow: (context, fix) => ({ ...fix, workload: heldBack(context)?.workload }),

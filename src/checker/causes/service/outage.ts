@@ -114,7 +114,7 @@ export const outageCauses = [
       tooFewMasters(fault) === null,
     fix: {
       summary: 'Set cluster-require-full-coverage no, so that the other shards keep serving',
-      snippet: redisConf('cluster-require-full-coverage no'),
+      snippet: snippets.partialCoverage,
       at: atSetting('cluster-require-full-coverage'),
     },
   },

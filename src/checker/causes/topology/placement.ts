@@ -34,13 +34,7 @@ export const placementCauses = [
     fix: {
       summary:
         'Keep the pods of a shard apart with podAntiAffinity on kubernetes.io/hostname, and pair each replica with a master on another node',
-      snippet: snippets.inPodSpec(
-        'affinity:',
-        '  podAntiAffinity: # needs a node for each pod',
-        '    requiredDuringSchedulingIgnoredDuringExecution:',
-        '      - topologyKey: kubernetes.io/hostname',
-        "        labelSelector: { matchLabels: { app: redis } } # these pods' own labels",
-      ),
+      snippet: snippets.spreadOverNodes,
       at: inWorkload,
     },
   },
@@ -52,8 +46,8 @@ export const placementCauses = [
     matches: lostTogether('shard', 'zone'),
     fix: {
       summary:
-        'Spread the pods with topologySpreadConstraints on topology.kubernetes.io/zone, and pair each replica with a master in another zone',
-      snippet: snippets.spreadOver('zone'),
+        'Spread the pods with podAntiAffinity on topology.kubernetes.io/zone, and pair each replica with a master in another zone',
+      snippet: snippets.spreadOverZones,
       at: inWorkload,
     },
   },

@@ -1,4 +1,3 @@
-import { redisConf } from '../../../model/verdict/fix.ts';
 import { allPrioritiesZero, tooFewMasters, tooFewVotes } from '../../availability/votes.ts';
 import {
   type Advice,
@@ -53,7 +52,7 @@ export const promotionCauses = [
     matches: (_, { fault }) => fault !== null && allNoFailover(fault),
     fix: {
       summary: 'Set cluster-replica-no-failover no on at least one replica of each master',
-      snippet: redisConf('cluster-replica-no-failover no'),
+      snippet: snippets.allowFailover,
       at: atSetting('cluster-replica-no-failover'),
     },
   },
@@ -78,7 +77,7 @@ export const promotionCauses = [
     matches: (_, { fault }) => fault !== null && allPrioritiesZero(fault),
     fix: {
       summary: 'Give at least one replica a replica-priority above 0',
-      snippet: redisConf('replica-priority 100'),
+      snippet: snippets.allowPromotion,
       at: atSetting('replica-priority'),
     },
   },
@@ -91,7 +90,7 @@ export const promotionCauses = [
     fix: {
       summary:
         'Run at least three masters, and spread them so that one failure leaves most of them',
-      snippet: snippets.spreadOver('node', 'zone'),
+      snippet: snippets.spreadOverNodesAndZones,
       at: inWorkload,
     },
   },

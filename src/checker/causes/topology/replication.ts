@@ -220,9 +220,15 @@ export const replicationCauses = [
     explanation: 'The pods are separate Redis servers, not copies of one',
     matches: anySymptom('too-many-masters'),
     fix: {
-      summary: 'Connect the servers with replicaof, Sentinels or cluster mode',
-      snippet: redisConf('# on every pod but the first', 'replicaof redis-0.redis 6379'),
-      at: inWorkload,
+      summary:
+        'Run one pod, because each has its own data; or connect the servers with replicaof, Sentinels or cluster mode, and let the Service for writes lead only to a master',
+      snippet: snippets.oneServer,
+      at: ['server-replicas', ...inWorkload],
+      withSentinels: {
+        summary: 'Start every pod but the master as a replica of the one that the Sentinels name',
+        snippet: snippets.askSentinelsAtStart,
+        at: inWorkload,
+      },
     },
   },
   {

@@ -70,7 +70,7 @@ export const sentinelCauses = [
       withPassword: {
         summary:
           "Give the Sentinels the servers' password with sentinel auth-pass, and check the address in sentinel monitor",
-        snippet: sentinelConf('# after sentinel monitor', 'sentinel auth-pass mymaster PASSWORD'),
+        snippet: snippets.sentinelPassword,
         at: atSentinelSetting('monitor'),
       },
     },

@@ -87,7 +87,7 @@ test("no snippet has the example's names in a set-up with others", () => {
 });
 
 test('a run that recorded no servers gets the example', () => {
-  const { snippet } = tailoredAdvice(advising(snippets.spreadOver('node')), {
+  const { snippet } = tailoredAdvice(advising(snippets.spreadOverNodes), {
     victimWorkloads: [],
   });
   expect(snippet).toEqual({ language: 'yaml', text: expect.stringContaining('app: redis') });
@@ -95,9 +95,9 @@ test('a run that recorded no servers gets the example', () => {
 
 test("of two workloads, a snippet has the victim's labels only if the defect is the victim's", () => {
   const objects = [...ownSetup('command', { name: 'a' }), ...ownSetup('command', { name: 'b' })];
-  const advice = advising(snippets.spreadOver('node'));
-  expect(fixIn(objects, { ...advice, inVictim: true }, 'b').snippet?.text).toContain('name: b,');
-  expect(fixIn(objects, advice, 'b').snippet?.text).not.toMatch(/name: [ab],/);
+  const advice = advising(snippets.spreadOverNodes);
+  expect(fixIn(objects, { ...advice, inVictim: true }, 'b').snippet?.text).toContain('name: b\n');
+  expect(fixIn(objects, advice, 'b').snippet?.text).not.toMatch(/name: [ab]\n/);
 });
 
 test.each<[string, Snippet, OwnParts]>([
@@ -106,7 +106,7 @@ test.each<[string, Snippet, OwnParts]>([
   ['an fsGroup', snippets.ownVolume, { pod: { securityContext: { fsGroup: 1001 } } }],
   [
     'a spread constraint',
-    snippets.spreadOver('node'),
+    snippets.spreadOverNodes,
     { pod: { topologySpreadConstraints: [{ topologyKey: 'kubernetes.io/hostname' }] } },
   ],
   ['six pods', snippets.inSpecOf('StatefulSet', 'replicas: 6'), { replicas: 9 }],

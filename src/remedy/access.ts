@@ -1,0 +1,89 @@
+/** Remedies that let replicas, Sentinels, exporters and clients reach a server. */
+import type { PasswordFacts } from '../model/server-facts.ts';
+import { redisConf, sentinelConf } from '../model/verdict/fix.ts';
+import { directives, whichVariable } from './directives.ts';
+import { type Field, fieldLines, fields } from './fields.ts';
+import { dataServerOf, inContainer } from './forms.ts';
+import { nothingToPaste, remedy } from './remedy.ts';
+import { settingRemedy } from './settings.ts';
+
+const passwordLines = ['requirepass PASSWORD', 'masterauth PASSWORD'];
+
+export const samePassword = remedy(
+  { id: 'same-password', title: 'Give masterauth the password of requirepass' },
+  redisConf(...passwordLines),
+  ({ server }) => ({
+    ...directives(server, ...passwordLines),
+    ...(!('requirepass' in server.settings) && {
+      question: 'Do all clients of this server have the password?',
+    }),
+  }),
+);
+
+export const replicaUser = settingRemedy(
+  { id: 'replica-user', title: 'Give the replicas a user of their own' },
+  '# PASSWORD is that of masterauth',
+  'user replica on >PASSWORD +psync +replconf +ping',
+  'masteruser replica',
+  'masterauth PASSWORD',
+);
+
+const fromSecret = (name: string, secret: PasswordFacts['secret'] = null): Field => ({
+  kind: 'entry',
+  path: ['env'],
+  value: { name, valueFrom: { secretKeyRef: secret ?? { name: 'redis-auth', key: 'password' } } },
+  ...(secret === null && { note: "first put the servers' password in this Secret" }),
+});
+
+export const sentinelPassword = remedy(
+  { id: 'sentinel-password', title: "Give the Sentinels the servers' password" },
+  sentinelConf('# after sentinel monitor', 'sentinel auth-pass mymaster PASSWORD'),
+  (setup) => {
+    const { server } = setup;
+    if (server.masterName === null) return null;
+    const line = `sentinel auth-pass ${server.masterName} PASSWORD`;
+    const password = dataServerOf(setup)?.password;
+    if (!password?.variable || !password.secret)
+      return directives({ ...server, password: null }, line);
+    const set = directives({ ...server, password }, line);
+    if (!set.goals) return set;
+    const variable = fields(
+      server,
+      { of: 'container' },
+      fromSecret(password.variable, password.secret),
+    );
+    const caveat = `their container needs ${password.variable} from the Secret ${password.secret.name}`;
+    return { ...set, goals: [...variable.goals, ...set.goals], caveat };
+  },
+);
+
+/** The variable that redis_exporter reads. */
+const exporterVariable = 'REDIS_PASSWORD';
+
+export const exporterPassword = remedy(
+  { id: 'exporter-password', title: "Give the exporter the servers' password from their Secret" },
+  inContainer(...fieldLines(null, 'container', [fromSecret(exporterVariable)])),
+  ({ server }) => {
+    const { exporter, password } = server;
+    if (exporter === null) return null;
+    if (exporter.hasPassword) return nothingToPaste;
+    const beside = { ...server, fields: exporter.hasEnv ? ['container.env'] : [] };
+    return {
+      ...fields(
+        beside,
+        { of: 'container', container: exporter.container },
+        fromSecret(exporterVariable, password?.secret),
+      ),
+      ...(!password?.secret && { question: whichVariable }),
+    };
+  },
+);
+
+export const listenOnPodAddress = remedy(
+  { id: 'listen-on-pod-address', title: "Listen on the pod's address" },
+  redisConf('# before Redis 6.2: bind 0.0.0.0', 'bind * -::*'),
+  ({ server }) => ({
+    ...directives(server, server.mayPredate62 ? 'bind 0.0.0.0' : 'bind * -::*'),
+    ...(!server.password && { question: 'May other pods reach this server without a password?' }),
+  }),
+);

@@ -1,0 +1,119 @@
+/** Remedies for a server's probes. None makes a probe less patient than it is. */
+import type { ServerFacts } from '../model/server-facts.ts';
+import { whichVariable } from './directives.ts';
+import { fieldLines, fields } from './fields.ts';
+import { cliFor, inContainer, inNamedContainer, loginNote } from './forms.ts';
+import { nothingToPaste, type Remedy, remedy } from './remedy.ts';
+
+interface Probe {
+  readonly field: string;
+  script(cli: string, server: ServerFacts | null): string;
+  /** The least of each number. */
+  timing(server: ServerFacts | null): Readonly<Record<string, number>>;
+  /** Whether `now` has what the server lacked. */
+  isThere(now: ServerFacts, server: ServerFacts): boolean;
+  /** Without any of these probes, the server does not have the mistake. */
+  readonly corrects?: readonly string[];
+}
+
+function probeValue({ field, script, timing }: Probe, server: ServerFacts | null) {
+  const own = server?.probes.timing?.[field] ?? {};
+  const raised = Object.entries(timing(server)).map(([key, least]) => [
+    key,
+    Math.max(least, own[key] ?? 0),
+  ]);
+  const command = ['sh', '-c', script(server ? cliFor(server) : 'redis-cli', server)];
+  return { path: [field], value: { exec: { command }, ...own, ...Object.fromEntries(raised) } };
+}
+
+function probeRemedy(id: string, title: string, probe: Probe): Remedy {
+  const example = inContainer(
+    '# with a password, set REDISCLI_AUTH in env',
+    ...fieldLines(null, 'container', [probeValue(probe, null)]),
+  );
+  return remedy({ id, title }, example, ({ server }) => {
+    const isAlsoMet = (now: ServerFacts) => probe.isThere(now, server);
+    if (isAlsoMet(server)) return nothingToPaste;
+    const field = { ...probeValue(probe, server), isAlsoMet };
+    const snippet = inNamedContainer(
+      server.container,
+      ...loginNote(server),
+      ...fieldLines(server, 'container', [field]),
+    );
+    if (probe.corrects?.every((name) => !server.fields.includes(`container.${name}`)))
+      return { snippet };
+    // A probe that cannot log in would fail for ever.
+    const cannotLogIn = (server.password || server.mayHideLogin) && !server.password?.variable;
+    return {
+      ...fields(server, { of: 'container' }, field),
+      snippet,
+      ...(cannotLogIn && { question: whichVariable }),
+    };
+  });
+}
+
+const liveness = {
+  field: 'livenessProbe',
+  script: (cli: string) => `${cli} ping | grep -qE "PONG|LOADING|MASTERDOWN|MISCONF"`,
+  timing: () => ({ timeoutSeconds: 5, failureThreshold: 6 }),
+  corrects: ['livenessProbe'],
+};
+
+export const livenessOnFullDisk = probeRemedy(
+  'liveness-on-full-disk',
+  'Let the liveness probe accept MISCONF',
+  { ...liveness, isThere: () => false },
+);
+
+export const tolerantLiveness = probeRemedy(
+  'tolerant-liveness',
+  'Let the liveness probe ask only whether this server answers',
+  {
+    ...liveness,
+    isThere: ({ probes }) => probes.livenessAcceptsLoading,
+  },
+);
+
+const startupSecondsFor = (server: ServerFacts | null) =>
+  Math.max(600, 2 * (server?.probes.startupSeconds ?? 0));
+
+export const patientStartup = probeRemedy(
+  'patient-startup',
+  'Give the server a startup probe that outlasts the load of its data',
+  {
+    field: 'startupProbe',
+    script: (cli) => `${cli} ping | grep -qE "PONG|MASTERDOWN"`,
+    timing: (server) => ({
+      periodSeconds: 5,
+      timeoutSeconds: 5,
+      failureThreshold: Math.ceil(startupSecondsFor(server) / 5),
+    }),
+    isThere: (now, server) => now.probes.startupSeconds >= startupSecondsFor(server),
+    corrects: ['livenessProbe', 'startupProbe'],
+  },
+);
+
+/**
+ * A replica whose link was up before stays ready, or a master's failure would take the other pods,
+ * and the Sentinels in them, out of their Services. Without such a link the number is -1, and before
+ * 6.2 the Unix time.
+ */
+const hasData = 'role:master|master_link_status:up|master_link_down_since_seconds:[0-9]{1,8}[^0-9]';
+/** In an ordered start the master may be a later pod, so a replica waits a minute for a sync to begin. */
+const waitsInVain = 'master_sync_in_progress:0|uptime_in_seconds:([6-9][0-9]|[0-9]{3})';
+
+export const readyInSync = probeRemedy(
+  'ready-in-sync',
+  'Make a replica ready only once it has the data',
+  {
+    field: 'readinessProbe',
+    script(cli, server) {
+      const synced = `${cli} info replication | grep -qE "^(${hasData})"`;
+      const orLate = `(${synced} || ${cli} info | grep -cE "^(${waitsInVain})" | grep -q 2)`;
+      // A master that loads its data has the role already, and only PING says LOADING.
+      return `${cli} ping | grep -q PONG && ${server?.startsInOrder ? orLate : synced}`;
+    },
+    timing: () => ({ periodSeconds: 2, timeoutSeconds: 5 }),
+    isThere: ({ probes }) => probes.readinessWaitsForSync,
+  },
+);

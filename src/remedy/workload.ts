@@ -1,0 +1,94 @@
+/** Remedies for the kind of a workload, the number of its pods and the order of their starts. */
+import type { ServerFacts } from '../model/server-facts.ts';
+import { yaml } from '../model/verdict/fix.ts';
+import { type Field, fieldLines, fields } from './fields.ts';
+import { inSpecOf, into, podsOf } from './forms.ts';
+import { type Correction, nothingToPaste, remedy } from './remedy.ts';
+
+export const statefulSetSnippet = (service: string) =>
+  yaml(
+    '# in the Deployment; remove strategy and progressDeadlineSeconds from its spec',
+    'kind: StatefulSet',
+    'spec: # add to the existing one',
+    `  serviceName: ${service}`,
+  );
+
+export function asStatefulSet(server: ServerFacts): Correction {
+  const { name } = server.workload;
+  return {
+    goals: [{ kind: 'stateful-set', server }],
+    snippet: into(server, 'workload', statefulSetSnippet(server.service ?? name)),
+    migration: {
+      reason:
+        'the StatefulSet is a new object, whose pods would run beside those of the Deployment',
+      steps: [
+        `Delete the Deployment ${name} with --cascade=foreground, which waits for its pods to end`,
+        'Apply the change',
+      ],
+    },
+  };
+}
+
+const recreateStrategy: Field = {
+  path: ['strategy'],
+  value: { type: 'Recreate', rollingUpdate: null },
+  note: 'null removes the defaults from a Deployment that exists',
+};
+
+export const recreate = remedy(
+  { id: 'recreate', title: 'Stop the old pod first, with the strategy Recreate' },
+  inSpecOf('Deployment', ...fieldLines(null, 'workload', [recreateStrategy])),
+  // It would stop several pods all at once.
+  ({ server }) =>
+    server.workload.kind === 'Deployment' && server.replicas === 1
+      ? fields(server, { of: 'workload' }, recreateStrategy)
+      : null,
+);
+
+export const parallelStart = remedy(
+  { id: 'parallel-start', title: 'Start the pods in parallel' },
+  inSpecOf('StatefulSet', 'podManagementPolicy: Parallel'),
+  ({ server }) => {
+    if (!server.startsInOrder) return null;
+    const migration = {
+      reason: 'podManagementPolicy is immutable',
+      steps: [
+        `Delete the StatefulSet ${server.workload.name} with --cascade=orphan, which keeps its pods`,
+        'Apply the change',
+      ],
+    };
+    return {
+      ...fields(server, { of: 'workload' }, { path: ['podManagementPolicy'], value: 'Parallel' }),
+      migration,
+    };
+  },
+);
+
+export const replicasOf = (server: ServerFacts, value: number) =>
+  fields(server, { of: 'workload' }, { path: ['replicas'], value });
+
+export const sixPods = remedy(
+  { id: 'six-pods', title: 'Run six pods, so that each of three masters can have a replica' },
+  inSpecOf('StatefulSet', 'replicas: 6'),
+  (setup) => {
+    if (!(podsOf(setup, 'data') < 6)) return nothingToPaste;
+    const migration = {
+      reason: 'new pods do not join a running cluster by themselves',
+      steps: [
+        'Apply the change',
+        'Add each new pod with redis-cli --cluster add-node --cluster-slave',
+      ],
+    };
+    return { ...replicasOf(setup.server, 6), migration };
+  },
+);
+
+export const oneServer = remedy(
+  { id: 'one-server', title: 'Run one pod' },
+  inSpecOf('StatefulSet', 'replicas: 1'),
+  ({ server }) => {
+    const question =
+      'Is one server enough, and may the keys that only the other pods have be lost?';
+    return Number(server.replicas) > 1 ? { ...replicasOf(server, 1), question } : nothingToPaste;
+  },
+);
