@@ -1,6 +1,8 @@
 export type RemarkKind =
   /** What `--only-redis` keeps or leaves out. */
   | 'selection'
+  /** A hook that an upgrade runs in production, and not in the run. */
+  | 'untested-hook'
   /** What production applies and a run does not. */
   | 'not-applied';
 

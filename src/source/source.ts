@@ -132,7 +132,9 @@ async function usersObjects(
     const ofFiles = [...beside, ...(files.laterHooks ?? [])];
     const ofChart = chart ? [...chart.objects, ...chart.laterHooks] : [];
     const [applied, ofHelm] = chart?.isLive ? [ofFiles, ofChart] : [[...ofFiles, ...ofChart], []];
-    remarks.push(...untestedHookRemarks(applied, ofHelm));
+    for (const text of untestedHookRemarks(applied, ofHelm)) {
+      remarks.push({ kind: 'untested-hook', text });
+    }
   }
   return {
     ...selection,

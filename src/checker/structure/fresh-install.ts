@@ -56,6 +56,7 @@ export function settingsFinding(run: RunIndex, hasRecovered: boolean): Finding |
     ([text, same]) => `on ${same.map(({ server }) => server.pod).join(', ')}, ${text}`,
   );
   if (lines[0] !== undefined) {
+    if (untriedHooks(run).length > 0) return null;
     return { ...result('fail', lines[0], lines), symptoms: [{ kind: 'setting-kept' }] };
   }
   const silent = Object.values(sides)
@@ -85,7 +86,16 @@ function keptText({ server: { configFile }, name, value, freshValue }: KeptSetti
 /** What `settings-applied` had to leave out. */
 export function uncomparedSettings(run: RunIndex): readonly string[] {
   const sides = settingSides(run);
-  return sides === null ? [] : compareSettings(sides).undecided;
+  if (sides === null) return [];
+  const { kept, undecided } = compareSettings(sides);
+  const hooks = untriedHooks(run).join('; ');
+  const unproven = hooks === '' ? [] : [...new Set(kept.map(keptText))];
+  return [...unproven.map((text) => `${text}. A hook may change that. ${hooks}`), ...undecided];
+}
+
+/** In production, a hook that the run left out may bring the new value. */
+function untriedHooks({ events }: RunIndex): readonly string[] {
+  return ofKind(events, 'server-settings').flatMap(({ untried = [] }) => untried);
 }
 
 /**

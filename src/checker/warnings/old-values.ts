@@ -18,7 +18,7 @@ export const oldValueWarnings = {
     detect: settingsLeftOut,
     fix: {
       summary:
-        "Allow the run's user CONFIG GET and SENTINEL CONFIG GET, or confirm the changed settings on the servers after the rollout",
+        "Confirm the changed settings on the servers after the rollout; if a server refused to tell them, allow the run's user CONFIG GET and SENTINEL CONFIG GET",
       snippet: null,
       at: [],
     },

@@ -6,6 +6,8 @@ export type SettingsEvent = ServerSettingsEvent | FreshInstallEvent;
 interface ServerSettingsEvent {
   readonly kind: 'server-settings';
   readonly stage: 'installed' | 'upgraded';
+  /** The remarks about hooks that production runs in this upgrade, and the run did not. */
+  readonly untried?: readonly string[];
   readonly servers: readonly ServerSettings[];
 }
 

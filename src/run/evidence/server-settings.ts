@@ -1,6 +1,7 @@
 import { type ServerSettings, secretValues } from '../../model/event/settings.ts';
 import { asList } from '../../model/json-value.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
+import { remarksOfKind } from '../../model/remark.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import type { TopologyContext } from '../context.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
@@ -33,7 +34,13 @@ export async function recordSettings(
     ...redisServers(context).map((server) => readSettings(context, server, false)),
     ...sentinelServers(context).map((server) => readSettings(context, server, true)),
   ]);
-  context.recorder.record({ kind: 'server-settings', stage, servers });
+  const untried = remarksOfKind(context.setup.remarks, 'untested-hook');
+  context.recorder.record({
+    kind: 'server-settings',
+    stage,
+    servers,
+    ...(stage === 'upgraded' && { untried }),
+  });
 }
 
 export async function readSettings(

@@ -47,7 +47,7 @@ test('a change to Redis is linted, failed over and upgraded from the base', asyn
   expect(faults).toEqual(both);
   expect(runs[1]).toMatchObject({
     setup: { manifests: `${base}/deploy`, onlyRedis: true },
-    faults: { toManifests: 'deploy', failovers: null },
+    faults: { toManifests: 'deploy', failovers: 1 },
     load: { rate: 60 },
     reportDir: 'report/upgrade',
   });

@@ -5,6 +5,7 @@ import {
   freshInstall,
   masterServiceFinding,
 } from '../../../src/checker/structure/fresh-install.ts';
+import { untestedHookRemarks } from '../../../src/kube/helm/chart-hooks.ts';
 import { type ServerSettings, secretValues } from '../../../src/model/event/settings.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import { compareSettings, type SettingSides } from '../../../src/rules/kept-settings.ts';
@@ -48,7 +49,11 @@ test.each([
 describe('settings-applied', () => {
   const arrived = sidesOf('hz', '10', '20', '20');
 
-  function judge({ base, upgraded, fresh }: SettingSides, hasFreshRun = true) {
+  function judge(
+    { base, upgraded, fresh }: SettingSides,
+    hasFreshRun = true,
+    untried: string[] = [],
+  ) {
     const evidence = scriptRun();
     const resize = { addedServers: [], addedSentinels: [], removed: [] };
     const added: EventBody[] = [
@@ -62,7 +67,7 @@ describe('settings-applied', () => {
         newPassword: false,
       },
       { kind: 'server-settings', stage: 'installed', servers: base },
-      { kind: 'server-settings', stage: 'upgraded', servers: upgraded },
+      { kind: 'server-settings', stage: 'upgraded', servers: upgraded, untried },
     ];
     if (hasFreshRun) added.push({ kind: 'fresh-install', servers: fresh, routes: [] });
     const events = [...evidence.events, ...added.map((body) => at(20_000, body))];
@@ -108,6 +113,20 @@ describe('settings-applied', () => {
       verdict: 'pass',
       warning: expect.stringContaining('may be drawn'),
     });
+  });
+
+  test('only warns of an old value if the run left out a hook of the upgrade', () => {
+    const hook = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'conf', annotations: { 'helm.sh/hook': 'pre-upgrade' } },
+    };
+    const untried = [...untestedHookRemarks([hook], [])];
+    expect(judge(sidesOf('hz', '10', '10', '20'), true, untried)).toEqual({
+      verdict: 'pass',
+      warning: expect.stringMatching(/hz is still 10 .*ConfigMap conf/),
+    });
+    expect(judge(arrived, true, untried).finding?.verdict).toBe('pass');
   });
 
   test('is inconclusive when a server did not answer', () => {

@@ -10,7 +10,7 @@ const bench = (...args: string[]) =>
 
 test('every benchmark has a file and a row in bench/README.md', () => {
   const page = readFileSync(join(root, 'bench/README.md'), 'utf8');
-  const rows = [...page.matchAll(/^\| `([a-z]+)/gm)].map(([, name]) => name);
+  const rows = [...page.matchAll(/^\| `([a-z-]+)/gm)].map(([, name]) => name);
   expect(rows.sort()).toEqual(Object.keys(benchmarks));
   const files = Object.values(benchmarks);
   expect(files.filter((file) => !existsSync(join(root, 'bench', file)))).toEqual([]);

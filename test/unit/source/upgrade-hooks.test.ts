@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Release } from '../../../src/kube/helm/release.ts';
 import { runsAtSync } from '../../../src/kube/sync-annotations.ts';
+import { remarksOfKind, remarkTexts } from '../../../src/model/remark.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { beyondTheRun } from '../../../src/report/text/projection-text.ts';
 import { renderedChart } from '../../../src/source/render/chart.ts';
@@ -49,8 +50,8 @@ spec: {containers: [{name: m, image: busybox}]}`;
     beyondTheRun({ environment: { fidelity } } as Report);
 
   expect(rolloutBetween(previous.objects, next.objects).objects.some(runsAtSync)).toBe(isSynced);
-  expect(shown(previous.remarks)).toEqual([]);
-  expect(shown(next.remarks)).toEqual(
+  expect(shown(remarkTexts(previous.remarks))).toEqual([]);
+  expect(shown(remarksOfKind(next.remarks, 'untested-hook'))).toEqual(
     isUntested ? [{ title: 'Not tested', lines: [expect.stringMatching(/^Pod migrate /)] }] : [],
   );
 });
