@@ -81,7 +81,9 @@ export function annotate(annotations: readonly Annotation[]): void {
 export function annotateUsageError(error: UsageError): void {
   const { position } = error;
   const title = 'redis-k8s-chaos: wrong usage';
-  logAnnotation('error', error.message, { title, ...(position && inFile(position)) });
+  // A position may be in the output of Helm or kustomize.
+  const place = position && isFile(position.file) ? inFile(position) : {};
+  logAnnotation('error', error.message, { title, ...place });
 }
 
 /** The template of a downloaded chart is in no file that GitHub could show. */

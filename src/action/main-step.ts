@@ -6,6 +6,7 @@ import { isInterrupted } from '../run/run.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { annotateUsageError } from './annotations.ts';
 import { changeStep } from './change/change-step.ts';
+import { showWayThrough } from './change/waiver-line.ts';
 import { beginComment, endComment } from './comment.ts';
 import { defaultProvider } from './input-table.ts';
 import { readInputs } from './inputs.ts';
@@ -47,9 +48,16 @@ async function chosenStep(signal: AbortSignal): Promise<'success' | 'failure'> {
   if (inputs.trend) return trendStep(inputs.trend, inputs);
   if (inputs.lint) return lintStep(inputs, signal);
   const plan = await planFrom(inputs.planPath, inputs.source, defaultProvider);
-  if (inputs.base !== null) return changeStep(inputs.base, plan, inputs, signal);
-  return (await runStep(plan, inputs, signal)).outcome;
+  if (inputs.base === null) return (await runStep(plan, inputs, signal)).outcome;
+  return changeStep(inputs.base, plan, inputs, signal).catch(async (error: unknown) => {
+    if (error instanceof UsageError) await showWayThrough(wayAfterRefusal);
+    throw error;
+  });
 }
+
+/** A Redis that is removed or scaled to zero on purpose looks the same as one that is by mistake. */
+const wayAfterRefusal =
+  'Correct what the error in the log names. If this change moves Redis, update the plan. If it removes Redis or scales it to zero on purpose, remove this step from the workflow and keep its job, so that a required check still reports.';
 
 /** Indented, because the text could close a fence. */
 function codeBlock(text: string): string {

@@ -96,10 +96,18 @@ test("a downloaded chart's template is named in the text only", () => {
 
 test('a usage error points to file and line in the workspace', () => {
   using runner = openRunner();
-  const file = `${runner.dir}/deploy/redis.yaml`;
+  const file = `${runner.dir}/redis.yaml`;
+  writeFileSync(file, '');
   annotateUsageError(new UsageError('wrong', { position: { file, line: 12, column: 3 } }));
-  expect(runner.log()).toContain('file=deploy/redis.yaml');
+  expect(runner.log()).toContain('file=redis.yaml');
   expect(runner.log()).toMatch(/line=12.*col=3/);
+});
+
+test('a usage error in rendered text points to no file', () => {
+  using runner = openRunner();
+  const position = { file: 'kustomize build prod', line: 45, column: 3 };
+  annotateUsageError(new UsageError('wrong', { position }));
+  expect(runner.log()).toContain('wrong usage::kustomize build prod:45:3: wrong');
 });
 
 test('a usage error without a location is still an annotation', () => {

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { mainStep } from '../../../src/action/main-step.ts';
 import { InterruptedError } from '../../../src/model/errors.ts';
+import { redis } from './pull-request.ts';
 import { type FakeRunner, openRunner } from './runner.ts';
 
 /** Goal: a step that cannot start says why and touches nothing. The whole step: test/e2e/act.test.ts. */
@@ -47,6 +48,16 @@ test('the log names the versions of the programs that the runner brings for this
     "runner's podman: version unknown",
     "runner's kind: kind v9 version",
   ]);
+});
+
+test('a pull request that scales Redis to zero fails, and is told how to retire it', async () => {
+  const manifests = join(runner.dir, 'redis.yaml');
+  writeFileSync(manifests, redis.replace('replicas: 1', 'replicas: 0'));
+  const inputs = { manifests, provider: 'embedded', 'report-dir': join(runner.dir, 'report') };
+  runner.with({ ...inputs, base: runner.dir });
+  expect(await mainStep(never)).toBe('failure');
+  expect(runner.log()).toMatch(/^::error .*replicas: 0/m);
+  expect(runner.comment()).toContain('remove this step from the workflow and keep its job');
 });
 
 test('a wrong plan is annotated where it stands', async () => {
