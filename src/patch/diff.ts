@@ -1,30 +1,39 @@
 import { isMap, isPair, isScalar, isSeq, type Node, visit } from 'yaml';
 import { cautiousPasswordWord } from '../model/text/password-names.ts';
 import type { Redact } from '../redact/redact.ts';
-import { changedRange, rangeOf, rootsOf } from './yaml-edit.ts';
+import { alignment } from './alignment.ts';
+import type { FileChange } from './ports.ts';
+import { rootsOf } from './yaml-edit.ts';
+import { rangeOf } from './yaml-splices.ts';
 
 /** A line of a unified diff, with its line break. */
 interface Line {
   readonly sign: ' ' | '-' | '+';
   readonly text: string;
-  readonly isSecret: boolean;
+  /** A function, because only the few lines near a change are asked. */
+  isSecret(): boolean;
 }
 
 const contextLines = 3;
 
-/**
- * The unified diff from the first of a file's versions to its last; each version differs from the
- * one before in one place. The context ends before a line with a secret. Null when a line that
- * `git apply` needs has one.
- */
-export function unifiedDiff(path: string, versions: readonly string[], redact: Redact) {
-  const lines = diffLines(versions, redact);
+/** A unified diff. The context ends before a line with a secret; null when `git apply` needs one. */
+export function diffOf(files: readonly FileChange[], redact: Redact): string | null {
+  const parts = files.map(({ path, before, after }) => unifiedDiff(path, [before, after], redact));
+  return parts.includes(null) ? null : parts.join('');
+}
+
+export function unifiedDiff(
+  path: string,
+  [before, after]: readonly [string | null, string],
+  redact: Redact,
+): string | null {
+  const lines = diffLines(before ?? '', after, redact);
   const hunks: { from: number; to: number }[] = [];
-  const isContext = (index: number) => lines[index]?.sign === ' ' && !lines[index].isSecret;
+  const isContext = (index: number) => lines[index]?.sign === ' ' && !lines[index].isSecret();
   for (const [index, { sign, isSecret }] of lines.entries()) {
     if (sign === ' ') continue;
     // Git takes a hunk without a line after it for the end of the file.
-    if (isSecret || lines[index + 1]?.isSecret) return null;
+    if (isSecret() || lines[index + 1]?.isSecret()) return null;
     let [from, to] = [index, index + 1];
     while (index - from < contextLines && isContext(from - 1)) from--;
     while (to - index <= contextLines && isContext(to)) to++;
@@ -35,7 +44,8 @@ export function unifiedDiff(path: string, versions: readonly string[], redact: R
   const body = hunks.flatMap(({ from, to }) => {
     const range = (without: Line['sign']) => {
       const count = (part: readonly Line[]) => part.filter(({ sign }) => sign !== without).length;
-      return `${count(lines.slice(0, from)) + 1},${count(lines.slice(from, to))}`;
+      const length = count(lines.slice(from, to));
+      return `${count(lines.slice(0, from)) + Math.min(length, 1)},${length}`;
     };
     const shown = lines.slice(from, to).map(({ sign, text }) => {
       return `${sign}${text}${text.endsWith('\n') ? '' : '\n\\ No newline at end of file\n'}`;
@@ -43,7 +53,8 @@ export function unifiedDiff(path: string, versions: readonly string[], redact: R
     return [`@@ -${range('+')} +${range('-')} @@\n`, ...shown];
   });
   const [a, b] = ['a', 'b'].map((side) => quoted(`${side}/${path}`));
-  return [`diff --git ${a} ${b}\n--- ${a}\n+++ ${b}\n`, ...body].join('');
+  const old = before === null ? 'new file mode 100644\n--- /dev/null' : `--- ${a}`;
+  return [`diff --git ${a} ${b}\n${old}\n+++ ${b}\n`, ...body].join('');
 }
 
 /** As git quotes a path: other bytes than plain ASCII are written in octal. */
@@ -54,22 +65,16 @@ function quoted(path: string): string {
   return escaped === path && !path.includes(' ') ? path : `"${escaped}"`;
 }
 
-function diffLines([first = '', ...later]: readonly string[], redact: Redact): readonly Line[] {
-  let lines = linesOf(first, ' ', redact);
-  for (const version of later) {
-    const kept = lines.filter(({ sign }) => sign !== '-');
-    const next = linesOf(version, '+', redact);
-    const [before = [], after = []] = [kept, next].map((all) => all.map(({ text }) => text));
-    const { start, removed, added } = changedRange(before, after);
-    const gone = new Set(kept.slice(start, start + removed));
-    const following = kept[start + removed];
-    const at = following ? lines.indexOf(following) : lines.length;
-    lines = lines.toSpliced(at, 0, ...next.slice(start, start + added.length)).flatMap((line) => {
-      if (!gone.has(line)) return line;
-      return line.sign === '+' ? [] : { ...line, sign: '-' as const };
-    });
-  }
-  return lines;
+function diffLines(before: string, after: string, redact: Redact): readonly Line[] {
+  const [old, now] = [linesOf(before, ' ', redact), linesOf(after, '+', redact)];
+  const texts = (lines: readonly Line[]) => lines.map(({ text }) => text);
+  return alignment(texts(old), texts(now)).reduceRight(
+    (lines, { start, removed, newStart, added }) => {
+      const gone = old.slice(start, start + removed).map((line): Line => ({ ...line, sign: '-' }));
+      return lines.toSpliced(start, removed, ...gone, ...now.slice(newStart, newStart + added));
+    },
+    old,
+  );
 }
 
 const secretName = new RegExp(`${cautiousPasswordWord}|[_-]key$`, 'i');
@@ -78,7 +83,7 @@ const secretAssignment = /(token|secret|_key)["']?\s*[=:][ \t]*["']?[^\s"'${[]/i
 
 function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
   const ranges = rootsOf(text).flatMap(secretNodes).map(rangeOf);
-  const lines = text.split(/(?<=\n)/);
+  const lines = text === '' ? [] : text.split(/(?<=\n)/);
   let end = 0;
   return lines.map((line, index) => {
     const start = end;
@@ -86,7 +91,7 @@ function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
     const isInSecret = ranges.some(([from, to]) => from < end && to > start);
     const isAssigned = secretAssignment.test(line) && !/: (true|false)\s*$/.test(line);
     // The redaction leaves out passwords that are common words, so their place counts too.
-    const isSecret = isInSecret || isAssigned || isRedacted(lines, index, redact);
+    const isSecret = () => isInSecret || isAssigned || isRedacted(lines, index, redact);
     return { sign, text: line, isSecret };
   });
 }

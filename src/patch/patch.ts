@@ -148,7 +148,7 @@ function diffOf(versions: Versions, redact: Redact) {
     const real = realpathSync(file);
     const root = repositoryOf(dirname(real)) ?? realpathSync('.');
     const path = relative(root, real).replaceAll(sep, '/');
-    const part = unifiedDiff(path, texts, redact);
+    const part = unifiedDiff(path, [texts[0] ?? '', texts.at(-1) ?? ''], redact);
     if (part === null || roots.add(root).size > 1 || path.startsWith('../') || isAbsolute(path))
       return null;
     files.push(path);

@@ -11,19 +11,31 @@ import type { ObjectEdit } from './edits.ts';
 /** The whole text of each changed or new file, by its path in the draft. It may contain secrets. */
 export type Texts = ReadonlyMap<string, string>;
 
+export interface FileChange {
+  /** From the root of the repository. */
+  readonly path: string;
+  /** Null for a new file. */
+  readonly before: string | null;
+  readonly after: string;
+}
+
 /** A private copy of the files that a plan reads. Every path here and in its objects is the copy's. */
 export interface Draft {
   /** The user's plan on the copy, which a run can take. */
   readonly plan: Plan;
+  /** The real path of the user's repository, or without Git the working folder. */
+  readonly root: string;
   /** What has been kept so far. */
   readonly texts: Texts;
   /** Null for a file that is absent or must not be edited: encrypted, downloaded, outside the repository. */
   read(path: string): string | null;
-  /** The objects with `trial` on top of what is kept; null when they are refused. Keeps nothing. */
+  /** The objects with `trial` on top of what is kept; null when they are refused. Keeps nothing. Equal arguments share a rendering. */
   render(trial?: Texts, setup?: Partial<Plan['setup']>): Promise<Source | null>;
   /** Makes exactly these the changed files, so that an earlier `texts` undoes what came after it. */
   keep(texts: Texts): void;
-  /** The user's own file for a path of the copy. */
+  /** What is kept, with `trial` on top, against the user's files as they were copied. */
+  changes(trial?: Texts): readonly FileChange[];
+  /** The real path of the user's own file for a path of the copy. */
   originalOf(path: string): string;
   remove(): void;
 }

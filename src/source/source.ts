@@ -5,6 +5,7 @@ import {
   skippedHookRemark,
   untestedHookRemarks,
 } from '../kube/helm/chart-hooks.ts';
+import type { FetchedChart } from '../kube/helm/chart-source.ts';
 import { namespaceOf } from '../kube/labels.ts';
 import { eachOnce } from '../kube/manifest-text.ts';
 import { shippedManifests, shippedNodeTimeoutMs } from '../kube/shipped.ts';
@@ -37,6 +38,8 @@ export interface Where extends Surroundings {
   readonly chart?: RenderedChart | undefined;
   /** The same for the chart of the upgrade. */
   readonly nextChart?: RenderedChart;
+  /** The plan's chart, if it was downloaded already. */
+  readonly fetched?: FetchedChart | undefined;
   /** The manifests that were read already, by their paths: standard input can be read only once. */
   readonly read?: ReadonlyMap<string, Manifests>;
 }
@@ -84,7 +87,7 @@ async function usersObjects(
   search: Partial<ProgramSearch>,
 ): Promise<Source> {
   const { setup, provider } = plan;
-  const { capabilities } = where;
+  const { capabilities, fetched } = where;
   const { manifests: paths, chart: path, onlyRedis = false } = setup;
   const files: Manifests =
     paths === null
@@ -99,7 +102,12 @@ async function usersObjects(
   const render = async (namespace: string): Promise<RenderedChart | null> =>
     path === null
       ? null
-      : renderPlanChart(plan, { ...setup, path, namespace, capabilities }, context, search);
+      : renderPlanChart(
+          plan,
+          { ...setup, path, namespace, capabilities, fetched },
+          context,
+          search,
+        );
   const chartNamespace = async (): Promise<string> => {
     const named = new Set(files.objects.flatMap(({ metadata }) => metadata.namespace ?? []));
     // Only the manifests that are kept have a say, and that takes a first rendering to find out.

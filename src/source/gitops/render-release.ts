@@ -59,7 +59,8 @@ export async function renderRelease(
   const source = await sourceOf(chosen, chart);
   const helm = await findOnPath('helm', search.env);
   const fetched =
-    helm === null ? undefined : await fetchChartOf(chosen, source, { ...search, path: helm });
+    chart.fetched ??
+    (helm === null ? undefined : await fetchChartOf(chosen, source, { ...search, path: helm }));
   const release = fetched ? await withChartFiles(chosen, fetched, search.signal) : chosen.release;
   refuseProblems(release, chart, options);
   const isOverridden = await overridesOf(chart);

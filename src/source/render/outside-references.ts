@@ -54,7 +54,10 @@ interface Reference {
   readonly isUnreadable?: boolean;
 }
 
-async function* manifestReferences(path: string, seen: Set<string>): AsyncGenerator<Reference> {
+export async function* manifestReferences(
+  path: string,
+  seen: Set<string>,
+): AsyncGenerator<Reference> {
   yield { path };
   const folder = kustomizationNames.includes(basename(path)) ? dirname(path) : path;
   const names = await listFolder(folder).catch(() => []);
@@ -72,7 +75,7 @@ async function* manifestReferences(path: string, seen: Set<string>): AsyncGenera
  * Helm reads every file of a chart's folder, through links too, and templates can print them.
  * @param isTop whether Helm builds its dependencies; a file further down may be a template
  */
-async function* chartReferences(
+export async function* chartReferences(
   chart: Reference,
   seen: Set<string>,
   isTop = false,

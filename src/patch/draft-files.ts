@@ -1,0 +1,174 @@
+/** Which files a draft copies, and which of them it may edit. */
+import { isUtf8 } from 'node:buffer';
+import {
+  copyFileSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join, matchesGlob, relative, resolve } from 'node:path';
+import { isReportFolder } from '../kube/helm/chart-view.ts';
+import { isFile } from '../kube/place.ts';
+import { UsageError } from '../model/errors.ts';
+import { asList, asMap, canonicalJson } from '../model/json-value.ts';
+import { confinedPath } from '../platform/confined-path.ts';
+import { readYamlOrEmpty } from '../platform/input-text.ts';
+import { chooseRelease, type ReleaseChoice } from '../source/gitops/choose-release.ts';
+import type { DeclaredRelease } from '../source/gitops/declared-release.ts';
+import { checkoutsAround, foldersAbove, Repository } from '../source/gitops/repository.ts';
+import { mapTexts } from '../source/gitops/values.ts';
+import { documentsIn } from '../source/render/kustomize-tree.ts';
+import { chartReferences, manifestReferences } from '../source/render/outside-references.ts';
+import { documentsOf } from './yaml-edit.ts';
+
+/** Copies below one folder, each at its absolute path, so that relative references still hold. */
+export class Mirror {
+  readonly folder: string;
+  readonly #walked = new Set<string>();
+
+  constructor(folder: string) {
+    this.folder = folder;
+  }
+
+  of(path: string): string {
+    return join(this.folder, resolve(path));
+  }
+
+  /** A file, or a folder without its content. A link leads to the copy of its target. */
+  add(given: string): string {
+    const [path, copy] = [resolve(given), this.of(given)];
+    if (existsSync(copy) || !existsSync(path)) return copy;
+    this.add(dirname(path));
+    const real = realpathSync(path);
+    if (existsSync(copy) || real.split('/').includes('.git')) return copy;
+    if (real !== join(realpathSync(dirname(path)), basename(path)))
+      symlinkSync(this.add(real), copy);
+    else if (isFile(real)) copyFileSync(real, copy);
+    else if (statSync(real).isDirectory()) {
+      mkdirSync(copy);
+      if (existsSync(join(real, '.git'))) this.#markRoot(real);
+    }
+    return copy;
+  }
+
+  async addManifests(pattern: string): Promise<string> {
+    for (const match of existsSync(pattern) ? [pattern] : globSync(pattern)) {
+      this.#markRoot(Repository.around(match).root);
+      for await (const { path, file } of manifestReferences(match, new Set())) {
+        this.add(path);
+        if (isFile(join(path, 'Chart.yaml'))) this.#addTree(path);
+        if (file === undefined || !isFile(path)) continue;
+        if (file === path || (await readYamlOrEmpty(path)).includes('apiVersion: builtin'))
+          await this.#addNamedIn(path, dirname(file));
+      }
+    }
+    return this.of(pattern);
+  }
+
+  async addChart(chart: string): Promise<string> {
+    for await (const { path, file } of chartReferences({ path: chart }, new Set()))
+      if (path === chart || file !== undefined) this.#addTree(path);
+    return this.of(chart);
+  }
+
+  /** The release's known inputs; the repository's other YAML only if it reads differently without. */
+  async addRelease(choice: ReleaseChoice, signal: AbortSignal): Promise<string> {
+    const search = { env: process.env, signal };
+    const { repository, release } = await chooseRelease(choice, search);
+    this.#markRoot(repository.root);
+    for (const input of release.inputs) this.#addTree(repository.shown(input));
+    if (release.isChartLocal && release.chart)
+      await this.addChart(repository.shown(release.chart.chart));
+    const path = this.add(choice.path);
+    const copied = await chooseRelease({ ...choice, path }, search).catch(nullIfRefused);
+    const essence = ({ problems, unknowns, remarks: _, ...rest }: DeclaredRelease) =>
+      canonicalJson([rest, problems.length, unknowns.length]);
+    if (copied === null || essence(copied.release) !== essence(release)) {
+      for (const file of repository.files)
+        if (/\.(ya?ml|gotmpl|env)$/i.test(file)) this.add(repository.shown(file));
+    }
+    return path;
+  }
+
+  #addTree(path: string): void {
+    if (!existsSync(this.add(path))) return;
+    const real = realpathSync(path);
+    if (this.#walked.has(real) || real === this.folder || !statSync(real).isDirectory()) return;
+    this.#walked.add(real);
+    for (const name of readdirSync(real)) {
+      const inner = join(real, name);
+      if (name !== '.git' && name !== 'node_modules' && !isReportFolder(inner))
+        this.#addTree(inner);
+    }
+  }
+
+  /** Many fields of a kustomization and of its plugins name files, some as `KEY=FILE`. */
+  async #addNamedIn(file: string, folder: string): Promise<void> {
+    const { root } = Repository.around(folder);
+    mapTexts(await documentsIn(file), (text) => {
+      for (const name of [text, text.slice(text.indexOf('=') + 1)]) {
+        const path = resolve(folder, name);
+        if (isFile(path) && confinedPath(root, path) !== null) this.add(path);
+      }
+      return text;
+    });
+  }
+
+  /** Readers stay below `.git` and take the remotes from it. It may hold a token, so it is not copied. */
+  #markRoot(root: string): void {
+    const dotGit = resolve(root, '.git');
+    const link = /^gitdir: (.+)/.exec(plainText(dotGit) ?? '')?.[1] ?? dotGit;
+    if (existsSync(dotGit) || resolve(root) === resolve('.'))
+      writeFileSync(join(this.add(root), '.git'), `gitdir: ${resolve(root, link)}\n`);
+  }
+}
+
+export function nullIfRefused(error: unknown): null {
+  if (error instanceof UsageError) return null;
+  throw error;
+}
+
+/** Null for a file that is absent, or that git would not patch as text. */
+export function plainText(file: string): string | null {
+  const bytes = isFile(file) ? readFileSync(file) : null;
+  return bytes && isUtf8(bytes) && !bytes.includes(0) ? bytes.toString('utf8') : null;
+}
+
+/** Whether a real path, which need not exist, is one that the owners of `root` edit by hand. */
+export function isOwnFile(root: string, file: string): boolean {
+  const path = confinedPath(root, file);
+  if (path === null || (checkoutsAround(file)[0] ?? root) !== root) return false;
+  return foldersAbove(path).every((above) => {
+    const [folder, rest] = [join(root, above), relative(above, path)];
+    return !isDownloaded(folder, rest) && !isFiltered(folder, rest);
+  });
+}
+
+/** `helm dependency update` overwrites a subchart that comes from anywhere else. */
+function isDownloaded(chart: string, path: string): boolean {
+  const subchart = /^charts\/[^/]+(?=\/)/.exec(path)?.[0];
+  if (subchart === undefined) return false;
+  const fieldsIn = (...parts: string[]) =>
+    asMap(documentsOf(plainText(join(chart, ...parts)) ?? '')?.[0]);
+  const own = fieldsIn(subchart, 'Chart.yaml').name;
+  const isElsewhere = (url: string) =>
+    resolve(chart, url.replace(/^file:\/\//, '')) !== join(chart, subchart);
+  return ['Chart.yaml', 'requirements.yaml']
+    .flatMap((name) => asList(fieldsIn(name).dependencies).map(asMap))
+    .some(({ name, repository }) => name === own && repository && isElsewhere(String(repository)));
+}
+
+/** git-crypt and its kin show an encrypted file as plain text in an unlocked checkout. */
+function isFiltered(folder: string, path: string): boolean {
+  const rules =
+    plainText(join(folder, '.gitattributes'))?.matchAll(/^([^#\s]+)\s.*\bfilter=/gm) ?? [];
+  return [...rules].some(([, glob = '']) =>
+    matchesGlob(glob.includes('/') ? path : basename(path), glob.replace(/^\//, '')),
+  );
+}

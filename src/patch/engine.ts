@@ -1,0 +1,190 @@
+/** Turns proposals into changes of a draft. Writers only guess; what the files then render decides. */
+import { isAbsolute, relative } from 'node:path';
+import { UsageError } from '../model/errors.ts';
+import type { Place } from '../model/verdict/fix.ts';
+import type { Goal } from '../remedy/goal.ts';
+import type { Correction, Proposal } from '../remedy/remedy.ts';
+import type { Source } from '../source/source.ts';
+import { diffOf } from './diff.ts';
+import { readGoal } from './goals/read-goal.ts';
+import type { Draft, LeftProposal, MadeChange, PatchInput, PatchResult, Writer } from './ports.ts';
+import { randomFields, sideEffectsOf } from './side-effects.ts';
+import { manifestWriter } from './writers/manifests.ts';
+
+const allWriters: readonly Writer[] = [manifestWriter];
+const maxFollowUpDepth = 2;
+
+/** Why a correction was not made. */
+type Refusal = string;
+
+/** Makes each proposal's correction in the draft, wholly or not at all. */
+export async function makePatch(
+  input: PatchInput,
+  writers: readonly Writer[] = allWriters,
+): Promise<PatchResult> {
+  const { draft, redact } = input;
+  const changes: MadeChange[] = [];
+  const left: LeftProposal[] = [];
+  const first = await rendered(draft);
+  /** What the draft rendered after each of `changes`. */
+  const stages: Source[] = [];
+  for (const proposal of input.proposals) {
+    const { goals = [], question, caveat } = proposal.correction;
+    const isMetIn = (source: Source) => goals.every((goal) => holds(goal, source));
+    if (question !== undefined || goals.length === 0) {
+      left.push({ proposal, reason: question ?? caveat ?? 'It has no mechanical correction' });
+    } else if (isMetIn(stages.at(-1) ?? first)) {
+      const index = isMetIn(first) ? -1 : stages.findIndex(isMetIn);
+      const change = changes[index];
+      if (change) changes[index] = { ...change, proposals: [...change.proposals, proposal] };
+      else left.push({ proposal, reason: 'The files have this correction already' });
+    } else {
+      const made = await correct(
+        { ...input, writers, earlier: [...input.earlier, ...changes] },
+        proposal,
+        0,
+      );
+      if (typeof made === 'string') left.push({ proposal, reason: made });
+      else {
+        const source = await rendered(draft);
+        changes.push(...made);
+        stages.push(...made.map(() => source));
+      }
+    }
+  }
+  const files = draft.changes();
+  return {
+    changes,
+    left,
+    source: stages.at(-1) ?? first,
+    diff: diffOf(files, redact) ?? '',
+    files: files.map(({ path }) => path),
+  };
+}
+
+interface Work extends PatchInput {
+  readonly writers: readonly Writer[];
+}
+
+/** The first of a proposal's corrections that can be made, and those that it calls for. */
+async function correct(
+  work: Work,
+  proposal: Proposal,
+  depth: number,
+): Promise<readonly MadeChange[] | Refusal> {
+  const { texts } = work.draft;
+  let refusal: Refusal | undefined;
+  for (let one: Correction | undefined = proposal.correction; one; one = one.otherwise) {
+    if (one.question !== undefined || !one.goals?.length) continue;
+    const made = await attempt(work, proposal, one, depth);
+    if (typeof made !== 'string') return made;
+    refusal ??= made;
+    work.draft.keep(texts);
+  }
+  return refusal ?? '';
+}
+
+async function attempt(
+  work: Work,
+  proposal: Proposal,
+  correction: Correction,
+  depth: number,
+): Promise<readonly MadeChange[] | Refusal> {
+  const { draft, earlier, findings, followUps } = work;
+  const before = await rendered(draft);
+  const kept = earlier.flatMap((change) => change.correction.goals ?? []);
+  const steps: Step[] = [];
+  for (const goal of correction.goals ?? []) {
+    const step = holds(goal, await rendered(draft)) ? null : await meet(work, goal, kept);
+    if (typeof step === 'string') return step;
+    if (step) steps.push(step);
+    kept.push(goal);
+  }
+  if (steps.length === 0) return 'The files have this correction already';
+  const sideEffects = [...new Set(steps.flatMap((step) => step.sideEffects))];
+  const made: MadeChange[] = [
+    { proposals: [proposal], correction, written: steps.map((step) => step.written), sideEffects },
+  ];
+  const known = findings(before.objects);
+  const newFindings = async () =>
+    [...findings((await rendered(draft)).objects)].filter((key) => !known.has(key));
+  if ((await newFindings()).length === 0) return made;
+  if (followUps && depth < maxFollowUpDepth) {
+    const keyOf = ({ id, workload }: Proposal) => `${id} ${workload}`;
+    const old = new Set(followUps(before.objects).map(keyOf));
+    for (const next of followUps((await rendered(draft)).objects)) {
+      if (old.has(keyOf(next))) continue;
+      const more = await correct({ ...work, earlier: [...earlier, ...made] }, next, depth + 1);
+      if (typeof more !== 'string') made.push(...more);
+    }
+  }
+  const caused = await newFindings();
+  return caused.length === 0 ? made : `The correction would cause ${caused.join(', ')}`;
+}
+
+interface Step {
+  readonly written: MadeChange['written'][number];
+  readonly sideEffects: readonly string[];
+}
+
+/** Keeps the first candidate that meets the goal and does no harm. */
+async function meet(
+  { draft, writers, redact }: Work,
+  goal: Goal,
+  earlier: readonly Goal[],
+): Promise<Step | Refusal> {
+  const source = await rendered(draft);
+  const { edits } = readGoal(goal, source.objects);
+  const holding = earlier.filter((one) => holds(one, source));
+  let refusal: Refusal | undefined;
+  for (const writer of writers) {
+    for await (const { texts, ...written } of writer({ draft, source, goal, edits })) {
+      const after = await draft.render(texts);
+      if (after === null || !holds(goal, after)) continue;
+      const isExact = sideEffectsOf(goal, source, after, new Set())?.length === 0;
+      const sideEffects = isExact ? [] : sideEffectsOf(goal, source, after, await randomIn(draft));
+      if (sideEffects === null)
+        refusal ??= 'The only edit that was found changes or removes other things too';
+      else if (!holding.every((one) => holds(one, after)))
+        refusal ??= 'It would undo another correction';
+      else if (diffOf(draft.changes(texts), redact) === null)
+        refusal ??= 'The patch would show a line with a secret';
+      else {
+        draft.keep(new Map([...draft.texts, ...texts]));
+        return { written: { ...written, place: usersPlace(draft, written.place) }, sideEffects };
+      }
+    }
+  }
+  if (refusal !== undefined) return refusal;
+  if (source.chart) return 'No value was found that makes this change';
+  return edits
+    ? 'No file that may be edited was found for this change'
+    : 'The manifests do not show for certain where this change belongs';
+}
+
+const randomOfDrafts = new WeakMap<Draft, ReadonlySet<string>>();
+
+async function randomIn(draft: Draft): Promise<ReadonlySet<string>> {
+  const source = await rendered(draft);
+  const random =
+    randomOfDrafts.get(draft) ??
+    randomFields(source, (await draft.render(new Map(), {})) ?? source);
+  randomOfDrafts.set(draft, random);
+  return random;
+}
+
+function holds(goal: Goal, { objects }: Source): boolean {
+  return readGoal(goal, objects).state !== 'unmet';
+}
+
+async function rendered(draft: Draft): Promise<Source> {
+  const source = await draft.render();
+  if (source === null) throw new UsageError('the copy of the set-up’s files no longer renders');
+  return source;
+}
+
+function usersPlace(draft: Draft, place: Place): Place {
+  if (place.file === undefined || !isAbsolute(place.file)) return place;
+  const file = draft.originalOf(place.file);
+  return { ...place, file: relative('.', file).startsWith('../') ? file : relative('.', file) };
+}
