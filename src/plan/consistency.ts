@@ -95,23 +95,23 @@ type Refuse = (id: PlanFieldId, message: string) => void;
 function checkFault(values: PlanValues, refuse: Refuse): void {
   const { fault, assertOnly = false } = values;
   if (assertOnly && fault !== undefined && fault !== 'none') {
-    refuse('fault', `assert-only changes nothing, so the fault can only be none, not ${fault}`);
+    refuse('fault', `assert-only injects no fault, so this can only be none, not ${fault}`);
   }
   if (fault === 'none' && !assertOnly) {
     refuse('fault', 'none goes with --assert-only; a run under load without a fault is noop');
   }
   if (assertOnly && (values.failovers ?? 1) > 1) {
-    refuse('failovers', 'assert-only changes nothing, so there is nothing to fail over');
+    refuse('failovers', 'assert-only injects no fault, so there is nothing to fail over');
   }
   for (const id of ['dataBytes', 'dataChurn'] as const) {
-    if (assertOnly && values[id]) refuse(id, 'assert-only changes nothing, so it writes no data');
+    if (assertOnly && values[id]) refuse(id, 'assert-only writes no data');
   }
   if (values.dataChurn && (values.dataBytes === 0 || (values.existing && !values.dataBytes))) {
     refuse('dataChurn', 'there is no data to rewrite; give a size with --data');
   }
   for (const id of ['target', 'steps', 'beside', 'minutes'] as const) {
     if (assertOnly && values[id] !== undefined) {
-      refuse(id, 'assert-only changes nothing, so a fault has no target');
+      refuse(id, 'assert-only injects no fault, so this setting has no effect');
     }
   }
 }
@@ -120,7 +120,7 @@ function checkFault(values: PlanValues, refuse: Refuse): void {
 function checkWorkload(values: PlanValues, refuse: Refuse): void {
   const { workload = 'counter' } = values;
   if (workload === 'counter') return;
-  if (values.assertOnly) refuse('workload', 'assert-only changes nothing, so it has no load');
+  if (values.assertOnly) refuse('workload', 'assert-only sends no load');
   for (const id of ['service', 'pattern', 'port', 'path', 'key'] as const) {
     if (values[id] === undefined) continue;
     refuse(
@@ -138,7 +138,7 @@ function checkWorkload(values: PlanValues, refuse: Refuse): void {
 
 function checkGenerators({ generators, maxInFlight, assertOnly }: PlanValues, refuse: Refuse) {
   if (generators === undefined) return;
-  if (assertOnly) refuse('generators', 'assert-only changes nothing, so it has no load');
+  if (assertOnly) refuse('generators', 'assert-only sends no load');
   if (maxInFlight !== undefined && maxInFlight < generators) {
     refuse('maxInFlight', `it is the total over ${generators} generators, and each needs one`);
   }

@@ -106,7 +106,7 @@ function mayChangePassword({ objects, password, upgrade }: Setup): boolean {
 
 /** A difference that the `to-*` settings cannot express, so that another upgrade would be tested. */
 async function obstacleTo({ base, from, to }: UpgradeSides): Promise<string | null> {
-  if (to.faults.assertOnly) return 'an assert-only plan changes nothing';
+  if (to.faults.assertOnly) return 'an assert-only plan injects no fault';
   const [old, next] = [from.setup, to.setup];
   if (isShipped(old) || isShipped(next)) return 'one of the two set-ups is a shipped one';
   if (!old.chart !== !next.chart || !old.manifests !== !next.manifests) {

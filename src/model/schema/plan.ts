@@ -198,7 +198,7 @@ export const plan = object('The plan as carried out', {
     ),
     graceSeconds: orNull(number('Grace period of deletes, s; null: the pod’s own')),
     failovers: orNull(count('Faults, one after the other, number; null: as the topology needs')),
-    assertOnly: flag('Whether the run only checks and changes nothing'),
+    assertOnly: flag('Whether the run only checks, with no fault and no load'),
     claims: list(oneOf(faultClasses, 'Fault class'), 'Classes that the set-up claims to survive'),
     target: optional(orNull(target)),
     steps: optional(list(step, 'Faults done in turn; empty: the one above')),

@@ -216,7 +216,7 @@ describe('resolvePlan', () => {
       'a fault with assert-only',
       { assertOnly: 'true', fault: 'noop' },
       '',
-      '--fault: assert-only changes nothing',
+      '--fault: assert-only injects no fault',
     ],
     [
       'no fault without assert-only',
