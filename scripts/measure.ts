@@ -1,7 +1,8 @@
 /**
  * `npm run measure -- NAME [--runs N] [--jobs N] [--seed N] [--keep DIR] [--page FILE] [-- FLAGS]` repeats one
- * measurement of docs/reference/measurements.md. FLAGS go to every run and replace the measurement's own of the same name.
- * The measurement's row is overwritten only when it ran as documented, or when `--page` names the file.
+ * measurement of docs/reference/measurements.md or bench/series.md.
+ * FLAGS go to every run and replace the measurement's own of the same name.
+ * A published row is overwritten only when it ran as documented, or when `--page` names the file.
  * Exit 1 when a run did not end as expected; its report stays in the `--keep` folder.
  * `clients`, `examples` and `variations` have options of their own: see their files in measure/.
  */
@@ -31,16 +32,12 @@ const runs = wholeNumber('runs', measurement.runs, 1);
 const jobs = wholeNumber('jobs', measurement.jobs ?? 1, 1);
 const firstSeed = wholeNumber('seed', 1, 0);
 const asDocumented = extraFlags.length === 0 && !(values.runs ?? values.jobs ?? values.seed);
-const page =
-  values.page ??
-  (asDocumented ? join(import.meta.dirname, '../docs/reference/measurements.md') : null);
+const hasRow = (file: string): boolean =>
+  existsSync(file) && readFileSync(file, 'utf8').includes(`| \`${name}\` |`);
+const published = join(import.meta.dirname, '../docs/reference/measurements.md');
+const page = values.page ?? (asDocumented && hasRow(published) ? published : null);
 // Find out before the runs, which may take an hour, that there is no row to write to.
-if (
-  page !== null &&
-  !(existsSync(page) && readFileSync(page, 'utf8').includes(`| \`${name}\` |`))
-) {
-  usageError(`${page} has no row for ${name}`);
-}
+if (page !== null && !hasRow(page)) usageError(`${page} has no row for ${name}`);
 
 await using cleanup = new AsyncDisposableStack();
 const lab = measurement.sharedCluster

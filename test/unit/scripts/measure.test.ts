@@ -13,8 +13,9 @@ const page = readFileSync(
   'utf8',
 );
 
-test('docs/reference/measurements.md has one row for each measurement and for no other', () => {
-  const rows = [...page.matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name]) => name);
+test('each measurement has one row, with its result or among the long series', () => {
+  const series = readFileSync(join(import.meta.dirname, '../../../bench/series.md'), 'utf8');
+  const rows = [...(page + series).matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name]) => name);
   expect(rows.sort()).toEqual([...measurements.keys()].sort());
 });
 
