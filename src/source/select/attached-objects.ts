@@ -119,8 +119,20 @@ export function unattachedObjects(
     if (isCustomResource(object)) return false;
     if (isCustomResource(server) && selectsPodsOf(server, selectorOf(object))) return true;
     if (selectedExactlyBy(index, object, selectorOf(object)).length > 0) return false;
+    if (!isCustomResource(server) && isAliasOfOutsideHost(index, object)) return false;
     if (redisWord.test(ownNameOf(object))) return true;
     if (object.kind !== 'Service') return isCustomResource(server);
     return targetsOf(object).some((target) => serverPorts.includes(Number(target)));
   });
+}
+
+/** Such an ExternalName Service leads to another Redis, as to a managed one. */
+function isAliasOfOutsideHost(index: SourceIndex, service: KubeObject): boolean {
+  const { type, externalName } = asMap(service.spec);
+  // A pod's name may come before its Service's.
+  const names = String(externalName).split('.').slice(0, 2);
+  return (
+    type === 'ExternalName' &&
+    names.flatMap((name) => index.named(service, 'Service', name)).every((one) => one === service)
+  );
 }
