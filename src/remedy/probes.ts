@@ -113,7 +113,7 @@ export const readyInSync = probeRemedy(
       // A master that loads its data has the role already, and only PING says LOADING.
       return `${cli} ping | grep -q PONG && ${server?.startsInOrder ? orLate : synced}`;
     },
-    timing: () => ({ periodSeconds: 2, timeoutSeconds: 5 }),
+    timing: () => ({ periodSeconds: 2, timeoutSeconds: 3 }),
     isThere: ({ probes }) => probes.readinessWaitsForSync,
   },
 );

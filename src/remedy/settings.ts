@@ -1,6 +1,11 @@
 /** Remedies that set directives. */
 
-import { fittingTimeoutMs, hasSpareReplica, writeFenceCost } from '../model/server-facts.ts';
+import {
+  fittingTimeoutMs,
+  hasSpareReplica,
+  type ServerFacts,
+  writeFenceCost,
+} from '../model/server-facts.ts';
 import { redisConf, type Snippet, sentinelConf } from '../model/verdict/fix.ts';
 import { directiveName, directives, missingLines, ownValue } from './directives.ts';
 import { inSpecOf, into, podsOf } from './forms.ts';
@@ -31,10 +36,18 @@ export const readOnlyReplicas = setTo('read-only-replicas', 'replica-read-only y
 export const allowPromotion = remedy(
   { id: 'allow-promotion', title: 'Set replica-priority 100' },
   redisConf('replica-priority 100'),
-  ({ server }) =>
-    Number(ownValue(server, 'replica-priority')) > 0
-      ? null
-      : directives(server, 'replica-priority 100'),
+  ({ server, servers }) => {
+    const priorityOf = (one: ServerFacts) => Number(ownValue(one, 'replica-priority'));
+    if (priorityOf(server) > 0) return null;
+    const hasOtherReplicas = servers.some(
+      (one) =>
+        one !== server &&
+        one.kind === 'data' &&
+        (one.replicas !== 1 || 'replicaof' in one.settings),
+    );
+    const question = `May a pod of ${server.workload.name} become the master, or is it only a backup?`;
+    return { ...directives(server, 'replica-priority 100'), ...(hasOtherReplicas && { question }) };
+  },
 );
 
 const fenceLine = 'min-replicas-to-write 1';

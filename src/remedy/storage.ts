@@ -40,7 +40,11 @@ export function movedData({ nodesConf }: ServerFacts, ...replace: readonly strin
       'Stop the writers, and copy the data of each master with redis-cli --rdb',
       ...replace,
       `Apply the change${nodesConf?.isPersistent === false ? ', and form the cluster anew' : ''}`,
-      'Restore the data, and start the writers',
+      'Load each copy into a temporary server without appendonly, which would ignore it',
+      nodesConf
+        ? 'Move its keys with redis-cli --cluster import'
+        : 'Move its keys to the new master with MIGRATE',
+      'Compare DBSIZE, and start the writers',
     ],
   };
 }
@@ -162,7 +166,7 @@ function turnOnAppendOnly(server: ServerFacts): Correction {
 /** Whichever of the volume and the append-only file is missing. */
 export const appendOnly = remedy(
   { id: 'append-only', title: appendOnlyTitle },
-  redisConf('# with dir on a volume that outlives the pod', 'appendonly yes'),
+  redisConf('appendonly yes'),
   ({ server }) => {
     const [claim, file] = [claimFor(server), turnOnAppendOnly(server)];
     const question = 'Is the data meant to be kept? The start removes files';

@@ -3,7 +3,13 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';
 import type { ClaimGoal, StatefulSetGoal } from '../../remedy/goal.ts';
 import { claimRequest } from '../../remedy/storage.ts';
-import { below, type Container, mountAt, type Origin } from '../../source/server/pod.ts';
+import {
+  below,
+  type Container,
+  type Mount,
+  mountAt,
+  type Origin,
+} from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
 import type { Edit, ObjectEdit } from '../edits.ts';
 import { type Reading, stateOf } from './reading.ts';
@@ -39,6 +45,13 @@ export function readClaim(
   };
 }
 
+function withoutVolume({ pod, podOrigin }: Container, { origin }: Mount): Edit {
+  return {
+    kind: 'remove',
+    origin: asList(pod.volumes).length === 1 ? below(podOrigin, 'volumes') : origin,
+  };
+}
+
 /** Null where the volume that is at the folder now brings files, or shares them with a container. */
 function mountEdits(
   { folder, name, movesMount }: ClaimGoal,
@@ -54,11 +67,13 @@ function mountEdits(
   const displaced = mounts.findIndex(({ mountPath }) =>
     [folder, `${folder}/`].includes(String(mountPath)),
   );
+  const isLastMount = displaced >= 0 && mounts.filter((one) => one.name === old?.name).length === 1;
   return [
     moved < 0
       ? { kind: 'append', origin, item: { name, mountPath: folder } }
       : { kind: 'set', origin: below(origin, moved, 'mountPath'), value: folder },
     ...(displaced < 0 ? [] : [{ kind: 'remove', origin: below(origin, displaced) } as const]),
+    ...(old && isLastMount ? [withoutVolume(container, old)] : []),
   ];
 }
 
@@ -82,10 +97,9 @@ function claimEdits(
   const volumes = below(container.podOrigin, 'volumes');
   const spec = claimRequest(size);
   if (workload.kind === 'StatefulSet') {
-    const isOnly = asList(container.pod.volumes).length === 1;
     const item = { metadata: { name: old?.name ?? name }, spec };
     return [
-      ...(old ? [{ kind: 'remove', origin: isOnly ? volumes : old.origin } as const] : mounted),
+      ...(old ? [withoutVolume(container, old)] : mounted),
       { kind: 'append', origin: inSpec(server, 'volumeClaimTemplates'), item },
     ];
   }

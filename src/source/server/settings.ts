@@ -134,8 +134,13 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
         const operands = words.slice(1).filter((word) => !word.startsWith('-'));
         const sources = copiers.includes(program) ? copiedTo(path, operands) : [];
         if (output !== path && sources.length === 0) {
+          // The trace follows a shell or a mounted script, so its own commands are judged.
+          const isFollowed = /^(ba|da|a)?sh$/.test(program) || fileAt(writer, words[0] ?? '');
           const mayChange =
-            !harmless.includes(program) && !copiers.includes(program) && words.includes(path);
+            !isFollowed &&
+            !harmless.includes(program) &&
+            !copiers.includes(program) &&
+            words.includes(path);
           const isAdded = output?.includes(computed) && !output.startsWith('/proc/');
           if (step !== launch && (mayChange || isAdded)) blind();
           continue;

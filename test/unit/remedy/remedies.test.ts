@@ -122,6 +122,23 @@ test.each<[string, OwnParts]>([
   expect(server?.container.spec.volumeMounts).toContainEqual({ name: 'store', mountPath: '/data' });
 });
 
+test('the emptyDir that a claim displaces is removed', () => {
+  const volumeMounts = [...claimAt('/mnt').volumeMounts, { name: 'run', mountPath: '/data' }];
+  const { container } = serverAfter({ container: { volumeMounts } }, 'claim-beside-data') ?? {};
+  expect(container?.spec).toMatchObject(claimAt('/data'));
+  expect(container?.pod.volumes).toMatchObject([{ name: 'files' }]);
+});
+
+test('a shell around the start hides no setting of a copied file, unless it may change the file', () => {
+  const keysWith = (step: string) => {
+    const script = `cp /etc/cache/cache.conf /tmp/c\n${step}\nexec "$@"`;
+    const command = ['sh', '-c', script, 'sh', 'redis-server', '/tmp/c'];
+    return [...findingKeys(ownSetup('command', { conf: ['save ""'], container: { command } }))];
+  };
+  expect(keysWith('set -- "$@" --hz 20')).toEqual(['persistence-off']);
+  expect(keysWith('configure "$2"')).toEqual(['hidden settings']);
+});
+
 test('the first argument of Redis 6.0 comes with its default snapshots', () => {
   const setup = (image: string, ...args: string[]) =>
     ownSetup('flags', { container: { ...limit, image, args } });
