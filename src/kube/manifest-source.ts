@@ -23,6 +23,8 @@ export interface ChartOrigin {
   readonly templateFile: string | null;
   /** The line of that file which wrote a line of Helm's output; null unless that is sure. */
   templateLine(renderedLine: number): number | null;
+  /** The object's document in Helm's output. */
+  readonly output: readonly string[];
   /** The chart's values, by the names that `--set` takes. */
   readonly values: ReadonlyMap<string, unknown>;
   /** The user's file that sets a value, or else the one in which to set it; null without any. */

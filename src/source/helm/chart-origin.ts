@@ -72,6 +72,7 @@ export async function rememberChartOrigins(
       template: name,
       templateFile,
       templateLine,
+      output: lines.slice(start, documents[at + 1]?.index),
       values,
       valuesFile,
       renderWith,

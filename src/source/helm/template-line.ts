@@ -1,6 +1,9 @@
 /** Which line of a Helm template wrote a line of its output, where the two texts prove it. */
 
-interface TemplateLine {
+export interface TemplateLine {
+  readonly text: string;
+  /** The text with `actionMark` for each character of an action. */
+  readonly masked: string;
   /** From 1. */
   readonly number: number;
   /** The text before its first action. */
@@ -12,7 +15,7 @@ interface TemplateLine {
 
 /** A comment or an action. Strings in an action may hold braces. */
 const action = /\{\{(?:- )?\/\*.*?\*\/(?: -)?\}\}|\{\{(?:"(?:\\.|[^"\\])*"|`[^`]*`|[^"`])*?\}\}/gs;
-const actionMark = '\0';
+export const actionMark = '\0';
 
 /**
  * A line that is under no other condition than the object's `kind` was surely rendered. If only one
@@ -30,7 +33,8 @@ export function templateLineOf(
     rendered.flatMap((line, at) =>
       (hasAction ? line.startsWith(literal) : line.trimEnd() === literal) ? at : [],
     );
-  const ofKind = documentsOf(template).flatMap((lines) =>
+  const documents = templateDocuments(template).map((all) => all.filter(({ literal }) => literal));
+  const ofKind = documents.flatMap((lines) =>
     lines
       .filter((line) => line.literal.startsWith('kind:') && outputsOf(line).length > 0)
       .map((kind) =>
@@ -45,21 +49,27 @@ export function templateLineOf(
   return document.find((line) => outputsOf(line).join() === `${index}`)?.number ?? null;
 }
 
-/** The lines that begin with literal text, for each YAML document. */
-function documentsOf(template: string): TemplateLine[][] {
+/** The lines of each YAML document. Each ends with an empty line in place of what follows it. */
+export function templateDocuments(template: string): TemplateLine[][] {
+  const texts = template.split(/\r?\n/);
   const actions = [...template.matchAll(action)];
   const masked = template.replaceAll(action, (text) => text.replaceAll(/[^\n]/g, actionMark));
   const documents: TemplateLine[][] = [[]];
   const branches: number[] = [];
   let offset = 0;
-  for (const [at, line] of masked.split('\n').entries()) {
-    const [start = '', ...rest] = line.split(actionMark, 2);
-    const literal = start.trimEnd();
-    if (literal === '---') documents.push([]);
-    else if (literal !== '') {
-      const hasAction = rest.length > 0;
-      documents.at(-1)?.push({ number: at + 1, literal, hasAction, branches: [...branches] });
-    }
+  for (const [at, line] of [...masked.split('\n'), ''].entries()) {
+    const isEnd = line.split(actionMark)[0]?.trimEnd() === '---';
+    const text = isEnd ? '' : (texts[at] ?? '');
+    const own = line.slice(0, text.length);
+    documents.at(-1)?.push({
+      number: at + 1,
+      text,
+      masked: own,
+      literal: own.split(actionMark)[0]?.trimEnd() ?? '',
+      hasAction: own.includes(actionMark),
+      branches: [...branches],
+    });
+    if (isEnd) documents.push([]);
     offset += line.length + 1;
     for (let next = actions[0]; next && next.index < offset; next = actions[0]) {
       actions.shift();
