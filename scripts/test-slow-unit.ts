@@ -99,6 +99,7 @@ export const slowUnit: string[] = [
   'run/load/pod-load',
   'patch/known-bad',
   'patch/patch',
+  'patch/template',
   'run/setup/chart/install-chart',
   'run/setup/harness/exposure',
   'run/setup/upgrade/prepare-upgrade',

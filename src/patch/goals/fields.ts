@@ -7,8 +7,11 @@ import { serverFacts } from '../../source/server-facts.ts';
 import type { Edit } from '../edits.ts';
 import { type Reading, stateOf, unreachable } from './reading.ts';
 
-/** To Kubernetes a null field is an absent one, and Helm drops it from values. */
+/** To Kubernetes a null field is an absent one, and Helm drops it from values. A `|` block ends its line. */
 function isSame(a: unknown, b: unknown): boolean {
+  if (typeof a === 'string' && typeof b === 'string') return a.trimEnd() === b.trimEnd();
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, at) => isSame(item, b[at]));
   if (!isMap(a) || !isMap(b)) return canonicalJson(a ?? null) === canonicalJson(b ?? null);
   return Object.keys({ ...a, ...b }).every((key) => isSame(a[key], b[key]));
 }
@@ -20,6 +23,10 @@ function editsTo(origin: Origin, value: unknown): readonly Edit[] {
   if (value === undefined) return [{ kind: 'remove', origin }];
   if (Array.isArray(old) && Array.isArray(value) && isSame(old, value.slice(0, old.length)))
     return value.slice(old.length).map((item) => ({ kind: 'append', origin, item }));
+  if (Array.isArray(old) && Array.isArray(value) && old.length === value.length)
+    return value.flatMap((item, at) => editsTo(below(origin, at), item));
+  if (typeof value === 'string' && asText(old)?.endsWith('\n'))
+    return [{ kind: 'set', origin, value: `${value.trimEnd()}\n` }];
   if (!isMap(old) || !isMap(value)) return [{ kind: 'set', origin, value }];
   return Object.keys({ ...value, ...old }).flatMap((key) =>
     editsTo(below(origin, key), value[key]),

@@ -19,7 +19,7 @@ function expressionsOf(layouts: readonly Layout[], keys: string): ReadonlyMap<st
 
 /** An action, or a word with the ordinal or suffix that may follow a name in it. A path has no name. */
 const words =
-  /\{\{.*?\}\}|(?<![\w$-])(?:(?<!\/)|(?=[\w-]+-&))([a-z\d][a-z\d-]*?)(-\d*|-data)?(?![\w/-]|:\s|\.(?:conf|sh|acl)\b)/g;
+  /\{\{.*?\}\}|(?<![\w$-])(?:(?<!\/)|(?=[\w-]+-&))([a-z\d][a-z\d-]*?)(-\d*|-data)?(?![\w-]|\/\w|:\s|\.(?:conf|sh|acl)\b)/g;
 
 /** The names that a text may use. */
 export function namesIn(text: string): readonly string[] {

@@ -1,0 +1,155 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { parseManifests } from '../../../src/kube/manifest-text.ts';
+import { validateManifests } from '../../../src/kube/validate.ts';
+import { readSource } from '../../../src/lint/lint.ts';
+import { findingKeys, lintProposals } from '../../../src/lint/proposals.ts';
+import { openDraft } from '../../../src/patch/draft.ts';
+import { makePatch } from '../../../src/patch/engine.ts';
+import { withNames } from '../../../src/patch/writers/template/names.ts';
+import { templateWriter } from '../../../src/patch/writers/template/template.ts';
+import { findOnPath } from '../../../src/platform/find-on-path.ts';
+import { redactor } from '../../../src/redact/redact.ts';
+import { secretsOf } from '../../../src/redact/secrets.ts';
+import { templateDocuments } from '../../../src/source/helm/template-line.ts';
+
+/** Goal: a patched template is right under another release name, namespace and values. */
+
+const hasHelm = (await findOnPath('helm', process.env)) !== null;
+
+const template = `{{- define "labels" }}app: kv
+release: {{ .Release.Name }}{{ end }}
+{{- if not .Values.isOff }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ printf "%s-kv" .Release.Name | quote }}
+  namespace: {{ .Release.Namespace }}
+spec:
+  serviceName: {{ .Release.Name }}-pods
+  replicas: 6
+  selector:
+    matchLabels:
+      {{- include "labels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "labels" . | nindent 8 }}
+    spec:
+      containers:
+        - name: redis
+          image: redis:7.0
+          command:
+            - sh
+            - -c
+            - |
+              exec redis-server --cluster-enabled yes --hz {{ .Values.hz | default 10 }}
+          readinessProbe:
+            exec:
+              command:
+                - sh
+                - -c
+                - |
+                  {{- if .Values.more }}
+                  redis-cli --no-raw ping
+                  {{- else }}
+                  redis-cli ping
+                  {{- end }}
+          {{- if .Values.more }}
+          workingDir: /data
+          {{- end }}
+      {{- if .Values.more }}
+      hostname: kv
+      {{- end }}
+  {{- if .Values.more }}
+  revisionHistoryLimit: 2
+  {{- end }}
+{{- end }}`;
+
+async function patched(text: string, ...rules: string[]) {
+  const chart = mkdtempSync(join(tmpdir(), 'rkc-template-'));
+  onTestFinished(() => rmSync(chart, { recursive: true, force: true }));
+  const run = (program: string, args: string[], input = '') =>
+    execFileSync(program, args, { cwd: chart, input, encoding: 'utf8', stdio: 'pipe' });
+  run('git', ['init']);
+  mkdirSync(join(chart, 'templates'));
+  writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: kv\nversion: 1.0.0\n');
+  writeFileSync(join(chart, 'templates/kv.yaml'), text);
+  const { signal } = new AbortController();
+  const flags = { values: { chart, releaseName: 'made-up' }, origins: {} };
+  const { plan, where, read } = await readSource(null, flags, signal, 'kind');
+  const draft = await openDraft(plan, where, signal);
+  onTestFinished(() => draft.remove());
+  const proposals = lintProposals(read.objects).filter(({ id }) => rules.includes(id));
+  expect(proposals).toHaveLength(rules.length);
+  const redact = redactor(secretsOf(read.objects, []));
+  const input = {
+    draft,
+    proposals,
+    earlier: [],
+    findings: findingKeys,
+    followUps: lintProposals,
+    redact,
+  };
+  const { diff, left } = await makePatch(input, [templateWriter]);
+  if (diff) run('git', ['apply'], diff);
+  const render = (set: string) =>
+    run('helm', ['template', 'live', '.', '--namespace', 'shop', '--set', set]);
+  return { diff, left: left.map(({ proposal }) => proposal.id), render };
+}
+
+describe.skipIf(!hasHelm)('the own template', () => {
+  const rules = [
+    'full-coverage-required',
+    'ready-before-sync',
+    'pods-not-spread',
+    'no-disruption-budget',
+  ];
+
+  test.each(['\n', '\r\n'])('keeps its actions and branches, with line ends of %j', async (eol) => {
+    const { diff, left, render } = await patched(template.replaceAll('\n', eol), ...rules);
+    expect(left).toEqual([]);
+    expect(diff).not.toContain('made-up');
+    expect(diff).toContain(`+      affinity:${eol}`);
+    const text = render('more=true,hz=20');
+    expect(text).toContain('--hz 20 --cluster-require-full-coverage no');
+    const objects = parseManifests(text, 'live.yaml');
+    validateManifests(objects);
+    expect(objects.find(({ kind }) => kind === 'PodDisruptionBudget')).toMatchObject({
+      metadata: { name: 'live-kv', namespace: 'shop' },
+      spec: { selector: { matchLabels: { app: 'kv', release: 'live' } } },
+    });
+    expect(render('isOff=true').trim()).toBe('');
+  });
+
+  test.each([
+    [
+      'a value would be lost',
+      'full-coverage-required',
+      '--hz',
+      '--cluster-require-full-coverage {{ .Values.all | default "yes" }} --hz',
+    ],
+    ['other values render the same key', 'pods-not-spread', 'hostname: kv', 'affinity: {}'],
+    [
+      'only a helper knows the name',
+      'no-disruption-budget',
+      'name: {{ printf "%s-kv" .Release.Name | quote }}',
+      '{{ printf "name: %s-kv" .Release.Name }}',
+    ],
+  ])('is left alone where %s', async (_, rule, from, to) => {
+    expect(await patched(template.replace(from, to), rule)).toMatchObject({
+      diff: '',
+      left: [rule],
+    });
+  });
+});
+
+test('a name is replaced in host names, and not in programs and paths', () => {
+  const [lines = []] = templateDocuments('name: {{ $n }}');
+  const layout = { file: '', lines, output: ['name: redis'], sources: [0] };
+  const line = (name: string) =>
+    `redis-cli -h ${name}-0.${name} /etc/redis/a redis.conf "$HOSTNAME.${name}" 's/.*/${name}-&.${name}/'`;
+  expect(withNames([line('redis')], [layout], '')).toEqual([line('{{ $n }}')]);
+});
