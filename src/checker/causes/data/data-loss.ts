@@ -75,6 +75,8 @@ export const dataLossCauses = [
     matches: (_, context) => {
       const { fault } = context;
       if (fault && traitsOf(fault.name).class !== 'one-pod') return false;
+      // A rollout takes one pod at a time, but reaches every shard.
+      if (fault && fault.targets.length > 1 && context.wiped) return false;
       if (hasFailed(context, 'topology-converged') || hasFailed(context, 'one-owner')) return false;
       const missing = symptomsOfKind(relatedSymptoms(context), 'key-missing');
       return new Set(missing.flatMap(({ owner }) => owner ?? [])).size > 1;

@@ -74,6 +74,10 @@ const shards = (...replicas: readonly number[]) => ({
     members: [],
   })),
 });
+const rolled = indexedFault({
+  name: 'rolling-restart',
+  targets: indexedFault().targets.flatMap((one) => [one, { ...one, pod: 'redis-1' }]),
+});
 const allDeleted = indexedFault({ name: 'all-delete' });
 /** A failure with the canaries missing that these owners had, after a fault that also emptied its own master. */
 function missingKeys(
@@ -631,6 +635,7 @@ describe('the evidence decides the cause', () => {
     ['not wiped', failed('data-kept'), { promoted: true }, null],
     ...(['data-kept', 'counter-continuity', 'linearizable'] as const).flatMap((id) => [
       missingKeys('gone from two shards', id, {}, 'keys-deleted-elsewhere'),
+      missingKeys('gone from two, in a rollout', id, { fault: rolled }, 'master-restarted-empty'),
       missingKeys(
         'gone from two, by a fault of all',
         id,
