@@ -2,10 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Rollout } from '../../fault/fault.ts';
 import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
+import { immutableChanges } from '../../kube/immutable-fields.ts';
 import {
   asReplacingExpired,
   isAlwaysRecreated,
   isLeftAlone,
+  isRecreatable,
   replacesExpired,
   runsAtSync,
 } from '../../kube/sync-annotations.ts';
@@ -82,9 +84,10 @@ export function rolloutBetween(
     !isDeepStrictEqual(valueAt(old.get(nameOf(object)), path), valueAt(object, path));
   const changed = objects.filter((object) => differs(object));
   const kept = objects.filter((object) => isServerWorkload(object) && old.has(nameOf(object)));
-  const recreated = objects.filter(
-    (object) => ofHelm === null && old.has(nameOf(object)) && isAlwaysRecreated(object),
-  );
+  const recreated = objects.filter((object) => {
+    const was = ofHelm === null && old.get(nameOf(object));
+    return was && (isAlwaysRecreated(object) || isForcedAnew(was, object));
+  });
   const getsNewPods = (workload: KubeObject) =>
     recreated.includes(workload) || differs(workload, ['spec', 'template']);
   const updated = kept.filter(getsNewPods);
@@ -138,7 +141,7 @@ export function rolloutBetween(
       ),
     ...recreated.map(
       (one) =>
-        `${nameOf(one)} is deleted and created again, as its sync options Force=true,Replace=true ask`,
+        `${nameOf(one)} is deleted and created again, ${isAlwaysRecreated(one) ? 'as its sync options Force=true,Replace=true ask' : 'because a change to an immutable field is forced'}`,
     ),
     ...objects
       .filter(replacesExpired)
@@ -164,6 +167,14 @@ export function rolloutBetween(
     notRestarted,
     deleted,
   };
+}
+
+function isForcedAnew(old: KubeObject, next: KubeObject): boolean {
+  return (
+    (isServerWorkload(next) || isOtherWorkload(next)) &&
+    isRecreatable(next) &&
+    immutableChanges(old, next).some(({ isCertain }) => isCertain)
+  );
 }
 
 /** The rollout as production would make it, without the restarts of the second step. */

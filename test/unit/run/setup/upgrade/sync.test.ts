@@ -363,3 +363,18 @@ describe('a Job whose template changes', () => {
     await expect(startSync(context, objects, healthy)).rejects.toThrow('field is immutable');
   });
 });
+
+test('servers that a forced change recreates are not restarted again', () => {
+  const servers = (serviceName: string): KubeObject => ({
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'kv', annotations: force },
+    spec: {
+      serviceName,
+      template: { metadata: { labels: { [partLabel]: 'redis' } }, spec: { containers: [] } },
+    },
+  });
+  const forced = rolloutBetween([servers('old')], [servers('new')]);
+  expect([namesOf(forced.rolled), forced.restarted]).toEqual([['kv'], []]);
+  expect(rolloutBetween([servers('old')], [servers('old')]).restarted).toEqual(['StatefulSet kv']);
+});
