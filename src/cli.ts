@@ -14,7 +14,7 @@ const abort = new AbortController();
 
 async function main(argv: readonly string[]): Promise<number> {
   const invocation = parseArguments(argv);
-  if ('planPath' in invocation && invocation.planPath === null) {
+  if ('planPath' in invocation && invocation.planPath === null && invocation.command !== 'fix') {
     const { unusedPlansNote } = await import('./init/plan/plan-file.ts');
     const note = unusedPlansNote('.', invocation.command, invocation.flags.values);
     if (note !== null) process.stderr.write(printable(`${note}\n`));
@@ -41,6 +41,10 @@ async function main(argv: readonly string[]): Promise<number> {
     case 'lint': {
       const { lintCommand } = await import('./cli/lint-command.ts');
       return lintCommand(invocation, abort.signal);
+    }
+    case 'fix': {
+      const { fixCommand } = await import('./cli/fix-command.ts');
+      return fixCommand(invocation, abort.signal);
     }
     case 'suite': {
       const { planFrom } = await import('./source/plan-from.ts');

@@ -10,8 +10,14 @@ export function flagTables(): string {
     );
     const head = `### ${[name, ...words].join(' ').replaceAll('|', '\\|')}\n\n${summary.charAt(0).toUpperCase()}${summary.slice(1)}.\n`;
     if (name === 'plan') return `${head}\nIts flags are those of \`run\`.\n`;
+    const own = flags.filter((flag) => !commands.run.flags.includes(flag));
+    if (name === 'fix') {
+      const without = commands.run.flags.flatMap((one) =>
+        flags.includes(one) ? [] : `\`--${one.name}\``,
+      );
+      return `${head}\nIt has the flags of \`run\`, except ${without.join(', ')}.\n\n${rows(own)}`;
+    }
     if (name === 'suite') {
-      const own = flags.filter((flag) => !commands.run.flags.includes(flag));
       return `${head}\nIt has the flags of \`run\`, except those that choose faults, \`--must-fail\` and \`--keep\`. See [the suite](suite.md).\n\n${rows(own)}`;
     }
     return flags.length === 0 ? head : `${head}\n${rows(flags)}`;

@@ -1,3 +1,4 @@
+import type { FixRequest } from '../fix/input.ts';
 import { parseDurationMs } from '../model/duration.ts';
 import { UsageError } from '../model/errors.ts';
 import type { TopologyName } from '../model/plan.ts';
@@ -47,6 +48,7 @@ type Invocation =
       readonly part?: Part;
     } & SuiteSelection &
       Output)
+  | ({ readonly command: 'fix' } & FixRequest & Output)
   | ({ readonly command: 'check'; readonly reportDir: string; readonly failOn: FailOn } & Output)
   | ({
       readonly command: 'compare';
@@ -140,6 +142,11 @@ function splitWords(command: CommandName, spec: CommandSpec, words: readonly str
 function flagOf(command: CommandName, spec: CommandSpec, label: string): FlagSpec {
   const flag = spec.flags.find(({ name, alias }) => label === `--${name}` || label === alias);
   if (flag) return flag;
+  if (command === 'fix' && commands.run.flags.some(({ name }) => label === `--${name}`)) {
+    throw new UsageError(
+      `fix does not take ${label}: it patches the files of --manifests or --chart, and verifies them on deployments of its own`,
+    );
+  }
   const names = spec.flags.map(({ name }) => name);
   // Helm's name for the chart's version is taken by ours.
   const hint = didYouMean(
@@ -213,6 +220,15 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       const source = { planPath: operands[0] ?? null, flags: planSource(command, flags) };
       return { command, ...source, failOn, sarif, annotations, ...output };
     }
+    case 'fix':
+      return {
+        command,
+        planPath: operands[0] ?? null,
+        flags: planSource(command, flags),
+        lintOnly: switchOf(flags, 'lint-only'),
+        write: switchOf(flags, 'write'),
+        ...output,
+      };
     case 'suite': {
       const given = (name: string) => (flags.has(name) ? onceOf(flags, name, '') : null);
       const selection = parseSelection('--', { only: given('only'), budget: given('budget') });

@@ -10,6 +10,7 @@ export const commandNames = [
   'run',
   'suite',
   'lint',
+  'fix',
   'check',
   'explain',
   'compare',
@@ -188,6 +189,18 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
       own('annotations', 'print the findings as annotations for GitHub Actions'),
       json,
       { ...quiet, description: 'print one line for each finding' },
+    ],
+  },
+  fix: {
+    summary: 'patch what lint and a run find, and verify the patch by running it',
+    operands: [planFile],
+    flags: [
+      own('write', 'edit the files, if the patch is verified and needs no migration'),
+      own('lint-only', "write an unverified patch for lint's findings, without a cluster"),
+      ...planFlags.filter(
+        ({ name }) => !/^(to-.*|keep|must-fail|assert-only|existing)$/.test(name),
+      ),
+      ...[json, quiet, verbose],
     ],
   },
   suite: {

@@ -1,0 +1,17 @@
+import { fix } from '../fix/fix.ts';
+import type { FixRequest } from '../fix/input.ts';
+import { fixResultLines } from '../fix/text.ts';
+import { printableJson } from '../model/text/printable.ts';
+import { exitCodes } from '../model/verdict/verdict.ts';
+import { printLines } from './print-summary.ts';
+import type { RunOutput } from './run-command.ts';
+
+export async function fixCommand(
+  invocation: FixRequest & Pick<RunOutput, 'json' | 'quiet' | 'verbose'>,
+  signal: AbortSignal,
+): Promise<number> {
+  const result = await fix(invocation, { signal });
+  if (invocation.json) process.stdout.write(printableJson(result));
+  else printLines(fixResultLines(result));
+  return exitCodes[result.verdict];
+}

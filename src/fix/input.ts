@@ -1,0 +1,56 @@
+import { type LintSource, readSource } from '../lint/lint.ts';
+import { UsageError } from '../model/errors.ts';
+import { emptySource, originError, type PlanSource } from '../plan/plan-source.ts';
+import type { PlanFieldId } from '../plan/plan-values.ts';
+import { targetFieldIds } from '../plan/upgrade.ts';
+import { standardInput } from '../platform/input-text.ts';
+import { readPlan } from '../source/plan-from.ts';
+import { checkReportFolder } from '../stored/report-folder.ts';
+
+export interface FixRequest {
+  readonly planPath: string | null;
+  readonly flags: PlanSource;
+  readonly lintOnly: boolean;
+  readonly write: boolean;
+}
+
+export interface FixInput {
+  /** The plan file with the flags on top. */
+  readonly settings: PlanSource;
+  readonly source: LintSource;
+  readonly reportDir: string;
+}
+
+/** @throws UsageError for a plan that has no files to patch, or whose pass would not verify a patch */
+export async function readInput(
+  { planPath, flags, lintOnly, write }: FixRequest,
+  signal: AbortSignal,
+): Promise<FixInput> {
+  if (lintOnly && write) {
+    throw new UsageError(
+      '--write needs a verified patch, and --lint-only verifies none; apply its fix.patch with git apply',
+    );
+  }
+  const file = planPath === null ? emptySource : await readPlan(planPath, signal);
+  const values = { ...file.values, ...flags.values };
+  const settings = { values, origins: { ...file.origins, ...flags.origins } };
+  const refuse = (id: PlanFieldId, message: string): void => {
+    if ([values[id]].flat().some(Boolean)) throw originError(settings.origins[id], message);
+  };
+  const nameFiles = 'name your files with --manifests or --chart';
+  refuse('existing', `fix patches files, not a running set-up; ${nameFiles}`);
+  if (values.manifests?.split('\n').includes(standardInput))
+    refuse('manifests', `fix cannot patch standard input; ${nameFiles}`);
+  if (values.manifests === undefined && values.chart === undefined)
+    throw new UsageError(`fix needs a set-up of your own; give a plan, or ${nameFiles}`);
+  for (const id of targetFieldIds)
+    refuse(id, 'fix patches one set-up and tests its own upgrade; use a plan without an upgrade');
+  if (!lintOnly) {
+    refuse('mustFail', 'a plan that must fail cannot verify a patch; remove this setting');
+    refuse('assertOnly', 'a plan without load cannot verify a patch; use --lint-only');
+  }
+  const source = await readSource(null, settings, signal, 'auto');
+  const reportDir = values.reportDir ?? source.plan.reportDir;
+  checkReportFolder(reportDir);
+  return { settings, source: { ...source, planPath, file, flags }, reportDir };
+}

@@ -1,0 +1,87 @@
+import type { Severity } from '../lint/result.ts';
+import type { Fix, Place } from '../model/verdict/fix.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
+
+/** A lint finding, the cause of a failed check, or a run's warning. */
+export interface FixFinding {
+  readonly source: 'lint' | 'cause' | 'warning';
+  readonly id: string;
+  readonly message: string;
+}
+
+/** `unconfirmed`: a server did not tell it. `different`: a server has another value. */
+export interface ChangedSetting {
+  readonly name: string;
+  readonly state: 'confirmed' | 'unconfirmed' | 'different';
+  /** What the servers said. */
+  readonly evidence: string;
+}
+
+export interface FixChange {
+  readonly title: string;
+  readonly workload: string;
+  /** Its reasons. */
+  readonly findings: readonly FixFinding[];
+  readonly places: readonly Place[];
+  /** What it costs, or what to check. */
+  readonly caveat?: string;
+  /** What else it changes in the servers' pods. */
+  readonly sideEffects: readonly string[];
+  /** What had the finding without the patch, and does not have it with the patch. */
+  readonly provedBy: 'run' | 'lint' | 'nothing';
+  /** Empty without a run. */
+  readonly settings: readonly ChangedSetting[];
+}
+
+/** Why the patch cannot simply be rolled out, and what to do. */
+export interface FixMigration {
+  readonly reason: string;
+  readonly steps: readonly string[];
+}
+
+export interface LeftFinding extends FixFinding {
+  readonly severity: Severity;
+  /** The owner's question, or why there is no change. */
+  readonly whyLeft?: string;
+  /** Its lines are those of the patched files. */
+  readonly fix?: Fix;
+}
+
+export interface FixRun {
+  /** `before`, `round-1` to `round-3`, or `upgrade`. */
+  readonly name: string;
+  readonly reportDir: string;
+  readonly verdict: Verdict;
+  /** As the run's own result words them. Its report has the numbers. */
+  readonly rto: string;
+  readonly rpo: string;
+}
+
+export interface FixPatch {
+  readonly path: string;
+  /** Where `git apply` takes it. */
+  readonly root: string;
+  /** From that root. */
+  readonly files: readonly string[];
+  readonly diff: string;
+  /** With migrations, this holds for a fresh install only. */
+  readonly isVerified: boolean;
+  readonly isWritten: boolean;
+  /** Why `--write` changed no file. */
+  readonly whyNotWritten?: string;
+}
+
+/** What `fix --json` prints. */
+export interface FixResult {
+  /** Of the set-up with the patch. It decides the exit code. */
+  readonly verdict: Verdict;
+  /** Why the patch is not verified, or why a run did not decide. */
+  readonly reasons: readonly string[];
+  readonly patch: FixPatch | null;
+  readonly migrations: readonly FixMigration[];
+  readonly changes: readonly FixChange[];
+  /** Errors and failures first. */
+  readonly left: readonly LeftFinding[];
+  readonly runs: readonly FixRun[];
+  readonly notes: readonly string[];
+}

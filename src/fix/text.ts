@@ -1,0 +1,119 @@
+/** The last screen of `fix`. */
+import { relative, resolve } from 'node:path';
+import { answerLabels } from '../report/answers/answers.ts';
+import { shellWord } from '../report/replay.ts';
+import { fixLines, placeText } from '../report/text/fix-text.ts';
+import { plural } from '../report/text/plural.ts';
+import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
+import type {
+  FixChange,
+  FixMigration,
+  FixPatch,
+  FixResult,
+  FixRun,
+  LeftFinding,
+} from './result.ts';
+
+export function fixResultLines(result: FixResult): readonly Line[] {
+  const { verdict, reasons, migrations, changes, runs, left, notes, patch } = result;
+  return [
+    ...section('Needs a migration where it already runs', migrations.flatMap(migrationLines)),
+    ...section('Changes', changes.flatMap(changeLines)),
+    ...section('Left', left.flatMap(leftLines)),
+    ...section('Runs', runLines(runs)),
+    ...notes.flatMap((note) => labelled('note: ', note)),
+    ...labelled(`${verdict.toUpperCase()}: `, headline(result), { tone: verdictTones[verdict] }),
+    ...reasons.flatMap((reason) => labelled('  - ', reason)),
+    ...(patch ? patchLines(patch) : []),
+  ];
+}
+
+function section(title: string, lines: readonly Line[]): readonly Line[] {
+  return lines.length === 0 ? [] : [{ mark: title, tone: 'heading', rest: '' }, ...lines, ''];
+}
+
+function headline({ patch, changes, migrations, left }: FixResult): string {
+  const errors = left.filter(({ severity }) => severity === 'error').length;
+  const counts = [
+    ...(errors > 0 ? [plural(errors, 'error')] : []),
+    ...(left.length > errors ? [plural(left.length - errors, 'warning')] : []),
+  ];
+  const rest = counts.length > 0 ? `; ${counts.join(' and ')} left` : '';
+  if (patch === null) return `no patch${rest || ', and no finding'}`;
+  const needsMigration = migrations.length > 0;
+  const verified = needsMigration ? 'verified on a fresh install' : 'verified';
+  const state = patch.isVerified ? verified : 'not verified';
+  return `a patch with ${plural(changes.length, 'change')}, ${state}${needsMigration ? '; it needs a migration' : ''}${rest}`;
+}
+
+function migrationLines({ reason, steps }: FixMigration): readonly Line[] {
+  return [
+    ...labelled('  ', reason),
+    ...steps.flatMap((step, index) => labelled(`    ${index + 1}. `, step)),
+  ];
+}
+
+const proofTexts = {
+  run: 'a run had this finding, and the run with the patch does not',
+  lint: 'lint only',
+  nothing: 'none',
+} as const;
+
+function changeLines(change: FixChange, index: number): readonly Line[] {
+  const { title, workload, findings, places, caveat, sideEffects, provedBy, settings } = change;
+  const field = (label: string, texts: readonly string[]): Line[] =>
+    [...new Set(texts)].flatMap((text) => labelled(`     ${label}:`.padEnd(12), text));
+  const evidence = settings.map((one) => `${one.name} is ${one.state}: ${one.evidence}`);
+  return [
+    ...labelled(`${index + 1}. `.padStart(5), `${workload}: ${title}`),
+    ...field(
+      'why',
+      findings.map(({ id, message }) => `${message} (${id})`),
+    ),
+    ...field('at', places.map(placeText)),
+    ...field('note', caveat ? [caveat] : []),
+    ...field('also', sideEffects),
+    ...field('proof', [[proofTexts[provedBy], ...evidence].join('; ')]),
+  ];
+}
+
+function leftLines({ id, severity, message, whyLeft, fix }: LeftFinding): readonly Line[] {
+  return [
+    ...labelled('  - ', `${id}${severity === 'error' ? ' (error)' : ''}: ${message}`),
+    ...(whyLeft ? labelled('    not patched: ', whyLeft) : []),
+    ...fixLines(fix, '    '),
+  ];
+}
+
+function runLines(runs: readonly FixRun[]): readonly Line[] {
+  if (runs.length === 0) return [];
+  const rows = [
+    ['', answerLabels.verdict, answerLabels.outage, answerLabels.losses, 'Report'],
+    ...runs.map(({ name, verdict, rto, rpo, reportDir }) => [name, verdict, rto, rpo, reportDir]),
+  ];
+  const width = (column: number): number =>
+    Math.max(...rows.map((row) => row[column]?.length ?? 0));
+  const wide = rows.map((row) =>
+    row
+      .map((cell, column) => `  ${cell.padEnd(width(column))}`)
+      .join('')
+      .trimEnd(),
+  );
+  const narrow = runs.flatMap(({ name, verdict, rto, rpo, reportDir }) => [
+    `  ${name}: ${verdict}; RTO: ${rto}; RPO: ${rpo}`,
+    `    ${reportDir}`,
+  ]);
+  return [{ wide, narrow }];
+}
+
+function patchLines({ path, root, files, isWritten, whyNotWritten }: FixPatch): readonly Line[] {
+  if (isWritten) return [`patch: ${path}`, `written: ${files.join(', ')}`];
+  // In a subfolder, git skips the files outside it without a word.
+  const up = relative('.', root);
+  const words = up === '' ? ['apply', path] : ['-C', up, 'apply', resolve(path)];
+  return [
+    ...(whyNotWritten ? labelled('not written: ', whyNotWritten, { tone: 'open' }) : []),
+    `patch: ${path}`,
+    `apply: git ${words.map(shellWord).join(' ')}`,
+  ];
+}
