@@ -92,7 +92,7 @@ export async function compareWithBase(
     const used = imagesIn(plan, head);
     const droppedImages = imagesIn(old.plan, old).filter((image) => !used.includes(image));
     const from: Comparison['from'] = differs('rendered')
-      ? { plan: old.plan, droppedImages }
+      ? (namespaceMove(old, head) ?? { plan: old.plan, droppedImages })
       : { level: 'notice', why: 'the objects to deploy are the same as in the base' };
     return { whyRun: 'the set-up changes', baseSettings: old.settings, from, weakened };
   }
@@ -105,6 +105,15 @@ export async function compareWithBase(
     weakened,
     from: { level: 'notice', why: 'the set-up is the same as in the base' },
   };
+}
+
+function namespaceMove(old: SetupDigest, head: SetupDigest): Skip | null {
+  const namespacesOf = ({ objects }: SetupDigest): readonly string[] =>
+    objects.flatMap(({ metadata }) => metadata.namespace || []);
+  const [from, to] = [namespacesOf(old), namespacesOf(head)];
+  if (from.length === 0 || to.length === 0 || from.some((one) => to.includes(one))) return null;
+  const why = `Redis moves from namespace ${from[0]} to ${to[0]}, which is a new installation: its data does not follow, and its address changes`;
+  return { level: 'warning', why };
 }
 
 function notCompared(level: Skip['level'], why: string): Comparison {

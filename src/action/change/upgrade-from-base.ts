@@ -18,6 +18,7 @@ import { planFrom } from '../../source/plan-from.ts';
 import { releaseName } from '../../source/render/chart.ts';
 import { contentOf } from '../../source/select/pod-texts.ts';
 import type { Setup } from '../../source/setup.ts';
+import { untestedImages } from '../../source/target/choose-provider.ts';
 import { defaultProvider } from '../input-table.ts';
 import { logText } from '../step-log.ts';
 import { asUpgradeFromBase } from './from-base.ts';
@@ -84,7 +85,8 @@ export async function upgradeFromBase(
   const { clients, ...withoutClients } = values;
   try {
     const { plan, setup } = await checked(withoutClients);
-    const hidden = setup.upgrade?.hidden;
+    const { undecided = [], assumed = [] } = setup.upgrade?.hidden ?? {};
+    const hidden = { undecided, assumed: [...assumed, ...(await untestedImages(plan, setup))] };
     if (!clients?.length) return { plan, hidden };
     if (!mayChangePassword(setup)) return { plan: (await checked(values)).plan, hidden };
     logText("the upgrade runs without the plan's clients, which could not follow a new password");

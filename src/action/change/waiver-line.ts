@@ -27,7 +27,7 @@ import { addToSummary } from '../summary.ts';
 
 /** What to do about a run that fails the step with this verdict, where no waiver applies. */
 export const wayAfter: Readonly<Record<Verdict, string>> = {
-  fail: 'The set-up fails on a fresh install, and a waiver covers only the upgrade. Apply the fix that the report names, or state in the plan what you accept for good, as with assert.outageBudget or assert.mustFail.',
+  fail: 'The set-up fails on a fresh install, and a waiver covers only the upgrade. Apply the fix that the report names, or state in the plan what you accept for good, as with assert.outageBudget, assert.mustFail or, for a cache, assert.loss.',
   inconclusive:
     'An inconclusive run cannot be waived. Run the job again. If the result stays, follow the advice in the report, or set fail-on-inconclusive to false in the workflow.',
   pass: 'The run passed, but its warnings or its baseline fail the step. Fix what they name, or change fail-on or baseline in the workflow.',

@@ -48,11 +48,25 @@ export async function providerForImageChanges(
   const untested = await untestedImageChange(imageChanges);
   if (untested === null) return 'embedded';
   const { why, mapping } = untested;
-  if (plan.provider.name === 'auto' && !mapsToProgram(plan)) {
+  if (mayUseKind(plan)) {
     say(`${why}: using kind; to do without it, ${mapping}`);
     return 'kind';
   }
+  // The rest of a pull request is still tested, and its step warns of `untestedImages`.
+  if (plan.faults.fromBase) return 'embedded';
   throw new InfrastructureError(`${why}; use --provider kind, or ${mapping}`);
+}
+
+/** The image change that an upgrade from a pull request's base runs without testing, as a line. */
+export async function untestedImages(plan: Plan, needs: ProviderNeeds): Promise<string[]> {
+  const { name } = plan.provider;
+  if (name === 'kind' || name === 'kubeconfig' || mayUseKind(plan)) return [];
+  const untested = await untestedImageChange(needs.imageChanges ?? []);
+  return untested ? [`${untested.why}; the provider kind runs the real images`] : [];
+}
+
+function mayUseKind(plan: Plan): boolean {
+  return plan.provider.name === 'auto' && !mapsToProgram(plan);
 }
 
 /** The first change for whose two images the embedded provider has one program; null without one. */

@@ -215,6 +215,16 @@ test('a drawn password is no change, and hides none on its line', () => {
   expect(masked(10, 'a', 'a')).not.toEqual(masked(10, 'c', 'c'));
 });
 
+test('a move to another namespace is named as the reason to skip the upgrade', async () => {
+  const cacheIn = (namespace: string) => ({
+    'deploy/redis.yaml': redis
+      .replaceAll('metadata: {name: store}', `metadata: {name: store, namespace: ${namespace}}`)
+      .replace('appendonly no', 'save ""'),
+  });
+  const { log } = await pullRequest({ ...shop, ...cacheIn('a') }, cacheIn('b'));
+  expect(log).toMatch(/^::warning .*upgrade skipped::Redis moves from namespace a to b/m);
+});
+
 test('the embedded provider skips the upgrade from an image that it does not have', async () => {
   const before = { ...shop, 'deploy/redis.yaml': redis.replace('redis:7.0', 'gone.example/kv:1') };
   const { outcome, log } = await pullRequest(before, shop, { inputs: { provider: 'embedded' } });

@@ -4,12 +4,15 @@ import { expect, test, vi } from 'vitest';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
-import { providerForImageChanges } from '../../../../src/source/target/choose-provider.ts';
+import {
+  providerForImageChanges,
+  untestedImages,
+} from '../../../../src/source/target/choose-provider.ts';
 import { plan } from '../../checker/script-plan.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
 
 /**
- * Goal: no image change passes on the embedded provider with one program on both sides. Method:
+ * Goal: no image change passes unsaid on the embedded provider with one program on both sides. Method:
  * empty files in place of the servers.
  */
 
@@ -26,7 +29,7 @@ interface Change {
   readonly mapped?: readonly [from: string, to: string];
 }
 
-async function providerFor(name: Plan['provider']['name'], { image, toImage, mapped }: Change) {
+async function prepared(name: Plan['provider']['name'], { image, toImage, mapped }: Change) {
   const dir = await folderOf({
     'old.yaml': manifests,
     'new.yaml': manifests.replace('redis:7.0', image ?? ''),
@@ -47,8 +50,24 @@ async function providerFor(name: Plan['provider']['name'], { image, toImage, map
       : { ...plan.faults, name: 'upgrade', toManifests: join(dir, 'new.yaml') },
   };
   const setup = await prepareSetup(given, 'r1', { namespace: 'default', clusterScoped: 'allow' });
-  return providerForImageChanges(given, setup.imageChanges ?? [], () => {});
+  return { given, setup };
 }
+
+async function providerFor(name: Plan['provider']['name'], change: Change, fromBase = false) {
+  const { given, setup } = await prepared(name, change);
+  const marked = { ...given, faults: { ...given.faults, fromBase } };
+  return providerForImageChanges(marked, setup.imageChanges ?? [], () => {});
+}
+
+test.each([
+  ['embedded', 'embedded', [expect.stringContaining('from redis:7.0 to redis:6.0')]],
+  ['auto', 'kind', []],
+] as const)("a pull request's new image with provider %s runs on %s", async (name, chosen, lines) => {
+  const change = { image: 'redis:6.0' };
+  expect(await providerFor(name, change, true)).toBe(chosen);
+  const { given, setup } = await prepared(name, change);
+  expect(await untestedImages(given, setup)).toEqual(lines);
+});
 
 test.each<[Change, string]>([
   [{ image: 'redis:6.0' }, '--image redis:6.0=/path/'],
