@@ -75,11 +75,28 @@ export interface ServerFacts {
   readonly mayHideLogin?: boolean;
   /** Its StatefulSet creates a pod only when those before it are ready. */
   readonly startsInOrder?: boolean;
+  readonly script?: ScriptFacts;
   readonly exporter: {
     readonly container: string;
     readonly hasEnv: boolean;
     readonly hasPassword: boolean;
   } | null;
+}
+
+/** What a remedy must know before it adds commands to the start. */
+export interface ScriptFacts {
+  /** A client runs before the server starts. */
+  readonly asksPeers: boolean;
+  /** Something in its pod sends CLUSTER MEET. */
+  readonly meetsPeers: boolean;
+  readonly isConfigReadOnly: boolean;
+  readonly isInBackground: boolean;
+  /** HOSTNAME is the name of its pod. */
+  readonly hasPodHostName: boolean;
+  /** As a replica, it surely gives its master an IP address. */
+  readonly isKnownByIp: boolean;
+  /** The words of a Sentinel's only monitor line. A computed one is null, and one may be `$NAME`. */
+  readonly monitor: readonly (string | null)[] | null;
 }
 
 export interface PasswordFacts {
@@ -165,6 +182,7 @@ export const recordedSettings: Readonly<Record<string, string | null>> = {
   'sentinel auth-pass': null,
   'sentinel down-after-milliseconds': null,
   'sentinel monitor': null,
+  'sentinel myid': null,
   'sentinel resolve-hostnames': 'no',
   'tls-port': '0',
 };

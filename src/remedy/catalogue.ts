@@ -1,4 +1,5 @@
 import * as access from './access.ts';
+import * as askSentinels from './ask-sentinels.ts';
 import * as pod from './pod.ts';
 import * as probes from './probes.ts';
 import { isRemedy, type Remedy } from './remedy.ts';
@@ -11,6 +12,7 @@ import * as workload from './workload.ts';
 /** Every remedy that a report can name. */
 export const remedies: readonly Remedy[] = [
   access,
+  askSentinels,
   pod,
   probes,
   scripts,

@@ -1,24 +1,17 @@
-/** Snippets for a server's start script. A container without one gets a shell around its command. */
+/** Remedies for a server's start, and for the addresses in a Cluster. */
 
-import type { ServerFacts } from '../model/server-facts.ts';
 import { shell } from '../model/verdict/fix.ts';
 import { modulesFolder } from '../rules/image-modules.ts';
-import { ownValue } from './directives.ts';
-import {
-  asFlags,
-  cliFor,
-  envComment,
-  inContainer,
-  loginNote,
-  podIp,
-  podIpEntry,
-  sentinelOf,
-} from './forms.ts';
+import { ownValue, settingGoal, whichVariable } from './directives.ts';
+import { fields } from './fields.ts';
+import { asFlags, cliFor, envComment, inContainer, loginNote, podIp, podIpEntry } from './forms.ts';
 import { variableMark } from './goal.ts';
-import { nothingToPaste, template, written } from './remedy.ts';
-import { aroundStart, beforeStart, headlessNote, podHosts } from './script-forms.ts';
+import { nothingToPaste, remedy } from './remedy.ts';
+import { atStart, headlessNote, passSignalLines, podHosts } from './script-forms.ts';
+import { settingRemedy } from './settings.ts';
 
-export const announcePodIp = template(
+export const announcePodIp = remedy(
+  { id: 'announce-pod-ip', title: "Announce the pod's IP address at every start" },
   inContainer(
     'env:',
     `  - ${podIpEntry}`,
@@ -26,13 +19,27 @@ export const announcePodIp = template(
     '  - --cluster-announce-ip',
     "  - '$(POD_IP)'",
   ),
-  ({ server }) =>
-    server.announcesPodIp
-      ? nothingToPaste
-      : written(asFlags(server, [`cluster-announce-ip ${variableMark}`], podIp(server))),
+  ({ server }) => {
+    if (server.announcesPodIp) return nothingToPaste;
+    const line = `cluster-announce-ip ${variableMark}`;
+    const snippet = asFlags(server, [line], podIp(server));
+    const fixed = ownValue(server, 'cluster-announce-ip') ?? '';
+    const mayBeMeant = fixed.includes('.') && !fixed.startsWith('127.') && fixed !== '0.0.0.0';
+    return (
+      snippet && {
+        snippet,
+        goals: [settingGoal(server, line, podIp(server))],
+        ...(mayBeMeant && { question: `Can all clients do without the address ${fixed}?` }),
+      }
+    );
+  },
 );
 
-/** fix.patch writes the same command. */
+export const endpointsByIp = settingRemedy(
+  { id: 'endpoints-by-ip', title: "Give clients the nodes' IP addresses" },
+  'cluster-preferred-endpoint-type ip',
+);
+
 export function rewriteCommand(variable: string, nodesConf: string): string {
   return String.raw`sed -i -E "/myself/s/^([^ ]+) [^ ,]*:([0-9]+)/\1 $${variable}:\2/" ${nodesConf}`;
 }
@@ -42,8 +49,12 @@ const rewriteLines = (variable: string, nodesConf: string) => [
   `  ${rewriteCommand(variable, nodesConf)}`,
 ];
 
-/** Corrects the rewrite that a set-up has. One without it announces the address, as fix.patch does. */
-export const rewriteOwnAddress = template(
+/** Corrects the rewrite that a set-up has. One without it announces the address. */
+export const rewriteOwnAddress = remedy(
+  {
+    id: 'rewrite-own-address',
+    title: "Replace the whole address in nodes.conf, and only in the node's own line",
+  },
   shell(
     '# before the server starts; POD_IP is status.podIP',
     ...rewriteLines('POD_IP', '/data/nodes.conf'),
@@ -57,21 +68,29 @@ export const rewriteOwnAddress = template(
     if (!nodesConf.isRewritten || isWrong) {
       const announced = announcePodIp.write(setup);
       const summary = "Pass the pod's address as cluster-announce-ip, as an argument";
-      return announced?.snippet ? { ...announced, summary } : announced;
+      return announced?.snippet ? { ...announced, summary, title: announcePodIp.title } : announced;
     }
     const variable = podIp(server);
-    return written(
-      shell(
+    const { name, fieldPath } = variable;
+    const value = { name, valueFrom: { fieldRef: { fieldPath } } };
+    const defined = fields(server, { of: 'container' }, { kind: 'entry', path: ['env'], value });
+    return {
+      goals: [
+        ...(fieldPath ? defined.goals : []),
+        { kind: 'rewrite', server, command: rewriteCommand(name, nodesConf.path) },
+      ],
+      snippet: shell(
         `# in place of the command that edits ${nodesConf.path}`,
         ...envComment(variable),
-        ...rewriteLines(variable.name, nodesConf.path),
+        ...rewriteLines(name, nodesConf.path),
       ),
-    );
+    };
   },
 );
 
 /** Only a member of a cluster meets its peers: `--cluster create` refuses nodes that know others. */
 const meetLines = (cli: string, hosts: string, port: number, nodesConf: string) => [
+  '# The peers may have new addresses, so a member of the cluster looks them up by name.',
   `if [ "$(grep -sc @ ${nodesConf})" -gt 1 ] 2>/dev/null; then`,
   '  for _ in $(seq 60); do',
   '    sleep 2',
@@ -84,7 +103,8 @@ const meetLines = (cli: string, hosts: string, port: number, nodesConf: string) 
   'fi',
 ];
 
-export const meetPeers = template(
+export const meetPeers = remedy(
+  { id: 'meet-peers', title: 'Meet the peers by their DNS names after each start' },
   shell(
     '# before the server starts; the names are those of the headless Service',
     ...meetLines('redis-cli', "$(seq 0 5 | sed 's/.*/redis-&.redis/')", 6379, '/data/nodes.conf'),
@@ -93,142 +113,41 @@ export const meetPeers = template(
     const hosts = podHosts(server);
     if (hosts === null || server.nodesConf === null) return null;
     const lines = meetLines(cliFor(server), hosts, server.port, server.nodesConf.path);
-    return written(beforeStart(server, [...headlessNote(server), ...loginNote(server), ...lines]));
+    const [unnamed, login] = [headlessNote(server), loginNote(server)];
+    const meeting = atStart(server, { lines }, [...unnamed, ...login]);
+    if (meeting === null) return null;
+    if (unnamed.length > 0 || server.script?.meetsPeers) return { snippet: meeting.snippet };
+    return { ...meeting, ...(login.length > 0 && { question: whichVariable }) };
   },
 );
 
-interface Asking {
-  readonly hosts: string;
-  readonly masterName: string;
-  readonly sentinelCli: string;
-  readonly serverCli: string;
-  readonly port: number;
-  readonly waitSeconds: number;
-}
-
-/**
- * A master that does not answer is this pod before its restart, or is about to be replaced. Starting
- * as that master without its data would empty the replicas, so it waits for the failover. Of several
- * answers the newest counts, because a Sentinel that has just started knows nothing.
- */
-const askLines = ({ hosts, masterName, sentinelCli, serverCli, port, waitSeconds }: Asking) => [
-  'ask_sentinels() {',
-  `  for host in ${hosts}; do`,
-  `    ${sentinelCli} -h "$host" --raw sentinel master ${masterName} 2>/dev/null |`,
-  `      awk '/^NOAUTH/ { print } NR % 2 { key = $0; next } { m[key] = $0 }`,
-  `        END { if (m["ip"]) print m["config-epoch"], m["num-slaves"], m["ip"] }'`,
-  '  done | sort -k1,1nr -k2,2nr | head -n 1',
-  '}',
-  `for _ in $(seq ${waitSeconds}); do # outlasts down-after-milliseconds and the election`,
-  '  answer=$(ask_sentinels) || true',
-  '  case $answer in',
-  "    '') break ;; # no Sentinel runs yet",
-  "    NOAUTH*) echo 'the Sentinels need their password in REDISCLI_AUTH' >&2; exit 1 ;;",
-  '  esac',
-  `  named_master=$(echo "$answer" | cut -d ' ' -f 3)`,
-  `  if ${serverCli} -h "$named_master" ping 2>&1 | grep -qE 'PONG|NOAUTH|LOADING'; then`,
-  `    set -- "$@" --replicaof "$named_master" ${port}`,
-  '    break',
-  '  fi',
-  "  case $answer in *' 0 '*) break ;; esac # no replica could take over",
-  '  sleep 1',
-  'done',
-];
-
-function waitSecondsFor(sentinel: ServerFacts): number {
-  const value = ownValue(sentinel, 'sentinel down-after-milliseconds')?.split(' ').at(-1);
-  return 2 * Math.ceil((Number(value) || 30_000) / 1000) + 60;
-}
-
-/** Null where only a Service leads to the pods. */
-function hostsByPod(sentinel: ServerFacts): string | null {
-  return sentinel.podDomain?.isHeadless || !sentinel.service ? podHosts(sentinel) : null;
-}
-
-export const askSentinelsAtStart = template(
-  shell(
-    '# in place of the command that starts the server; with a password, set REDISCLI_AUTH in env',
-    'set -- redis-server /conf/redis.conf',
-    ...askLines({
-      hosts: 'sentinel-0.sentinel sentinel-1.sentinel sentinel-2.sentinel',
-      masterName: 'mymaster',
-      sentinelCli: 'timeout 2 redis-cli -p 26379',
-      serverCli: 'timeout 2 redis-cli',
-      port: 6379,
-      waitSeconds: 120,
-    }),
-    'exec "$@"',
-  ),
-  (setup) => {
-    const { server } = setup;
-    const sentinel = sentinelOf(setup);
-    if (!sentinel?.masterName) return null;
-    // The Sentinel beside a starting server knows the least, so those of every workload are asked.
-    const all = setup.servers.filter(
-      ({ kind, masterName }) => kind === 'sentinel' && masterName === sentinel.masterName,
-    );
-    const hosts = [...new Set(all.flatMap((one) => hostsByPod(one) ?? one.service ?? []))].join(
-      ' ',
-    );
-    if (hosts === '') return null;
-    const lines = askLines({
-      hosts,
-      masterName: sentinel.masterName,
-      sentinelCli: cliFor(server, sentinel, 'timeout 2 '),
-      serverCli: cliFor(server, server, 'timeout 2 '),
-      port: server.port,
-      waitSeconds: waitSecondsFor(sentinel),
-    });
-    const notes = [
-      ...new Set(all.filter(hostsByPod).flatMap(headlessNote)),
-      ...loginNote(server, sentinel),
-    ];
-    return written(aroundStart(server, [...notes, ...lines]));
-  },
-);
-
-export const announceHostName = template(
-  shell(
-    "# redis is the StatefulSet's headless Service",
-    'exec redis-server /conf/redis.conf --replica-announce-ip "$HOSTNAME.redis"',
-  ),
+export const execServer = remedy(
+  { id: 'exec-server', title: 'Start the server with exec' },
+  shell('exec redis-server /conf/redis.conf'),
   ({ server }) => {
-    if (server.podDomain === null) return null;
-    const flag = `set -- "$@" --replica-announce-ip "$HOSTNAME.${server.podDomain.name}"`;
-    return written(aroundStart(server, [...headlessNote(server), flag]));
+    const { start, script } = server;
+    if (start === null) return null;
+    if (start.form === 'arguments' || !start.staysAsParent) return nothingToPaste;
+    const goals = [{ kind: 'signal', server }] as const;
+    const where = (side: string) =>
+      `# in ${start.script}, ${side} the command that starts the server`;
+    if (script?.isInBackground) {
+      const title = 'Pass SIGTERM on to the server';
+      const summary = `${title}, in a script that ends with wait`;
+      return { goals, title, summary, snippet: shell(where('after'), ...passSignalLines) };
+    }
+    return {
+      goals,
+      snippet: start.line ? shell(where('in place of'), `exec ${start.line}`) : null,
+    };
   },
 );
-
-const idLine = (configPath: string) =>
-  String.raw`printf '\nsentinel myid %s\n' "$(echo "$HOSTNAME" | sha1sum | cut -c 1-40)" >> ${configPath}`;
-
-export const stableSentinelId = template(
-  shell(
-    '# when sentinel.conf is written; the pod of a StatefulSet keeps its name',
-    idLine('/data/sentinel.conf'),
-  ),
-  ({ server }) => {
-    if (server.kind !== 'sentinel' || server.configPath === null) return null;
-    const snippet = beforeStart(server, [idLine(server.configPath)]);
-    if (server.workload.kind === 'StatefulSet') return written(snippet);
-    const caveat = `run the Sentinels as a StatefulSet, because the pods of a ${server.workload.kind} change their names`;
-    return { snippet, caveat };
-  },
-);
-
-export const execServer = template(shell('exec redis-server /conf/redis.conf'), ({ server }) => {
-  const { start } = server;
-  if (start === null) return null;
-  if (start.form === 'arguments' || !start.staysAsParent || start.line === null)
-    return nothingToPaste;
-  const where = `# in ${start.script}, in place of the command that starts the server`;
-  return { snippet: shell(where, `exec ${start.line}`) };
-});
 
 const dropModulesLine = (configPath: string) =>
   `sed -i '\\|^loadmodule "*${modulesFolder}|d' ${configPath}`;
 
-export const dropSavedModules = template(
+export const dropSavedModules = remedy(
+  { id: 'drop-saved-modules', title: "Remove the image's modules from the file before each start" },
   shell(
     "# in the server's container, before docker-entrypoint.sh",
     dropModulesLine('/data/redis.conf'),
@@ -236,5 +155,5 @@ export const dropSavedModules = template(
   ({ server }) =>
     server.configPath === null
       ? null
-      : written(beforeStart(server, [dropModulesLine(server.configPath)])),
+      : atStart(server, { lines: [dropModulesLine(server.configPath)] }),
 );

@@ -1,11 +1,38 @@
-/** Remedies for Sentinels. */
-import { majorityOf } from '../model/server-facts.ts';
-import { sentinelConf } from '../model/verdict/fix.ts';
-import { directives, ownValue } from './directives.ts';
-import { dataServerOf, inSpecOf, into, podsOf } from './forms.ts';
-import { nothingToPaste, template } from './remedy.ts';
+/** Remedies for Sentinels, and for the names by which they know the servers. */
+import { majorityOf, type ServerFacts } from '../model/server-facts.ts';
+import { sentinelConf, shell } from '../model/verdict/fix.ts';
+import { directives, ownValue, settingGoal } from './directives.ts';
+import { fields } from './fields.ts';
+import { dataServerOf, into, podsOf } from './forms.ts';
+import type { Goal } from './goal.ts';
+import {
+  type Correction,
+  type Migration,
+  nothingToPaste,
+  type OwnSetup,
+  remedy,
+  together,
+} from './remedy.ts';
+import { atStart, headlessNote, monitoredPod } from './script-forms.ts';
+import { asStatefulSet, replicasOf } from './workload.ts';
 
-export const quorumOfTwo = template(
+function lowerQuorum(server: ServerFacts, majority: number): Correction {
+  const shown = ownValue(server, 'sentinel monitor')?.split(' ');
+  const words = shown ?? server.script?.monitor ?? [];
+  // The goal keeps a word that a script computes, whatever stands for it here.
+  const kept = words.slice(0, 3).map((word) => word ?? 'COMPUTED');
+  const line = `sentinel monitor ${kept.join(' ')} ${majority}`;
+  if (Number(words[3]) <= majority) return nothingToPaste;
+  if (shown?.length === 4) return directives(server, line);
+  return {
+    snippet: null,
+    caveat: `the quorum is the last word of sentinel monitor, and ${majority} is a majority here`,
+    ...(Number(words[3]) > majority && { goals: [settingGoal(server, line)] }),
+  };
+}
+
+export const quorumOfTwo = remedy(
+  { id: 'majority-quorum', title: 'Set the quorum to a majority of the Sentinels' },
   sentinelConf(
     '# three Sentinels, the same name in each',
     'sentinel monitor mymaster redis-0.redis 6379 2',
@@ -14,35 +41,188 @@ export const quorumOfTwo = template(
     const { server } = setup;
     const pods = podsOf(setup, 'sentinel');
     if (server.kind !== 'sentinel' || Number.isNaN(pods)) return null;
-    const words = ownValue(server, 'sentinel monitor')?.split(' ') ?? [];
-    const majority = majorityOf(Math.max(3, pods));
-    if (pods < 3) {
-      const replicas = `replicas: ${Number(server.replicas) + 3 - pods}`;
-      return { snippet: into(server, 'workload', inSpecOf(server.workload.kind, replicas)) };
-    }
-    if (words.length !== 4) {
-      const caveat = `the quorum is the last word of sentinel monitor, and ${majority} is a majority here`;
-      return { snippet: null, caveat };
-    }
-    if (Number(words[3]) <= majority) return nothingToPaste;
-    return directives(server, `sentinel monitor ${words.slice(0, 3).join(' ')} ${majority}`);
+    const quorum = lowerQuorum(server, majorityOf(Math.max(3, pods)));
+    if (pods >= 3) return quorum;
+    const { goals, snippet } = replicasOf(server, Number(server.replicas) + 3 - pods);
+    const three: Correction = {
+      title: 'Run three Sentinels',
+      goals,
+      snippet: into(server, 'workload', snippet),
+      ...(server.mustBeApart && { caveat: 'their anti-affinity needs room for three pods' }),
+    };
+    return together(three, quorum, 'set the quorum to 2');
   },
 );
 
+const resolveLine = 'sentinel resolve-hostnames yes';
 const hostNameLines = [
   '# needs Redis 6.2; each server sets replica-announce-ip to its host name too',
-  'sentinel resolve-hostnames yes',
+  resolveLine,
   'sentinel announce-hostnames yes',
 ];
 
-export const sentinelHostNames = template(
+/** The name has the form of that in `sentinel monitor`, because a Sentinel compares the texts. */
+function announcedName(server: ServerFacts, { servers }: OwnSetup): Correction | null {
+  const [monitored] = servers.flatMap((one) => monitoredPod(one, server) ?? []);
+  const domain = monitored?.domain ?? server.podDomain?.name;
+  if (domain === undefined) return null;
+  return atStart(server, {
+    lines: headlessNote(server),
+    flags: `--replica-announce-ip "$HOSTNAME.${domain}"`,
+    overrides: 'replica-announce-ip',
+  });
+}
+
+/** The servers and the Sentinels change together, or the Sentinels would list a server twice. */
+function hostNameGoals(setup: OwnSetup): readonly Goal[] {
+  const data = setup.servers.filter(({ kind }) => kind === 'data');
+  const sentinels = setup.servers.filter(({ kind }) => kind === 'sentinel');
+  const watches = (sentinel: ServerFacts, server: ServerFacts) =>
+    sentinel.script?.monitor?.[1] === null || monitoredPod(sentinel, server) !== null;
+  const canUseNames = (sentinel: ServerFacts) =>
+    (!sentinel.mayPredate62 || ownValue(sentinel, 'sentinel resolve-hostnames') === 'yes') &&
+    data.some((server) => watches(sentinel, server));
+  const byIp = data.filter(
+    (server) =>
+      server.script?.isKnownByIp &&
+      ('replicaof' in server.settings || sentinels.some((one) => watches(one, server))),
+  );
+  const haveNames = byIp.every((one) => one.podDomain?.isHeadless && one.script?.hasPodHostName);
+  if (sentinels.length === 0 || !sentinels.every(canUseNames) || !haveNames) return [];
+  return [
+    ...sentinels.flatMap((one) => directives(one, ...hostNameLines).goals ?? []),
+    ...byIp.flatMap((one) => announcedName(one, setup)?.goals ?? []),
+  ];
+}
+
+const byHostName = 'Let the Sentinels know each server by its host name alone';
+
+const forgettingAddresses: Migration = {
+  reason: "running Sentinels keep the servers' IP addresses beside their new names",
+  steps: [
+    'Apply the change, and wait until all pods are replaced',
+    "Send SENTINEL RESET '*' to one Sentinel after the other, 30 s apart",
+  ],
+};
+
+export const sentinelHostNames = remedy(
+  { id: 'sentinel-host-names', title: byHostName },
   sentinelConf(...hostNameLines, 'sentinel monitor mymaster redis-0.redis 6379 2'),
   (setup) => {
     const { server } = setup;
     if (server.kind !== 'sentinel') return null;
     const first = dataServerOf(setup);
     const host = first?.podDomain && `${first.workload.name}-0.${first.podDomain.name}`;
-    const caveat = `sentinel monitor must name a pod${host ? `, such as ${host},` : ''} and come after resolve-hostnames`;
-    return { ...directives(server, ...hostNameLines), caveat };
+    return {
+      snippet: directives(server, ...hostNameLines).snippet,
+      caveat: `sentinel monitor must name a pod${host ? `, such as ${host},` : ''} and come after resolve-hostnames`,
+      goals: hostNameGoals(setup),
+      migration: forgettingAddresses,
+    };
+  },
+);
+
+export const announceHostName = remedy(
+  { id: 'announce-host-name', title: byHostName },
+  shell(
+    "# redis is the StatefulSet's headless Service",
+    'exec redis-server /conf/redis.conf --replica-announce-ip "$HOSTNAME.redis"',
+  ),
+  (setup) => {
+    const own = announcedName(setup.server, setup);
+    return own && { ...own, goals: hostNameGoals(setup), migration: forgettingAddresses };
+  },
+);
+
+export const resolveHostNames = remedy(
+  { id: 'resolve-host-names', title: 'Let the Sentinel resolve host names' },
+  sentinelConf('# needs Redis 6.2', resolveLine),
+  (setup) => {
+    if (setup.server.kind !== 'sentinel') return null;
+    const alone = directives(setup.server, resolveLine);
+    const goals = hostNameGoals(setup);
+    if (!alone.goals || goals.length <= 1) return alone;
+    const caveat =
+      "with sentinel announce-hostnames yes, and each server's host name as its replica-announce-ip, it knows each under one name";
+    return { ...alone, goals, caveat, title: byHostName, otherwise: alone };
+  },
+);
+
+const stateFolder = '/run/sentinel';
+const stateFile = `${stateFolder}/sentinel.conf`;
+const stateVolume = 'sentinel-state';
+const volumeNotes = (container: string) => [
+  `# add to the pod's volumes: { name: ${stateVolume}, emptyDir: {} }`,
+  `# add to the volumeMounts of the container ${container}: { name: ${stateVolume}, mountPath: ${stateFolder} }`,
+];
+
+/** Each start copies the file anew, so that changes arrive. Unlike cp, cat copies no read-only mode. */
+function fromCopy(server: ServerFacts, lines: readonly string[]): Correction | null {
+  const { configPath, start } = server;
+  if (configPath === null || start === null) return null;
+  const command = (start.form === 'script' ? start.line : start.command?.join(' ')) ?? '';
+  const mayChangeUser = ['entrypoint', 'gosu', 'su-exec', 'setpriv', '"$@"'].some((word) =>
+    command.includes(word),
+  );
+  const copy = [
+    `cat ${configPath} > ${stateFile}`,
+    ...(mayChangeUser ? [`chmod a+w ${stateFile}`] : []),
+  ];
+  const change = { lines: [...copy, ...lines], configPath: stateFile };
+  const copied = atStart(server, change, volumeNotes(server.container));
+  const entry = (of: 'pod' | 'container', field: string, more: object) =>
+    fields(server, { of }, { kind: 'entry', path: [field], value: { name: stateVolume, ...more } });
+  return (
+    copied && {
+      ...copied,
+      goals: [
+        ...entry('pod', 'volumes', { emptyDir: {} }).goals,
+        ...entry('container', 'volumeMounts', { mountPath: stateFolder }).goals,
+        { kind: 'script', server, lines: copy, configPath: stateFile },
+        ...(lines.length > 0 ? [{ kind: 'script', server, lines } as const] : []),
+      ],
+    }
+  );
+}
+
+export const writableSentinelConf = remedy(
+  { id: 'writable-sentinel-conf', title: 'Start the Sentinel from a writable copy of its file' },
+  shell(
+    '# in place of the command that starts the Sentinel',
+    ...volumeNotes('sentinel'),
+    `cat /conf/sentinel.conf > ${stateFile}`,
+    `exec redis-sentinel ${stateFile}`,
+  ),
+  ({ server }) =>
+    server.kind === 'sentinel' && server.script?.isConfigReadOnly ? fromCopy(server, []) : null,
+);
+
+const idLine = (configPath: string) =>
+  String.raw`printf '\nsentinel myid %s\n' "$(echo "$HOSTNAME" | sha1sum | cut -c 1-40)" >> ${configPath}`;
+
+export const stableSentinelId = remedy(
+  { id: 'stable-sentinel-id', title: "Derive the Sentinel's id from the name of its pod" },
+  shell(
+    '# when sentinel.conf is written; the pod of a StatefulSet keeps its name',
+    idLine('/data/sentinel.conf'),
+  ),
+  ({ server, servers }) => {
+    const { kind, configPath, workload, script, settings } = server;
+    if (kind !== 'sentinel' || configPath === null) return null;
+    const derived = script?.isConfigReadOnly
+      ? fromCopy(server, [idLine(stateFile)])
+      : atStart(server, { lines: [idLine(configPath)] });
+    // An id that is not known is one that a script works out already.
+    const goals = settings['sentinel myid']?.value === null ? [] : (derived?.goals ?? []);
+    if (workload.kind === 'StatefulSet') return derived && { ...derived, goals };
+    const snippet = derived?.snippet ?? null;
+    const caveat = `run the Sentinels as a StatefulSet, because the pods of a ${workload.kind} change their names`;
+    const hasData = servers.some(
+      (one) => one.kind === 'data' && one.workload.name === workload.name,
+    );
+    if (workload.kind !== 'Deployment' || hasData || goals.length === 0) return { snippet, caveat };
+    const named = asStatefulSet(server);
+    const title = "Run the Sentinels as a StatefulSet, and derive each id from the pod's name";
+    return { ...named, snippet, caveat, title, goals: [...goals, ...(named.goals ?? [])] };
   },
 );

@@ -32,6 +32,8 @@ export function pasted(
   if (variable) container.env = [...(container.env ?? []), parse(variable)];
   const mount = noted(/^# add to the volumeMounts of the container \S+: (.*)/m);
   if (mount) container.volumeMounts = [...(container.volumeMounts ?? []), parse(mount)];
+  const volume = noted(/^# add to the pod's volumes: (.*)/m);
+  if (volume) pod.volumes = [...pod.volumes, parse(volume)];
   const removed = noted(/^# remove the volume (\S+)/m);
   if (removed) pod.volumes = pod.volumes.filter(({ name }: Tree) => name !== removed);
 

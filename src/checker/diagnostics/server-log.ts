@@ -1,5 +1,5 @@
 /** The reasons that Redis logs when it refuses to start or to sync, each with its own remedy. */
-import { redisConf, sentinelConf } from '../../model/verdict/fix.ts';
+import { redisConf } from '../../model/verdict/fix.ts';
 import {
   type Advice,
   atSentinelSetting,
@@ -69,8 +69,20 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       advice: {
         summary:
           'Set sentinel resolve-hostnames yes; if it is set, let the start script wait until the name resolves',
-        snippet: sentinelConf('# needs Redis 6.2', 'sentinel resolve-hostnames yes'),
+        snippet: snippets.resolveHostNames,
         at: atSentinelSetting('monitor'),
+      },
+    };
+  }
+  const unwritable = firstMatch(lines, /Sentinel config file (\S+) is not writable/);
+  if (unwritable !== undefined) {
+    return {
+      text: `cannot write to ${unwritable}, in which a Sentinel saves its state`,
+      advice: {
+        summary:
+          "Start the Sentinel from a copy of the file that its user may write to; a ConfigMap's or Secret's file is always read-only",
+        snippet: snippets.writableSentinelConf,
+        at: ['sentinel-command', 'sentinel-workload'],
       },
     };
   }

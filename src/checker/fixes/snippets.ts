@@ -7,6 +7,7 @@ import { inContainer, inSpecOf } from '../../remedy/forms.ts';
 
 // biome-ignore lint/performance/noBarrelFile: a fix names its snippet without knowing its form
 export * from '../../remedy/access.ts';
+export * from '../../remedy/ask-sentinels.ts';
 export { inContainer, inPodSpec, inSpecOf } from '../../remedy/forms.ts';
 export * from '../../remedy/pod.ts';
 export * from '../../remedy/probes.ts';

@@ -55,7 +55,8 @@ function mayReload(server: Subject, volume: string): boolean {
 function getsModules({ container, launch, start }: Subject): boolean {
   if (launch === null || !hasBundledModules(String(container.spec.image))) return false;
   const isDirect = asList(container.spec.command).length === 0 && launch === start.steps[0];
-  return isDirect || launch.text.includes('docker-entrypoint.sh');
+  const { text } = launch.text.includes('"$@"') ? start : launch;
+  return isDirect || text.includes('docker-entrypoint.sh');
 }
 
 /** Whether a restarted container finds the file as the server left it. */

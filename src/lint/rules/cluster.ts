@@ -5,14 +5,17 @@ import {
   announcesNoIp,
   ephemeralNodesConf,
   failingReadOfNodesConf,
+  meetsPeers,
   nodesConfOf,
   requiresFullCoverage,
   soleSedRewrite,
+  unexpandedDirectives,
 } from '../../source/server/mistakes.ts';
 import { below, isPersistent, mountAt } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { podAddress } from '../../source/server/shell.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
+import { replacementGoals } from '../exact-goals.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { sedEdit } from '../sed.ts';
 import { hasSeveralPods, type Subject } from '../subject.ts';
@@ -25,7 +28,6 @@ function keptStateFile(server: Subject): string | null {
 }
 
 const creates = /cluster\W{1,3}(create|addslots)/i;
-const meets = /\bcluster\W+meet\b/i;
 
 const [oldIp, peerIp, newIp] = ['10.11.12.13', '10.11.12.14', '10.21.22.23'];
 const nodeLine = (ip: string, flags: string) =>
@@ -46,7 +48,7 @@ export const clusterRules: readonly LintRule[] = [
     check(server) {
       const file = keptStateFile(server);
       const { inPod, launch, container } = server;
-      if (file === null || !inPod.isComplete || meets.test(inPod.text)) return null;
+      if (file === null || !inPod.isComplete || meetsPeers.test(inPod.text)) return null;
       if (!announcesNoIp(server) || !isDefault(server, 'cluster-announce-hostname')) return null;
       const name = posix.basename(file);
       const touches = inPod.steps.some(
@@ -125,12 +127,15 @@ export const clusterRules: readonly LintRule[] = [
     check(server) {
       const step = failingReadOfNodesConf(server);
       if (step === null) return null;
+      const file = plainWord(nodesConfOf(server));
+      const guard = `[ ! -s ${file ?? 'FILE'} ] ||`;
+      const [command = ''] = step.text.trim().split('\n');
       return {
         origin: step.origin,
-        snippet: shell(
-          '# at the start of this command',
-          `[ ! -s ${plainWord(nodesConfOf(server)) ?? 'FILE'} ] ||`,
-        ),
+        correction: {
+          snippet: shell('# at the start of this command', guard),
+          goals: file ? replacementGoals(step.origin, command, `${guard} ${command}`) : [],
+        },
         message: `${step.program} fails while there is no ${nodesConfOf(server)}, and set -e ends the script`,
       };
     },
@@ -150,10 +155,12 @@ export const clusterRules: readonly LintRule[] = [
       const { inPod, namespace, container } = server;
       const announced = server.setting('cluster-announce-ip');
       const moves =
-        announced.state === 'default' || (announced.state === 'set' && announced.isPodAddress);
+        announced.state === 'default' ||
+        (announced.state === 'set' && announced.isPodAddress) ||
+        unexpandedDirectives(server).some(({ name }) => name === 'cluster-announce-ip');
       if (!moves || keptStateFile(server) === null || !hasSeveralPods(server)) return null;
       const looksUp = /\b(getent|nslookup|dig|kubectl|curl)\b/.test(inPod.text);
-      if (!inPod.isComplete || looksUp || namespace.mentions(meets)) return null;
+      if (!inPod.isComplete || looksUp || namespace.mentions(meetsPeers)) return null;
       return {
         origin: container.origin,
         message:

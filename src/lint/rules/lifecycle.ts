@@ -139,7 +139,12 @@ export const lifecycleRules: readonly LintRule[] = [
         return null;
       return {
         origin: child.origin,
-        ...(child !== launch && { snippet: shell('# at the start of this command', 'exec') }),
+        ...(child !== launch && {
+          correction: (setup) => ({
+            snippet: shell('# at the start of this command', 'exec'),
+            goals: [{ kind: 'signal', server: setup.server }],
+          }),
+        }),
         message:
           'the shell stays the main process, so the server never gets SIGTERM and is killed without a clean shutdown',
       };

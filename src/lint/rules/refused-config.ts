@@ -1,9 +1,14 @@
 /** Configurations at which a server exits. Redis 6.2, 7.0 and 8.8 and Valkey 9.1 were asked. */
 import { isIP } from 'node:net';
+import * as snippets from '../../checker/fixes/snippets.ts';
 import { redisConf, type Snippet, sentinelConf } from '../../model/verdict/fix.ts';
+import { lineAt } from '../../patch/edits.ts';
+import { type LineGoal, refTo } from '../../remedy/goal.ts';
 import { meantDirective } from '../../source/server/directive-names.ts';
+import { isConfigReadOnly } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
-import type { Directive } from '../../source/server/settings.ts';
+import { canonical, type Directive, wordsOf } from '../../source/server/settings.ts';
+import { plainWord } from '../../source/server/start-facts.ts';
 import { hasRelease } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 
@@ -63,6 +68,19 @@ function correctedLines(server: Server, lines: readonly (string | null)[]): Snip
   return (server.kind === 'sentinel' ? sentinelConf : redisConf)(where, ...known);
 }
 
+/** Moves the comment above its directive, if that has a line of a file or a here-document to itself. */
+function commentAbove({ name, origin }: Directive, index: number): LineGoal | null {
+  const from = lineAt(origin) ?? '';
+  const kept = name.split(' ').length + index;
+  const at = [...from.matchAll(/\s+#/g)].find(
+    ({ index: end }) =>
+      wordsOf(from.slice(0, end)).join(' ') === wordsOf(from).slice(0, kept).join(' '),
+  )?.index;
+  if (at === undefined || !canonical(wordsOf(from).join(' ')).startsWith(name)) return null;
+  const to = [`${/^\s*/.exec(from)?.[0]}${from.slice(at).trim()}`, from.slice(0, at)];
+  return { kind: 'line', object: refTo(origin.object), path: origin.path, from, to };
+}
+
 function isHostName(word: string | null | undefined): boolean {
   return typeof word === 'string' && /^[a-z\d][a-z\d.-]*$/i.test(word) && isIP(word) === 0;
 }
@@ -82,13 +100,18 @@ export const refusedConfigRules: readonly LintRule[] = [
       const [first] = found;
       if (first === undefined) return null;
       const names = [...new Set(found.map(({ directive }) => directive.name))].join(', ');
+      const goals = found.flatMap(({ directive, index }) => commentAbove(directive, index) ?? []);
       return {
         origin: first.directive.origin,
         message: `the server exits at its start: it takes the comment after ${names} for arguments, because # starts a comment only at the start of a line`,
-        snippet: correctedLines(
-          server,
-          found.map(({ directive, index }) => withoutComment(directive, index)),
-        ),
+        correction: {
+          title: 'Move each comment to a line of its own',
+          goals: goals.length === found.length ? goals : [],
+          snippet: correctedLines(
+            server,
+            found.map(({ directive, index }) => withoutComment(directive, index)),
+          ),
+        },
       };
     },
   },
@@ -98,7 +121,7 @@ export const refusedConfigRules: readonly LintRule[] = [
     severity: 'error',
     fix: {
       summary: 'Let the Sentinel resolve host names',
-      snippet: sentinelConf('sentinel resolve-hostnames yes'),
+      snippet: snippets.resolveHostNames,
     },
     confirm: '--fault noop',
     of: 'sentinel',
@@ -115,6 +138,26 @@ export const refusedConfigRules: readonly LintRule[] = [
       return {
         origin: monitor.origin,
         message: `the Sentinel exits at its start with "Can't resolve instance hostname": since 6.2, the host name ${monitor.words[1]} needs sentinel resolve-hostnames yes`,
+      };
+    },
+  },
+  {
+    id: 'sentinel-file-read-only',
+    description: "a Sentinel's configuration is a read-only file, such as that of a ConfigMap",
+    severity: 'error',
+    fix: {
+      summary:
+        'Copy the file to a writable volume at each start, and start the Sentinel from there',
+      snippet: snippets.writableSentinelConf,
+    },
+    confirm: '--fault noop',
+    of: 'sentinel',
+    check(server) {
+      const { launch, settings } = server;
+      if (launch === null || !isConfigReadOnly(server)) return null;
+      return {
+        origin: launch.wordOrigins?.[1] ?? launch.origin,
+        message: `the Sentinel exits at its start: it saves its state in ${plainWord(settings.file) ?? 'its configuration'}, which is mounted read-only, as every file of a ConfigMap or Secret is`,
       };
     },
   },

@@ -1,6 +1,6 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { majorityOf, writeFenceCost } from '../../model/server-facts.ts';
-import { lacksWriteFence, needsEverySentinel } from '../../source/server/mistakes.ts';
+import { asksPeers, lacksWriteFence, needsEverySentinel } from '../../source/server/mistakes.ts';
 import { isPersistent } from '../../source/server/pod.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
@@ -98,10 +98,7 @@ export const sentinelRules: readonly LintRule[] = [
         return null;
       // A configuration on a claim keeps the role, because Sentinel has it rewritten.
       if (settings.file !== null && isPersistent(container, settings.file)) return null;
-      const asks = /-cli\b|_CLI\b|\b(nc|socat|curl|wget|kubectl)\b|\/dev\/tcp|get-master-addr/.test(
-        beforeStart.text,
-      );
-      if (asks || server.setting('replicaof').state === 'set') return null;
+      if (asksPeers(server) || server.setting('replicaof').state === 'set') return null;
       return {
         origin: launch.origin,
         message:

@@ -115,7 +115,13 @@ export const startRules: readonly LintRule[] = [
       if (!file) return null;
       return {
         origin: file.origin,
-        snippet: shell(`sed -i 's/\\r$//' ${plainWord(file.key) ?? 'FILE'}`),
+        correction: {
+          snippet: shell(`sed -i 's/\\r$//' ${plainWord(file.key) ?? 'FILE'}`),
+          goals:
+            file.origin.object.kind === 'ConfigMap' && file.origin.path[0] === 'data'
+              ? [valueGoal(file.origin, file.text.replaceAll('\r\n', '\n'))]
+              : [],
+        },
         message: `${file.key} has CRLF line ends, and a shell takes the CR for a part of each line`,
       };
     },

@@ -12,6 +12,7 @@ import {
 import { likelyLines, likelyNumber } from './likely.ts';
 import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
 import { type Container, isPersistent, mountAt } from './pod.ts';
+import { scriptFacts } from './script-facts.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import { computed, podAddress } from './shell.ts';
 import { fileName, passwordFacts, plainWord, startFacts } from './start-facts.ts';
@@ -89,6 +90,7 @@ export function factsOf(
     mayHideLogin: mayHideLogin(server),
     startsInOrder:
       workload.kind === 'StatefulSet' && asMap(workload.spec).podManagementPolicy !== 'Parallel',
+    script: scriptFacts(server),
     exporter:
       exporter && exporterName
         ? {

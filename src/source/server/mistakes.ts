@@ -8,7 +8,7 @@ import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { majorityOf } from '../../model/server-facts.ts';
 import { meantDirective } from './directive-names.ts';
-import { type Container, isPersistent, type MountedFile, type Origin } from './pod.ts';
+import { type Container, isPersistent, type MountedFile, mountAt, type Origin } from './pod.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import type { Directive } from './settings.ts';
 import { fileAt, type Step } from './trace.ts';
@@ -112,6 +112,28 @@ export function failingReadOfNodesConf(server: Server): Step | null {
   }
   return null;
 }
+
+/** The kubelet mounts these read-only, whatever the mount says. */
+const readOnlySources = ['configMap', 'secret', 'projected', 'downwardAPI'];
+
+export function isConfigReadOnly({ container, settings: { file } }: Server): boolean {
+  const mount = file?.startsWith('/') ? mountAt(container, file) : null;
+  if (mount === null) return false;
+  const mounts = asList(container.spec.volumeMounts).map(asMap);
+  return (
+    readOnlySources.includes(mount.source) ||
+    mounts.every(({ name, readOnly }) => name !== mount.name || readOnly === true)
+  );
+}
+
+/** Whether the start may ask another pod who the master is. */
+export function asksPeers({ beforeStart }: Server): boolean {
+  return /-cli\b|_CLI\b|\b(nc|socat|curl|wget|kubectl)\b|\/dev\/tcp|get-master-addr/.test(
+    beforeStart.text,
+  );
+}
+
+export const meetsPeers = /\bcluster\W+meet\b/i;
 
 export function announcesNoIp(server: Server): boolean {
   return server.setting('cluster-announce-ip').state === 'default';

@@ -27,6 +27,17 @@ function sentinel(name: string, script: string, ...flags: string[]): Parts {
 const monitor = (host: string) => `echo "sentinel monitor main ${host} 6379 2" > /tmp/s.conf`;
 const byName = 'sentinel monitor main redis-0.redis 6379 2';
 
+function sentinelFrom(path: string, ...more: object[]): Parts {
+  const command = ['redis-sentinel', path];
+  const sidecar = {
+    name: 'sentinel',
+    image: 'redis:8.0',
+    command,
+    volumeMounts: [mounts[0], ...more],
+  };
+  return { files: { 's.conf': byName }, sidecar };
+}
+
 export function claimAt(path: string, ...more: object[]) {
   return { volumeMounts: [mounts[0], { name: 'data', mountPath: path }, ...more] };
 }
@@ -145,6 +156,18 @@ export const defectCases: Readonly<Record<string, { wrong: Parts[]; right: Parts
       ...['redis:6.0', 'redis:5', 'example/redis:1.4', 'example/cache:7.2'].map((name) =>
         sentinel(name, monitor('redis')),
       ),
+    ],
+  },
+  'sentinel-file-read-only': {
+    wrong: [
+      sentinelFrom('/conf/s.conf'),
+      sentinelFrom('/s.conf', { name: 'conf', mountPath: '/s.conf', subPath: 's.conf' }),
+      sentinelFrom('/state/s.conf', { name: 'run', mountPath: '/state', readOnly: true }),
+    ],
+    right: [
+      { sentinel: [byName] },
+      sentinelFrom('/etc/of-the-image.conf'),
+      sentinelFrom('/conf/state/s.conf', { name: 'run', mountPath: '/conf/state' }),
     ],
   },
   'claim-beside-data': {

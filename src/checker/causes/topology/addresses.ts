@@ -1,4 +1,3 @@
-import { redisConf } from '../../../model/verdict/fix.ts';
 import { atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import { rewriteAddress } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
@@ -42,7 +41,7 @@ export const addressCauses = [
     fix: {
       summary:
         'Set cluster-preferred-endpoint-type to ip, or to hostname together with cluster-announce-hostname',
-      snippet: redisConf('cluster-preferred-endpoint-type ip'),
+      snippet: snippets.endpointsByIp,
       at: atSetting('cluster-preferred-endpoint-type'),
     },
   },

@@ -1,0 +1,149 @@
+/** The remedy for a server that takes its role without asking the Sentinels. */
+import type { ServerFacts } from '../model/server-facts.ts';
+import { shell } from '../model/verdict/fix.ts';
+import { ownValue, whichVariable } from './directives.ts';
+import { cliFor, loginNote, sentinelOf } from './forms.ts';
+import { patientStartup } from './probes.ts';
+import { type Correction, type Migration, type OwnSetup, remedy, together } from './remedy.ts';
+import { atStart, headlessNote, monitoredPod, podHosts } from './script-forms.ts';
+
+interface Asking {
+  readonly hosts: string;
+  /** Null for Sentinels with one master, whose name a script fills in. */
+  readonly masterName: string | null;
+  readonly sentinelCli: string;
+  readonly serverCli: string;
+  readonly port: number;
+  readonly waitSeconds: number;
+}
+
+/**
+ * A master that does not answer is this pod before its restart, or is about to be replaced. Starting
+ * as that master without its data would empty the replicas, so it waits for the failover. Of several
+ * answers the newest counts, because a Sentinel that has just started knows nothing.
+ */
+const askLines = ({ hosts, masterName, sentinelCli, serverCli, port, waitSeconds }: Asking) => [
+  '# Follow the master that the Sentinels name. While it does not answer, wait for the failover.',
+  'ask_sentinels() {',
+  `  for host in ${hosts}; do`,
+  `    ${sentinelCli} -h "$host" --raw sentinel "$@" 2>/dev/null || true`,
+  '  done',
+  '}',
+  `ask_until=$(($(date +%s) + ${waitSeconds}))`,
+  'while [ "$(date +%s)" -lt "$ask_until" ]; do',
+  `  answer=$(ask_sentinels ${masterName === null ? 'masters' : `master ${masterName}`} | awk '`,
+  '    /^NOAUTH/ { print } { m[key] = $0; key = $0 }',
+  `    key == "quorum" { print m["config-epoch"], m["num-slaves"], m["ip"], m["name"] }' |`,
+  '    sort -k1,1n -k2,2n | tail -n 1)',
+  '  case $answer in',
+  "    '') break ;; # no Sentinel runs yet",
+  "    NOAUTH*) echo 'the Sentinels need their password in REDISCLI_AUTH' >&2; exit 1 ;;",
+  '  esac',
+  `  named_master=$(echo "$answer" | cut -d ' ' -f 3)`,
+  `  if ${serverCli} -h "$named_master" ping 2>&1 | grep -qE 'PONG|NOAUTH|LOADING'; then`,
+  `    set -- "$@" --replicaof "$named_master" ${port}`,
+  '    break',
+  '  fi',
+  '  # Without a live replica, no failover will come.',
+  `  ask_sentinels slaves "$(echo "$answer" | cut -d ' ' -f 4)" |`,
+  `    awk 'key == "flags" && !/s_down/ { up = 1 } { key = $0 } END { exit !up }' || break`,
+  '  sleep 1',
+  'done',
+];
+
+/** The wait outlasts down-after-milliseconds and the election. */
+function waitSecondsFor(sentinel: ServerFacts): number {
+  const value = ownValue(sentinel, 'sentinel down-after-milliseconds')?.split(' ').at(-1);
+  return 2 * Math.ceil((Number(value) || 30_000) / 1000) + 60;
+}
+
+/** Null where only a Service leads to the pods. */
+function hostsByPod(sentinel: ServerFacts): string | null {
+  return sentinel.podDomain?.isHeadless || !sentinel.service ? podHosts(sentinel) : null;
+}
+
+/** Where nothing else makes replicas, each pod that starts before the Sentinels would stay a master. */
+function firstRoleLines(server: ServerFacts, sentinel: ServerFacts): readonly string[] {
+  const first = monitoredPod(sentinel, server);
+  if (!first || 'replicaof' in server.settings || !server.script?.hasPodHostName) return [];
+  return [
+    `# Unless the Sentinels name another, ${first.pod} is the master.`,
+    `[ "$HOSTNAME" = ${first.pod} ] || set -- "$@" --replicaof ${first.pod}.${first.domain} ${server.port}`,
+  ];
+}
+
+const becomingReplicas: Migration = {
+  reason: 'a pod that is a master of its own today becomes a replica, and drops its keys',
+  steps: [
+    'Copy the keys that only such a pod has to the master that the Sentinels monitor',
+    'Apply the change',
+  ],
+};
+
+/** A liveness probe would end the wait, which would begin again with each restart. */
+function withTimeToWait(asking: Correction, setup: OwnSetup, waitSeconds: number): Correction {
+  const probe =
+    setup.server.probes.startupSeconds > waitSeconds ? null : patientStartup.write(setup);
+  if (!probe?.goals) return asking;
+  return {
+    ...together(asking, probe, `a startup probe must allow for a wait of ${waitSeconds} s`),
+    ...(probe.question && { question: probe.question }),
+  };
+}
+
+export const askSentinelsAtStart = remedy(
+  { id: 'ask-sentinels', title: 'Ask the Sentinels for the master before the server starts' },
+  shell(
+    '# in place of the command that starts the server; with a password, set REDISCLI_AUTH in env',
+    'set -- redis-server /conf/redis.conf',
+    ...askLines({
+      hosts: 'sentinel-0.sentinel sentinel-1.sentinel sentinel-2.sentinel',
+      masterName: 'mymaster',
+      sentinelCli: 'timeout 2 redis-cli -p 26379',
+      serverCli: 'timeout 2 redis-cli',
+      port: 6379,
+      waitSeconds: 120,
+    }),
+    'exec "$@"',
+  ),
+  (setup) => {
+    const { server, servers } = setup;
+    const sentinel = servers.find((one) => monitoredPod(one, server)) ?? sentinelOf(setup);
+    if (!sentinel || !(sentinel.masterName || sentinel.script?.monitor)) return null;
+    // The Sentinel beside a starting server knows the least, so those of every workload are asked.
+    const all = servers.filter(
+      ({ kind, masterName }) => kind === 'sentinel' && masterName === sentinel.masterName,
+    );
+    const hosts = new Set(all.flatMap((one) => hostsByPod(one) ?? one.service ?? []));
+    if (hosts.size === 0) return null;
+    const waitSeconds = waitSecondsFor(sentinel);
+    const lines = askLines({
+      hosts: [...hosts].join(' '),
+      masterName: sentinel.masterName,
+      sentinelCli: cliFor(server, sentinel, 'timeout 2 '),
+      serverCli: cliFor(server, server, 'timeout 2 '),
+      port: server.port,
+      waitSeconds,
+    });
+    const unnamed = [...new Set(all.filter(hostsByPod).flatMap(headlessNote))];
+    const login = loginNote(server, sentinel);
+    const firstRole = firstRoleLines(server, sentinel);
+    const asking = atStart(server, {
+      lines: [...unnamed, ...login, ...firstRole, ...lines],
+      addsArguments: true,
+    });
+    if (asking === null) return null;
+    // A server that these Sentinels do not watch would lose its data as a replica of their master.
+    const isWatched =
+      'replicaof' in server.settings ||
+      monitoredPod(sentinel, server) !== null ||
+      all.some(({ workload }) => workload.name === server.workload.name);
+    if (!isWatched || unnamed.length > 0 || server.script?.asksPeers)
+      return { snippet: asking.snippet };
+    return {
+      ...withTimeToWait(asking, setup, waitSeconds),
+      ...(firstRole.length > 0 && Number(server.replicas) > 1 && { migration: becomingReplicas }),
+      ...(login.length > 0 && { question: whichVariable }),
+    };
+  },
+);
