@@ -2,6 +2,8 @@ import { type Position, UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Place } from '../model/verdict/fix.ts';
 import type { YamlDocument, YamlPath } from '../model/yaml/document.ts';
+import type { FetchedChart } from './helm/chart-source.ts';
+import type { ChartValues } from './helm/chart-values.ts';
 
 interface Source {
   readonly document: YamlDocument;
@@ -15,8 +17,27 @@ export type ValueChanges = Readonly<Record<string, string | number | boolean | n
 
 type FileAndLine = Pick<Place, 'file' | 'line'>;
 
+/** Where a GitOps release has its values. */
+export interface ReleaseDeclaration {
+  readonly kind: string;
+  readonly file: string;
+  readonly line: number;
+  /** A later one wins. */
+  readonly valuesFiles: readonly string[];
+  /** The values that come from Secrets, as `--set` names them. */
+  readonly secretKeys: readonly string[];
+}
+
 /** What rendered an object of a chart. */
 export interface ChartOrigin {
+  readonly release: {
+    readonly name: string;
+    /** The chart as the user named it. */
+    readonly given: string;
+    readonly chart: FetchedChart;
+    readonly values: ChartValues;
+  };
+  readonly declaration?: ReleaseDeclaration;
   /** As Helm names it: `redis/templates/config.yaml`. */
   readonly template: string;
   /** Its path, unless it is in an archive or was downloaded. */

@@ -10,9 +10,10 @@ import { readGoal } from './goals/read-goal.ts';
 import type { Draft, LeftProposal, MadeChange, PatchInput, PatchResult, Writer } from './ports.ts';
 import { randomFields, sideEffectsOf } from './side-effects.ts';
 import { manifestWriter } from './writers/manifests.ts';
+import { valuesWriter } from './writers/values/values.ts';
 import { templateWriter } from './writers/template/template.ts';
 
-const allWriters: readonly Writer[] = [manifestWriter, templateWriter];
+const allWriters: readonly Writer[] = [manifestWriter, valuesWriter, templateWriter];
 const maxFollowUpDepth = 2;
 
 /** Why a correction was not made. */

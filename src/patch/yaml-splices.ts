@@ -61,7 +61,9 @@ function within(page: Page, node: unknown, old: unknown, now: unknown): Splices 
   if (!isCollection(node) || node.items.length === 0 || Object.keys(now ?? {}).length === 0)
     return null;
   if (isMap(node) && isJsonMap(now)) {
-    const keys = node.items.map(({ key }) => String(key));
+    const keys = node.items.map(({ key }) =>
+      String(isAlias(key) ? key.resolve(new Document(page.root)) : key),
+    );
     const changed = Object.keys({ ...asMap(old), ...now }).filter(
       (key) => canonicalJson(asMap(old)[key]) !== canonicalJson(now[key]),
     );

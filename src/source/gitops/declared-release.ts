@@ -40,6 +40,10 @@ export interface DeclaredRelease {
   readonly unknowns: readonly Unknown[];
   /** The texts that come from Secrets. */
   readonly secrets: readonly string[];
+  /** The keys of those, as `--set` names them. */
+  readonly secretKeys: readonly string[];
+  /** Its values files in this repository, from the root. A later one wins. */
+  readonly valuesFiles: readonly string[];
   /** Whether values files inside the chart are left out, because the chart was not at hand. */
   readonly needsChartFiles: boolean;
   /** The files and folders that it reads, from the root. */

@@ -1,4 +1,4 @@
-import { posix } from 'node:path';
+import { posix, relative } from 'node:path';
 import { assignments, keyExcess, suggestsSecret } from '../../kube/helm/chart-values.ts';
 import { type Position, UsageError } from '../../model/errors.ts';
 import { asMap, isMap, type JsonMap } from '../../model/json-value.ts';
@@ -43,6 +43,8 @@ export class Reading {
   readonly #integers = new Map<string, number>();
   readonly #unknowns: Unknown[] = [];
   readonly #secrets = new Set<string>();
+  readonly #secretKeys: string[] = [];
+  readonly #valuesFiles: string[] = [];
   readonly #inputs = new Set<string>();
   readonly #problems: Problem[] = [];
   readonly #remarks = new Map<string, Remark>();
@@ -79,6 +81,7 @@ export class Reading {
   }
 
   secret(key: string, value: unknown): void {
+    this.#secretKeys.push(key);
     if (typeof value !== 'string' || unknownsIn(value, this.#unknowns).length > 0) return;
     const text = value.trim();
     const isTelling = suggestsSecret(key) && !/^(|true|false)$/.test(text);
@@ -111,7 +114,7 @@ export class Reading {
     const plain = this.withoutEncrypted(values, positionsIn(text, from.file, at));
     if (from.isSecret) {
       for (const [path, value] of leavesOf(plain)) this.secret(keyOfPath(path), value);
-    }
+    } else if (from.file) this.#valuesFiles.push(relative(this.repository.root, from.file));
     this.values = merged(this.values, plain);
   }
 
@@ -277,6 +280,8 @@ export class Reading {
       integers: this.#integers,
       unknowns: this.#unknowns,
       secrets: [...this.#secrets],
+      secretKeys: this.#secretKeys,
+      valuesFiles: this.#valuesFiles,
       needsChartFiles: this.#needsChartFiles,
       inputs: [...new Set([release.file, ...this.#inputs])],
       problems: this.#problems.map((one) => ({ ...one, message: this.#shown(one.message) })),

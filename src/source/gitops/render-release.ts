@@ -98,9 +98,15 @@ export async function renderRelease(
   const declaration = { file: chosen.repository.shown(release.file), line: release.line };
   for (const object of rendered.objects) {
     const origin = chartOriginOf(object);
-    // The release's values override the chart's, and only the run's own values files override them.
-    if (!origin || chart.values?.length) continue;
-    rememberChartOrigin(object, { ...origin, valuesFile: () => declaration });
+    if (!origin) continue;
+    const { kind, secretKeys } = release;
+    const valuesFiles = release.valuesFiles.map((file) => chosen.repository.shown(file));
+    rememberChartOrigin(object, {
+      ...origin,
+      declaration: { ...declaration, kind, secretKeys, valuesFiles },
+      // The release's values override the chart's, and only the run's own values files override them.
+      ...(!chart.values?.length && { valuesFile: () => declaration }),
+    });
   }
   const place = `${declaration.file}:${declaration.line}`;
   const kept = options.keep?.(rendered.objects) ?? rendered.objects;

@@ -51,7 +51,10 @@ export async function rememberChartOrigins(
   const values = await valuesOf(helm, release);
   const lines = text.split(/\r\n?|\n/);
   const documents = lines.flatMap((line, index) =>
-    (lines[index - 1] ?? '---') === '---' ? { name: /^# Source: (.+)/.exec(line)?.[1], index } : [],
+    // A template's own separator may follow Helm's comment.
+    (lines[index - 1] ?? '---') === '---'
+      ? { name: /^# Source: (.+)/m.exec(`${line}\n${lines[index - 2]}`)?.[1], index }
+      : [],
   );
   for (const object of objects) {
     const line = positionOf(object)?.line ?? 0;
@@ -69,6 +72,7 @@ export async function rememberChartOrigins(
         renderedLine - 1 - start,
       );
     rememberChartOrigin(object, {
+      release,
       template: name,
       templateFile,
       templateLine,
