@@ -98,6 +98,7 @@ export const slowUnit: string[] = [
   'run/fault/recovery/extend-observation',
   'run/load/pod-load',
   'patch/known-bad',
+  'patch/kustomize',
   'patch/patch',
   'patch/template',
   'run/setup/chart/install-chart',

@@ -92,6 +92,7 @@ export async function run(options: RunOptions = {}): Promise<Report> {
       signal,
       keepsV8Flags: true,
       lintSettings,
+      patchLint: await import('./lint/proposals.ts'),
     });
     if (failure instanceof InterruptedError) throw failure;
     return report;

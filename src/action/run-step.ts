@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
 import * as core from '@actions/core';
+import * as patchLint from '../lint/proposals.ts';
 import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
@@ -68,6 +69,7 @@ export async function runStep(
         progress,
         signal,
         lintSettings,
+        patchLint,
       };
       const report = await suiteStep(plan, options);
       const concluded = conclude({ ...report, run: report.suite }, failOnInconclusive);
@@ -81,6 +83,7 @@ export async function runStep(
       signal,
       baseline,
       verifyFix,
+      patchLint,
       freshRun: followUp?.freshRun,
       lintSettings,
       // The first run has cleaned up by then, so `post` looks after the second.

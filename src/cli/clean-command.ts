@@ -1,5 +1,6 @@
 import { printable, printableJson } from '../model/text/printable.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
+import { removeDeadDrafts } from '../patch/draft-folder.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { claimForCleaning, findJournals, journalDir } from '../run/undo/journal.ts';
 import { undoJournal } from '../run/undo/undo-journal.ts';
@@ -16,6 +17,7 @@ export async function cleanCommand(
   const say = (text: string) => {
     if (!output.quiet && !output.json) process.stdout.write(`${text}\n`);
   };
+  for (const folder of removeDeadDrafts()) say(printable(`removed the copied files in ${folder}`));
   let undone = 0;
   const failures: string[] = [];
   const notes: string[] = [];

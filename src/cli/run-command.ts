@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import * as patchLint from '../lint/proposals.ts';
 import { lintSettings } from '../lint/reported.ts';
 import { InterruptedError, WriteError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
@@ -41,6 +42,7 @@ export async function runCommand(
     signal,
     verifyFix: output.verifyFix ?? false,
     lintSettings,
+    patchLint,
   });
   if (output.json) {
     const { report, failure } = result;

@@ -1,3 +1,4 @@
+import * as patchLint from '../lint/proposals.ts';
 import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
 import type { SuiteSelection } from '../model/suite.ts';
@@ -33,6 +34,7 @@ export async function suiteCommand(
     progress,
     signal,
     lintSettings,
+    patchLint,
   });
   if (json) process.stdout.write(printableJson(report));
   else printLines(suiteLines(report, plan.reportDir, verbose));

@@ -4,16 +4,26 @@ import { UsageError } from '../model/errors.ts';
 import { canonicalJson } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Place } from '../model/verdict/fix.ts';
+import type { WrittenFix } from '../patch/written-fix.ts';
+import type { Proposal } from '../remedy/remedy.ts';
 import { valueThatSets } from '../source/helm/value-match.ts';
 import { provenValue } from '../source/helm/value-probe.ts';
 import type { Origin } from '../source/server/pod.ts';
 import { type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
-/** As `lintObjects`, and a finding in a chart names the value whose change alters it. */
+export type FixFinder = (
+  proposals: readonly Proposal[],
+) => Promise<ReadonlyMap<Proposal, WrittenFix>>;
+
+/**
+ * As `lintObjects`, with the places and snippets that `findFixes` has. Any other finding in a chart
+ * names the value whose change alters it.
+ */
 export async function lintWithChartValues(
   objects: readonly KubeObject[],
   context: LintContext,
+  findFixes?: FixFinder,
 ): Promise<LintResult> {
   const withCandidate = (origin: Origin): Partial<Place> => {
     const { object, path, line } = origin;
@@ -21,7 +31,16 @@ export async function lintWithChartValues(
     const value = chart && valueThatSets(chart.values, object, path, line);
     return { ...context.locate?.(origin), ...(value !== null && { value }) };
   };
-  const result = lintObjects(objects, { ...context, locate: withCandidate });
+  const proposals = new Map<LintFinding, Proposal>();
+  const onFinding = (finding: LintFinding, proposal: Proposal) => {
+    if (proposal.correction.goals?.length) proposals.set(finding, proposal);
+  };
+  const result = lintObjects(objects, {
+    ...context,
+    locate: withCandidate,
+    ...(findFixes && { onFinding }),
+  });
+  const fixes = proposals.size > 0 ? await findFixes?.([...proposals.values()]) : undefined;
   const results = new Map<readonly KubeObject[], LintResult | null>();
   const resultOf = (rendered: readonly KubeObject[]) => {
     if (!results.has(rendered)) results.set(rendered, lintOrNull(rendered, context));
@@ -29,7 +48,15 @@ export async function lintWithChartValues(
   };
 
   const withValue = async (finding: LintFinding, isShown: boolean): Promise<LintFinding> => {
+    const proposal = proposals.get(finding);
+    const written = proposal && fixes?.get(proposal);
     const { place } = finding.fix;
+    // Findings are told apart by their objects, so those stay.
+    if (written)
+      return {
+        ...finding,
+        fix: { ...finding.fix, ...written, place: { ...written.place, object: place.object } },
+      };
     const object = objects.find((one) => objectName(one) === place.object && chartOriginOf(one));
     const chart = object && chartOriginOf(object);
     if (!chart) return finding;

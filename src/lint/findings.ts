@@ -32,6 +32,8 @@ export interface LintContext {
   readonly previousRest?: ReleaseRest;
   /** Gets the correction of each finding that is not suppressed, once for each of its servers. */
   readonly onProposal?: (proposal: Proposal) => void;
+  /** Gets each such finding with the correction for its first server. */
+  readonly onFinding?: (finding: LintFinding, proposal: Proposal) => void;
   /** The file for an object that is in none of the user's. */
   readonly locate?: (origin: Origin) => Pick<Place, 'file' | 'line'> | null;
 }
@@ -60,7 +62,9 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     `${kind} ${workload.kind} ${workload.metadata.name}`;
   const before = new Map(oldSubjects.map((one) => [keyOf(one), one]));
   const fixFor = fixWriter(subjects);
-  const propose = context.onProposal && fixWriter(subjects, context.onProposal);
+  const { onProposal, onFinding } = context;
+  const proposed: Proposal[] = [];
+  const propose = (onProposal ?? onFinding) && fixWriter(subjects, (one) => proposed.push(one));
   const findings: LintFinding[] = [];
   const suppressed: LintFinding[] = [];
   // Servers share pods and ConfigMaps, and one place needs one finding.
@@ -77,6 +81,8 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       const { object, path, line } = origin;
       const isIgnored = [object, server.workload].some((one) => ignored.get(one)?.includes(id));
       if (!isIgnored) propose?.(rule, problem, server);
+      const proposal = proposed.pop();
+      if (proposal) onProposal?.(proposal);
       const key = [id, ...path, line, isIgnored].join();
       const keys = reported.get(object) ?? new Set();
       if (keys.has(key)) continue;
@@ -89,6 +95,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
         fix: { ...fixFor(rule, problem, server), place },
         confirm: `${runCommand} ${confirm}`,
       };
+      if (proposal) onFinding?.(finding, proposal);
       (isIgnored ? suppressed : findings).push(finding);
     }
   }

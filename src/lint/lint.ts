@@ -7,6 +7,7 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../model/plan.ts';
 import { emptySource, type PlanSource } from '../plan/plan-source.ts';
 import { sourceFieldIds } from '../plan/source-fields.ts';
+import { standardInput } from '../platform/input-text.ts';
 import { hideChartSecrets } from '../redact/chart-secrets.ts';
 import { redactor } from '../redact/redact.ts';
 import { secretsOf } from '../redact/secrets.ts';
@@ -28,7 +29,7 @@ import { withFluxForce } from '../source/upgrade/refused-updates.ts';
 import { withAllowedLoss } from './allowed-loss.ts';
 import { capabilitiesFor } from './capabilities.ts';
 import { isComparison, isOfRelease } from './catalogue.ts';
-import { lintWithChartValues } from './chart-values.ts';
+import { type FixFinder, lintWithChartValues } from './chart-values.ts';
 import type { LintInput } from './confirm-command.ts';
 import { confirmWriter } from './confirm-fit.ts';
 import { comparing, type LintContext } from './findings.ts';
@@ -100,13 +101,22 @@ export async function lintSource(
     ofFlags: flags.values,
     shown: shownValues(plan, objects),
   };
-  const linted = await lintWithChartValues(objects, {
+  // A plain manifest has its own lines, and standard input cannot be read again.
+  const isBuilt =
+    setup.chart !== null ||
+    setup.steps?.some(({ chart }) => chart) ||
+    kustomizationsOf(plan).length > 0;
+  const canWrite = isBuilt && !setup.manifests?.split('\n').includes(standardInput);
+  const findFixes: FixFinder = async (proposals) =>
+    (await import('./written-fixes.ts')).writtenFixes({ plan, where, read }, proposals, signal);
+  const context: LintContext = {
     runCommand: '',
     locate: locatorOf(plan),
     selector: setup.selector,
     rest: { leftOut, namespace: read.chart?.release.namespace },
     ...(base && { ...comparing(read, base.read), previousSelector: base.plan.setup.selector }),
-  });
+  };
+  const linted = await lintWithChartValues(objects, context, canWrite ? findFixes : undefined);
   const commandFor = confirmWriter(input, plan, objects);
   const withCommand = (finding: LintFinding) => {
     if (isOfRelease(finding)) return finding;
@@ -193,17 +203,21 @@ function shownValues(plan: Plan, objects: readonly KubeObject[]): LintInput['sho
   return { set: setup.set ?? [], setString: setup.setString ?? [], toSet: faults.toSet ?? [] };
 }
 
-/** A shipped manifest is named by its path in the package, and what kustomize built by its kustomization. */
-function locatorOf({ setup }: Plan): NonNullable<LintContext['locate']> {
+function kustomizationsOf({ setup }: Plan): readonly { folder: string; file: string }[] {
   const paths = [setup, ...(setup.steps ?? [])].flatMap(
     ({ manifests }) => manifests?.split('\n') ?? [],
   );
-  const kustomizations = paths.flatMap((path) => {
+  return paths.flatMap((path) => {
     const folder = kustomizationNames.includes(basename(path)) ? dirname(path) : path;
     const file = kustomizationNames.map((name) => join(folder, name)).find(isFile);
     return file === undefined ? [] : { folder, file };
   });
-  const shipped = isShipped(setup);
+}
+
+/** A shipped manifest is named by its path in the package, and what kustomize built by its kustomization. */
+function locatorOf(plan: Plan): NonNullable<LintContext['locate']> {
+  const kustomizations = kustomizationsOf(plan);
+  const shipped = isShipped(plan.setup);
   return ({ object, path, line }) => {
     const position = shipped || kustomizations.length > 0 ? positionOf(object, path, line) : null;
     if (position === null) return null;

@@ -32,7 +32,10 @@ export function findingKeys(
 ): ReadonlySet<string> {
   const { findings, servers } = lintObjects(objects, context);
   const ids = [
-    ...findings.map(({ id }) => id),
+    // A cluster that loses nodes.conf cannot regroup either, so keeping the file only uncovers that.
+    ...findings.flatMap(({ id }) =>
+      id === 'nodes-conf-not-persistent' ? [id, 'cluster-cannot-regroup'] : id,
+    ),
     ...servers.flatMap(({ settingsHidden }) => (settingsHidden ? 'hidden settings' : [])),
   ];
   // They are counted, because a patch may move a finding or rename its object.

@@ -1,3 +1,5 @@
+import { diffArrays } from 'diff';
+
 /** A run of items that two lists do not share. Indexes are from 0. */
 export interface Gap {
   readonly start: number;
@@ -7,38 +9,27 @@ export interface Gap {
 }
 
 /** The search takes the square of this, and a file with other line endings differs in every line. */
-const maxEdits = 500;
+const maxEditLength = 2000;
 
-interface Route {
-  readonly x: number;
-  readonly gaps: readonly Gap[];
-}
-
-/** The fewest removals and insertions that turn one list into another, by Myers's algorithm. */
+/** The fewest removals and insertions that turn one list into another. */
 export function alignment(before: readonly string[], after: readonly string[]): readonly Gap[] {
-  const furthest = new Map<number, Route>();
-  for (let edits = 0; edits <= maxEdits; edits++) {
-    for (let diagonal = -edits; diagonal <= edits; diagonal += 2) {
-      const [left, above] = [furthest.get(diagonal - 1), furthest.get(diagonal + 1)];
-      const removes = left !== undefined && left.x >= (above?.x ?? 0);
-      const route = removes ? left : above;
-      let x = (route?.x ?? 0) + Number(removes);
-      const gaps = route ? extended(route, x - diagonal - Number(!removes), removes) : [];
-      while (x < before.length && before[x] === after[x - diagonal]) x++;
-      if (x === before.length && x - diagonal === after.length) return gaps;
-      furthest.set(diagonal, { x, gaps });
+  const parts = diffArrays([...before], [...after], { maxEditLength });
+  if (!parts) return [{ start: 0, removed: before.length, newStart: 0, added: after.length }];
+  const gaps: Gap[] = [];
+  let gap = { start: 0, removed: 0, newStart: 0, added: 0 };
+  for (const { added, removed, count } of parts) {
+    if (added || removed) gap[added ? 'added' : 'removed'] += count;
+    else {
+      gaps.push(gap);
+      gap = {
+        start: gap.start + gap.removed + count,
+        removed: 0,
+        newStart: gap.newStart + gap.added + count,
+        added: 0,
+      };
     }
   }
-  const { start, removed, added } = changedRange(before, after);
-  return [{ start, removed, newStart: start, added: added.length }];
-}
-
-function extended({ x, gaps }: Route, y: number, removes: boolean): readonly Gap[] {
-  const last = gaps.at(-1);
-  const goesOn = last !== undefined && last.start + last.removed === x;
-  const gap = goesOn ? last : { start: x, removed: 0, newStart: y, added: 0 };
-  const grown = removes ? { ...gap, removed: gap.removed + 1 } : { ...gap, added: gap.added + 1 };
-  return [...(goesOn ? gaps.slice(0, -1) : gaps), grown];
+  return [...gaps, gap].filter(({ removed, added }) => removed + added > 0);
 }
 
 /** The one splice that turns the first list of lines into the second. */

@@ -57,6 +57,10 @@ export function unifiedDiff(
   return [`diff --git ${a} ${b}\n${old}\n+++ ${b}\n`, ...body].join('');
 }
 
+export function showsSecret(text: string, redact: Redact): boolean {
+  return linesOf(text, '+', redact).some((line) => line.isSecret());
+}
+
 /** As git quotes a path: other bytes than plain ASCII are written in octal. */
 function quoted(path: string): string {
   const escaped = path.replaceAll(/[^ !#-[\]-~]/gu, (character) =>

@@ -1,13 +1,4 @@
-import {
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { type FetchedChart, isRemote } from '../kube/helm/chart-source.ts';
 import { isFile } from '../kube/place.ts';
@@ -20,6 +11,7 @@ import { prepareSteps } from '../source/prepare-steps.ts';
 import { releaseName } from '../source/render/chart.ts';
 import { objectsOf, type Source, type Where } from '../source/source.ts';
 import { isOwnFile, Mirror, nullIfRefused, plainText } from './draft-files.ts';
+import { newDraftFolder } from './draft-folder.ts';
 import type { Draft, FileChange, Texts } from './ports.ts';
 
 const encrypted = /ENC\[AES256_GCM,|\$ANSIBLE_VAULT;/;
@@ -31,7 +23,7 @@ const maxCached = 16;
  * @throws what `objectsOf` throws
  */
 export async function openDraft(plan: Plan, where: Where, signal: AbortSignal): Promise<Draft> {
-  const mirror = new Mirror(realpathSync(mkdtempSync(join(tmpdir(), 'rkc-draft-'))));
+  const mirror = new Mirror(newDraftFolder());
   const remove = () => {
     process.off('exit', remove);
     rmSync(mirror.folder, { recursive: true, force: true });
@@ -93,7 +85,8 @@ async function copied<T extends Part>(
 
 /** A patch is for one repository: the one that the user is in, if the plan reads from it. */
 function rootOf({ setup }: Plan): string {
-  const around = (path: string) => checkoutsAround(realPathOf(resolve(path)))[0];
+  // As it is spelled, so that a link does not make another repository the user's.
+  const around = (path: string) => checkoutsAround(resolve(path)).map(realPathOf)[0];
   const here = around('.') ?? realpathSync('.');
   const roots = [setup, ...(setup.steps ?? [])]
     .flatMap(({ values, manifests, chart }) => [

@@ -4,11 +4,7 @@ import { withSourceOf } from '../kube/manifest-source.ts';
 import { asList, asMap, fieldAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
-import { podIpVariableOf } from '../source/server/facts.ts';
 import { below, type Container, type Origin } from '../source/server/pod.ts';
-import type { Server } from '../source/server/server.ts';
-import { takesArguments } from '../source/server/start-facts.ts';
-import { environmentOf, fileAt } from '../source/server/trace.ts';
 
 /** One change of a rendered object. In a list, each applies to the result of those before it. */
 export type Edit =
@@ -98,48 +94,4 @@ export function argumentsOf({ spec, origin }: Container) {
       origin: below(origin, field, index),
     })),
   );
-}
-
-/** Adds arguments of the container, if they end up as the last ones of the server. */
-export function addArguments(server: Server, ...words: readonly string[]): readonly Edit[] | null {
-  const last = argumentsOf(server.container).at(-1);
-  if (last === undefined || !takesArguments(server)) return null;
-  const origin = { ...last.origin, path: last.origin.path.slice(0, -1) };
-  return words.map((item) => ({ kind: 'append', origin, item }));
-}
-
-/** Gives a directive with one value another, where it is set; one that is not set is added. */
-export function setDirective(server: Server, name: string, value: string): readonly Edit[] | null {
-  const setting = server.setting(name);
-  if (setting.state === 'hidden') return null;
-  if (setting.state === 'default') {
-    const file = fileAt(server.container, server.settings.file ?? '');
-    if (!file) return addArguments(server, `--${name}`, value);
-    const lines = file.text.trimEnd().split('\n');
-    const origin = { ...file.origin, line: lines.length - 1 };
-    const from = lines.at(-1) ?? '';
-    return [{ kind: 'line', origin, from, to: [from, `${name} ${value}`] }];
-  }
-  const [old, ...more] = setting.words;
-  if (!old || more.length > 0 || old === value) return null;
-  const given = argumentsOf(server.container);
-  const argument = given[given.findLastIndex(({ word }) => word === `--${name}`) + 1];
-  if (argument !== given[0] && argument?.word === old)
-    return [{ kind: 'set', origin: argument.origin, value }];
-  const written = new RegExp(String.raw`(?<=${name}\s+["']?)${escaped(old)}(?![\w./-])`, 'i');
-  const edit = replaceInLine(setting.origin, written, value);
-  return edit && [edit];
-}
-
-/** The variable with the pod's address, and the edit that defines it if there is none. */
-export function podIpVariable(container: Container) {
-  const known = podIpVariableOf(container);
-  if (known !== null) return { name: known, edits: [] };
-  const item = { name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } };
-  const edit: Edit = { kind: 'append', origin: below(container.origin, 'env'), item };
-  return { name: item.name, edits: environmentOf(container).has(item.name) ? null : [edit] };
-}
-
-function escaped(text: string): string {
-  return text.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }

@@ -5,15 +5,22 @@ import type { Place } from '../model/verdict/fix.ts';
 import type { Goal } from '../remedy/goal.ts';
 import type { Correction, Proposal } from '../remedy/remedy.ts';
 import type { Source } from '../source/source.ts';
+import { alignment } from './alignment.ts';
 import { diffOf } from './diff.ts';
 import { readGoal } from './goals/read-goal.ts';
 import type { Draft, LeftProposal, MadeChange, PatchInput, PatchResult, Writer } from './ports.ts';
 import { randomFields, sideEffectsOf } from './side-effects.ts';
+import { kustomizeWriter } from './writers/kustomize.ts';
 import { manifestWriter } from './writers/manifests.ts';
-import { valuesWriter } from './writers/values/values.ts';
 import { templateWriter } from './writers/template/template.ts';
+import { valuesWriter } from './writers/values/values.ts';
 
-const allWriters: readonly Writer[] = [manifestWriter, valuesWriter, templateWriter];
+const allWriters: readonly Writer[] = [
+  manifestWriter,
+  kustomizeWriter,
+  valuesWriter,
+  templateWriter,
+];
 const maxFollowUpDepth = 2;
 
 /** Why a correction was not made. */
@@ -111,7 +118,7 @@ async function attempt(
   const newFindings = async () =>
     [...findings((await rendered(draft)).objects)].filter((key) => !known.has(key));
   if ((await newFindings()).length === 0) return made;
-  if (followUps && depth < maxFollowUpDepth) {
+  if (depth < maxFollowUpDepth) {
     const keyOf = ({ id, workload }: Proposal) => `${id} ${workload}`;
     const old = new Set(followUps(before.objects).map(keyOf));
     for (const next of followUps((await rendered(draft)).objects)) {
@@ -152,8 +159,9 @@ async function meet(
       else if (diffOf(draft.changes(texts), redact) === null)
         refusal ??= 'The patch would show a line with a secret';
       else {
+        const place = usersPlace(draft, written.place);
         draft.keep(new Map([...draft.texts, ...texts]));
-        return { written: { ...written, place: usersPlace(draft, written.place) }, sideEffects };
+        return { written: { ...written, place }, sideEffects };
       }
     }
   }
@@ -188,5 +196,19 @@ async function rendered(draft: Draft): Promise<Source> {
 function usersPlace(draft: Draft, place: Place): Place {
   if (place.file === undefined || !isAbsolute(place.file)) return place;
   const file = draft.originalOf(place.file);
-  return { ...place, file: relative('.', file).startsWith('../') ? file : relative('.', file) };
+  // Earlier changes have moved the lines.
+  const { before, after = '' } =
+    draft.changes().find(({ path }) => path === relative(draft.root, file)) ?? {};
+  const { line = 0 } = place;
+  const gap = before
+    ? alignment(before.split('\n'), after.split('\n')).findLast(({ newStart }) => newStart < line)
+    : null;
+  const moved = gap && {
+    line: Math.max(1, gap.start + gap.removed + Math.max(0, line - gap.newStart - gap.added)),
+  };
+  return {
+    ...place,
+    ...moved,
+    file: relative('.', file).startsWith('../') ? file : relative('.', file),
+  };
 }

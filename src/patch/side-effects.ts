@@ -4,7 +4,7 @@ import { objectName } from '../kube/manifest-source.ts';
 import { asList, asMap, canonicalJson, isMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
-import type { Goal } from '../remedy/goal.ts';
+import type { Goal, SettingGoal } from '../remedy/goal.ts';
 import type { Origin } from '../source/server/pod.ts';
 import { serversOf } from '../source/server/server.ts';
 import type { Source } from '../source/source.ts';
@@ -61,7 +61,11 @@ export function sideEffectsOf(
   const { inside = [], outside = [] } = Object.groupBy(since(before.objects), (one) =>
     isAllowed(one, allowed) ? 'inside' : 'outside',
   );
-  if (goal.kind === 'setting' && losesMoreThan(goal.name, inside)) return null;
+  if (
+    goal.kind === 'setting' &&
+    (losesMoreThan(goal.name, inside) || !keepsOthers(goal, before, after))
+  )
+    return null;
   if ((goal.kind === 'entry' || goal.kind === 'spread') && inside.some(isRemoval)) return null;
   if (outside.length === 0) return [];
   const own = 'server' in goal ? serverFor(goal.server, after.objects) : null;
@@ -97,6 +101,19 @@ function isAllowed(one: Difference, origins: readonly Origin[]): boolean {
 
 function isRemoval({ before, after }: ValueDifference): boolean {
   return after === undefined || linesOf(after).length < linesOf(before).length;
+}
+
+function keepsOthers({ server, name }: SettingGoal, ...both: readonly Objects[]): boolean {
+  const [old, now] = both.map(
+    ({ objects }) =>
+      new Map(serverFor(server, objects)?.settings.directives.map((one) => [one.name, one.words])),
+  );
+  // A chart may draw a new password at each rendering.
+  return [...(old ?? [])].every(
+    ([other, words]) =>
+      other === name ||
+      (/pass|auth|user/.test(other) ? now?.has(other) : isDeepStrictEqual(words, now?.get(other))),
+  );
 }
 
 /** A value that replaces a chart's default may drop other directives, or a whole script. */

@@ -64,6 +64,25 @@ export function withValue(old: unknown, [step, ...rest]: YamlPath, value: unknow
   return inner === undefined ? others : { ...asMap(old), [step]: inner };
 }
 
+/** The text with a new document directly before or after another one. */
+export function withDocumentBeside(text: string, document: number, value: unknown): string | null {
+  const documents = documentsOf(text) ?? [];
+  const [start = 0] = rootsOf(text)[document]?.range ?? [];
+  const markers = [...text.matchAll(/^---\s/gm)].map(({ index }) => index);
+  const next = markers.find((index) => index > start);
+  // A line break after the last line could become part of its value.
+  const isAfter = next !== undefined || text.endsWith('\n');
+  const at = isAfter ? (next ?? text.length) : markers.at(-1);
+  const edited =
+    at === undefined
+      ? withDocument(text, value, false)
+      : text.slice(0, at) +
+        `---\n${blockYaml(value, text)}\n`.replaceAll('\n', lineBreakOf(text)) +
+        text.slice(at);
+  const expected = documents.toSpliced(document + Number(isAfter || at === undefined), 0, value);
+  return canonicalJson(documentsOf(edited)) === canonicalJson(expected) ? edited : null;
+}
+
 function withDocument(text: string, value: unknown, isFirst: boolean): string {
   const start = text === '' || text.endsWith('\n') ? '' : '\n';
   const marker = isFirst || /\n---\s*$/.test(text) ? '' : '---\n';

@@ -22,7 +22,7 @@ export function newRunId(): string {
     .padStart(8, '0')}`;
 }
 
-interface LaunchOptions extends Pick<RunOptions, 'lintSettings' | 'freshRun'> {
+interface LaunchOptions extends Pick<RunOptions, 'lintSettings' | 'patchLint' | 'freshRun'> {
   readonly runId: string;
   /** Holds the journal and the kubeconfigs of created clusters; it must outlive the run. */
   readonly stateDir: string;
@@ -66,6 +66,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     signal,
     baseline: options.baseline ?? null,
     lintSettings: options.lintSettings,
+    patchLint: options.patchLint,
     freshRun: options.freshRun,
     where: { ...(await whereOf(plan, runId, signal)), ...(read && { read }) },
     ...(verifyFix && { runPatched }),

@@ -1,5 +1,6 @@
 import type { Plan, ProviderName } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
+import type { PatchLint } from '../patch/patch.ts';
 import type { RunPatched } from '../patch/verify.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider, ProviderOptions } from '../provider/provider.ts';
@@ -29,6 +30,8 @@ export interface RunOptions {
   readonly freshRun?: string | undefined;
   /** Lint's rules for the settings that the servers report; left out: they are not linted. */
   readonly lintSettings?: LintSettings | undefined;
+  /** Left out: a failed run writes no fix.patch. */
+  readonly patchLint?: PatchLint | undefined;
 }
 
 export interface ProviderContext extends ProviderOptions {

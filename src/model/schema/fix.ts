@@ -57,6 +57,8 @@ export const patch = object('The fixes that are mechanical edits of the manifest
     object('One correction', {
       cause: text('Id of the cause that it removes'),
       summary: text('One sentence, without a final period'),
+      place: optional(place),
+      snippet: optional(snippet),
     }),
     'What it changes',
   ),

@@ -10,6 +10,18 @@ export type Place = NonNullable<Fix['place']>;
 export type PatchReport = TypeOf<typeof patch>;
 export type Verification = NonNullable<PatchReport['verification']>;
 
+/** The checks, whose fixes have the place and the snippet of the patch's change for their cause. */
+export function withPatchedFixes<
+  T extends { readonly cause?: { readonly id: string }; readonly fix?: Fix },
+>(checks: readonly T[], patch: PatchReport): T[] {
+  return checks.map((check) => {
+    const { place, snippet } = patch.changes.find(({ cause }) => cause === check.cause?.id) ?? {};
+    // In the same file, the checker's line is the one that goes with the checker's snippet.
+    if (!check.fix || !place || (!snippet && place.file === check.fix.place?.file)) return check;
+    return { ...check, fix: { ...check.fix, place, ...(snippet && { snippet }) } };
+  });
+}
+
 function snippetIn(language: Snippet['language']) {
   return (...lines: readonly string[]): Snippet => ({ language, text: lines.join('\n') });
 }

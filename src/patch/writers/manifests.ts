@@ -6,7 +6,7 @@ import type { YamlPath } from '../../model/yaml/document.ts';
 import type { Origin } from '../../source/server/pod.ts';
 import { applyEdits, type Edit, type ObjectEdit } from '../edits.ts';
 import type { Candidate, WriterTask } from '../ports.ts';
-import { documentsOf, editYaml } from '../yaml-edit.ts';
+import { documentsOf, editYaml, withDocumentBeside } from '../yaml-edit.ts';
 
 /** Edits each object in the file that it was read from. A new one goes into its neighbour's file. */
 export function* manifestWriter({ draft, edits }: WriterTask): Iterable<Candidate> {
@@ -76,5 +76,5 @@ export function withObject(
   const documents = documentsOf(text) ?? [];
   const items = asList(asMap(documents[document]).items);
   if (path.length > 0) return editYaml(text, { document, path: ['items', items.length], value });
-  return /^\s*\{/.test(text) ? null : editYaml(text, { document: documents.length, path, value });
+  return /^\s*\{/.test(text) ? null : withDocumentBeside(text, document, value);
 }

@@ -39,7 +39,8 @@ export async function reportRun(
   const final = judgement.now();
   // A patch is against the files, so a run on a patched copy has none.
   const isPatchable = final.verdict === 'fail' && !failure && options.where.read === undefined;
-  const patch = isPatchable ? patchOrNone({ plan, setup }, final.findings, records) : null;
+  const patch = isPatchable ? await patchOrNone(options, setup, final.findings, records) : null;
+  using _ = { [Symbol.dispose]: () => patch?.draft.remove() };
   const input = {
     plan: hideChartSecrets(plan, records.redact),
     runId: options.runId,
@@ -75,13 +76,15 @@ export async function reportRun(
 }
 
 /** The report does not depend on the patch, and must be written whatever the user's files are. */
-function patchOrNone(
-  tested: Pick<Execution, 'plan' | 'setup'>,
-  findings: readonly Finding[],
-  { redact, progress }: Records,
-): Patch | null {
+async function patchOrNone(
+  { plan, where, patchLint, signal }: RunOptions,
+  setup: Execution['setup'],
+  checks: readonly Finding[],
+  { redact, progress, startedAt }: Records,
+): Promise<Patch | null> {
   try {
-    return patchFor({ ...tested, redact }, findings);
+    const run = { plan, setup, where, checks, redact, startedAtMs: new Date(startedAt).getTime() };
+    return patchLint ? await patchFor(run, patchLint, signal) : null;
   } catch (error) {
     progress.say(`cannot make fix.patch: ${describeError(error)}`);
     return null;

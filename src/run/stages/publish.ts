@@ -4,6 +4,7 @@ import { WriteError } from '../../model/errors.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { remarkTexts } from '../../model/remark.ts';
 import type { Environment, Report } from '../../model/report.ts';
+import { withPatchedFixes } from '../../model/verdict/fix.ts';
 import type { Patch } from '../../patch/patch.ts';
 import { formatPlan } from '../../plan/format.ts';
 import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';
@@ -61,7 +62,9 @@ export async function publish(input: PublishInput): Promise<Report> {
   // same verdict.
   await input.eventsFile.close(recorder.events.filter(({ kind }) => decisive.has(kind)));
   const first = reportOf(input, input.judgement.now()); // its last lines may be those that did not fit
-  return writeReport(input, { ...first, ...(input.patch && { patch: input.patch.report }) });
+  const patch = input.patch?.report;
+  const patched = patch && { patch, checks: withPatchedFixes(first.checks, patch) };
+  return writeReport(input, { ...first, ...patched });
 }
 
 /** Writes the files of a report, in place of any that `publish` wrote before. */

@@ -34,7 +34,7 @@ import { assignRows, rowsOfPart } from './parts.ts';
 import { runRows } from './rows.ts';
 import { shareProvider } from './shared-provider.ts';
 
-interface SuiteOptions extends SuiteSelection, Pick<RunOptions, 'lintSettings'> {
+interface SuiteOptions extends SuiteSelection, Pick<RunOptions, 'lintSettings' | 'patchLint'> {
   /** Names the journal of all rows, and the kind cluster. */
   readonly suiteId: string;
   /** Left out for the whole suite. */
@@ -101,6 +101,7 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
       progress,
       signal,
       lintSettings,
+      patchLint: options.patchLint,
       openProvider: shared.open,
     });
   };

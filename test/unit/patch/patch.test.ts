@@ -1,6 +1,6 @@
-import { writeFileSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { UsageError } from '../../../src/model/errors.ts';
 import { requireVerifiable, verifyPatch } from '../../../src/patch/verify.ts';
@@ -87,6 +87,10 @@ describe.each(Object.entries(layouts))('with %s', (_, laidOut) => {
 
 test.each([
   ['args: [--appendonly, "no"]', 'args: [--appendonly, "yes"]'],
+  [
+    "command: [sh, -c, 'redis-server $(more)']",
+    "command: [sh, -c, 'redis-server $(more) --appendonly yes']",
+  ],
   ['args: [--appendonly no]', 'args: [--appendonly yes]'],
   ['args: [--save, ""]', 'args: [--save, "", "--appendonly", "yes"]'],
   ['args: [redis-server]', 'args: [redis-server, --appendonly, "yes"]'],
@@ -115,7 +119,8 @@ spec:
   const containers = `      containers:
         - name: redis
           image: redis:8.0
-          args: [--cluster-enabled, 'yes']
+          args: [--cluster-enabled, 'yes', --cluster-announce-ip, $(IP)]
+          env: [{ name: IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }]
           volumeMounts: [{ name: state, mountPath: /data }]
 `;
   const { applied } = await patchedRepository(
@@ -142,23 +147,12 @@ describe('there is no patch', () => {
   const cluster = config('cluster-enabled yes', 'appendonly no');
   const shared = `      args: &args [/conf/redis.conf]
     - { name: other, image: busybox, args: *args }\n`;
-  const script = (text: string) => `      command: [sh, -c, '${text}']\n`;
 
   test.each([
     ['for a cause without a rule', undefined, failedFor('split-brain')],
     ['for an expected failure', undefined, notPersisted.map((f) => ({ ...f, expectedRed: true }))],
     ['when the mistake is not there', undefined, failedFor('container-crashes', 'nodes-conf-lost')],
     ['when an alias shares the value', shared, notAnnounced],
-    [
-      'when arguments do not reach the server',
-      script('redis-server /conf/redis.conf'),
-      notAnnounced,
-    ],
-    [
-      'when a script hides the setting',
-      script('redis-server /conf/redis.conf $(more)'),
-      notPersisted,
-    ],
   ])('%s', async (_, container, checks) => {
     const text = joined(cluster, workload(container));
     expect((await patchedRepository({ 'a.yaml': text }, checks)).patch).toBeNull();
@@ -185,9 +179,14 @@ describe('there is no patch', () => {
 
   test('for a value that was changed during the run', async () => {
     const text = joined(cluster, workload());
-    const { patch } = await patchedRepository({ 'a.yaml': text }, notPersisted, [], (root) =>
-      writeFileSync(join(root, 'a.yaml'), text.replace('enabled yes', 'enabled no')),
-    );
+    const { patch } = await patchedRepository({ 'a.yaml': text }, notPersisted, [], (root) => {
+      const [file, nowMs] = [join(root, 'a.yaml'), Date.now()];
+      // The file system's clock is coarser than ours.
+      return vi.waitUntil(() => {
+        writeFileSync(file, text.replace('enabled yes', 'enabled no'));
+        return statSync(file).ctimeMs > nowMs + 1;
+      });
+    });
     expect(patch).toBeNull();
   });
 });

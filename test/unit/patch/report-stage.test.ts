@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { knownBadFolder } from '../../../scripts/known-bad/manifests.ts';
 import { recordingsFolder } from '../../../scripts/known-bad/recordings.ts';
 import { judgeStored } from '../../../src/cli/check-command.ts';
+import * as patchLint from '../../../src/lint/proposals.ts';
 import { systemClock } from '../../../src/platform/clock.ts';
 import { openRecords } from '../../../src/run/evidence/records.ts';
 import { launch } from '../../../src/run/launch.ts';
@@ -45,6 +46,7 @@ test('a failed run writes its patch and the result of the second run, and keeps 
     signal,
     where: { namespace: 'ns', clusterScoped: 'allow' },
     openProvider: noProvider,
+    patchLint,
     runPatched: (second, read) =>
       launch(second, {
         runId: 'rsecond',

@@ -3,20 +3,24 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
+import { causes as catalogue } from '../../../src/checker/causes/catalogue.ts';
+import { remedyOf } from '../../../src/checker/fixes/tailor.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
+import * as patchLint from '../../../src/lint/proposals.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { patchFor } from '../../../src/patch/patch.ts';
 import { redactor } from '../../../src/redact/redact.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
 import { prepareSetup } from '../../../src/run/setup/prepare.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
+import { factsOfServers } from '../../../src/source/server-facts.ts';
 
 /** A git repository with these manifests, and the patch for a run of them. */
 export async function patchedRepository(
   files: Readonly<Record<string, string>>,
   checks: readonly Finding[],
   flags: readonly string[] = [],
-  duringRun: (root: string) => void = () => {},
+  duringRun: (root: string) => unknown = () => {},
 ) {
   const root = mkdtempSync(join(tmpdir(), 'rkc-patch-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
@@ -35,12 +39,31 @@ export async function patchedRepository(
   const invocation = parseArguments(['run', '--provider', 'embedded', ...manifests, ...flags]);
   if (invocation.command !== 'run') throw new Error('no run');
   const plan = await planFrom(null, invocation.flags, 'auto');
-  const prepare = () => prepareSetup(plan, 'rtest', { namespace: 'ns', clusterScoped: 'allow' });
+  const where = { namespace: 'ns', clusterScoped: 'allow' } as const;
+  const prepare = () => prepareSetup(plan, 'rtest', where);
+  const startedAtMs = Date.now();
   const setup = await prepare();
-  duringRun(root);
+  await duringRun(root);
   const before = read();
   const redact = redactor(secretsOf(setup.objects, [setup.password]));
-  const patch = patchFor({ plan, setup, redact }, checks);
+  const servers = factsOfServers(setup);
+  // Old recordings have no facts of the servers, so their fixes name no remedy.
+  const withRemedy = (check: Finding): Finding => {
+    const general = catalogue.find(({ id }) => id === check.cause?.id)?.fix;
+    const hasSentinels = servers.some(({ kind }) => kind === 'sentinel');
+    const advice = (hasSentinels && general?.withSentinels) || general;
+    const remedy =
+      advice &&
+      remedyOf(advice, {
+        servers,
+        victimWorkloads: [],
+        outageBudgetMs: plan.assert.outageBudgetMs,
+      });
+    return remedy && !check.fix?.remedy ? { ...check, fix: { summary: '', remedy } } : check;
+  };
+  const run = { plan, setup, where, redact, startedAtMs, checks: checks.map(withRemedy) };
+  const patch = await patchFor(run, patchLint, new AbortController().signal);
+  onTestFinished(() => patch?.draft.remove());
   expect(read()).toEqual(before);
   return {
     root,
@@ -50,7 +73,8 @@ export async function patchedRepository(
     /** The files after `git apply`. They are what a verification runs, and still valid. */
     async applied() {
       git(['apply'], patch?.diff);
-      for (const [file, text] of patch?.texts ?? []) expect(readFileSync(file, 'utf8')).toBe(text);
+      for (const { path, after } of patch?.draft.changes() ?? [])
+        expect(readFileSync(join(root, path), 'utf8')).toBe(after);
       await prepare();
       return read();
     },

@@ -74,7 +74,10 @@ describe('lint, the report and the patch agree', () => {
         ),
         claims: (workload.spec as Record<string, unknown>).volumeClaimTemplates,
       }));
-    expect(effect(pasted(objects, snippet))).toEqual(effect(patched));
+    const byHand = pasted(objects, snippet);
+    // A nodes.conf that is kept has the old address, which the patch corrects as well.
+    const next = id.startsWith('nodes-conf') && lintFix(byHand, 'address-not-announced')?.snippet;
+    expect(effect(next ? pasted(byHand, next) : byHand)).toEqual(effect(patched));
   });
 });
 

@@ -145,13 +145,12 @@ test('steps are applied in full, and the set-up keeps what their servers need', 
 test('the run that verifies a fix is not blocked by what was left out', async () => {
   const rest = workload('Deployment', 'web', { container: { prots: [] } });
   const manifests = await fileOf([...redis, rest]);
-  const texts = new Map([
-    [manifests, textOf([store({ spec: { replicas: 2 } }), service('store'), rest])],
-  ]);
+  const patched = await fileOf([store({ spec: { replicas: 2 } }), service('store'), rest]);
+  const draft = { plan: await planOf({ manifests: patched }) };
   let objects: readonly KubeObject[] = [];
   const { verdict } = await verifyPatch(
     await planOf({ manifests }),
-    { texts },
+    { draft },
     async (plan, read) => {
       ({ objects } = await objectsOf(plan, { ...where, read }, {}));
       return { report: { verdict: 'pass', reasons: [] }, failure: null };

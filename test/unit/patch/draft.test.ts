@@ -1,0 +1,114 @@
+import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { newDraftFolder, removeDeadDrafts } from '../../../src/patch/draft-folder.ts';
+import type { Writer } from '../../../src/patch/ports.ts';
+import { drafted, serverWithClaim as server } from './drafted.ts';
+
+test('a draft has only the files that the plan reads, and a trial leaves no trace', async () => {
+  const draft = await drafted({ 'k8s/a.yaml': server, 'k8s/b.yaml': '' }, 'k8s/a.yaml').open();
+  const file = draft.plan.setup.manifests ?? '';
+  expect(
+    await draft.render(
+      new Map([
+        [file, 'kind: ['],
+        [`${file}.new`, ''],
+      ]),
+    ),
+  ).toBeNull();
+  expect(readdirSync(dirname(file))).toEqual(['a.yaml']);
+  expect(readFileSync(file, 'utf8')).toBe(server);
+  draft.remove();
+  expect(existsSync(file)).toBe(false);
+});
+
+describe('which files are edited', () => {
+  const file = 'charts/store/a.yaml';
+  const dependency = (repository: string) => ({
+    'Chart.yaml': `dependencies: [{ name: store, repository: "${repository}" }]`,
+    'charts/store/Chart.yaml': 'name: store',
+  });
+
+  test.each([
+    ['an own subchart', dependency('file://charts/store'), [file]],
+    ['a downloaded chart', dependency('oci://example.test'), []],
+    ['a file of SOPS', { [file]: `#ENC[AES256_GCM,data:x]\n${server}` }, []],
+    ['an unlocked file of git-crypt', { '.gitattributes': 'charts/** filter=git-crypt\n' }, []],
+  ])('%s', async (_, more, expected) => {
+    expect((await drafted({ [file]: server, ...more }, file).patch()).files).toEqual(expected);
+  });
+
+  test('not one in UTF-16', async () => {
+    const { root, patch } = drafted({}, 'a.yaml');
+    writeFileSync(join(root, 'a.yaml'), `\ufeff${server}`, 'utf16le');
+    expect(await patch()).toMatchObject({
+      files: [],
+      left: [{ proposal: { id: 'persistence-off' } }],
+    });
+  });
+
+  test.each([
+    'k8s',
+    'k8s/a.yaml',
+  ])('the target of a link in %s, unless it is outside', async (path) => {
+    const files = { 'real.yaml': server, 'k8s/README': '' };
+    const [own, other] = [drafted(files, path), drafted(files, path)];
+    for (const { root } of [own, other])
+      symlinkSync(join(own.root, 'real.yaml'), join(root, 'k8s/a.yaml'));
+    expect((await other.patch()).files).toEqual([]);
+    expect((await own.patch()).files).toEqual(['real.yaml']);
+  });
+});
+
+describe('the engine', () => {
+  const other = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: web }\ndata: { a: one }\n---\n';
+  const given = () => drafted({ 'a.yaml': other + server }, 'a.yaml');
+  const alsoReplacing =
+    (from: string, to: string): Writer =>
+    ({ draft }) => {
+      const text = (other + server).replace('"no"', '"yes"').replace(from, to);
+      return [
+        { texts: new Map([[draft.plan.setup.manifests ?? '', text]]), place: { object: '' } },
+      ];
+    };
+
+  test.each([
+    ['misses the goal', '"yes"', 'no'],
+    ['drops another directive', '--maxclients, "99", ', ''],
+    ['changes another directive', '"99"', '"9"'],
+    ['changes another object', 'one', 'two'],
+    ['changes the image', '8.0', '7.4'],
+  ])('refuses a candidate that %s', async (_, from, to) => {
+    expect(await given().patch([alsoReplacing(from, to)])).toMatchObject({ diff: '', left: [{}] });
+  });
+
+  test('names what else a candidate adds to the pods', async () => {
+    const { changes } = await given().patch([
+      alsoReplacing('volumes:', 'hostname: a\n      volumes:'),
+    ]);
+    expect(changes[0]?.sideEffects).toEqual([
+      'adds spec.template.spec.hostname of Deployment store',
+    ]);
+  });
+
+  test('undoes a correction that causes a finding', async () => {
+    const result = await given().patch(
+      undefined,
+      (objects) => new Set(JSON.stringify(objects).includes('"yes"') ? ['another'] : []),
+    );
+    expect(result).toMatchObject({
+      diff: '',
+      left: [{ reason: 'The correction would cause another' }],
+    });
+  });
+});
+
+test('clean removes the draft of a dead process, and not that of a living one', () => {
+  const prefix = join(drafted({}, '.').root, 'draft-');
+  const folders = [
+    newDraftFolder(prefix),
+    newDraftFolder(prefix, { pid: process.pid, startTicks: 0 }),
+  ];
+  removeDeadDrafts(prefix);
+  expect(folders.map(existsSync)).toEqual([true, false]);
+});

@@ -1,0 +1,56 @@
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { findOnPath } from '../../../src/platform/find-on-path.ts';
+import { drafted, server, serverWithClaim } from './drafted.ts';
+
+const program =
+  (await findOnPath('kustomize', process.env)) ?? (await findOnPath('kubectl', process.env));
+const overlay = 'namespace: shop\nnamePrefix: prod-\nresources:\n- ../base\n';
+const alone = {
+  'base/kustomization.yaml': 'resources: [store.yaml]\n',
+  'base/store.yaml': serverWithClaim,
+  'prod/kustomization.yaml': overlay,
+};
+const shared = { ...alone, 'dev/kustomization.yaml': 'resources: [../base]\n' };
+const patched = {
+  'prod/kustomization.yaml': `${overlay}patches:\n- path: own.yaml\n`,
+  'prod/own.yaml': server,
+};
+const generated = {
+  'base/kustomization.yaml':
+    'resources: [store.yaml]\nconfigMapGenerator: [{ name: conf, files: [redis.conf] }]\n',
+  'base/redis.conf': 'save ""\nappendonly no\n',
+  'base/store.yaml': serverWithClaim
+    .replace(/args: .*/, 'args: [/conf/redis.conf]')
+    .replace('Mounts: [', '$&{ name: conf, mountPath: /conf }, ')
+    .replace('volumes: [', '$&{ name: conf, configMap: { name: conf } }, '),
+};
+const noClaim = { 'base/store.yaml': server.replace('"no"', '"yes"') };
+const newPatch = ['prod/kustomization.yaml', 'prod/store-deployment-patch.yaml'];
+
+describe.skipIf(program === null)('a kustomization', () => {
+  test.each([
+    ['a base of its own', alone, ['base/store.yaml']],
+    ['a shared base', shared, newPatch],
+    ['a patch that holds the field', { ...alone, ...patched }, ['prod/own.yaml']],
+    ['a generated ConfigMap', { ...alone, ...generated }, ['base/redis.conf']],
+    [
+      'a shared generated ConfigMap',
+      { ...shared, ...generated },
+      ['prod/kustomization.yaml', 'prod/conf-configmap-patch.yaml'],
+    ],
+    ['no claim in its own base', { ...alone, ...noClaim }, ['base/store.yaml']],
+    [
+      'no claim in a shared base',
+      { ...shared, ...noClaim },
+      ['prod/kustomization.yaml', 'prod/store-statefulset-patch.yaml'],
+    ],
+  ])('with %s is cured where lint points', async (_, files, expected) => {
+    const { root, findings, patch } = drafted(files, 'prod');
+    expect((await findings())[0]?.fix.place.file).toBe(join(root, expected[0] ?? ''));
+    const result = await patch();
+    expect(result.files).toEqual(expected);
+    expect(JSON.stringify(result.source.objects)).not.toContain('prod-prod');
+    expect(await findings()).toEqual([]);
+  });
+});
