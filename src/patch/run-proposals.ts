@@ -20,14 +20,16 @@ export function runProposals(
   ) => {
     const remedy = remedies.find(({ id }) => id === fix?.remedy?.id);
     return (fix?.remedy?.servers ?? []).flatMap(({ workload, container }) => {
-      const server = servers.find(
+      // A Deployment and a StatefulSet may have one name.
+      const named = servers.filter(
         (one) => one.workload.name === workload && one.container === container,
       );
-      const correction =
-        server && remedy?.write({ server, servers, victimWorkloads: [], outageBudgetMs });
-      if (!remedy || !correction) return [];
-      const key = [finding.id, remedy.id, workload, container].join();
-      return [[key, { ...finding, workload, title: remedy.title, correction }] as const];
+      return named.flatMap((server) => {
+        const correction = remedy?.write({ server, servers, victimWorkloads: [], outageBudgetMs });
+        if (!remedy || !correction) return [];
+        const key = [finding.id, remedy.id, server.workload.kind, workload, container].join();
+        return [[key, { ...finding, workload, title: remedy.title, correction }] as const];
+      });
     });
   };
   const ofCauses = checks.flatMap(({ verdict, expectedRed, cause, explanation, observed, fix }) =>

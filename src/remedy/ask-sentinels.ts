@@ -138,8 +138,13 @@ export const askSentinelsAtStart = remedy(
       'replicaof' in server.settings ||
       monitoredPod(sentinel, server) !== null ||
       all.some(({ workload }) => workload.name === server.workload.name);
-    if (!isWatched || unnamed.length > 0 || server.script?.asksPeers)
-      return { snippet: asking.snippet };
+    const { snippet } = asking;
+    if (unnamed.length > 0 || server.script?.asksPeers) return { snippet };
+    if (!isWatched) {
+      const { kind, name } = server.workload;
+      const question = `Does the ${kind} ${name} belong to these Sentinels? sentinel monitor names none of its pods; if it does not, test it by itself`;
+      return { snippet, question };
+    }
     return {
       ...withTimeToWait(asking, setup, waitSeconds),
       ...(firstRole.length > 0 && Number(server.replicas) > 1 && { migration: becomingReplicas }),

@@ -200,8 +200,10 @@ export const writableSentinelConf = remedy(
 const idLine = (configPath: string) =>
   String.raw`printf '\nsentinel myid %s\n' "$(echo "$HOSTNAME" | sha1sum | cut -c 1-40)" >> ${configPath}`;
 
+const idFromName = "Derive the Sentinel's id from the name of its pod";
+
 export const stableSentinelId = remedy(
-  { id: 'stable-sentinel-id', title: "Derive the Sentinel's id from the name of its pod" },
+  { id: 'stable-sentinel-id', title: idFromName },
   shell(
     '# when sentinel.conf is written; the pod of a StatefulSet keeps its name',
     idLine('/data/sentinel.conf'),
@@ -214,7 +216,10 @@ export const stableSentinelId = remedy(
       : atStart(server, { lines: [idLine(configPath)] });
     // An id that is not known is one that a script works out already.
     const goals = settings['sentinel myid']?.value === null ? [] : (derived?.goals ?? []);
-    if (workload.kind === 'StatefulSet') return derived && { ...derived, goals };
+    const title = script?.isConfigReadOnly
+      ? `${writableSentinelConf.title}, with an id from the name of its pod`
+      : idFromName;
+    if (workload.kind === 'StatefulSet') return derived && { ...derived, goals, title };
     const snippet = derived?.snippet ?? null;
     const caveat = `run the Sentinels as a StatefulSet, because the pods of a ${workload.kind} change their names`;
     const hasData = servers.some(
@@ -222,7 +227,12 @@ export const stableSentinelId = remedy(
     );
     if (workload.kind !== 'Deployment' || hasData || goals.length === 0) return { snippet, caveat };
     const named = asStatefulSet(server);
-    const title = "Run the Sentinels as a StatefulSet, and derive each id from the pod's name";
-    return { ...named, snippet, caveat, title, goals: [...goals, ...(named.goals ?? [])] };
+    return {
+      ...named,
+      snippet,
+      caveat,
+      title: `${title}, in a StatefulSet`,
+      goals: [...goals, ...(named.goals ?? [])],
+    };
   },
 );

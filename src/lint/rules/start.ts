@@ -1,6 +1,10 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { fieldAt } from '../../model/json-value.ts';
+import type { ServerFacts } from '../../model/server-facts.ts';
 import { shell, yaml } from '../../model/verdict/fix.ts';
+import { settingGoal } from '../../remedy/directives.ts';
+import { asFlags } from '../../remedy/forms.ts';
+import { variableMark } from '../../remedy/goal.ts';
 import type { Correction } from '../../remedy/remedy.ts';
 import { crlfFiles } from '../../source/render/crlf-scripts.ts';
 import {
@@ -10,8 +14,9 @@ import {
   withExecuteBits,
 } from '../../source/server/mistakes.ts';
 import type { MountedFile } from '../../source/server/pod.ts';
-import { settingValue } from '../../source/server/server.ts';
+import { type Server, settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
+import { environmentOf } from '../../source/server/trace.ts';
 import { replacementGoals, valueGoal } from '../exact-goals.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { whenScriptStartsContainer, whenValueIsUnusable } from '../severity.ts';
@@ -27,6 +32,35 @@ function executableMode({ mode, modeOrigin: { object, path } }: MountedFile): Co
     `defaultMode: ${executable} # 0${executable.toString(8)}`,
   );
   return { snippet, goals: [valueGoal({ object, path }, executable)] };
+}
+
+/** Null unless each such directive has one variable, which the container defines. */
+function passedAsFlags(server: Server, facts: ServerFacts): Correction | null {
+  const unexpanded = unexpandedDirectives(server);
+  const goals = unexpanded.flatMap(({ name: directive, words: [first, ...rest] }) => {
+    const [, name = '', suffix] = /^\$[({]?(\w+)[)}]?(\.[\w.-]+)?$/.exec(first ?? '') ?? [];
+    const line = [directive, `${variableMark}${suffix ?? ''}`, ...rest].join(' ');
+    return environmentOf(server.container).has(name) && rest.every((word) => Number(word) > 0)
+      ? settingGoal(facts, line, { name, fieldPath: null })
+      : [];
+  });
+  const [first] = goals;
+  if (server.kind !== 'data' || !first || goals.length < unexpanded.length) return null;
+  const alike = goals.filter(({ variable }) => variable?.name === first.variable?.name);
+  const migration = {
+    reason: "the password changes from the variable's name to its value",
+    steps: ["Apply the change, and give all clients and replicas the variable's value with it"],
+  };
+  return {
+    title: `Pass ${goals.map(({ name }) => name).join(' and ')} in the arguments, where variables are expanded`,
+    goals,
+    snippet: asFlags(
+      facts,
+      alike.map(({ name, value }) => `${name} ${value}`),
+      first.variable,
+    ),
+    ...(goals.some(({ name }) => name === 'requirepass') && { migration }),
+  };
 }
 
 export const startRules: readonly LintRule[] = [
@@ -69,7 +103,8 @@ export const startRules: readonly LintRule[] = [
       if (!found) return null;
       return {
         origin: found.origin,
-        // Only here is it known what the variable stands for.
+        correction: (setup) => passedAsFlags(server, setup.server),
+        // Only here is it known what an undefined variable stands for.
         ...(found.name !== 'cluster-announce-ip' && { snippet: null }),
         message: `${found.name} gets the variable's name as its value: Redis expands none, and Kubernetes only a defined $(NAME) in command and args`,
       };

@@ -34,6 +34,7 @@ function written(remedy: Remedy, objects: readonly KubeObject[], name = 'cache')
 
 test.each<[rule: string, parts: OwnParts, only?: readonly Form[]]>([
   ['variable-not-expanded', cluster('cluster-announce-ip $POD_IP')],
+  ['variable-not-expanded', { conf: ['masterauth $CACHE_PASSWORD'], hasPassword: true }],
   ['address-not-announced', cluster()],
   [
     'address-rewrite-wrong',
@@ -109,6 +110,20 @@ test.each([
   ['start-ignores-sentinels', 'test -e /data/stop ||\nexec redis-server'],
 ])('%s has no edit that would change what %j does', (rule, script) => {
   expect(() => scriptAfter({ ...watched, ...runs(script) }, rule)).toThrow('no edits');
+});
+
+test("an unexpanded address gets the owner's variable, and a new password is a migration", () => {
+  const env = [
+    { name: 'NODE_IP', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } },
+    { name: 'THE_PASSWORD', valueFrom: { secretKeyRef: { name: 'login', key: 'secret' } } },
+  ];
+  const parts = {
+    ...cluster('cluster-announce-ip $NODE_IP', 'requirepass $THE_PASSWORD'),
+    container: { env },
+  };
+  const rule = 'variable-not-expanded';
+  expect(scriptAfter(parts, rule)).toContain('-ip,$(NODE_IP),--requirepass,$(THE_PASSWORD)');
+  expect(correctionFor(ownSetup('command', parts), rule)?.migration).toBeDefined();
 });
 
 test('an image that may have no shell gets none around its command', () => {
