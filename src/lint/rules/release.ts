@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { objectName } from '../../kube/manifest-source.ts';
+import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -53,11 +53,19 @@ function knownNamespace({ metadata }: KubeObject, release: LintedRelease): strin
   return namespace === 'default' ? null : namespace;
 }
 
+/** A manifest that spells out `default` means it, for all that is deployed with it. */
+function claimNamespace(workload: KubeObject, release: LintedRelease): string | null {
+  const isInDefault = release.objects.some(
+    (one) => one.metadata.namespace === 'default' && !chartOriginOf(one),
+  );
+  return knownNamespace(workload, release) ?? (isInDefault ? 'default' : null);
+}
+
 function claimsLeftBehind(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
   const workloads = indexWhole(release).workloads.filter((one) => !isBatch(one));
   const holders = previous.servers.filter((server) => dataClaims(server).length > 0);
   const isTakenOver = (server: Subject, by: KubeObject): boolean => {
-    const [from, to] = [knownNamespace(server.workload, previous), knownNamespace(by, release)];
+    const [from, to] = [claimNamespace(server.workload, previous), claimNamespace(by, release)];
     const isNear = from === null || to === null || from === to;
     return isNear && dataClaims(server).some((claim) => mountedClaims(by).includes(claim));
   };
@@ -76,7 +84,7 @@ function claimsLeftBehind(release: LintedRelease, previous: LintedRelease): Rele
     const policy = settingValue(server, 'maxmemory-policy', 'noeviction');
     const isCache = policy?.startsWith('allkeys-') === true;
     const mayBeCopy = replacement === undefined && left.length < holders.length;
-    const namespace = knownNamespace(server.workload, previous);
+    const namespace = claimNamespace(server.workload, previous);
     return {
       origin: { object, path: ['metadata', 'name'] },
       severity: isCache || mayBeCopy ? 'warning' : 'error',
@@ -151,6 +159,9 @@ function refusedChanges(release: LintedRelease, previous: LintedRelease): Releas
     if (old === undefined) return [];
     const isSame = knownNamespace(old, previous) === to;
     return refusedUpdates(old, object, whole).map(({ message, path, isCertain }) => {
+      // A removed field has no line to point to.
+      const field = path.join('.');
+      const within = message.startsWith(field) ? '' : ` (${field} differs)`;
       const doubts = [
         ...(isCertain ? [] : [' unless the value in the cluster stays the same']),
         ...(isSame ? [] : [' if the namespace is the same']),
@@ -159,7 +170,7 @@ function refusedChanges(release: LintedRelease, previous: LintedRelease): Releas
       return {
         origin: { object, path },
         severity: doubts.length > 0 ? 'warning' : 'error',
-        message: `${message}, so the API server refuses this update${doubts.join(', and')}`,
+        message: `${message}${within}, so the API server refuses this update${doubts.join(', and')}`,
       };
     });
   });
@@ -245,7 +256,8 @@ export const releaseRules: readonly ReleaseRule[] = [
   },
   {
     id: 'password-changed-on-one-side',
-    description: 'the next release changes a password, and does not restart both Redis and its client',
+    description:
+      'the next release changes a password, and does not restart both Redis and its client',
     severity: {
       errorWhen:
         'both values are known, the client has the key as a variable, it is left out or neither side restarts, and no script updates the other side',

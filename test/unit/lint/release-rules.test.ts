@@ -120,6 +120,7 @@ describe('claims-left-behind', () => {
   test.each<Case>([
     ['a renamed StatefulSet', [store], [renamed(store)], ['error']],
     ['another namespace', [placed('a')], [placed('b')], ['error']],
+    ['a move out of default', [placed('default')], [placed('b')], ['error']],
     ['an emptyDir for the claim', [store], [onVolume('emptyDir: {}')], ['error']],
     ['a renamed cache', [cache], [renamed(cache)], ['warning']],
     ['one of two workloads removed', [store, renamed(store)], [store], ['warning']],
