@@ -1,5 +1,6 @@
 /** Turns proposals into changes of a draft. Writers only guess; what the files then render decides. */
 import { isAbsolute, relative } from 'node:path';
+import { chartOriginOf } from '../kube/manifest-source.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Place } from '../model/verdict/fix.ts';
 import type { Goal } from '../remedy/goal.ts';
@@ -166,6 +167,9 @@ async function meet(
     }
   }
   if (refusal !== undefined) return refusal;
+  const origins = source.objects.flatMap((object) => chartOriginOf(object) ?? []);
+  if (origins.some((one) => one.templateFile === null && one.valuesFile(null) === null))
+    return 'Give --values FILE, which may be empty, for the patch to go into';
   if (source.chart) return 'No value was found that makes this change';
   return edits
     ? 'No file that may be edited was found for this change'

@@ -68,6 +68,13 @@ export function sideEffectsOf(
     return null;
   if ((goal.kind === 'entry' || goal.kind === 'spread') && inside.some(isRemoval)) return null;
   if (outside.length === 0) return [];
+  // A chart may turn persistence off for as long as it has no claim.
+  const isLoss = (one: Difference) =>
+    isRemoval(
+      goal.kind === 'claim' && typeof one.before === 'string'
+        ? { ...one, before: one.before.replaceAll(/^\s*(save (""|'')|appendonly no)\s*$/gm, '') }
+        : one,
+    );
   const own = 'server' in goal ? serverFor(goal.server, after.objects) : null;
   const pods = [...serversOf(after.objects), ...(own ? [own] : [])].flatMap(
     ({ workload, containers }) => [
@@ -77,7 +84,7 @@ export function sideEffectsOf(
       ),
     ],
   );
-  if (outside.some((one) => isRemoval(one) || one.path.at(-1) === 'image' || !isAllowed(one, pods)))
+  if (outside.some((one) => isLoss(one) || one.path.at(-1) === 'image' || !isAllowed(one, pods)))
     return null;
   return outside.map(({ object, path, before: old }) => {
     const field = path
