@@ -34,6 +34,8 @@ export interface BaseSetup {
   readonly plan: Plan;
   /** The images that the pull request no longer uses. */
   readonly droppedImages: readonly string[];
+  /** Whether the change reaches a template that reads the cluster or the release's history. */
+  readonly needsHelm: boolean;
 }
 
 /** Why there is no upgrade. It is a warning if a change may go untested. */
@@ -83,7 +85,7 @@ export async function compareWithBase(
   // A second rendering of each side shows which values a chart draws anew.
   const isEqual = isDeepStrictEqual(old.inputs, head.inputs);
   const [headAgain, oldAgain] = isEqual ? [head, old] : [await readHead(), await readBase()];
-  const differs = (form: 'inputs' | 'effects' | 'rendered'): boolean =>
+  const differs = (form: 'inputs' | 'effects' | 'rendered' | 'hidden'): boolean =>
     !isDeepStrictEqual(
       withoutDrawn(old[form], asMap(oldAgain)[form]),
       withoutDrawn(head[form], asMap(headAgain)[form]),
@@ -92,7 +94,11 @@ export async function compareWithBase(
     const used = imagesIn(plan, head);
     const droppedImages = imagesIn(old.plan, old).filter((image) => !used.includes(image));
     const from: Comparison['from'] = differs('rendered')
-      ? (namespaceMove(old, head) ?? { plan: old.plan, droppedImages })
+      ? (namespaceMove(old, head) ?? {
+          plan: old.plan,
+          droppedImages,
+          needsHelm: differs('hidden'),
+        })
       : { level: 'notice', why: 'the objects to deploy are the same as in the base' };
     return { whyRun: 'the set-up changes', baseSettings: old.settings, from, weakened };
   }

@@ -34,6 +34,8 @@ export interface SetupDigest {
   readonly effects: unknown;
   /** What decides whether there is anything to roll out. */
   readonly rendered: unknown;
+  /** The part of that which only Helm's own upgrade renders. */
+  readonly hidden?: unknown;
   /** What a run deploys. */
   readonly objects: readonly KubeObject[];
 }
@@ -53,6 +55,7 @@ export async function setupDigest(plan: Plan, context: DigestContext): Promise<S
     inputs: [files, ...parts.map(({ inputs }) => inputs)],
     effects: [files, ...parts.map(({ effects }) => effects)],
     rendered: [files, ...parts.map(({ rendered }) => rendered)],
+    hidden: parts.flatMap(({ hidden }) => hidden ?? []),
     objects: parts.flatMap(({ objects }) => objects),
   };
 }
@@ -119,7 +122,7 @@ async function sourceParts(plan: Plan, context: DigestContext): Promise<SetupDig
   const unapplied = declaration?.isPartlyApplied || mayHaveStandIn ? declaration.files : null;
   // Steps may add APIs, for which the chart renders more.
   const effects = setup.steps ? inputs : [rendered, harm, release.actions, unapplied];
-  return { inputs, effects, rendered, objects };
+  return { inputs, effects, rendered, hidden, objects };
 }
 
 /** Secrets are decoded, so that a drawn password can be told from the text around it. */

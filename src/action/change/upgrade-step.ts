@@ -5,7 +5,7 @@ import type { IgnoreEntry } from '../../lint/ignore-annotation.ts';
 import { ImageGoneError, UsageError } from '../../model/errors.ts';
 import { upgradeFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { Report } from '../../model/report.ts';
+import { notTestedPrefix, type Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
@@ -48,6 +48,7 @@ export async function upgradeStep(step: Upgrade, signal: AbortSignal): Promise<O
   const skip = async (why: string): Promise<Outcome> => {
     setOutputs({ verdict: first.verdict, 'upgrade-verdict': 'skipped' });
     await notTested.skipped(upgradeFault, why);
+    for (const line of hiddenErrors(step)) await notTested.part(line);
     return 'success';
   };
   // The embedded provider refuses such a set-up before any pod could fail to pull.
@@ -84,6 +85,7 @@ export async function upgradeStep(step: Upgrade, signal: AbortSignal): Promise<O
   }
   const { report, defect, review } = seen;
   if (defect) return skip(`${defect}; see ${reportDir}`);
+  for (const line of report ? gapsOfRun(from, report) : []) await notTested.part(line);
   const { outcome, verdict } =
     report && review && review.verdict !== report.verdict
       ? await publishReview(report, review, reportDir, step)
@@ -91,6 +93,27 @@ export async function upgradeStep(step: Upgrade, signal: AbortSignal): Promise<O
   setOutputs({ verdict: verdict === 'pass' ? first.verdict : verdict, 'upgrade-verdict': verdict });
   if (outcome === 'failure' && review) await showWayAfter(review, step);
   return outcome;
+}
+
+/** What the provider could not do as production would. */
+function gapsOfRun({ needsHelm }: BaseSetup, { environment }: Report): readonly string[] {
+  const gaps = environment.fidelity
+    .filter((line) => line.startsWith(notTestedPrefix))
+    .map((line) => line.slice(notTestedPrefix.length));
+  const ofChart =
+    'the change reaches a template with lookup or IsUpgrade, which the embedded provider renders as for an installation; the provider kind tests it';
+  return needsHelm && environment.provider === 'embedded' ? [...gaps, ofChart] : gaps;
+}
+
+/** Lint's errors that a suppression of the base hides, so that only the upgrade could show them. */
+function hiddenErrors({ linted, waivers }: Upgrade): readonly string[] {
+  return (linted?.suppressed ?? [])
+    .filter((one) => one.severity === 'error' && isComparison(one))
+    .filter(({ id }) => !waivers.some((waiver) => waiver.id === id))
+    .map(
+      ({ id, message }) =>
+        `${message}. Lint would fail this change, but the base already suppresses ${id}; remove that entry, or give it a new reason`,
+    );
 }
 
 /** The advice of a run names flags that a step with a base does not take. */
@@ -145,7 +168,11 @@ async function publishReview(
   logText([`${verdict}: ${caveat}`, ...lines].join('\n  '));
   await addToSummary(`${markdown}\n`);
   commentPart({ verdict, markdown, label: 'Upgrade from the base', loss: caveat });
-  if (unreached.length > 0) {
+  if (waived.some(({ cause }) => cause?.id === 'change-refused')) {
+    await notTested.part(
+      'the whole rollout, because the waived refusal stopped it. Nothing shows that the rest of this change reaches the servers or keeps their data; put that into a pull request of its own',
+    );
+  } else if (unreached.length > 0) {
     await notTested.part(
       `the upgrade after its waived failure, which left ${idsOf(unreached)} undecided`,
     );

@@ -109,7 +109,7 @@ describe('a waiver', () => {
       options,
     );
     expect(step.outcome).toBe('success');
-    expect(step.comment).toContain('**Not tested:** the upgrade after its waived failure');
+    expect(step.comment).toContain('**Not tested:** the whole rollout');
   });
 
   test('accepts missing data, but no consistency violation', () => {
@@ -132,6 +132,13 @@ describe('a waiver', () => {
   ])('"%s" is refused', async (entries, error) => {
     await expect(pullRequest(files(redis), files(tuned, entries))).rejects.toThrow(error);
   });
+});
+
+test('a skipped upgrade names the error that an old suppression hides', async () => {
+  const renamed = files(redis.replaceAll('store', 'cache'), 'claims-left-behind');
+  const stale = await pullRequest(files(redis, 'claims-left-behind'), renamed);
+  expect(stale.comment).toMatch(/data is left behind.*the base already suppresses/);
+  expect((await pullRequest(files(redis), renamed)).comment).not.toContain('already suppresses');
 });
 
 const hasHelm = (await findOnPath('helm', process.env)) !== null;
@@ -162,6 +169,24 @@ test.skipIf(!hasHelm)(
       upgrading(emptied),
     );
     expect([step.outcome, step.runs.length]).toEqual(['success', 2]);
+  },
+);
+
+test.skipIf(!hasHelm).each(['embedded', 'kind'] as const)(
+  'only kind tests a change behind IsUpgrade: %s',
+  { timeout: 60_000 },
+  async (provider) => {
+    const chart = (hz: number): Files => ({
+      'plan.yaml': 'setup: {chart: store}\n',
+      'store/Chart.yaml': 'apiVersion: v2\nname: store\nversion: 1.0.0\n',
+      'store/templates/redis.yaml': redis.replace(
+        'appendonly no',
+        `{{ if .Release.IsUpgrade }}hz ${hz}{{ end }}`,
+      ),
+    });
+    const report = reportOf({ environment: { ...reportOf().environment, provider } });
+    const { comment } = await pullRequest(chart(10), chart(20), { reports: [report, report] });
+    expect(comment.includes('lookup or IsUpgrade')).toBe(provider === 'embedded');
   },
 );
 
