@@ -1,12 +1,13 @@
 /** Why a pull request may change a run although the plan and the set-up look the same. */
 import { glob, readFile } from 'node:fs/promises';
 import { isAbsolute, join, normalize } from 'node:path';
+import { filesSet } from '../../kube/helm/chart-values.ts';
 import type { Plan } from '../../model/plan.ts';
 import { pathKind } from '../../platform/files.ts';
 import { actionInputs } from '../input-table.ts';
 import { inputLines } from '../inputs.ts';
 import { commitOf } from './base-checkout.ts';
-import { certificateFiles, filesSet } from './setup-digest.ts';
+import { certificateFiles } from './setup-digest.ts';
 
 /** Why the two checkouts cannot be compared at all; null when they can. */
 export async function comparisonObstacle(

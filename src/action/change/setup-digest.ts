@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { assignmentPattern } from '../../kube/helm/chart-values.ts';
+import { filesSet } from '../../kube/helm/chart-values.ts';
 import type { Release } from '../../kube/helm/release.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { blockedRoutes } from '../../lint/rules/lost-access.ts';
@@ -65,13 +65,6 @@ export function certificateFiles({ tls, tlsClient }: Plan['setup']): readonly st
     ...(tls?.kind === 'file' ? [tls.path] : []),
     ...(tlsClient?.kind === 'file' ? [tlsClient.certificate, tlsClient.key] : []),
   ];
-}
-
-/** The files of `--set-file KEY=FILE,KEY=FILE`. */
-export function filesSet(setFile: readonly string[] = []): readonly string[] {
-  return setFile
-    .flatMap((text) => [...text.matchAll(assignmentPattern)])
-    .map(([, , file = '']) => file.replaceAll(/\\(.)/gs, '$1'));
 }
 
 function planOf(step: SetupStep, { helmfileEnvironment }: Plan['setup']): Promise<Plan> {

@@ -12,6 +12,7 @@ import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
 import { answers, answersMarkdown } from '../../report/answers/answers.ts';
 import { escapedCell } from '../../report/markdown.ts';
 import { markedTitle } from '../../report/verdict-marks.ts';
+import { upgradeFromBase } from '../../run/upgrade-from-base.ts';
 import { readEvidence } from '../../stored/stored-evidence.ts';
 import { annotate, annotationsOf } from '../annotations.ts';
 import { commentPart } from '../comment.ts';
@@ -23,7 +24,6 @@ import { addToSummary } from '../summary.ts';
 import { type BaseSetup, planFile, settingsOf } from './compare-with-base.ts';
 import type { LintedChange } from './lint-change.ts';
 import type { NotTested } from './not-tested.ts';
-import { upgradeFromBase } from './upgrade-from-base.ts';
 import { showWaiverLines, showWayThrough, wayAfter } from './waiver-line.ts';
 import { entriesFor, type Review, reviewUpgrade, wholeOf } from './waivers.ts';
 
@@ -59,6 +59,7 @@ export async function upgradeStep(step: Upgrade, signal: AbortSignal): Promise<O
   const settings = settingsOf(await planFile(inputs.planPath, signal), inputs);
   const upgrade = await upgradeFromBase({ base, from: from.plan, to: plan, settings }, signal);
   if (typeof upgrade === 'string') return skip(upgrade);
+  if (upgrade.note) logText(upgrade.note);
   const { reportDir } = upgrade.plan;
   const { undecided: untestable = [], assumed = [] } = upgrade.hidden ?? {};
   for (const line of [...untestable, ...assumed]) await notTested.part(withoutFlags(line));

@@ -198,3 +198,10 @@ export async function passwordsIn(chart: ChartValues): Promise<readonly string[]
     .map((value) => value?.trim() ?? '')
     .filter((value) => !/^(|true|false|null)$/i.test(value));
 }
+
+/** The files of `--set-file KEY=FILE,KEY=FILE`. */
+export function filesSet(setFile: readonly string[] = []): readonly string[] {
+  return setFile
+    .flatMap((text) => [...text.matchAll(assignmentPattern)])
+    .map(([, , file = '']) => unescaped(file));
+}

@@ -1,30 +1,28 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { withoutReplaced } from '../../kube/helm/chart-values.ts';
-import { UsageError } from '../../model/errors.ts';
-import type { HiddenChanges } from '../../model/event/fault.ts';
-import { upgradeFault } from '../../model/fault.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { isShipped, type Plan } from '../../model/plan.ts';
-import { allowingHelmfile, isReleaseFile } from '../../model/release-file.ts';
-import { planField } from '../../plan/fields.ts';
-import type { PlanSource } from '../../plan/plan-source.ts';
-import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
-import { appliesToSuite } from '../../plan/suite-fields.ts';
-import { pathKind } from '../../platform/files.ts';
-import { checkPlan } from '../../run/check-plan.ts';
-import { planFrom } from '../../source/plan-from.ts';
-import { releaseName } from '../../source/render/chart.ts';
-import { contentOf } from '../../source/select/pod-texts.ts';
-import type { Setup } from '../../source/setup.ts';
-import { untestedImages } from '../../source/target/choose-provider.ts';
-import { defaultProvider } from '../input-table.ts';
-import { logText } from '../step-log.ts';
-import { asUpgradeFromBase } from './from-base.ts';
-import { filesSet } from './setup-digest.ts';
+import { filesSet, withoutReplaced } from '../kube/helm/chart-values.ts';
+import { UsageError } from '../model/errors.ts';
+import type { HiddenChanges } from '../model/event/fault.ts';
+import { upgradeFault } from '../model/fault.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { isShipped, type Plan } from '../model/plan.ts';
+import { allowingHelmfile, isReleaseFile } from '../model/release-file.ts';
+import { planField } from '../plan/fields.ts';
+import type { PlanSource } from '../plan/plan-source.ts';
+import type { PlanFieldId, PlanValues } from '../plan/plan-values.ts';
+import { appliesToSuite } from '../plan/suite-fields.ts';
+import { pathKind } from '../platform/files.ts';
+import { planFrom } from '../source/plan-from.ts';
+import { releaseName } from '../source/render/chart.ts';
+import { contentOf } from '../source/select/pod-texts.ts';
+import type { Setup } from '../source/setup.ts';
+import { untestedImages } from '../source/target/choose-provider.ts';
+import { checkPlan } from './check-plan.ts';
+import { asUpgradeFromBase } from './setup/upgrade/from-base.ts';
 
 export interface UpgradeSides {
+  /** The base's checkout; empty when both sides are in the working folder. */
   readonly base: string;
   /** With paths from the base's root. */
   readonly from: Plan;
@@ -37,6 +35,8 @@ export interface PlannedUpgrade {
   readonly plan: Plan;
   /** The changes that its run cannot make as production would. */
   readonly hidden: HiddenChanges | undefined;
+  /** For the log: what the upgrade leaves out of the plan. */
+  readonly note?: string;
 }
 
 /** An upgrade has one value of each of these for both of its set-ups. */
@@ -77,6 +77,7 @@ export async function upgradeFromBase(
   const values: PlanValues = Object.fromEntries(
     Object.entries(given).filter(([, value]) => value !== undefined),
   );
+  const defaultProvider = to.provider.name === 'auto' ? 'auto' : 'kind';
   const checked = async (some: PlanValues): Promise<{ plan: Plan; setup: Setup }> => {
     const source = { values: some, origins: settings.origins };
     const plan = asUpgradeFromBase(await planFrom(null, source, defaultProvider), sides);
@@ -89,8 +90,9 @@ export async function upgradeFromBase(
     const hidden = { undecided, assumed: [...assumed, ...(await untestedImages(plan, setup))] };
     if (!clients?.length) return { plan, hidden };
     if (!mayChangePassword(setup)) return { plan: (await checked(values)).plan, hidden };
-    logText("the upgrade runs without the plan's clients, which could not follow a new password");
-    return { plan, hidden };
+    const note =
+      "the upgrade runs without the plan's clients, which could not follow a new password";
+    return { plan, hidden, note };
   } catch (error) {
     if (error instanceof UsageError) return error.message;
     throw error;
@@ -118,7 +120,7 @@ async function obstacleTo({ base, from, to }: UpgradeSides): Promise<string | nu
     (id) => !isDeepStrictEqual(planField(id).of(from), planField(id).of(to)),
   );
   if (differing) return `an upgrade cannot change ${planField(differing).path}`;
-  if (next.repo?.startsWith('file://'))
+  if (base !== '' && next.repo?.startsWith('file://'))
     return 'an upgrade has one file:// repository for both sides';
   if (withoutReplaced(old.set ?? [], next.set ?? []).length > 0) {
     return 'an upgrade cannot take a value out of setup.set';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Plan } from '../../model/plan.ts';
-import { readStoredReport } from '../../stored/stored-reports.ts';
+import type { Plan } from '../../../model/plan.ts';
+import { readStoredReport } from '../../../stored/stored-reports.ts';
 
 /**
  * Marks an upgrade as the one from a pull request's base. The login that only the pull request's plan
