@@ -4,6 +4,7 @@
  */
 
 import { planFlags } from './cli/commands.ts';
+import type { FixResult } from './fix/result.ts';
 import type { LintResult } from './lint/result.ts';
 import { ChaosError, InfrastructureError, InterruptedError, UsageError } from './model/errors.ts';
 import type { FaultName } from './model/fault.ts';
@@ -13,13 +14,14 @@ import type { Report } from './model/report.ts';
 import { printable } from './model/text/printable.ts';
 import { didYouMean } from './model/text/suggestion.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from './plan/plan-source.ts';
+import type { Progress } from './run/watch/progress.ts';
 
 export type { LintFinding, Severity } from './lint/result.ts';
 export type { Position } from './model/errors.ts';
 export type { CheckId } from './model/verdict/finding.ts';
 export type { Verdict } from './model/verdict/verdict.ts';
 export type { Warning } from './model/verdict/warning.ts';
-export type { FaultName, LintResult, Report };
+export type { FaultName, FixResult, LintResult, Report };
 export { ChaosError, InfrastructureError, InterruptedError, UsageError };
 
 /** The result of one check. */
@@ -69,17 +71,8 @@ export interface RunOptions extends SetupOptions {
  * Rejects with a UsageError for bad input.
  */
 export async function run(options: RunOptions = {}): Promise<Report> {
-  const { onProgress, ...setup } = checked(options);
-  const stop = new AbortController();
-  const say = (line: string) => {
-    try {
-      if (!stop.signal.aborted) onProgress?.(printable(line));
-    } catch (cause) {
-      stop.abort(new InterruptedError('stopped because onProgress threw', { cause }));
-    }
-  };
-  return abortable(setup, async (given) => {
-    const signal = AbortSignal.any([given, stop.signal]);
+  const { onProgress: _, ...setup } = checked(options);
+  return withProgress(options, async (progress, signal) => {
     const { launch, newRunId } = await import('./run/launch.ts');
     const { lintSettings } = await import('./lint/reported.ts');
     const { stateDir } = await import('./platform/state-dir.ts');
@@ -88,7 +81,7 @@ export async function run(options: RunOptions = {}): Promise<Report> {
     const { report, failure } = await launch(plan, {
       runId: newRunId(),
       stateDir: stateDir(),
-      progress: { phase: say, say, status() {}, end() {} },
+      progress,
       signal,
       keepsV8Flags: true,
       lintSettings,
@@ -123,6 +116,46 @@ export async function lint(options: SetupOptions = {}): Promise<LintResult> {
     signal.throwIfAborted();
     return linter.lint(options.plan ?? null, flagsOf(options), signal);
   });
+}
+
+export interface FixOptions extends RunOptions {
+  /** Edits the files, if the patch is verified and needs no migration. */
+  readonly write?: boolean | undefined;
+  /** Patches only lint's findings, and runs nothing. */
+  readonly lintOnly?: boolean | undefined;
+}
+
+/**
+ * Patches what lint and a run find, verifies the patch and writes it to the report folder.
+ * Resolves whatever the verdict, and rejects with a UsageError for bad input.
+ */
+export async function fix(options: FixOptions): Promise<FixResult> {
+  const { onProgress: _, write = false, lintOnly = false, ...setup } = checked(options);
+  if (typeof write !== 'boolean' || typeof lintOnly !== 'boolean')
+    throw new UsageError('options write and lintOnly: expected a boolean');
+  return withProgress(options, async (progress, signal) => {
+    const fixer = await import('./fix/fix.ts');
+    const { stateDir } = await import('./platform/state-dir.ts');
+    const request = { planPath: setup.plan ?? null, flags: flagsOf(setup), write, lintOnly };
+    return fixer.fix(request, { stateDir: stateDir(), progress, signal, keepsV8Flags: true });
+  });
+}
+
+function withProgress<Result>(
+  { onProgress, signal }: RunOptions,
+  work: (progress: Progress, signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const stop = new AbortController();
+  const say = (line: string) => {
+    try {
+      if (!stop.signal.aborted) onProgress?.(printable(line));
+    } catch (cause) {
+      stop.abort(new InterruptedError('stopped because onProgress threw', { cause }));
+    }
+  };
+  return abortable({ signal }, (given) =>
+    work({ phase: say, say, status() {}, end() {} }, AbortSignal.any([given, stop.signal])),
+  );
 }
 
 /** JavaScript callers have no compiler to tell them. */

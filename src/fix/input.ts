@@ -1,10 +1,11 @@
 import { type LintSource, readSource } from '../lint/lint.ts';
 import { UsageError } from '../model/errors.ts';
+import type { Plan } from '../model/plan.ts';
 import { emptySource, originError, type PlanSource } from '../plan/plan-source.ts';
 import type { PlanFieldId } from '../plan/plan-values.ts';
 import { targetFieldIds } from '../plan/upgrade.ts';
 import { standardInput } from '../platform/input-text.ts';
-import { readPlan } from '../source/plan-from.ts';
+import { planFrom, readPlan } from '../source/plan-from.ts';
 import { checkReportFolder } from '../stored/report-folder.ts';
 
 export interface FixRequest {
@@ -18,7 +19,8 @@ export interface FixInput {
   /** The plan file with the flags on top. */
   readonly settings: PlanSource;
   readonly source: LintSource;
-  readonly reportDir: string;
+  /** With --lint-only, it has only the set-up and the report folder. */
+  readonly plan: Plan;
 }
 
 /** @throws UsageError for a plan that has no files to patch, or whose pass would not verify a patch */
@@ -52,5 +54,9 @@ export async function readInput(
   const source = await readSource(null, settings, signal, 'auto');
   const reportDir = values.reportDir ?? source.plan.reportDir;
   checkReportFolder(reportDir);
-  return { settings, source: { ...source, planPath, file, flags }, reportDir };
+  // A deployment that is kept would be in the way of the next run.
+  const plan: Plan = lintOnly
+    ? { ...source.plan, reportDir }
+    : { ...(await planFrom(null, settings, 'auto')), keep: 'never' };
+  return { settings, source: { ...source, planPath, file, flags }, plan };
 }

@@ -1,16 +1,21 @@
 import { withAllowedLoss } from '../lint/allowed-loss.ts';
 import { comparing, type LintContext, lintObjects } from '../lint/findings.ts';
-import { lintSource } from '../lint/lint.ts';
+import { lintSource, readSource } from '../lint/lint.ts';
 import { findingKeys, lintProposals } from '../lint/proposals.ts';
 import type { LintResult } from '../lint/result.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { nullIfRefused } from '../patch/draft-files.ts';
 import { makePatch } from '../patch/engine.ts';
 import type { Draft, LeftProposal, MadeChange } from '../patch/ports.ts';
+import { randomFields } from '../patch/side-effects.ts';
 import { type Redact, redactor } from '../redact/redact.ts';
 import { secretsOf } from '../redact/secrets.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { Source } from '../source/source.ts';
 import type { FixInput } from './input.ts';
+import { reviewMigrations } from './migrations.ts';
+import { objecting, type Review } from './trial.ts';
+import { changedMeanwhile } from './user-files.ts';
 
 /** Writes the corrections that a run asks for, for the objects as they are by now. */
 export type Proposer = (objects: readonly KubeObject[]) => readonly Proposal[];
@@ -52,9 +57,12 @@ export class Patching {
     const count = this.changes.length;
     for (let pass = 0; pass < maxPasses; pass++) {
       const { objects } = (await this.draft.render()) ?? this.source;
+      const { suppressed } = lintObjects(objects, this.#context);
+      const isWanted = ({ source, id }: Proposal): boolean =>
+        source === 'cause' || !suppressed.some((one) => one.id === id);
       const made = await makePatch({
         draft: this.draft,
-        proposals: [...this.#lintProposals(objects), ...ofRun(objects)],
+        proposals: [...this.#lintProposals(objects), ...ofRun(objects).filter(isWanted)],
         earlier: this.changes,
         findings: (some) => findingKeys(some, this.#context),
         followUps: (some) => this.#lintProposals(some),
@@ -76,10 +84,28 @@ export class Patching {
     return lintSource(this.changes.length > 0 ? patched : source, null, signal);
   }
 
-  /** Includes the rules that compare the patched files with the user's. */
-  lintUpgrade(): LintResult {
+  reviewMigrations(): Review {
     const context = { ...this.#context, ...comparing(this.source, this.#input.source.read) };
-    return this.#asPlanned(lintObjects(this.source.objects, context));
+    return reviewMigrations(
+      this.changes,
+      this.#asPlanned(lintObjects(this.source.objects, context)),
+    );
+  }
+
+  /** The runs say nothing of files that have been edited since, even if the patch does not touch them. */
+  async reviewOriginals(signal: AbortSignal): Promise<Review> {
+    const { draft } = this;
+    const changed = changedMeanwhile(draft.root, draft.changes());
+    if (changed.length > 0)
+      return objecting('inconclusive', `${changed.join(', ')} changed while fix ran`);
+    const { settings, source } = this.#input;
+    const now = await readSource(null, settings, signal, 'auto').catch(nullIfRefused);
+    const { texts } = draft;
+    draft.keep(new Map());
+    const copy = await draft.render(new Map(), draft.plan.setup).finally(() => draft.keep(texts));
+    const random = randomFields(source.read, copy ?? source.read);
+    const isSame = now && [...randomFields(source.read, now.read)].every((one) => random.has(one));
+    return isSame ? {} : objecting('inconclusive', 'the set-up changed while fix ran');
   }
 
   #lintProposals(objects: readonly KubeObject[]): readonly Proposal[] {

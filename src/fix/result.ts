@@ -23,8 +23,6 @@ export interface FixChange {
   /** Its reasons. */
   readonly findings: readonly FixFinding[];
   readonly places: readonly Place[];
-  /** What it costs, or what to check. */
-  readonly caveat?: string;
   /** What else it changes in the servers' pods. */
   readonly sideEffects: readonly string[];
   /** What had the finding without the patch, and does not have it with the patch. */
@@ -48,7 +46,7 @@ export interface LeftFinding extends FixFinding {
 }
 
 export interface FixRun {
-  /** `before`, `round-1` to `round-3`, or `upgrade`. */
+  /** `before`, `round-1` to `round-3`, `upgrade`, or the name of a control run. */
   readonly name: string;
   readonly reportDir: string;
   readonly verdict: Verdict;

@@ -60,7 +60,7 @@ const proofTexts = {
 } as const;
 
 function changeLines(change: FixChange, index: number): readonly Line[] {
-  const { title, workload, findings, places, caveat, sideEffects, provedBy, settings } = change;
+  const { title, workload, findings, places, sideEffects, provedBy, settings } = change;
   const field = (label: string, texts: readonly string[]): Line[] =>
     [...new Set(texts)].flatMap((text) => labelled(`     ${label}:`.padEnd(12), text));
   const evidence = settings.map((one) => `${one.name} is ${one.state}: ${one.evidence}`);
@@ -71,7 +71,6 @@ function changeLines(change: FixChange, index: number): readonly Line[] {
       findings.map(({ id, message }) => `${message} (${id})`),
     ),
     ...field('at', places.map(placeText)),
-    ...field('note', caveat ? [caveat] : []),
     ...field('also', sideEffects),
     ...field('proof', [[proofTexts[provedBy], ...evidence].join('; ')]),
   ];

@@ -9,6 +9,8 @@ export { faultClasses, faultNames } from './schema/names.ts';
 export const defaultFault: FaultName = 'master-delete';
 /** The fault that the plan's `--to-*` set-up is for. */
 export const upgradeFault = 'upgrade' satisfies FaultName;
+/** Replaces the pods as an upgrade does, and changes nothing. */
+export const restartFault = 'rolling-restart' satisfies FaultName;
 
 export type FaultName = (typeof faultNames)[number];
 

@@ -2,6 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { escaped } from '../model/text/secret-patterns.ts';
 
 const folderName = 'rkc-draft-';
 
@@ -12,16 +13,14 @@ export function draftFolderPrefix(): string {
 
 export function withOwnPaths(text: string): string {
   if (!text.includes(folderName)) return text;
-  const [prefix, here] = [draftFolderPrefix(), process.cwd()].map((path) =>
-    path.replaceAll(/\W/g, '\\$&'),
-  );
+  const [prefix, here] = [draftFolderPrefix(), process.cwd()].map(escaped);
   const folder = String.raw`(?:(?:\.\./)+(?:[^/\s]+/)*?${folderName}|${prefix})\w{6}`;
   return text
     .replaceAll(new RegExp(`${folder}${here}/`, 'g'), '')
     .replaceAll(new RegExp(folder, 'g'), '');
 }
 
-/** The same for every text in a JSON value. */
+/** The same for every text in a JSON value. One without such a path is returned as it is. */
 export function withOwnPathsIn<T>(value: T): T {
   const json = JSON.stringify(value);
   if (!json.includes(folderName)) return value;

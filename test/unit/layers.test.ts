@@ -218,7 +218,7 @@ test('availability and structure import nothing about counters', () => {
 });
 
 const readsMaxmemory =
-  /(remedy\/\w+|server\/facts|keyspace|capacity|read-memory|read-profile|replica-differences|data-loss)\.ts$/;
+  /(remedy\/\w+|fix\/settings|server\/facts|keyspace|capacity|read-memory|read-profile|replica-differences|data-loss)\.ts$/;
 
 test('fault-specific logic stays in the fault’s file: no other layer tests its name', () => {
   const wrong = sources()

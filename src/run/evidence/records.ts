@@ -3,6 +3,7 @@ import type { WriteError } from '../../model/errors.ts';
 import { historyFile } from '../../model/operation.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
+import { withOwnPaths, withOwnPathsIn } from '../../patch/draft-paths.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { emptyNdjson, type NdjsonWriter, openNdjson } from '../../platform/ndjson/writer.ts';
 import { probeSecrets, redactProbeQueries } from '../../redact/probe-secrets.ts';
@@ -54,7 +55,7 @@ interface RecordsOptions {
 /** Opens the files of a run in the plan's report folder, which this empties. */
 export function openRecords({ plan, setup, clock, ...options }: RecordsOptions): Records {
   let hide = hidingSecretsOf(plan, setup);
-  const redact: Redact = (text) => hide(text);
+  const redact: Redact = (text) => hide(withOwnPaths(text));
   const disk = new AbortController();
   const onWriteFailure = (error: WriteError) => disk.abort(error);
   const earlier = earlierReports(plan.reportDir, options.baseline);
@@ -64,7 +65,14 @@ export function openRecords({ plan, setup, clock, ...options }: RecordsOptions):
   options.progress.begin?.();
   const startedAt = new Date(clock.wallMs()).toISOString();
   const eventsFile = openNdjson(`${folder.path}/events.ndjson`, onWriteFailure);
-  const recorder = openRecorder(clock, zeroUs, eventsFile, redact);
+  const isOnDraft = withOwnPathsIn(plan) !== plan;
+  const recorder = openRecorder(
+    clock,
+    zeroUs,
+    eventsFile,
+    redact,
+    isOnDraft ? withOwnPathsIn : undefined,
+  );
   return {
     folder,
     eventsFile,

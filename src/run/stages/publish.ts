@@ -5,6 +5,7 @@ import type { Plan, ProviderName } from '../../model/plan.ts';
 import { remarkTexts } from '../../model/remark.ts';
 import type { Environment, Report } from '../../model/report.ts';
 import { withPatchedFixes } from '../../model/verdict/fix.ts';
+import { withOwnPathsIn } from '../../patch/draft-paths.ts';
 import type { Patch } from '../../patch/patch.ts';
 import { formatPlan } from '../../plan/format.ts';
 import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';
@@ -79,8 +80,9 @@ export async function writeReport(input: PublishInput, first: Report): Promise<R
 const decisive: ReadonlySet<string> = new Set(['infrastructure', 'leftover']);
 
 function reportOf(input: PublishInput, evaluation: Evaluation): Report {
-  const { plan, recorder, folder, runId, startedAt } = input;
-  const environment = environmentOf(input, evaluation);
+  const { recorder, folder, runId, startedAt } = input;
+  const plan = withOwnPathsIn(input.plan);
+  const environment = withOwnPathsIn(environmentOf(input, evaluation));
   return buildReport({
     toolVersion,
     run: { id: runId, seed: plan.seed, startedAt, wallMs: input.wallMs() },
@@ -100,7 +102,8 @@ const summarySlices = 60;
  * @returns why files are missing, one line each
  */
 async function writeAll(input: PublishInput, report: Report): Promise<readonly string[]> {
-  const { plan, folder, patch } = input;
+  const { folder, patch } = input;
+  const plan = withOwnPathsIn(input.plan);
   const evidence = input.judgement.evidence();
   const lastTime = compareWithPrevious(input.earlier, report);
   const rates = loadRates(evidence.run.history, summarySlices);

@@ -25,6 +25,7 @@ export function openRecorder(
   zeroUs: number,
   writer: NdjsonWriter,
   redact: Redact = (text) => text,
+  asStored: (body: EventBody) => EventBody = (body) => body,
 ): Recorder {
   const events: RunEvent[] = [];
   const listeners = new Set<(event: RunEvent) => void>();
@@ -32,7 +33,11 @@ export function openRecorder(
   return {
     nowUs: () => clock.nowUs() - zeroUs,
     record(body, atUs = clock.nowUs() - zeroUs) {
-      const event: RunEvent = { seq: events.length + 1, atUs, ...redactEvent(body, redact) };
+      const event: RunEvent = {
+        seq: events.length + 1,
+        atUs,
+        ...redactEvent(asStored(body), redact),
+      };
       events.push(event);
       writer.write(event);
       world = advance(world, event);

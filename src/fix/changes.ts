@@ -1,0 +1,79 @@
+/** What shows that each change does its job. */
+import type { CauseId } from '../checker/causes/catalogue.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import { rulesBehind } from '../patch/patch.ts';
+import type { LeftProposal, MadeChange } from '../patch/ports.ts';
+import type { Proposal } from '../remedy/remedy.ts';
+import type { FixChange } from './result.ts';
+import { confirmSetting, settingGoals } from './settings.ts';
+import { failuresOf, type Objection, type Review, type Trial } from './trial.ts';
+
+/** Whether the change was made for the cause of this failure. */
+export function addresses({ proposals }: MadeChange, { cause }: Finding): boolean {
+  if (!cause) return false;
+  const rules = rulesBehind[cause.id as CauseId] ?? [];
+  return proposals.some(({ source, id }) =>
+    source === 'cause' ? id === cause.id : rules.includes(id),
+  );
+}
+
+export interface ChangeEvidence {
+  readonly left: readonly LeftProposal[];
+  /** The runs with less of the patch, or none of it. */
+  readonly earlier: readonly Trial[];
+  /** The run with the whole patch. */
+  readonly last: Trial | null;
+  /** That run passed, and answers the earlier ones. */
+  readonly hasPassed: boolean;
+}
+
+export function reviewChange(
+  made: MadeChange,
+  { left, earlier, last, hasPassed }: ChangeEvidence,
+): Review & { readonly change: FixChange } {
+  const { proposals, correction, written, sideEffects } = made;
+  const [{ workload }] = proposals;
+  const title = correction.title ?? proposals[0].title;
+  const settings = last ? settingGoals(made).map((goal) => confirmSetting(goal, last.servers)) : [];
+  const stays = ({ source, id, workload: own }: Proposal): boolean =>
+    source === 'lint'
+      ? left.some(
+          ({ proposal: one }) => one.source === source && one.id === id && one.workload === own,
+        )
+      : (last?.report.warnings ?? []).some(
+          (one) =>
+            one.id === id &&
+            (one.fix?.remedy?.servers.some((server) => server.workload === own) ?? true),
+        );
+  const ends = (source: Proposal['source']): boolean =>
+    proposals.some((one) => one.source === source && !stays(one));
+  const hasCured = hasPassed && earlier.flatMap(failuresOf).some((one) => addresses(made, one));
+  // A warning also goes when its setting can no longer be read.
+  const endsWarning =
+    hasPassed && ends('warning') && settings.every(({ state }) => state === 'confirmed');
+  const proof = hasCured || endsWarning ? 'run' : ends('lint') ? 'lint' : 'nothing';
+  const provedBy = settings.some(({ state }) => state === 'different') ? 'nothing' : proof;
+  const objections = settings.flatMap(({ name, state, evidence, isUnlisted }): Objection[] => {
+    if (state === 'different')
+      return [{ verdict: 'fail', reason: `the new ${name} is not in force: ${evidence}` }];
+    if (state === 'confirmed' || (isUnlisted && hasCured)) return [];
+    return [{ verdict: 'pass', reason: `${name} is unconfirmed: ${evidence}` }];
+  });
+  if (provedBy === 'nothing' && objections.length === 0)
+    objections.push({
+      verdict: 'pass',
+      reason: `nothing shows that this change of ${workload} helps: ${title}`,
+    });
+  return {
+    objections: hasPassed ? objections : objections.filter(({ verdict }) => verdict === 'fail'),
+    change: {
+      title,
+      workload,
+      findings: proposals.map(({ source, id, reason }) => ({ source, id, message: reason })),
+      places: written.map(({ place }) => place),
+      sideEffects,
+      provedBy,
+      settings: settings.map(({ isUnlisted: _, ...setting }) => setting),
+    },
+  };
+}

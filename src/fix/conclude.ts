@@ -1,0 +1,109 @@
+/** Turns the patch and its evidence into the result. */
+import type { LintResult } from '../lint/result.ts';
+import { standInsOf } from '../model/report.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
+import type { LeftProposal, MadeChange } from '../patch/ports.ts';
+import { type Answer, answers } from '../report/answers/answers.ts';
+import { type ChangeEvidence, reviewChange } from './changes.ts';
+import type { FixPatch, FixResult, FixRun, LeftFinding } from './result.ts';
+import { failuresOf, type Review, type Trial } from './trial.ts';
+
+export interface FixEvidence extends ChangeEvidence {
+  readonly changes: readonly MadeChange[];
+  readonly patch: Omit<FixPatch, 'isVerified' | 'isWritten'> | null;
+  /** Of the patched files. */
+  readonly linted: LintResult;
+  readonly reviews: readonly Review[];
+  readonly trials: readonly Trial[];
+}
+
+const worstFirst: readonly Verdict[] = ['error', 'fail', 'inconclusive'];
+
+export function conclude(evidence: FixEvidence): FixResult {
+  const { patch, linted, last, hasPassed, trials } = evidence;
+  const changes = evidence.changes.map((made) => reviewChange(made, evidence));
+  const reviews = [...evidence.reviews, ...changes];
+  const objections = reviews.flatMap((one) => one.objections ?? []);
+  const migrations = reviews.flatMap((one) => one.migrations ?? []);
+  const left = leftFindings(linted, last, evidence.left);
+  const verdicts = objections.map(({ verdict }) => verdict);
+  if (left.some(({ severity }) => severity === 'error')) verdicts.push('fail');
+  return {
+    verdict: worstFirst.find((one) => verdicts.includes(one)) ?? 'pass',
+    reasons: [...new Set(objections.map(({ reason }) => reason))],
+    patch: patch && {
+      ...patch,
+      isVerified: hasPassed && objections.length === 0,
+      isWritten: false,
+    },
+    migrations: [...new Map(migrations.map((one) => [one.reason, one])).values()],
+    changes: changes.map(({ change }) => change),
+    left,
+    runs: trials.map(runOf),
+    notes: [...new Set([...reviews.flatMap((one) => one.notes ?? []), ...limitsOf(evidence)])],
+  };
+}
+
+function limitsOf({ linted: { servers }, last }: FixEvidence): readonly string[] {
+  if (last) return standInsOf(last.report.environment);
+  if (servers.length === 0) return ['lint can read no server, so nothing was checked'];
+  return servers.flatMap(({ workload, settingsHidden }) =>
+    settingsHidden ? `${workload} hides its settings from lint, so only a run can check them` : [],
+  );
+}
+
+function leftFindings(
+  { findings }: LintResult,
+  last: Trial | null,
+  proposals: readonly LeftProposal[],
+): readonly LeftFinding[] {
+  const failures = (last ? failuresOf(last) : []).map(
+    ({ id, cause, explanation, observed, fix }): LeftFinding => ({
+      source: 'cause',
+      id: cause?.id ?? id,
+      severity: 'error',
+      message: explanation ?? observed,
+      ...(fix && { fix }),
+    }),
+  );
+  const ofLint = findings.map(
+    ({ id, severity, message, fix }): LeftFinding => ({
+      source: 'lint',
+      id,
+      severity,
+      message,
+      fix,
+    }),
+  );
+  const warnings = (last?.report.warnings ?? [])
+    .filter(({ id }) => !findings.some((one) => one.id === id))
+    .map(
+      ({ id, message, fix }): LeftFinding => ({
+        source: 'warning',
+        id,
+        severity: 'warning',
+        message,
+        ...(fix && { fix }),
+      }),
+    );
+  const causes = failures.filter(
+    ({ id }, index) => failures.findIndex((one) => one.id === id) === index,
+  );
+  return [...causes, ...ofLint, ...warnings].map((finding) => {
+    const same = proposals.filter(
+      ({ proposal: { source, id } }) => source === finding.source && id === finding.id,
+    );
+    const own = same.find(({ proposal }) =>
+      finding.fix?.place?.object.endsWith(` ${proposal.workload}`),
+    );
+    const whyLeft = (own ?? same[0])?.reason;
+    return whyLeft ? { ...finding, whyLeft } : finding;
+  });
+}
+
+function runOf({ name, reportDir, report }: Trial): FixRun {
+  const all = answers(report, null);
+  const about = (topic: Answer['topic']): string =>
+    all.find((one) => one.topic === topic)?.answer ?? '';
+  return { name, reportDir, verdict: report.verdict, rto: about('outage'), rpo: about('losses') };
+}

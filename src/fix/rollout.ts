@@ -1,0 +1,88 @@
+/** Whether the patch can be rolled out on the old set-up. */
+import { upgradeFault } from '../model/fault.ts';
+import type { Plan } from '../model/plan.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import {
+  failuresOf,
+  objecting,
+  type Review,
+  type RunPlan,
+  requirePass,
+  type Trial,
+} from './trial.ts';
+
+export interface RolloutPlans {
+  readonly upgrade: Plan;
+  /** A rolling restart of the old files, and one of the new. */
+  readonly restartOld: Plan;
+  readonly restartNew: Plan;
+}
+
+export function hasStarted(trial: Trial): boolean {
+  return (
+    trial.report.faults.length > 0 || !failuresOf(trial).some(({ id }) => id === 'topology-formed')
+  );
+}
+
+const carefulSteps = [
+  'Stop the writers, and copy the data of each master with redis-cli --rdb',
+  'Apply the change, and replace every pod',
+  'Check the roles and DBSIZE, restore what is missing, and start the writers',
+];
+
+/** @param freshRun the report folder of the fresh install, which is all that this needs of that run */
+export async function reviewRollout(
+  plans: RolloutPlans,
+  freshRun: string,
+  run: RunPlan,
+): Promise<Review> {
+  const purpose = 'from your files to the patched ones';
+  const upgrade = await run({ name: upgradeFault, purpose, freshRun }, plans.upgrade);
+  const { verdict, checks, notJudged = [] } = upgrade.report;
+  if (!hasStarted(upgrade))
+    return objecting(
+      'inconclusive',
+      'your files started in the first run, but not for the upgrade',
+    );
+  if (verdict === 'fail') return explainFailure(upgrade, plans, run);
+  if (verdict !== 'pass') return requirePass(upgrade);
+  const excused = checks.find((one) => one.verdict === 'fail');
+  if (excused)
+    return objecting(
+      'pass',
+      `the upgrade fails ${excused.id}, and only the plan's claims excuse that`,
+    );
+  if (!notJudged.some(({ type }) => type === 'loss-of-base')) return {};
+  const reason = 'the rollout replaces the only server, whose data ends with its pod';
+  return { migrations: [{ reason, steps: carefulSteps }] };
+}
+
+/** The old set-up is to blame only if a plain restart breaks it in the same way, and spares the new one. */
+async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan): Promise<Review> {
+  const failures = failuresOf(upgrade);
+  // This check has compared the servers with the fresh install already.
+  if (failures.every(({ id, fix }) => id === 'settings-applied' && fix)) {
+    return {
+      migrations: failures.map(({ observed, fix }) => ({
+        reason: observed,
+        steps: fix ? [fix.summary] : [],
+      })),
+    };
+  }
+  const old = await run(
+    { name: 'restart-before', purpose: 'whether your files fail any rollout' },
+    plans.restartOld,
+  );
+  const recurs = ({ id, client, probe }: Finding): boolean =>
+    failuresOf(old).some((one) => one.id === id && one.client === client && one.probe === probe);
+  if (!failures.every(recurs)) return requirePass(upgrade);
+  const next = await run(
+    { name: 'restart-after', purpose: 'whether the patched files survive a rollout' },
+    plans.restartNew,
+  );
+  if (next.report.verdict !== 'pass')
+    return { objections: [upgrade, next].flatMap((one) => requirePass(one).objections ?? []) };
+  const ids = [...new Set(failures.map(({ id }) => id))].join(', ');
+  const reason = `the rollout meets the old pods' defect once more: it fails ${ids}, as a plain restart does without the patch and does not with it`;
+  return { migrations: [{ reason, steps: carefulSteps }] };
+}

@@ -1,0 +1,133 @@
+/** Runs the plan, patches what it finds, and runs again. */
+import { settingProposals } from '../lint/proposals.ts';
+import { UsageError } from '../model/errors.ts';
+import type { Plan } from '../model/plan.ts';
+import { runProposals } from '../patch/run-proposals.ts';
+import { serverWorkloads } from '../source/parts/workloads.ts';
+import { factsOfServers } from '../source/server-facts.ts';
+import { addresses } from './changes.ts';
+import type { Patching, Proposer } from './patching.ts';
+import { compareRuns, missedFaults } from './same-faults.ts';
+import {
+  failuresOf,
+  objecting,
+  type Review,
+  type RunPlan,
+  requirePass,
+  type Trial,
+} from './trial.ts';
+
+const maxRounds = 3;
+
+export interface Rounds {
+  /** The runs with less of the patch. The first has none of it. */
+  readonly earlier: readonly Trial[];
+  /** The run of the files as the patch leaves them; null when there was none. */
+  readonly last: Trial | null;
+  /** They have no objection if the patched files pass on a fresh install. */
+  readonly reviews: readonly Review[];
+}
+
+/** The same plan on the user's files and on the draft. */
+export interface Plans {
+  readonly original: Plan;
+  readonly patched: Plan;
+}
+
+type GrowingPatch = Pick<Patching, 'extend' | 'changes'>;
+
+/** @throws UsageError when a run refuses the user's own files */
+export async function runRounds(plans: Plans, patch: GrowingPatch, run: RunPlan): Promise<Rounds> {
+  const earlier: Trial[] = [];
+  let last = await run({ name: 'before', purpose: 'your files as they are' }, plans.original);
+  while (earlier.length < maxRounds && (await patch.extend(proposerOf(last)))) {
+    earlier.push(last);
+    if (last.report.verdict === 'error')
+      return { earlier, last: null, reviews: [requirePass(last)] };
+    try {
+      last = await run(
+        { name: `round-${earlier.length}`, purpose: 'a patched copy' },
+        plans.patched,
+      );
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      return {
+        earlier,
+        last: null,
+        reviews: [objecting('fail', `a run refuses the patched files: ${error.message}`)],
+      };
+    }
+  }
+  const [before] = earlier;
+  if (!before || last.report.verdict !== 'pass') {
+    const isWorse = before?.report.verdict === 'pass' && last.report.verdict === 'fail';
+    const harm = isWorse
+      ? objecting('fail', 'do not apply the patch: your files pass without it')
+      : {};
+    return { earlier, last, reviews: [harm, requirePass(last)] };
+  }
+  const reviews: Review[] = [];
+  for (const trial of earlier) reviews.push(await answer(trial, last, plans.patched, run));
+  reviews.push(await ruleOutChance(earlier, plans.original, patch, run));
+  return { earlier, last, reviews };
+}
+
+function proposerOf({ report, reported }: Trial): Proposer {
+  const { plan, warnings = [] } = report;
+  return (objects) => [
+    ...runProposals(
+      report,
+      factsOfServers({ objects, selector: serverWorkloads(objects, plan.setup.selector).selector }),
+      plan.assert.outageBudgetMs,
+    ),
+    ...settingProposals(objects, reported).filter(({ id }) =>
+      warnings.some((one) => one.id === id),
+    ),
+  ];
+}
+
+/** A run adapts its faults to the set-up: it holds a StatefulSet's pod down, but not a Deployment's. */
+async function answer(trial: Trial, passed: Trial, patched: Plan, run: RunPlan): Promise<Review> {
+  if (missedFaults(trial, passed).length === 0) return compareRuns(trial, passed);
+  const again = await run(
+    {
+      name: `faults-of-${trial.name}`,
+      purpose: 'the patched copy with the very faults that failed',
+    },
+    { ...patched, faults: trial.report.plan.faults },
+  );
+  return again.report.verdict === 'pass' ? compareRuns(trial, again) : requirePass(again);
+}
+
+/** A failure that no change was made for may have gone by chance, so it has to come a second time. */
+async function ruleOutChance(
+  earlier: readonly Trial[],
+  original: Plan,
+  { changes }: GrowingPatch,
+  run: RunPlan,
+): Promise<Review> {
+  const unexplained = earlier.filter(
+    (trial) =>
+      trial.report.verdict === 'fail' &&
+      !failuresOf(trial).some((one) => changes.some((change) => addresses(change, one))),
+  );
+  if (unexplained.length === 0) return {};
+  const again = await run(
+    { name: 'before-again', purpose: 'whether your files fail each time' },
+    original,
+  );
+  const recurring = failuresOf(again).map(({ id }) => id);
+  const once = unexplained.find(
+    (trial) => !failuresOf(trial).some(({ id }) => recurring.includes(id)),
+  );
+  return once
+    ? objecting(
+        'inconclusive',
+        `the failure of the run ${once.name} may have gone by chance: no change was made for its cause, and ${again.name} does not have it; raise --failovers`,
+      )
+    : {
+        notes: [
+          'your files failed twice and the patched ones passed, but the runs do not tell which change did it',
+        ],
+      };
+}

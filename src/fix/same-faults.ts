@@ -1,0 +1,62 @@
+/** Whether a pass with the patch answers a run without it. */
+import { firstAttemptOf } from '../model/fault-step.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import { failuresOf, type Objection, type Review, type Trial } from './trial.ts';
+
+/** A patch must not pass by meeting a milder fault, or by taking something out of the checks' sight. */
+export function compareRuns(earlier: Trial, passed: Trial): Review {
+  const missed = missedFaults(earlier, passed).map((fault) =>
+    undecided(`${earlier.name} failed with ${fault}, which ${passed.name} did not inject`),
+  );
+  const ofChecks = earlier.report.checks.flatMap((check) => compareCheck(check, passed) ?? []);
+  return { objections: [...missed, ...ofChecks] };
+}
+
+/** The faults of a failed run that the later run lacks. Pods and shards may have other names by then. */
+export function missedFaults(earlier: Trial, later: Trial): readonly string[] {
+  if (failuresOf(earlier).length === 0) return [];
+  const faultsOf = ({ report }: Trial): readonly string[] =>
+    report.faults.map(
+      ({ id, name, hold, target: { role } }) =>
+        `${firstAttemptOf(id)} (${name} of a ${role === 'slave' ? 'replica' : role}, hold ${hold}, on ${report.environment.provider})`,
+    );
+  const injected = faultsOf(later);
+  return [...new Set(faultsOf(earlier))].filter((fault) => !injected.includes(fault));
+}
+
+/** Other subjects, such as channels, may have drawn names. */
+const namedKinds: readonly string[] = ['page', 'workload', 'probe'];
+
+function compareCheck(old: Finding, { name, report }: Trial): Objection | null {
+  if (old.expectedRed || old.verdict === 'inconclusive') return null;
+  const all = report.checks.filter(
+    ({ id, client, probe }) => id === old.id && client === old.client && probe === old.probe,
+  );
+  const same = all.filter(
+    ({ faultId = '' }) => firstAttemptOf(faultId) === firstAttemptOf(old.faultId ?? ''),
+  );
+  if (same.some(({ verdict }) => verdict === 'fail'))
+    return {
+      verdict: 'fail',
+      reason: `${old.id} fails in ${name}, and only the plan's claims excuse that`,
+    };
+  const passes = all.filter(({ verdict }) => verdict === 'pass');
+  const shown = passes.flatMap(({ subjects = [] }) => subjects.map((one) => one.name));
+  const unseen = old.subjects?.find(
+    (one) => namedKinds.includes(one.kind) && !shown.includes(one.name),
+  );
+  if (unseen)
+    return undecided(`${name} does not show that the ${unseen.kind} ${unseen.name} works`);
+  if (old.verdict === 'pass') return null;
+  // A repair may make a check of the structure needless, but none of what users notice.
+  if (passes.length === 0 && ['data', 'service'].includes(checkTraits[old.id].breaks))
+    return undecided(`${old.id} failed before, and ${name} did not check it`);
+  return report.plan.assert.loss !== 'any' && same.some(({ dataLoss }) => dataLoss)
+    ? undecided(`${old.id} failed before, and data is still missing in ${name}`)
+    : null;
+}
+
+function undecided(reason: string): Objection {
+  return { verdict: 'inconclusive', reason };
+}

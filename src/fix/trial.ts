@@ -1,0 +1,55 @@
+import type { ServerSettings } from '../model/event/settings.ts';
+import type { Plan } from '../model/plan.ts';
+import type { Report } from '../model/report.ts';
+import type { ReportedSettings } from '../model/setting-rules.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
+import type { FixMigration } from './result.ts';
+
+/** One finished run of `fix`. */
+export interface Trial {
+  readonly name: string;
+  readonly reportDir: string;
+  readonly report: Report;
+  /** What lint's rules were applied to. */
+  readonly reported: readonly ReportedSettings[];
+  /** All settings before the first fault. */
+  readonly servers: readonly ServerSettings[];
+}
+
+export type RunPlan = (
+  run: { readonly name: string; readonly purpose: string; readonly freshRun?: string },
+  plan: Plan,
+) => Promise<Trial>;
+
+/** Keeps a patch from being verified. */
+export interface Objection {
+  /** The best verdict that it leaves to the command; `pass` for what no run could show. */
+  readonly verdict: Verdict;
+  readonly reason: string;
+}
+
+/** What one part of the verification found. */
+export interface Review {
+  readonly objections?: readonly Objection[];
+  readonly migrations?: readonly FixMigration[];
+  readonly notes?: readonly string[];
+}
+
+export function objecting(verdict: Verdict, reason: string): Review {
+  return { objections: [{ verdict, reason }] };
+}
+
+export function failuresOf({ report }: Trial): readonly Finding[] {
+  return report.checks.filter(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
+}
+
+const endings = { fail: 'failed', inconclusive: 'did not decide', error: 'ended with an error' };
+
+export function requirePass({ name, report: { verdict, reasons } }: Trial): Review {
+  if (verdict === 'pass') return {};
+  return objecting(
+    verdict,
+    [`the run ${name} ${endings[verdict]}`, ...reasons.slice(0, 1)].join(': '),
+  );
+}

@@ -1,0 +1,143 @@
+import { execFileSync } from 'node:child_process';
+import {
+  appendFileSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { type FixOptions, fix } from '../../../src/api.ts';
+import { parseArguments } from '../../../src/cli/arguments.ts';
+import { written } from '../../../src/fix/fix.ts';
+import { readInput } from '../../../src/fix/input.ts';
+import { Patching } from '../../../src/fix/patching.ts';
+import { fixResultLines } from '../../../src/fix/text.ts';
+import { writeChanges } from '../../../src/fix/user-files.ts';
+import { openDraft } from '../../../src/patch/draft.ts';
+import { draftFolderPrefix, withOwnPaths } from '../../../src/patch/draft-paths.ts';
+import { plainText } from '../../../src/report/text/terminal-lines.ts';
+import { writeServer } from '../../support/fixable-server.ts';
+
+function emptyFolder(): string {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'rkc-fix-')));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+function repository(...directives: readonly string[]) {
+  const root = emptyFolder();
+  const manifests = writeServer(root, ...directives);
+  const lintOnly = (more: FixOptions = {}) =>
+    fix({ manifests, lintOnly: true, reportDir: join(root, 'report'), ...more });
+  return { root, manifests, lintOnly };
+}
+
+const neverSynced = ['appendonly yes', 'appendfsync no'];
+
+test('--lint-only writes an unverified patch, and none once that is applied', async () => {
+  const { root, lintOnly } = repository(...neverSynced);
+  const result = await lintOnly();
+  expect(result).toMatchObject({
+    verdict: 'pass',
+    patch: { isVerified: false },
+    changes: [{ provedBy: 'lint' }],
+    migrations: [],
+  });
+  expect(result.notes.join()).toContain('restart the pods of StatefulSet redis');
+  execFileSync('git', ['apply', 'report/fix.patch'], {
+    cwd: root,
+    env: { PATH: process.env.PATH },
+  });
+  expect((await lintOnly()).patch).toBeNull();
+  expect(readdirSync(join(root, 'report'))).not.toContain('fix.patch');
+});
+
+test('a migration comes first, and a cache gets no persistence', async () => {
+  const { lintOnly } = repository('save ""');
+  const result = await lintOnly();
+  expect(result.migrations).toHaveLength(1);
+  expect(plainText(fixResultLines(result))).toMatch(/^Needs a migration.*CONFIG SET appendonly/s);
+  expect((await lintOnly({ loss: 'any' })).patch).toBeNull();
+});
+
+test.each<[FixOptions, string]>([
+  [{ flags: { existing: true } }, 'not a running set-up'],
+  [{ manifests: undefined }, 'a set-up of your own'],
+  [{ manifests: '-' }, 'standard input'],
+  [{ write: true }, 'needs a verified patch'],
+  [{ flags: { 'to-manifests': 'next' } }, 'without an upgrade'],
+  [{ lintOnly: false, flags: { 'must-fail': 'data-kept' } }, 'cannot verify'],
+])('%j is refused', async (options, message) => {
+  await expect(repository().lintOnly(options)).rejects.toThrow(message);
+});
+
+test.each([
+  ['nothing', []],
+  ['redis.yaml', ['redis.yaml changed while fix ran']],
+  ['new.yaml', ['the set-up changed while fix ran']],
+])('an edit of %s during the runs gives the objections %j', async (name, reasons) => {
+  const { root } = repository(...neverSynced);
+  const request = parseArguments(['fix', '--manifests', root, '--report-dir', emptyFolder()]);
+  if (request.command !== 'fix') throw new Error('not fix');
+  const { signal } = new AbortController();
+  const input = await readInput(request, signal);
+  const draft = await openDraft(input.plan, input.source.where, signal);
+  onTestFinished(draft.remove);
+  const patching = new Patching(input, draft);
+  await patching.extend();
+  appendFileSync(join(root, name), '---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n');
+  const { objections = [] } = await patching.reviewOriginals(signal);
+  expect(objections.map(({ reason }) => reason)).toEqual(reasons);
+  expect(draft.changes()).toHaveLength(1);
+});
+
+test.each([
+  [true, 0, true],
+  [false, 0, false],
+  [true, 1, false],
+])('--write with verified %s and %d migrations writes: %s', async (isVerified, count, isWritten) => {
+  const { root, lintOnly } = repository('save ""');
+  const { patch, migrations, ...rest } = await lintOnly();
+  const result = {
+    ...rest,
+    patch: patch && { ...patch, isVerified },
+    migrations: migrations.slice(0, count),
+  };
+  const changes = () => [{ path: 'new', before: null, after: '' }];
+  expect(written(result, { root, changes }).patch?.isWritten).toBe(isWritten);
+  expect(readdirSync(root).includes('new')).toBe(isWritten);
+});
+
+test('files are written all or none, and keep their mode', () => {
+  const root = emptyFolder();
+  const file = join(root, 'a');
+  writeFileSync(file, 'old', { mode: 0o700 });
+  symlinkSync('nowhere', join(root, 'broken'));
+  const good = [
+    { path: 'a', before: 'old', after: 'new' },
+    { path: 'sub/b', before: null, after: 'new' },
+  ];
+  for (const path of ['broken', 'broken/c', 'sub']) {
+    expect(writeChanges(root, [...good, { path, before: null, after: '' }])).toContain(
+      path.split('/')[0],
+    );
+    expect([readdirSync(root), readFileSync(file, 'utf8')]).toEqual([['a', 'broken'], 'old']);
+  }
+  expect(writeChanges(root, good)).toBeNull();
+  expect([readdirSync(root), readFileSync(file, 'utf8')]).toEqual([['a', 'broken', 'sub'], 'new']);
+  expect(statSync(file).mode & 0o777).toBe(0o700);
+});
+
+test("a path of the private copy becomes the user's own", () => {
+  const copy = `${draftFolderPrefix()}a1B2c3`;
+  expect(withOwnPaths(`${copy}${process.cwd()}/a.yaml:3, ../..${copy}/srv/b, ${copy}/srv/c`)).toBe(
+    'a.yaml:3, /srv/b, /srv/c',
+  );
+});

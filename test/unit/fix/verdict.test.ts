@@ -1,0 +1,205 @@
+import { describe, expect, test } from 'vitest';
+import { conclude } from '../../../src/fix/conclude.ts';
+import { reviewRollout } from '../../../src/fix/rollout.ts';
+import { runRounds } from '../../../src/fix/rounds.ts';
+import { confirmSetting, reviewOtherSettings } from '../../../src/fix/settings.ts';
+import type { RunPlan, Trial } from '../../../src/fix/trial.ts';
+import type { ServerSettings } from '../../../src/model/event/settings.ts';
+import type { Report } from '../../../src/model/report.ts';
+import type { ServerFacts } from '../../../src/model/server-facts.ts';
+import type { Finding } from '../../../src/model/verdict/finding.ts';
+import type { MadeChange } from '../../../src/patch/ports.ts';
+import { type SettingGoal, variableMark } from '../../../src/remedy/goal.ts';
+import { faultOf, findingOf, reportOf } from '../action/report.ts';
+
+type Outcome = Partial<Report> & Partial<Pick<Trial, 'servers'>>;
+type Outcomes = Readonly<Record<string, Outcome>>;
+
+function server(
+  settings: ServerSettings['settings'],
+  more: Partial<ServerSettings> = {},
+): ServerSettings {
+  return { pod: 'redis-0', workload: 'redis', role: 'master', configFile: null, settings, ...more };
+}
+
+function goal(name: string, value: string): SettingGoal {
+  const kind = name.startsWith('sentinel') ? 'sentinel' : 'data';
+  return {
+    kind: 'setting',
+    name,
+    value,
+    server: { kind, workload: { name: 'redis' } } as ServerFacts,
+  };
+}
+
+const correction = { snippet: null, goals: [goal('appendonly', 'yes')] };
+const change: MadeChange = {
+  proposals: [
+    { source: 'cause', id: 'known', reason: '', workload: 'redis', title: '', correction },
+    { source: 'lint', id: 'rule', reason: '', workload: 'redis', title: '', correction },
+  ],
+  correction,
+  written: [],
+  sideEffects: [],
+};
+const { plan } = reportOf();
+const passing = (more: Partial<Finding> = {}): Outcome => ({
+  checks: [findingOf({ id: 'data-kept', ...more })],
+});
+const failing = (more: Partial<Finding> = {}): Outcome => ({
+  verdict: 'fail',
+  ...passing({ verdict: 'fail', ...more }),
+});
+const before = failing({ cause: { id: 'known' } });
+
+/** Expects exactly these runs, in this order. */
+async function withRuns<T>(outcomes: Outcomes, work: (run: RunPlan) => Promise<T>): Promise<T> {
+  const names: string[] = [];
+  const result = await work(async ({ name }) => {
+    names.push(name);
+    const { servers = [server({ appendonly: 'yes' })], ...report } = outcomes[name] ?? {};
+    return {
+      name,
+      reportDir: name,
+      reported: [],
+      servers,
+      report: reportOf({ faults: [faultOf({})], ...report }),
+    };
+  });
+  expect(names).toEqual(Object.keys(outcomes));
+  return result;
+}
+
+/** The verdict, whether the patch is verified, and what proved its change. */
+async function judged(outcomes: Outcomes, growths = 1): Promise<string> {
+  let calls = 0;
+  const patching = { changes: [change], extend: async () => calls++ < growths };
+  const rounds = await withRuns(outcomes, (run) =>
+    runRounds({ original: plan, patched: plan }, patching, run),
+  );
+  const { verdict, patch, changes } = conclude({
+    ...rounds,
+    changes: [change],
+    left: [],
+    trials: [],
+    hasPassed: rounds.reviews.every(({ objections }) => !objections?.length),
+    patch: { path: '', root: '', files: [], diff: '' },
+    linted: { servers: [], findings: [], suppressed: [] },
+  });
+  return `${verdict} ${patch?.isVerified ? 'verified' : 'unverified'} ${changes[0]?.provedBy}`;
+}
+
+describe('a fresh install', () => {
+  const unread = { answer: 'ERR unknown command', isRefused: true };
+  const oneStale = [server({ appendonly: 'yes' }), server({ appendonly: 'no' })];
+  test.each<[string, Outcome, string]>([
+    ['passes', passing(), 'pass verified run'],
+    ['fails', failing(), 'fail unverified lint'],
+    ['does not decide', { verdict: 'inconclusive' }, 'inconclusive unverified lint'],
+    ['lacks the failed check', {}, 'inconclusive unverified lint'],
+    [
+      'excuses the failure',
+      passing({ verdict: 'fail', expectedRed: true }),
+      'fail unverified lint',
+    ],
+    ['still loses data', passing({ dataLoss: 'allowed' }), 'inconclusive unverified lint'],
+    [
+      'has a server with the old value',
+      { ...passing(), servers: oneStale },
+      'fail unverified nothing',
+    ],
+    [
+      'hides its settings',
+      { ...passing(), servers: [server({}, { unread })] },
+      'pass unverified run',
+    ],
+  ])('that %s', async (_, outcome, expected) => {
+    expect(await judged({ before, 'round-1': outcome })).toBe(expected);
+  });
+
+  test('must still show the workloads that worked', async () => {
+    const shown = passing({ subjects: [{ kind: 'workload', name: 'Deployment/web' }] });
+    expect(await judged({ before: shown, 'round-1': shown })).toBe('pass verified lint');
+    expect(await judged({ before: shown, 'round-1': passing() })).toBe(
+      'inconclusive unverified lint',
+    );
+  });
+
+  test('must pass the very fault that failed', async () => {
+    const faults = [{ ...faultOf({}), hold: 'none' } as const];
+    const withRepeat = (outcome: Outcome) =>
+      judged({ before: { ...before, faults }, 'round-1': passing(), 'faults-of-before': outcome });
+    expect(await withRepeat({ ...passing(), faults })).toBe('pass verified run');
+    expect(await withRepeat({ ...failing(), faults })).toBe('fail unverified lint');
+    expect(await withRepeat(passing())).toBe('inconclusive unverified lint');
+  });
+
+  test('gets no credit for a failure that goes by itself', async () => {
+    const runs = { before: failing(), 'round-1': passing() };
+    expect(await judged({ ...runs, 'before-again': passing() })).toBe(
+      'inconclusive unverified lint',
+    );
+    expect(await judged({ ...runs, 'before-again': failing() })).toBe('pass verified lint');
+  });
+
+  test('is tried three times at most', async () => {
+    const runs = { before, 'round-1': before, 'round-2': before, 'round-3': before };
+    expect(await judged(runs, Infinity)).toBe('fail unverified lint');
+  });
+});
+
+test.each<[string, Outcomes, string]>([
+  ['passes', { upgrade: {} }, ''],
+  ['does not decide', { upgrade: { verdict: 'inconclusive' } }, 'inconclusive'],
+  ['fails where a restart passes', { upgrade: failing(), 'restart-before': {} }, 'fail'],
+  [
+    'fails in a new way',
+    { upgrade: failing(), 'restart-before': failing({ id: 'promotion' }) },
+    'fail',
+  ],
+  [
+    'meets a defect that stays',
+    { upgrade: failing(), 'restart-before': failing(), 'restart-after': failing() },
+    'fail,fail',
+  ],
+  [
+    'meets the old defect',
+    { upgrade: failing(), 'restart-before': failing(), 'restart-after': {} },
+    'migration',
+  ],
+])('an upgrade that %s', async (_, outcomes, expected) => {
+  const plans = { upgrade: plan, restartOld: plan, restartNew: plan };
+  const { objections = [], migrations = [] } = await withRuns(outcomes, (run) =>
+    reviewRollout(plans, '', run),
+  );
+  expect(
+    [...objections.map(({ verdict }) => verdict), ...migrations.map(() => 'migration')].join(),
+  ).toBe(expected);
+});
+
+test.each([
+  ['maxmemory', '1mb', 'maxmemory', '1048576', '1000000'],
+  ['save', '300 100', 'save', '3600 1 300 100', '300 1000'],
+  ['replica-announce-ip', variableMark, 'replica-announce-ip', '10.0.0.1', '$(POD_IP)'],
+  ['masterauth', variableMark, 'masterauth', '[the password]', ''],
+  ['sentinel monitor', 'main redis-0 6379 2', 'sentinel quorum main', '2', '3'],
+  ['sentinel failover-timeout', 'main 5000', 'sentinel failover-timeout main', '5000', '50000'],
+])('%s is compared in the form that a server reports', (name, value, key, right, wrong) => {
+  const role = name.startsWith('sentinel') ? 'sentinel' : 'master';
+  const states = [{ [key]: right }, { [key]: wrong }, {}].map(
+    (settings) => confirmSetting(goal(name, value), [server(settings, { role })]).state,
+  );
+  expect(states).toEqual(['confirmed', 'different', 'unconfirmed']);
+});
+
+test('a patch may change another setting, but not turn the snapshots off', () => {
+  const withSave = (save: string) =>
+    reviewOtherSettings(
+      [change],
+      [server({ appendonly: 'no', save: '60 1' })],
+      [server({ appendonly: 'yes', save })],
+    );
+  expect(withSave('60 1')).toEqual({ objections: [], notes: [] });
+  expect(withSave('30 1')).toEqual({ objections: [], notes: [expect.stringContaining('save')] });
+  expect(withSave('').objections).toMatchObject([{ verdict: 'fail' }]);
+});
