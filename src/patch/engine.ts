@@ -13,6 +13,7 @@ import type { Draft, LeftProposal, MadeChange, PatchInput, PatchResult, Writer }
 import { randomFields, sideEffectsOf } from './side-effects.ts';
 import { kustomizeWriter } from './writers/kustomize.ts';
 import { manifestWriter } from './writers/manifests.ts';
+import { parentChartWriter } from './writers/parent-chart.ts';
 import { templateWriter } from './writers/template/template.ts';
 import { valuesWriter } from './writers/values/values.ts';
 
@@ -21,6 +22,7 @@ const allWriters: readonly Writer[] = [
   kustomizeWriter,
   valuesWriter,
   templateWriter,
+  parentChartWriter,
 ];
 const maxFollowUpDepth = 2;
 

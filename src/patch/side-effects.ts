@@ -84,6 +84,13 @@ export function sideEffectsOf(
       ),
     ],
   );
+  // Some charts give each pod a Service of its own.
+  if (goal.kind === 'field' && goal.path.join() === 'replicas')
+    pods.push(
+      ...outside
+        .filter(({ object, path }) => object.kind === 'Service' && !path.length)
+        .map(({ object }) => ({ object, path: [] })),
+    );
   if (outside.some((one) => isLoss(one) || one.path.at(-1) === 'image' || !isAllowed(one, pods)))
     return null;
   return outside.map(({ object, path, before: old }) => {

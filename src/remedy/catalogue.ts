@@ -1,5 +1,6 @@
 import * as access from './access.ts';
 import * as askSentinels from './ask-sentinels.ts';
+import * as network from './network.ts';
 import * as pod from './pod.ts';
 import * as probes from './probes.ts';
 import { isRemedy, type Remedy } from './remedy.ts';
@@ -13,6 +14,7 @@ import * as workload from './workload.ts';
 export const remedies: readonly Remedy[] = [
   access,
   askSentinels,
+  network,
   pod,
   probes,
   scripts,

@@ -11,6 +11,7 @@ export type Goal =
   | StatefulSetGoal
   | SpreadGoal
   | BudgetGoal
+  | PeersGoal
   | ValueGoal
   | LineGoal
   | ScriptGoal;
@@ -81,6 +82,12 @@ export interface BudgetGoal extends OfServer {
   readonly kind: 'budget';
   /** The budget to add, where the writer can choose it. */
   readonly object: KubeObject;
+}
+
+/** No NetworkPolicy of the server's pods blocks a link to or from these servers. */
+export interface PeersGoal extends OfServer {
+  readonly kind: 'peers';
+  readonly peers: readonly ServerFacts[];
 }
 
 export interface ObjectRef {

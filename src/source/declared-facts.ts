@@ -46,24 +46,41 @@ const dnsPod: KubeObject = {
 /** Only the running servers show which of these they need, and whether the cluster enforces policies. */
 function blockedLinks(setup: Declared): readonly BlockedLink[] {
   if (!setup.objects.some(({ kind }) => kind === 'NetworkPolicy')) return [];
-  const index = indexSource(setup.objects, (one) => (one === dnsPod ? 'kube-system' : 'own'));
-  const servers = serversUnderTest(setup);
+  return blocksAmong(serversUnderTest(setup), setup.objects).map(
+    ({ purpose, direction, policy, from, to, port }) => ({
+      purpose,
+      direction,
+      policy: placeOf(policy),
+      from: { workload: from.metadata.name },
+      to: { workload: to.metadata.name, port },
+    }),
+  );
+}
+
+interface Block extends Pick<BlockedLink, 'purpose' | 'direction'> {
+  readonly policy: KubeObject;
+  readonly from: KubeObject;
+  readonly to: KubeObject;
+  readonly port: number;
+}
+
+/** The servers' namespace is taken to have only the labels that the objects declare. */
+export function blocksAmong(
+  servers: readonly Server[],
+  objects: readonly KubeObject[],
+): readonly Block[] {
+  const index = indexSource(objects, (one) => (one === dnsPod ? 'kube-system' : 'own'));
+  const namespaceLabels = asMap(objects.find(({ kind }) => kind === 'Namespace')?.metadata.labels);
   return servers.flatMap((server) => {
     const from = server.workload;
-    const toPeers = servers.flatMap((peer) => linksBetween(server, peer));
+    const toPeers = servers
+      .flatMap((peer) => linksBetween(server, peer))
+      .map((link) => ({ ...link, namespaceLabels }));
     const toDns = { purpose: 'lookup', to: dnsPod, port: 53, protocol: 'UDP' } as const;
-    return [...toPeers, toDns].flatMap(({ purpose, ...link }) =>
+    return [...toPeers, toDns].flatMap((link) =>
       (['Egress', 'Ingress'] as const).flatMap((direction) => {
         const policy = blockingAt(index, { ...link, from }, direction);
-        if (policy === undefined) return [];
-        const to = { workload: link.to.metadata.name, port: link.port };
-        return {
-          purpose,
-          direction,
-          policy: placeOf(policy),
-          from: { workload: from.metadata.name },
-          to,
-        };
+        return policy ? { ...link, from, direction, policy } : [];
       }),
     );
   });

@@ -4,6 +4,7 @@ import type { Goal, ObjectRef } from '../../remedy/goal.ts';
 import { type Server, serversOf } from '../../source/server/server.ts';
 import { applyEdits } from '../edits.ts';
 import { readField, readLine, readValue } from './fields.ts';
+import { readPeers } from './peers.ts';
 import { readBudget, readSpread } from './placement.ts';
 import { type Reading, unreachable } from './reading.ts';
 import { readScript } from './script.ts';
@@ -33,6 +34,10 @@ export function readGoal(goal: Goal, objects: readonly KubeObject[]): Reading {
       return readStatefulSet(goal, server, objects);
     case 'spread':
       return readSpread(goal, server);
+    case 'peers': {
+      const peers = goal.peers.flatMap((one) => serverFor(one, objects) ?? []);
+      return readPeers(server, peers, objects);
+    }
     case 'budget':
       return readBudget(goal, server, objects);
     default:

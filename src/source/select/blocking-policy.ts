@@ -11,6 +11,8 @@ interface Connection {
   readonly port: number | string;
   /** TCP when left out. */
   readonly protocol?: 'UDP';
+  /** Of the namespace that both ends are in, beside its name; when left out, it may have any. */
+  readonly namespaceLabels?: JsonMap;
 }
 
 /** A policy that isolates one end of the connection, if none allows it at that end. */
@@ -36,6 +38,7 @@ export function blockingAt(
   const isOther = ({ ipBlock, namespaceSelector, podSelector }: JsonMap) =>
     Boolean(ipBlock || namespaceSelector || index.areNear(own, other)) &&
     maySelectNamespace(namespaceSelector, other) &&
+    hasLabels(namespaceSelector, connection) &&
     maySelect(podSelector ?? {}, other);
   const isAllowed = policies
     .flatMap(({ spec }) => asList(asMap(spec)[direction.toLowerCase()]).map(asMap))
@@ -77,6 +80,14 @@ function maySelectNamespace(selector: unknown, { metadata: { namespace } }: Kube
   return (
     wanted === namespace &&
     expressionsOf(selector).every((one) => one.key !== nameLabel || satisfies(one, namespace))
+  );
+}
+
+function hasLabels(selector: unknown, { namespaceLabels }: Connection): boolean {
+  const wanted = Object.entries(asMap(asMap(selector).matchLabels));
+  return (
+    !namespaceLabels ||
+    wanted.every(([key, value]) => key === nameLabel || namespaceLabels[key] === value)
   );
 }
 

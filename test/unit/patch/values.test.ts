@@ -8,9 +8,11 @@ import { parseArguments } from '../../../src/cli/arguments.ts';
 import { openDraft } from '../../../src/patch/draft.ts';
 import { makePatch } from '../../../src/patch/engine.ts';
 import type { Writer } from '../../../src/patch/ports.ts';
+import { parentChartWriter } from '../../../src/patch/writers/parent-chart.ts';
 import { valuesWriter } from '../../../src/patch/writers/values/values.ts';
 import { directives } from '../../../src/remedy/directives.ts';
 import { fields } from '../../../src/remedy/fields.ts';
+import { admitPeers } from '../../../src/remedy/network.ts';
 import { disruptionBudget, spreadOverNodes } from '../../../src/remedy/pod.ts';
 import type { Template } from '../../../src/remedy/remedy.ts';
 import { asStatefulSet } from '../../../src/remedy/workload.ts';
@@ -137,7 +139,7 @@ async function patched(
       followUps: () => [],
       redact: (text) => text,
     },
-    [writer],
+    [writer, parentChartWriter],
   );
   if (result.diff) run('git', ['apply'], result.diff);
   const texts = Object.fromEntries(
@@ -202,6 +204,26 @@ describe.skipIf(!hasHelm)('the writer of chart values', () => {
     const { texts, tried } = await patched(files, ['--chart', 'shop'], fivePods);
     expect(texts).toEqual({ 'shop/values.yaml': 'replicaCount: 3\ndb:\n  replicaCount: 5\n' });
     expect(tried).toEqual(['db.replicaCount']);
+  });
+
+  test.each([
+    ['Ingress', 'from'],
+    ['Egress', 'to'],
+  ])("opens only the blocked %s of a subchart's pods, in a template of the parent", async (direction, side) => {
+    const wall = (rules: string) => ({
+      'shop/Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0\n',
+      'shop/templates/wall.yaml': `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: wall }\nspec: { podSelector: {}, policyTypes: [${direction}], ${direction.toLowerCase()}: [${rules}] }\n`,
+    });
+    const { texts } = await patched(wall(''), ['--chart', 'shop'], admitPeers.write);
+    const podSelector = {
+      matchLabels: { 'app.kubernetes.io/controller': 'cache', release: '{{ .Release.Name }}' },
+    };
+    expect(parse(texts['shop/templates/peers-networkpolicy.yaml'] ?? '').spec).toEqual({
+      podSelector,
+      policyTypes: [direction],
+      [direction.toLowerCase()]: [{ [side]: [{ podSelector }], ports: [{ port: 6379 }] }],
+    });
+    expect((await patched(wall('{}'), ['--chart', 'shop'], admitPeers.write)).texts).toEqual({});
   });
 
   test("clears a switch's weak default, and selects pods without the release's name", async () => {

@@ -2,6 +2,7 @@ import type { BlockedLink, LinkPurpose } from '../../../model/event/places.ts';
 import { workloadOf } from '../../../model/kube/pod.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { authorityOf, busOffset, parseAddress } from '../../../redis/address.ts';
+import { admitPeers } from '../../../remedy/network.ts';
 import { gistOf } from '../../../rules/log-lines.ts';
 import { isName } from '../../../topology/host.ts';
 import { liveServerPods, podUidOf, type WorldState } from '../../../topology/state.ts';
@@ -48,7 +49,11 @@ function enforcedBlocks(context: CauseContext): readonly BlockedLink[] {
     const earlier = fault ? linksOf(fault.before).filter(isMeant) : [];
     if (!isUpgrade && [...earlier, ...meant].some(({ isUp }) => isUp)) return false;
     if (fault) return meant.some((link) => !link.isUp && link.to !== null);
-    return meant.length > 0 || isUnjoined(world, purpose, from.workload);
+    return (
+      meant.length > 0 ||
+      isUnjoined(world, purpose, from.workload) ||
+      (purpose !== 'lookup' && hangsBehindFirstPod(world, from.workload))
+    );
   };
   const lacking = blocks.filter(isLacking);
   // The other links are needed once these work, but DNS may not be needed at all.
@@ -64,6 +69,17 @@ function isUnjoined(world: WorldState, purpose: BlockedLink['purpose'], workload
     .some(({ server, status }) =>
       purpose === 'lookup' ? status === 'unreachable' : server?.nodes.length === 1,
     );
+}
+
+/** An init container that asks its peers ends in the first pod, which has none, and waits in the next. */
+function hangsBehindFirstPod(world: WorldState, workload: string): boolean {
+  const pods = liveServerPods(world).filter((pod) => workloadOf(pod) === workload);
+  const hanging = pods.filter(
+    ({ phase, containers }) =>
+      phase === 'Pending' &&
+      containers.some(({ state, sidecar }) => state === 'running' && !sidecar),
+  );
+  return hanging.length > 0 && pods.filter(({ phase }) => phase === 'Running').length === 1;
 }
 
 function trafficText({ purpose, direction, from, to }: BlockedLink): string {
@@ -183,7 +199,7 @@ export const reachabilityCauses = [
     fix: {
       summary:
         'Allow ingress and egress between the pods on the ports of Redis, the Sentinels and the cluster bus, and egress to DNS',
-      snippet: null,
+      snippet: admitPeers,
       at: [],
     },
     narrow: (context, fix) => {

@@ -144,8 +144,13 @@ async function* spreadGuesses(
   yield* constraintGuesses(names, goal, labels);
 }
 
-async function renamed({ draft }: WriterTask): Promise<readonly KubeObject[]> {
-  return (await draft.render(new Map(), { releaseName: 'another-name' }))?.objects ?? [];
+export const otherRelease = 'other-name';
+
+/** The objects under that release name. */
+export async function renamed({ draft }: WriterTask): Promise<readonly KubeObject[]> {
+  return (
+    (await draft.render(new Map(), { releaseName: otherRelease, selector: null }))?.objects ?? []
+  );
 }
 
 /** Whether a guess brings in the name of an object that production's release may call otherwise. */
