@@ -2,9 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { privateFolder } from '../../kube/helm/helm-program.ts';
+import { readChartArchive } from '../../kube/helm/chart-archive.ts';
 import type { Release } from '../../kube/helm/release.ts';
-import { runOrThrow } from '../../platform/process.ts';
 
 export interface FileContext {
   /** The real path of the base's checkout, which is no part of a chart around it. */
@@ -26,7 +25,7 @@ export async function chartFiles({ chart }: Release, context: FileContext): Prom
     return new Map(await entriesAt(content, '', context));
   }
   const archive = typeof content === 'string' ? await readFile(content) : content;
-  const entries = await unpacked(archive, '', context);
+  const entries = unpacked(archive, '');
   return new Map(entries.map(([name, text]) => [name.slice(name.indexOf('/') + 1), text]));
 }
 
@@ -39,39 +38,35 @@ export function filesDigest(files: Iterable<Entry>): string {
 }
 
 /** An archive counts by its files, because one that Helm has just built holds the time. */
-async function unpacked(archive: Buffer, name: string, context: FileContext): Promise<Entry[]> {
-  await using folder = await privateFolder();
-  const options = { stdin: archive, timeoutMs: 60_000, signal: context.signal };
-  await runOrThrow('tar', ['-xzf', '-', '-C', folder.path], options);
-  return await entriesAt(folder.path, name, context, false);
+function unpacked(archive: Buffer, name: string): Entry[] {
+  // The order is that of a folder's walk.
+  const order = (path: string) => path.replaceAll('/', '\0');
+  return readChartArchive(archive)
+    .files.toSorted(([a], [b]) => (order(a) < order(b) ? -1 : 1))
+    .flatMap(([path, content]) => entriesOf(content, join(name, path), path));
+}
+
+function entriesOf(content: Buffer, name: string, path: string): Entry[] {
+  if (/(^|\/)charts\/[^/]+\.tgz$/.test(name)) return unpacked(content, dirname(name));
+  if (content.length > maxTextBytes || !isUtf8(content)) return [[name, digest(content)]];
+  const text = content.toString();
+  const isLock = ['Chart.lock', 'requirements.lock'].includes(basename(path));
+  return [[name, isLock ? text.replace(/^generated: .*/m, '') : text]];
 }
 
 /** Follows symbolic links as Helm does: in a folder, but not in an archive. */
-async function entriesAt(
-  path: string,
-  name: string,
-  context: FileContext,
-  followsLinks = true,
-): Promise<Entry[]> {
+async function entriesAt(path: string, name: string, context: FileContext): Promise<Entry[]> {
   context.signal.throwIfAborted();
   const found = await stat(path);
-  if (found.isFile()) {
-    const content = await readFile(path);
-    if (/(^|\/)charts\/[^/]+\.tgz$/.test(name)) return unpacked(content, dirname(name), context);
-    if (content.length > maxTextBytes || !isUtf8(content)) return [[name, digest(content)]];
-    const text = content.toString();
-    const isLock = ['Chart.lock', 'requirements.lock'].includes(basename(path));
-    return [[name, isLock ? text.replace(/^generated: .*/m, '') : text]];
-  }
+  if (found.isFile()) return entriesOf(await readFile(path), name, path);
   if (!found.isDirectory()) throw new Error(`${path} is neither a file nor a folder`);
   const real = await realpath(path);
-  const names = (await readdir(path, { withFileTypes: true }))
-    .filter((entry) => followsLinks || !entry.isSymbolicLink())
-    .map((entry) => entry.name)
-    .filter((one) => one !== '.git' && join(real, one) !== context.base);
+  const names = (await readdir(path)).filter(
+    (one) => one !== '.git' && join(real, one) !== context.base,
+  );
   const entries: Entry[][] = [];
   for (const one of names.sort()) {
-    entries.push(await entriesAt(join(path, one), join(name, one), context, followsLinks));
+    entries.push(await entriesAt(join(path, one), join(name, one), context));
   }
   return entries.flat();
 }

@@ -2,15 +2,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { readChartArchive } from './chart-archive.ts';
 
 const schemaName = 'values.schema.json';
 const builtInDraft =
   /^https?:\/\/json-schema\.org\/(draft-0[467]\/|draft\/(2019-09|2020-12)\/)?schema#?$/;
-/** Helm's own limit for an unpacked chart. */
-const maxArchiveBytes = 100 * 2 ** 20;
 const maxSubchartDepth = 8;
-const tarBlockBytes = 512;
 
 const confinement = new AsyncLocalStorage<true>();
 
@@ -44,18 +41,15 @@ async function chartRefers(path: string, depth: number): Promise<boolean> {
 /** Only plain files and folders are understood, so that Helm cannot find other entries than we do. */
 function archiveRefers(archive: Buffer, depth: number): boolean {
   if (depth > maxSubchartDepth) return true;
-  let rest = gunzipSync(archive, { maxOutputLength: maxArchiveBytes });
-  while (rest.some((byte) => byte !== 0)) {
-    const header = rest.toString('latin1', 0, tarBlockBytes);
-    const bytes = Number(`0o${/^([0-7]+)[ \0]*$/.exec(header.slice(124, 136))?.[1]}`);
-    const type = header[156];
-    if (!((type === '0' && bytes >= 0) || (type === '5' && bytes === 0))) return true;
-    const content = rest.subarray(tarBlockBytes, tarBlockBytes + bytes);
-    if (header.includes(schemaName) && schemaRefers(content)) return true;
-    if (header.includes('.tgz') && archiveRefers(content, depth + 1)) return true;
-    rest = rest.subarray(tarBlockBytes * (1 + Math.ceil(bytes / tarBlockBytes)));
-  }
-  return false;
+  const { files, isPlain } = readChartArchive(archive);
+  return (
+    !isPlain ||
+    files.some(
+      ([path, content]) =>
+        (path.includes(schemaName) && schemaRefers(content)) ||
+        (path.includes('.tgz') && archiveRefers(content, depth + 1)),
+    )
+  );
 }
 
 function schemaRefers(schema: Buffer): boolean {

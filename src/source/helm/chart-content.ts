@@ -1,23 +1,21 @@
 /** The defaults and templates of a chart and its subcharts, from a folder or an archive. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { parse } from 'yaml';
+import { readChartArchive } from '../../kube/helm/chart-archive.ts';
 import type { FetchedChart } from '../../kube/helm/chart-source.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 
 /** By their paths from the chart's folder. */
-export type ChartFiles = ReadonlyMap<string, () => Buffer>;
+export type ChartContent = ReadonlyMap<string, () => Buffer>;
 
-/** Helm's own limit for an unpacked chart. */
-const maxArchiveBytes = 100 * 2 ** 20;
-const tarBlockBytes = 512;
 const maxFolderDepth = 16;
 
 /** Only for a chart that Helm has rendered, so that its archives are sound. */
-export function chartFiles({ content }: FetchedChart): ChartFiles {
+export function chartContent({ content }: FetchedChart): ChartContent {
   if (typeof content !== 'string') return unpacked(content);
-  if (!statSync(content).isDirectory()) return unpacked(readFileSync(content));
+  if (statSync(content, { throwIfNoEntry: false })?.isFile())
+    return unpacked(readFileSync(content));
   const below = (path: string): string[] => {
     const kind = statSync(join(content, path), { throwIfNoEntry: false });
     if (kind?.isFile()) return [path];
@@ -30,29 +28,29 @@ export function chartFiles({ content }: FetchedChart): ChartFiles {
   );
 }
 
-function unpacked(archive: Buffer): ChartFiles {
-  const files = new Map<string, () => Buffer>();
-  let rest: Buffer;
+function unpacked(archive: Buffer): ChartContent {
   try {
-    rest = gunzipSync(archive, { maxOutputLength: maxArchiveBytes });
+    const { files } = readChartArchive(archive);
+    return new Map(files.map(([path, content]) => [path.replace(/^[^/]*\//, ''), () => content]));
   } catch {
-    return files; // .helmignore may have kept Helm from reading it.
+    return new Map(); // .helmignore may have kept Helm from reading it.
   }
-  while (rest.length >= tarBlockBytes) {
-    const field = (from: number, to: number) =>
-      rest.toString('utf8', from, to).replace(/\0.*/s, '');
-    const bytes = Number.parseInt(field(124, 136), 8);
-    if (!(bytes >= 0)) break;
-    const content = rest.subarray(tarBlockBytes, tarBlockBytes + bytes);
-    const path = join(field(345, 500), field(0, 100)).replace(/^[^/]*\//, '');
-    if (field(156, 157) === '0') files.set(path, () => content);
-    rest = rest.subarray(tarBlockBytes * (1 + Math.ceil(bytes / tarBlockBytes)));
-  }
-  return files;
+}
+
+/** A patch renders one chart many times, and large defaults take longer to parse than Helm to run. */
+const parsedDefaults = new Map<string, JsonMap>();
+const maxParsedDefaults = 8;
+
+export function defaultsIn(files: ChartContent): JsonMap {
+  const text = files.get('values.yaml')?.().toString() ?? '';
+  const values = parsedDefaults.get(text) ?? lenientValues(text);
+  if (parsedDefaults.size === maxParsedDefaults) parsedDefaults.clear();
+  parsedDefaults.set(text, values);
+  return values;
 }
 
 /** The subchart whose values are below `key`, which is its alias or its name. */
-export function subchartFiles(files: ChartFiles, key: string): ChartFiles {
+export function subchartFiles(files: ChartContent, key: string): ChartContent {
   const aliased = ['Chart.yaml', 'requirements.yaml']
     .flatMap((path) => asList(yamlIn(files, path).dependencies).map(asMap))
     .find(({ alias }) => alias === key);
@@ -66,12 +64,12 @@ export function subchartFiles(files: ChartFiles, key: string): ChartFiles {
   return new Map();
 }
 
-export function filesBelow(files: ChartFiles, folder: string): ChartFiles {
+export function filesBelow(files: ChartContent, folder: string): ChartContent {
   const inside = [...files].filter(([path]) => path.startsWith(folder));
   return new Map(inside.map(([path, read]) => [path.slice(folder.length), read]));
 }
 
-function yamlIn(files: ChartFiles, path: string): JsonMap {
+function yamlIn(files: ChartContent, path: string): JsonMap {
   return lenientValues(files.get(path)?.().toString() ?? '');
 }
 

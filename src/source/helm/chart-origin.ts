@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { parse } from 'yaml';
 import { byHooks } from '../../kube/helm/chart-hooks.ts';
 import { chartPath, type FetchedChart } from '../../kube/helm/chart-source.ts';
 import {
@@ -23,6 +22,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
+import { chartContent, defaultsIn, lenientValues } from './chart-content.ts';
 import { templateLineOf } from './template-line.ts';
 import type { ValuesByName } from './value-match.ts';
 
@@ -48,7 +48,7 @@ export async function rememberChartOrigins(
 ): Promise<void> {
   const valuesFile = await valuesFileFinder(release);
   const renderWith = cachedRenderer(helm, release, flags);
-  const values = await valuesOf(helm, release);
+  const values = await valuesOf(release);
   const lines = text.split(/\r\n?|\n/);
   const documents = lines.flatMap((line, index) =>
     // A template's own separator may follow Helm's comment.
@@ -147,7 +147,7 @@ function unlessRefused<T>(read: () => T): T | null {
 }
 
 /** The defaults, then the values files, then the assignments, as Helm merges them. */
-async function valuesOf(helm: Helm, { chart, values }: Rendered): Promise<ValuesByName> {
+async function valuesOf({ chart, values }: Rendered): Promise<ValuesByName> {
   const byName = new Map<string, unknown>();
   const add = (value: unknown, name: string) => {
     if (name !== '') byName.set(name, value);
@@ -156,12 +156,10 @@ async function valuesOf(helm: Helm, { chart, values }: Rendered): Promise<Values
       add(inner, `${name}${name === '' ? '' : '.'}${key.replaceAll('.', '\\.')}`);
     }
   };
-  await using folder = await privateFolder();
-  const defaults = await runHelm(helm, ['show', 'values', await chartPath(chart, folder.path)]);
   const files = await Promise.all((values.values ?? []).map(readYamlOrEmpty));
-  add(parsed(defaults.stdout), '');
+  add(defaultsIn(chartContent(chart)), '');
   add(values.declared, '');
-  for (const text of files) add(parsed(text), '');
+  for (const text of files) add(lenientValues(text), '');
   for (const { key, value } of assignments(values.set)) {
     const text = unescaped(value);
     add(/^[1-9]\d*$/.test(text) ? Number(text) : text, key);
@@ -171,13 +169,4 @@ async function valuesOf(helm: Helm, { chart, values }: Rendered): Promise<Values
     add(await readTextOrNull(unescaped(value)), key);
   }
   return byName;
-}
-
-/** Helm has accepted the text. If our parser does not, the places have no value. */
-function parsed(text: string): unknown {
-  try {
-    return parse(text, { logLevel: 'error', uniqueKeys: false, merge: true });
-  } catch {
-    return null;
-  }
 }

@@ -45,11 +45,11 @@ test("a chart's place is its template, or the user's values file where the templ
     join(folder, 'rendered'),
     `---\n# Source: cache/charts/sub/templates/a.yaml\n${other}---\n# Source: cache/templates/config.yaml\n${configMap}`,
   );
-  writeFileSync(join(folder, 'defaults'), 'redis: { clusterNodeTimeout: 5000, extra: "" }\n');
+  writeFileSync(join(path, 'values.yaml'), 'redis: { clusterNodeTimeout: 5000, extra: "" }\n');
   writeFileSync(join(folder, 'mine.yaml'), 'redis:\n  extra: |\n    appendonly no\n');
   writeFileSync(
     join(folder, 'helm'),
-    `#!/bin/sh\ncase $1 in template) /bin/cat ${folder}/rendered;; show) /bin/cat ${folder}/defaults;; esac\n`,
+    `#!/bin/sh\ncase $1 in template) /bin/cat ${folder}/rendered;; esac\n`,
     { mode: 0o755 },
   );
   const given = { values: [join(folder, 'mine.yaml')], set: ['redis.clusterNodeTimeout=30000'] };

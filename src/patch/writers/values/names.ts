@@ -1,11 +1,11 @@
 /** The values that the chart of one object has, ranked by how likely they are to reach that object. */
 import type { ChartOrigin } from '../../../kube/manifest-source.ts';
 import { asMap, fieldAt, isMap, type JsonMap } from '../../../model/json-value.ts';
-import { merged, parseValues } from '../../../source/gitops/values.ts';
+import { merged } from '../../../source/gitops/values.ts';
 import {
-  chartFiles,
+  chartContent,
+  defaultsIn,
   filesBelow,
-  lenientValues,
   subchartFiles,
 } from '../../../source/helm/chart-content.ts';
 
@@ -47,15 +47,11 @@ export interface OwningChart {
 export function owningChart({ release, template }: ChartOrigin): OwningChart {
   const [, charts = '', own] = /^[^/]+((?:\/charts\/[^/]+)*)\/templates\/(.*)/.exec(template) ?? [];
   const prefix = charts.split('/charts/').slice(1);
-  let files = chartFiles(release.chart);
-  const defaultsNow = () => {
-    const text = files.get('values.yaml')?.().toString() ?? '';
-    return parseValues(text) ?? lenientValues(text);
-  };
-  let defaults = defaultsNow();
+  let files = chartContent(release.chart);
+  let defaults = defaultsIn(files);
   for (const key of prefix) {
     files = subchartFiles(files, key);
-    defaults = merged(defaultsNow(), asMap(defaults[key]));
+    defaults = merged(defaultsIn(files), asMap(defaults[key]));
   }
   const references = {
     own: new Set<string>(),
