@@ -205,7 +205,11 @@ export const reachabilityCauses = [
     narrow: (context, fix) => {
       const blocks = enforcedBlocks(context);
       const summary = `In a NetworkPolicy, allow ${[...new Set(blocks.map(trafficText))].join(', and ')}`;
-      return blocks[0] ? { ...fix, summary, place: blocks[0].policy } : null;
+      // The remedy does not open DNS, and its bare example fits only blocked ingress.
+      const hasRemedy =
+        context.servers?.length && blocks.some(({ purpose }) => purpose !== 'lookup');
+      const snippet = hasRemedy ? admitPeers : null;
+      return blocks[0] ? { ...fix, summary, snippet, place: blocks[0].policy } : null;
     },
   },
   {
