@@ -93,7 +93,7 @@ export interface ScriptFacts {
   readonly isInBackground: boolean;
   /** HOSTNAME is the name of its pod. */
   readonly hasPodHostName: boolean;
-  /** As a replica, it surely gives its master an IP address. */
+  /** As a replica, it gives its master an IP address, as far as its scripts show. */
   readonly isKnownByIp: boolean;
   /** The words of a Sentinel's only monitor line. A computed one is null, and one may be `$NAME`. */
   readonly monitor: readonly (string | null)[] | null;

@@ -20,7 +20,9 @@ export function scriptFacts(server: Server): ScriptFacts {
 
 function isKnownByIp(server: Server): boolean {
   const setting = server.setting('replica-announce-ip');
-  if (setting.state !== 'set') return setting.state === 'default';
+  if (setting.state === 'default') return true;
+  // A variable among the flags hides every setting, but the scripts would have to name this one.
+  if (setting.state === 'hidden') return setting.origin === null && server.beforeStart.isComplete;
   const { object, path, line = 0 } = setting.origin;
   const text = String(fieldAt(object, path)).split('\n')[line] ?? '';
   return setting.isPodAddress || /announce-ip\W+hostname -i\b/.test(text);

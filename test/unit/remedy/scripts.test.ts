@@ -126,6 +126,16 @@ test("an unexpanded address gets the owner's variable, and a new password is a m
   expect(correctionFor(ownSetup('command', parts), rule)?.migration).toBeDefined();
 });
 
+test('a variable among the flags does not keep a server from announcing its name', () => {
+  const kinds = (flags: string) => {
+    const script = `[ "$HOSTNAME" = cache-0 ] || more="${flags}"\nexec redis-server --hz 20 $more`;
+    const objects = ownSetup('command', { ...watched, ...runs(script) });
+    return written(announceHostName, objects)?.goals?.map(({ kind }) => kind);
+  };
+  expect(kinds('--replicaof cache-0 6379')).toContain('script');
+  expect(kinds('--replica-announce-ip $NAME')).not.toContain('script');
+});
+
 test('an image that may have no shell gets none around its command', () => {
   const parts = { ...watched, container: { image: 'example.test/minimal/redis:8.0' } };
   expect(() => scriptAfter(parts, 'start-ignores-sentinels')).toThrow('no edits');
