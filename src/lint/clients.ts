@@ -39,6 +39,8 @@ export interface Client {
 export interface ClientProblem extends ReleaseProblem {
   /** Ends the message with what Redis offers. The mistake stays the same when this changes. */
   readonly hint?: string;
+  /** Too weak a sign in a release that may be working, so only a change that brings it counts. */
+  readonly onlyIfNew?: true;
 }
 
 export interface ClientRule extends Omit<ReleaseRule, 'of' | 'check'> {
@@ -79,7 +81,8 @@ export function clientProblems(
     ({ key }) => key,
   );
   return problems
-    .map(({ key, hint = '', ...problem }): Found => {
+    .filter(({ key, onlyIfNew }) => !onlyIfNew || (previous !== null && !known.has(key)))
+    .map(({ key, hint = '', onlyIfNew: _, ...problem }): Found => {
       const isNew = !known
         .get(key)
         ?.some(({ severity }) => [problem.severity, 'error'].includes(severity));

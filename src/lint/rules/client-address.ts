@@ -181,6 +181,11 @@ function wrongMode(route: Route, client: Client): ClientProblem | null {
     return found(true, 'asks for a cluster', 'a server without cluster mode');
   }
   const database = scheme && /^\/([1-9]\d?)(\?|$)/.exec(options)?.[1];
+  const lacksIt = (one: Subject) =>
+    Number(settingValue(one, 'databases', '16') ?? Number.NaN) <= Number(database);
+  if (database && reached.every((one) => !one.isCluster && lacksIt(one))) {
+    return found(true, `selects database ${database}`, 'a server with too few databases');
+  }
   return database && reached.every((one) => one.isCluster && isDefault(one, 'cluster-databases'))
     ? found(true, `selects database ${database}`, 'a cluster, which has only database 0')
     : null;

@@ -164,6 +164,45 @@ function differentPassword(
   };
 }
 
+/** Kubernetes expands `$(NAME)` only from envFrom and from the variables before it. */
+function unexpandedLogin(route: Route, { container: { spec } }: Client): ClientProblem | null {
+  const env = asList(spec.env).map(asMap);
+  const position = env.findLastIndex(({ name }) => name === route.variable);
+  const name = /:\$\((\w+)\)@/.exec(String(env[position]?.value))?.[1];
+  if (!name || env.findIndex((one) => one.name === name) <= position) return null;
+  const mayBeInherited = asList(spec.envFrom).length > 0;
+  return {
+    origin: route.origin,
+    severity: route.isSure && !mayBeInherited ? 'error' : 'warning',
+    message: `${route.setting} comes before ${name}, so Kubernetes leaves $(${name}) in it unexpanded`,
+    ...(mayBeInherited && { onlyIfNew: true }),
+  };
+}
+
+/** Never an error, because the app may get its password from its image or a secret store. */
+function noPassword(route: Route, { index, variables }: Client): ClientProblem | null {
+  const { reached, related, login, options } = route;
+  const isOfRedis = (name: string) => /redis|valkey/i.test(name) && namesPassword(name);
+  const server = reached.find((one) =>
+    one.setting('requirepass').state === 'hidden'
+      ? [...variablesOf(index, one.container).keys()].some(isOfRedis)
+      : wordsOf(one, 'requirepass').some((word) => word !== ''),
+  );
+  const hasOne =
+    login !== '' ||
+    /pass/i.test(options) ||
+    related.some(({ name }) => namesPassword(name)) ||
+    [...variables.keys()].some(isOfRedis);
+  if (!server || hasOne) return null;
+  return {
+    origin: route.origin,
+    severity: 'warning',
+    message: `${route.setting} has no password, nor has a variable beside it`,
+    hint: `, but ${objectName(server.workload)} has one`,
+    onlyIfNew: true,
+  };
+}
+
 export const clientLoginRules: readonly ClientRule[] = [
   {
     id: 'client-master-name-wrong',
@@ -183,7 +222,7 @@ export const clientLoginRules: readonly ClientRule[] = [
       "a client's password differs from the server's, or is in a key that its Secret lacks",
     severity: {
       errorWhen:
-        'the key is missing, or both passwords are in the same Secret or in none and cannot be overridden',
+        'the key is missing, its variable is defined too late, or both passwords are in the same Secret or in none and cannot be overridden',
     },
     fix: {
       summary:
@@ -193,6 +232,11 @@ export const clientLoginRules: readonly ClientRule[] = [
     of: 'client',
     comparedBy: 'secret-or-configmap-removed',
     check: (route, client) =>
-      route.service ? (missingKey(route, client) ?? differentPassword(route, client)) : null,
+      route.service
+        ? (missingKey(route, client) ??
+          unexpandedLogin(route, client) ??
+          differentPassword(route, client) ??
+          noPassword(route, client))
+        : null,
   },
 ];

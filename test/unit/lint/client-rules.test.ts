@@ -45,15 +45,18 @@ function sentinel(name: string, edit = ':'): string[] {
   return redis('', {}, { name: 'sentinel', image: 'redis:7.0', command: ['sh', '-c', script] });
 }
 
-function findingsOf(env: Env, others: readonly string[]) {
+function releaseOf(env: Env, others: readonly string[]) {
   const volumeMounts = [{ name: 'config', mountPath: '/config' }];
   const containers = [{ name: 'shop', image: 'shop:1', env: envOf(env), volumeMounts }];
   const volumes = [{ name: 'config', configMap: { name: 'shop' } }];
   const app = object('Deployment', 'shop', { spec: template('shop', { containers, volumes }) });
-  const { kept, leftOut } = selectRedis(
-    parseManifests([app, ...others].join('\n---\n'), 'all.yaml'),
-  );
-  return lintObjects(kept, { rest: { leftOut } }).findings.filter(isOfClient);
+  return selectRedis(parseManifests([app, ...others].join('\n---\n'), 'all.yaml'));
+}
+
+function findingsOf(env: Env, others: readonly string[], old?: ReturnType<typeof releaseOf>) {
+  const { kept, leftOut } = releaseOf(env, others);
+  const before = old && { previous: old.kept, previousRest: old };
+  return lintObjects(kept, { rest: { leftOut }, ...before }).findings.filter(isOfClient);
 }
 
 type Case = [env: Env, severity: 'error' | 'warning' | null, others?: string[]];
@@ -171,4 +174,25 @@ test("no finding quotes a password or a Secret's text", () => {
   ];
   expect(findings).toHaveLength(2);
   expect(JSON.stringify(findings)).not.toContain('hidden');
+});
+
+cases('client-mode-wrong', redis('--databases 3'), [
+  [{ REDIS_URL: 'redis://kv:6379/3' }, 'error'],
+  [{ REDIS_URL: 'redis://kv:6379/2' }, null],
+]);
+
+cases('client-password-wrong', redis('--requirepass sesame'), [
+  [{ REDIS_URL: 'redis://:$(PW)@kv:6379', PW: 'sesame' }, 'error'],
+  [{ PW: 'sesame', REDIS_URL: 'redis://:$(PW)@kv:6379' }, null],
+]);
+
+test('a client without a password gets a warning from the change that leaves it so', () => {
+  const [bare, locked] = [{ REDIS_HOST: 'kv' }, redis('--requirepass sesame')];
+  const withPassword = { ...bare, REDIS_PASSWORD: 'sesame' };
+  const warning = [{ id: 'client-password-wrong', severity: 'warning', isNew: true }];
+  expect(findingsOf(bare, locked, releaseOf(bare, redis()))).toMatchObject(warning);
+  expect(findingsOf(bare, locked, releaseOf(withPassword, locked))).toMatchObject(warning);
+  expect(findingsOf(withPassword, locked, releaseOf(bare, redis()))).toEqual([]);
+  expect(findingsOf(bare, locked, releaseOf(bare, locked))).toEqual([]);
+  expect(findingsOf(bare, locked)).toEqual([]);
 });
