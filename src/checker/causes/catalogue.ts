@@ -44,6 +44,7 @@ const entries = [
   ...missingRestartCauses,
   ...consumerCauses,
   ...eventLineCauses,
+  ...upgradeCauses,
   ...outageCauses,
   ...probeCauses,
   ...diskCauses,
@@ -51,7 +52,6 @@ const entries = [
   ...writeLossCauses,
   ...duplicateCauses,
   ...securityAndMetricsCauses,
-  ...upgradeCauses,
   ...workloadCauses,
 ] as const;
 

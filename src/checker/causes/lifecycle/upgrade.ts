@@ -1,7 +1,7 @@
 import { shell } from '../../../model/verdict/fix.ts';
 import { refusedChange } from '../../../rules/refused-change.ts';
 import type { Advice } from '../../fixes/advice.ts';
-import { anySymptom, type Cause, has } from '../cause.ts';
+import { anySymptom, type Cause, has, relatedSymptoms } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
 /** Why a new set-up did not take effect. */
@@ -79,12 +79,13 @@ export const upgradeCauses = [
   },
   {
     id: 'service-broken-by-upgrade',
-    checks: ['upgrade-accepted'],
+    checks: ['upgrade-accepted', 'outage-within-budget'],
     evidence:
       'A Service that reached Redis before the upgrade did not afterwards, while every server was ready',
     explanation:
       'In the new set-up a Service no longer leads to the servers, so new connections through it fail',
-    matches: anySymptom('service-broken'),
+    matches: (symptoms, context) =>
+      has([...symptoms, ...relatedSymptoms(context)], 'service-broken'),
     fix: {
       summary:
         "In the new set-up, make the Service's selector match the pods' labels, and its targetPort the number or name of the server's container port; if it leads to a proxy, check the proxy too",

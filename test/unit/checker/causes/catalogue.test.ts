@@ -624,6 +624,12 @@ describe('the evidence decides the cause', () => {
       'old-node-not-forgotten',
     ],
     ['two values', failed('one-owner', { kind: 'split-brain' }), {}, 'split-brain'],
+    [
+      'an outage behind a broken Service',
+      failed('outage-within-budget'),
+      { findings: [failed('upgrade-accepted', { kind: 'service-broken' })] },
+      'service-broken-by-upgrade',
+    ],
     ['nowhere', failed('one-owner'), {}, null],
     ['master-restarted-empty', failed('data-kept'), { wiped: true }, 'master-restarted-empty'],
     [
