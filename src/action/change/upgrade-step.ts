@@ -24,6 +24,7 @@ import { addToSummary } from '../summary.ts';
 import { type BaseSetup, planFile, settingsOf } from './compare-with-base.ts';
 import type { LintedChange } from './lint-change.ts';
 import type { NotTested } from './not-tested.ts';
+import { unreadSettings } from './unread-settings.ts';
 import { showWaiverLines, showWayThrough, wayAfter } from './waiver-line.ts';
 import { entriesFor, type Review, reviewUpgrade, wholeOf } from './waivers.ts';
 
@@ -63,6 +64,9 @@ export async function upgradeStep(step: Upgrade, signal: AbortSignal): Promise<O
   const { reportDir } = upgrade.plan;
   const { undecided: untestable = [], assumed = [] } = upgrade.hidden ?? {};
   for (const line of [...untestable, ...assumed]) await notTested.part(withoutFlags(line));
+  const { head, base: old } = step.linted?.sides ?? {};
+  const unread = head && old ? unreadSettings(head.objects, old.objects) : [];
+  for (const line of unread) await notTested.part(line);
 
   logText('testing the upgrade from the base');
   // These stay if the step is killed.

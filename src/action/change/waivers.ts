@@ -145,5 +145,6 @@ function followsFrom(waived: readonly Finding[], finding: Finding): boolean {
   if (starved || mayClear('repeat', reasonOf(finding)) || dataLoss !== undefined) return false;
   const has = (check: CheckId): boolean => waived.some((one) => one.id === check);
   const staysDown = has('topology-converged') || has('slots-covered');
-  return staysDown || (id === 'fault-landed' && has('upgrade-accepted'));
+  const isCutOff = id === 'load-sufficient' && has('outage-within-budget');
+  return staysDown || (has('upgrade-accepted') && (id === 'fault-landed' || isCutOff));
 }

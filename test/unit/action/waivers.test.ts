@@ -213,6 +213,13 @@ describe.each([
     expect(comment).toContain('adds another Redis (StatefulSet cache)');
   });
 
+  test('for a directive that the servers do not report', async () => {
+    const head = files(redis.replace('appendonly no', 'rename-command KEYS hidden'));
+    const { outcome, comment } = await pullRequest(files(redis), head, { inputs });
+    expect(outcome).toBe(expected);
+    expect(comment).toContain('**Not tested:** whether the changed rename-command lines');
+  });
+
   test('for an upgrade that is refused once the base runs', async () => {
     const reports = [reportOf(), reportOf({ verdict: 'error' })];
     const options = { inputs, reports, failure: new UsageError('the password is unknown') };
