@@ -1,12 +1,12 @@
-import { traitsOf } from '../fault/catalogue.ts';
+import { type RecordedFault, traitsOf } from '../fault/catalogue.ts';
 import type { FaultClass, FaultName } from '../model/fault.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { CheckId, Finding } from '../model/verdict/finding.ts';
 import { clears, reasonOf } from './excuses.ts';
 
 /** Whether a check is asked for after this fault. */
-export function applies(check: CheckId, name: FaultName): boolean {
-  const { class: of, takeover } = traitsOf(name);
+export function applies(check: CheckId, fault: RecordedFault): boolean {
+  const { class: of, takeover } = traitsOf(fault);
   // A commanded promotion is the fault itself, so `fault-landed` judges it.
   if (check === 'promotion' && (takeover === 'none' || takeover === 'commanded')) return false;
   return !checkTraits[check].suspendedBy.includes(of);

@@ -83,6 +83,8 @@ function recorded(
     id: first.faultId,
     name: first.name,
     hold: first.hold,
+    ...(first.dose && { dose: first.dose }),
+    ...(first.traits && { traits: first.traits }),
     // Older versions did not record this. The victim was held if it was released, or if the run
     // got no further.
     held: held ?? (first.hold === 'auto' && (releaseUs !== null || !recovering)),

@@ -44,7 +44,7 @@ export interface ClientEvidence extends Pick<Evidence, 'events' | 'operations' |
 export type EventOf<K extends EventBody['kind']> = Extract<RunEvent, { readonly kind: K }>;
 
 /** One fault according to its events; times are µs since run start. */
-export interface IndexedFault {
+export interface IndexedFault extends Pick<EventOf<'fault'>, 'dose' | 'traits'> {
   readonly id: string;
   readonly name: FaultName;
   readonly hold: HoldMode;

@@ -1,3 +1,4 @@
+import type { DoseTraits } from '../model/dose.ts';
 import type { FaultName, FaultTarget, Prediction } from '../model/fault.ts';
 import type { Timing } from '../topology/topology.ts';
 import type { Fault, FaultTraits } from './fault.ts';
@@ -76,8 +77,19 @@ export function findFault(name: FaultName): Fault {
   return catalogue[name];
 }
 
-/** What the checker may know of a fault. */
-export const traitsOf: (name: FaultName) => FaultTraits = findFault;
+/** A fault as its event names it. */
+export interface RecordedFault {
+  readonly name: FaultName;
+  readonly traits?: DoseTraits | undefined;
+}
+
+/** What the checker may know of a fault. A name alone does not tell what depends on the dose. */
+export function traitsOf(fault: RecordedFault): FaultTraits;
+export function traitsOf(name: FaultName): Omit<FaultTraits, keyof DoseTraits>;
+export function traitsOf(fault: RecordedFault | FaultName): FaultTraits {
+  if (typeof fault === 'string') return findFault(fault);
+  return fault.traits ? { ...findFault(fault.name), ...fault.traits } : findFault(fault.name);
+}
 
 /**
  * When a replica is expected to take over, counted from the victim's exit. Null when none can,
@@ -85,11 +97,11 @@ export const traitsOf: (name: FaultName) => FaultTraits = findFault;
  * be detected first.
  */
 export function promotionAfter(
-  name: FaultName,
+  fault: RecordedFault,
   targets: readonly FaultTarget[],
   { promotion }: Pick<Timing, 'promotion'>,
 ): Prediction | null {
-  const { class: faultClass, takeover } = traitsOf(name);
+  const { class: faultClass, takeover } = traitsOf(fault);
   const isMaster = targets.some(({ role }) => role === 'master');
   const isDetected = takeover !== 'none' && takeover !== 'commanded';
   return isMaster && faultClass === 'one-pod' && isDetected ? promotion : null;

@@ -1,3 +1,4 @@
+import type { Dose, DoseTraits, StrengthRange } from '../model/dose.ts';
 import type { Resize } from '../model/event/fault.ts';
 import type { FaultClass, FaultName, FaultTarget, HoldMode } from '../model/fault.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
@@ -60,6 +61,8 @@ export interface Injection {
   readonly provider: Provider;
   readonly targets: readonly FaultTarget[];
   readonly hold: HoldMode;
+  /** Set for a fault with `dosing`; see `doseOf`. */
+  readonly dose?: Dose | undefined;
   /** Null uses the pod's own terminationGracePeriodSeconds. */
   readonly graceSeconds: number | null;
   /** The name of the target's node. */
@@ -138,10 +141,52 @@ export interface Hold {
   readonly answer?: DisturbanceProof;
   /** Whether the disturbance is active, as its node sees it. */
   proof?(signal: AbortSignal): Promise<DisturbanceProof>;
+  /**
+   * Whether the victim got the whole dose, with what was measured. It is asked once, right before
+   * the release. A fault with `dosing` is inconclusive without it.
+   */
+  measureDose?(signal: AbortSignal): Promise<DisturbanceProof>;
+}
+
+/** The parameters of a fault that a plan's step may set. */
+export interface Dosing {
+  readonly strength?: StrengthRange & { byDefault(timing: Timing): number };
+  /** The default duration; left out: as long as a promotion would take. */
+  durationMs?(timing: Timing): number;
+  /** The traits that differ at this dose from the fault's own, which judge reports without a dose. */
+  traits?(dose: Dose, timing: Timing): Partial<DoseTraits>;
+}
+
+/** What the run can do for a fault before its injection. */
+export interface StepsBefore {
+  /** Refuses a master that saves nothing to a claim, or whose disk takes no writes. */
+  requireDiskWrites(): Promise<void>;
+  /** Records what the masters promise to keep. One that never syncs by itself saves once. */
+  recordDurability(): Promise<void>;
+}
+
+/** What the run can do for a fault that has hit. */
+export interface StepsWhileHeld {
+  /** Waits until the fault's duration is over. */
+  awaitDuration(): Promise<void>;
+  /** Waits until the victims' liveness probes have passed, or had them killed. */
+  outlastLivenessProbes(): Promise<void>;
+  /** If a replica has taken over, waits until the clients have followed it. */
+  awaitClientsOfNewMaster(): Promise<void>;
+  /** Measures the dose and heals now, even if an overlapping fault goes on. */
+  release(): Promise<void>;
+}
+
+/** What the run can do for a fault that is healed. */
+export interface StepsAfterRelease {
+  /** Sees the server through its next start, to show that its files load. */
+  awaitNextStart(): Promise<void>;
+  /** Records whether the masters' disks dropped unsynced bytes. */
+  recordDroppedBytes(): Promise<void>;
 }
 
 /** What the checker has to know about a fault. Pure. */
-export interface FaultTraits {
+export interface FaultTraits extends DoseTraits {
   readonly name: FaultName;
   /** What happened to its victims, as the end of a sentence: `deleted`. */
   readonly victimWas: string;
@@ -152,16 +197,6 @@ export interface FaultTraits {
    * closing them; `never`, it goes on running.
    */
   readonly ends: 'exit' | 'power' | 'never';
-  /** Which acknowledged writes of a master may be lost; see checker/data/loss-window.ts. */
-  readonly losses:
-    | 'none'
-    | 'sudden-death'
-    | 'power'
-    | 'unsynced'
-    | 'cut-off'
-    | 'silenced'
-    | 'paused'
-    | 'commanded';
   /** Checks that this fault fails by design, even for a set-up that claims to survive its class. */
   readonly byDesign?: readonly CheckId[];
   /** The victim's volume is deleted too. */
@@ -173,12 +208,6 @@ export interface FaultTraits {
   /** A control run: nothing is injected. */
   readonly harmless?: true;
   /**
-   * Whether a replica must take over while the fault lasts. `when-held`: yes, if a master is held.
-   * `free`: the hold does not keep the victims down, so a takeover may happen or not. `none`: the
-   * victims stay masters. `commanded`: the fault is the takeover, so nothing has to be detected.
-   */
-  readonly takeover: 'when-held' | 'free' | 'none' | 'commanded';
-  /**
    * Nobody hears from anything in the victim's pod, although it runs. Its release wakes connections
    * that a lost machine would never answer, so the hold outlasts the outage budget.
    */
@@ -187,15 +216,10 @@ export interface FaultTraits {
   readonly endsWithRestart?: true;
   /** Slots change their owner although no replica is promoted. */
   readonly movesSlots?: true;
-  /**
-   * Whether the victims refuse writes for as long as the fault lasts. Their outage is then counted
-   * from its end.
-   */
-  readonly refusesWrites: boolean;
   /** It fills the master's memory, so an eviction policy removes keys. */
   readonly fillsMemory?: true;
-  /** It fills the master's disk, so the server may exit or be replaced while the fault lasts. */
-  readonly fillsDisk?: true;
+  /** The victim goes on answering, with this error, so no client's timeout helps. */
+  readonly answersWith?: 'MISCONF' | 'BUSY';
   /** It evicts pods, which a disruption budget may refuse. */
   readonly evictsPods?: true;
 }
@@ -262,6 +286,12 @@ export interface Fault extends FaultTraits {
   choose(choice: Choice): readonly FaultTarget[];
   /** Injects the fault. The provider journals each undo before the action that it undoes. */
   inject(injection: Injection): Promise<readonly Hold[]>;
+  readonly dosing?: Dosing;
+  /** @throws UnsuitableFaultError when the running set-up does not suit the fault */
+  before?(run: StepsBefore, injection: Injection): Promise<void>;
+  /** Begins once the fault has hit, unless a promotion is awaited. The release waits for it. */
+  whileHeld?(run: StepsWhileHeld): Promise<void>;
+  afterRelease?(run: StepsAfterRelease): Promise<void>;
   /** How long the release of one hold may take, ms; left out: twenty seconds. */
   readonly releasesWithinMs?: number;
   /**

@@ -1,3 +1,4 @@
+import type { StrengthRange } from '../model/dose.ts';
 import type { FaultName } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
 import { type Aims, targetText } from '../model/target.ts';
@@ -8,6 +9,8 @@ export interface FaultTraits {
   aims?(fault: FaultName): Aims;
   /** Whether a fault can be in force together with another one (`overlaps` in fault/fault.ts). */
   overlaps?(fault: FaultName): 'held' | 'brief' | undefined;
+  /** A fault's parameters; undefined when it has none. */
+  dosing?(fault: FaultName): { readonly strength?: StrengthRange } | undefined;
 }
 
 /** Targets that are always the same server. The others are drawn among those that are not hit. */

@@ -1,5 +1,6 @@
 import { clientFaults } from '../model/client/client-faults.ts';
-import { defaultFault, type FaultClass, type FaultName } from '../model/fault.ts';
+import { parseStrength } from '../model/dose.ts';
+import { defaultFault, type FaultClass, type FaultName, faultNames } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
 import type { Plan, ProviderName, TopologyName } from '../model/plan.ts';
 import { roleOf, type TargetSpec, targetText } from '../model/target.ts';
@@ -184,6 +185,8 @@ function stepOf(step: StepValues, values: PlanValues): FaultStep {
     hold,
     awayMs: step.awayMs ?? (hold === 'auto' ? values.awayMs : undefined) ?? null,
     graceSeconds: step.graceSeconds ?? values.graceSeconds ?? null,
+    ...(step.strength && { strength: step.strength }),
+    ...(step.durationMs && { durationMs: step.durationMs }),
     pauseMs: step.pauseMs ?? 0,
     mustFail: step.mustFail ?? [],
     ...(step.overlap ? { overlap: true } : {}),
@@ -204,6 +207,8 @@ function checkFaults(plan: Plan, origins: Origins, traits: FaultTraits): void {
         ? itemError(origins.steps, index, message)
         : originError(origins.target, message),
     );
+    const refusal = doseRefusal(step, traits);
+    if (refusal !== null) throw itemError(origins.steps, index, refusal);
   }
   checkOverlap(plan.faults.steps ?? [], traits, (index, message) =>
     itemError(origins.steps, index, message),
@@ -212,6 +217,32 @@ function checkFaults(plan: Plan, origins: Origins, traits: FaultTraits): void {
   checkAim(plan.faults.name, plan.faults.target ?? null, traits, (message) =>
     originError(origins.target, message),
   );
+}
+
+/** A shorter fault would be over before its proof. */
+const minDurationMs = 1000;
+const maxDurationMs = 3_600_000;
+
+/** Why a step's strength or duration does not suit its fault; null when both do. */
+function doseRefusal(
+  { fault, strength, durationMs }: FaultStep,
+  { dosing }: FaultTraits,
+): string | null {
+  if (!dosing) return null;
+  const takesNone = (key: string, takes: (name: FaultName) => unknown) =>
+    `${key}: ${fault} takes none; leave it out, or use one of: ${faultNames.filter(takes).join(', ')}`;
+  if (durationMs !== undefined) {
+    if (!dosing(fault)) return takesNone('duration', dosing);
+    if (durationMs < minDurationMs || durationMs > maxDurationMs) return 'duration: give 1s to 1h';
+  }
+  if (strength === undefined) return null;
+  const range = dosing(fault)?.strength;
+  if (!range) return takesNone('strength', (name) => dosing(name)?.strength);
+  const { min, max, unit } = range;
+  const value = parseStrength(strength, unit);
+  return value !== null && value >= min && value <= max
+    ? null
+    : `strength: ${fault} takes ${min}${unit} to ${max}${unit}`;
 }
 
 function checkAim(

@@ -6,8 +6,9 @@ import type { Timing } from '../topology/topology.ts';
 import type { TopologyContext } from './context.ts';
 
 /** A fault with its chosen targets. */
-export interface AimedFault {
+export interface AimedFault extends Pick<FaultEvent, 'dose' | 'traits'> {
   readonly id: string;
+  /** It has the traits of its dose. */
   readonly fault: Fault;
   readonly step: FaultStep;
   readonly targets: readonly FaultTarget[];
@@ -35,7 +36,7 @@ export function recordFault(
   { id, fault, step, targets, predicted }: AimedFault,
   stage: FaultEvent['stage'],
   detail: string,
-  more: Pick<FaultEvent, 'held' | 'draws'> = {},
+  more: Pick<FaultEvent, 'held' | 'draws' | 'dose' | 'traits'> = {},
 ): void {
   recorder.record({
     kind: 'fault',

@@ -25,6 +25,7 @@ export async function planFrom(
     traits: {
       aims: (fault) => findFault(fault).aims ?? 'master',
       overlaps: (fault) => findFault(fault).overlaps,
+      dosing: (fault) => findFault(fault).dosing,
     },
   });
 }

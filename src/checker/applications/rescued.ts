@@ -4,7 +4,7 @@ import { masteredShard } from '../../model/fault.ts';
 import { stepOfFault } from '../../model/fault-step.ts';
 import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
-import { rescuedFromFullDisk } from '../availability/full-disk.ts';
+import { rescuedByHealing } from '../availability/full-disk.ts';
 import { applies } from '../expectations.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 
@@ -13,12 +13,13 @@ import type { IndexedFault, RunIndex } from '../run-index.ts';
  * taken over from the masters, or the victims are silent and no master is among them.
  */
 export function mustRecoverWhileHeld(
-  { name, held, targets }: Pick<IndexedFault, 'name' | 'held' | 'targets'>,
+  { held, targets, ...fault }: Pick<IndexedFault, 'name' | 'traits' | 'held' | 'targets'>,
   arePromoted: boolean,
 ): boolean {
-  if (!(held || traitsOf(name).fillsDisk) || !applies('probe-recovers', name)) return false;
+  if (!(held || traitsOf(fault).budgetsFromHealing) || !applies('probe-recovers', fault))
+    return false;
   if (targets.some((target) => masteredShard(target) !== null)) return arePromoted;
-  return traitsOf(name).ends !== 'exit';
+  return traitsOf(fault).ends !== 'exit';
 }
 
 /** An outage of an application, µs since run start. */
@@ -40,8 +41,8 @@ export function rescuedByRelease(
 ): string | null {
   const { releaseUs } = fault;
   if (releaseUs === null || recoveredUs <= releaseUs) return null;
-  if (traitsOf(fault.name).fillsDisk) {
-    return rescuedFromFullDisk(run, fault, victims[0]?.moments, { fromUs, toUs: recoveredUs });
+  if (traitsOf(fault).budgetsFromHealing) {
+    return rescuedByHealing(run, fault, victims[0]?.moments, { fromUs, toUs: recoveredUs });
   }
   const promotionsUs = victims
     .filter(({ target }) => masteredShard(target) !== null)

@@ -110,7 +110,7 @@ function faultsThatLost(
   return new Set(
     run.faults.flatMap((fault, at) => {
       if (!written.has(fault.id)) return [];
-      if (traitsOf(fault.name).losses !== 'none') return fault.id;
+      if (traitsOf(fault).losses !== 'none') return fault.id;
       return (run.faults.slice(at).find((one) => rollbacks.has(one)) ?? fault).id;
     }),
   );

@@ -1,3 +1,4 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import { type FaultRecord, type FaultTarget, masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { successorOf } from '../../topology/successor.ts';
@@ -81,7 +82,7 @@ export function faultOutage(
   { fault, recovery, victims }: Omit<FaultAccount, 'findings'>,
 ): Finding | null {
   const budgeted =
-    run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault.name);
+    run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault);
   if (!budgeted) return neverServedAgain(run, fault, lastTakingWrites(victims));
   const ofGaps = outageFinding(run, fault, victims[0]?.moments ?? nobodyAway);
   // The run's own restart replaces the connections, which ends errors that would have lasted.
@@ -108,9 +109,10 @@ function findingsOf(
   if (fault.injectedUs === null) return injection;
   const snapshots = ofKind(run.events, 'snapshot');
   const refined = (finding: Finding) => run.topology.refine(finding, fault, snapshots);
-  const promotions = applies('promotion', fault.name)
-    ? victims.flatMap((victim) => promotionFinding(run, fault, victim) ?? [])
-    : [];
+  const promotions =
+    applies('promotion', fault) || traitsOf(fault).tolerated
+      ? victims.flatMap((victim) => promotionFinding(run, fault, victim) ?? [])
+      : [];
   const outage = withGeneratorStalls(run, fault, (one) =>
     faultOutage(one, { fault, recovery, victims }),
   );

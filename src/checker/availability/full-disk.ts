@@ -1,4 +1,4 @@
-/** The moments that tell the run's own acts in `disk-full` from what the application did. */
+/** The moments that tell the run's own acts, a healing or a restart, from what the application did. */
 
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { Span } from '../../model/duration.ts';
@@ -6,14 +6,14 @@ import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import type { Moments } from './timeline.ts';
 
-/** When a new master took writes while the old one's disk was still full; null when none did. */
+/** When a new master took writes while the old one was still impaired; null when none did. */
 export function takenOverUs(
-  { name, releaseUs }: Pick<IndexedFault, 'name' | 'releaseUs'>,
+  fault: Pick<IndexedFault, 'name' | 'traits' | 'releaseUs'>,
   { promotedUs, firstAckUs }: Partial<Pick<Moments, 'promotedUs' | 'firstAckUs'>> = {},
 ): number | null {
-  if (!traitsOf(name).fillsDisk) return null;
+  if (!traitsOf(fault).budgetsFromHealing) return null;
   const atUs = Math.max(promotedUs ?? Infinity, firstAckUs ?? Infinity);
-  return atUs < (releaseUs ?? 0) ? atUs : null;
+  return atUs < (fault.releaseUs ?? 0) ? atUs : null;
 }
 
 interface OwnRestart extends Span {
@@ -28,7 +28,6 @@ export function ownRestart(
   { events }: Pick<RunIndex, 'events'>,
   fault: IndexedFault,
 ): OwnRestart | null {
-  if (!traitsOf(fault.name).fillsDisk) return null;
   const restart = ofKind(events, 'disk-recovery').find(
     ({ faultId, wait }) => faultId === fault.id && wait === 'restart',
   );
@@ -47,8 +46,8 @@ export function ownRestart(
   return { fromUs, toUs, watchedFromUs };
 }
 
-/** Why the end of an outage on a full disk proves no recovery; null when no act of the run ended it. */
-export function rescuedFromFullDisk(
+/** Why the end of an outage proves no recovery; null when no act of the run ended it. */
+export function rescuedByHealing(
   run: Pick<RunIndex, 'events'>,
   fault: IndexedFault,
   moments: Moments | undefined,
@@ -61,6 +60,6 @@ export function rescuedFromFullDisk(
   }
   const replacedUs = takenOverUs(fault, moments);
   return replacedUs !== null && fromUs <= Math.max(replacedUs, releaseUs - budgetSlackMs * 1000)
-    ? "it recovered only after the replaced master's disk was freed, so it may have stayed on that server"
+    ? 'it recovered only after the replaced master was healed, so it may have stayed on that server'
     : null;
 }

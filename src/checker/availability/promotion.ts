@@ -13,6 +13,7 @@ import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.t
 import { failedElections } from './elections.ts';
 import { restartedAtUs } from './restarted.ts';
 import { isHandedOver, isHandoverOf, isMissed, type Moments } from './timeline.ts';
+import { toleratedFinding } from './tolerated.ts';
 import { unheardSurvivors } from './unheard-survivors.ts';
 import { isFailoverImpossible } from './votes.ts';
 
@@ -22,7 +23,7 @@ import { isFailoverImpossible } from './votes.ts';
  */
 export function predictionOf(run: RunIndex, fault: IndexedFault): Prediction | null {
   if (!run.timingKnown) return null;
-  return fault.predicted ?? promotionAfter(fault.name, fault.targets, run.timing);
+  return fault.predicted ?? promotionAfter(fault, fault.targets, run.timing);
 }
 
 /**
@@ -37,6 +38,8 @@ export function promotionFinding(
 ): Finding | null {
   const shard = masteredShard(target);
   if (shard === null || run.timing.promotion === null) return null;
+  if (traitsOf(fault).tolerated)
+    return toleratedFinding(run, fault, masterLines(run, fault, target, moments), moments);
   const { held } = fault;
   const prediction = predictionOf(run, fault);
   const againUs = held ? restartedAtUs(run.events, fault, target) : null;
@@ -53,8 +56,8 @@ export function promotionFinding(
     id: 'promotion' as const,
     expected: held
       ? `a replica has taken over from ${target.pod} while it is ${endsNever(fault) ? 'silent' : 'down'}${prediction ? `, predicted ${formatMs(prediction.lowMs)} to ${formatMs(prediction.highMs)} after ${endsNever(fault) ? 'the fault' : 'its exit'}` : ''}`
-      : traitsOf(fault.name).fillsDisk
-        ? 'a promotion only if the full disk stops the server'
+      : traitsOf(fault).budgetsFromHealing
+        ? 'a promotion only if the fault stops the server'
         : 'a promotion only if the pod was away for long enough',
     evidence: masterLines(run, fault, target, moments),
     faultId: fault.id,
@@ -282,9 +285,10 @@ function naturalResult(
   if (isMissed(fault, target, moments)) {
     return { verdict: 'pass', observed: `${target.pod} was not hit, and stayed master` };
   }
-  if (traitsOf(fault.name).fillsDisk) {
-    const full = awayMs === null ? '' : `; the disk was full for ${formatMs(awayMs)}`;
-    const observed = `${promotedUs === null ? 'nothing' : 'a replica'} was promoted${full}`;
+  if (traitsOf(fault).budgetsFromHealing) {
+    const { victimWas } = traitsOf(fault);
+    const impaired = awayMs === null ? '' : `; the master was ${victimWas} for ${formatMs(awayMs)}`;
+    const observed = `${promotedUs === null ? 'nothing' : 'a replica'} was promoted${impaired}`;
     return { verdict: 'pass', observed };
   }
   if (promotedUs === null) {

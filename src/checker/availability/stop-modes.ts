@@ -33,12 +33,12 @@ export function compareStopModes(
 
 /** Every Kubernetes delete begins with SIGTERM. */
 export function isGraceful({ name }: Pick<FaultRecord, 'name'>): boolean {
-  const { ends, losses, harmless } = traitsOf(name);
+  const { ends, losses, harmless } = traitsOf({ name });
   return ends === 'exit' && losses === 'none' && !harmless;
 }
 
 function isAbrupt(name: FaultRecord['name']): boolean {
-  const { losses } = traitsOf(name);
+  const { losses } = traitsOf({ name });
   return losses === 'sudden-death' || losses === 'power' || losses === 'unsynced';
 }
 

@@ -1,3 +1,4 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import { momentText } from '../../model/duration.ts';
 import type { NodeView, ServerView } from '../../model/view.ts';
 import { type IndexedFault, ofKind, type RunIndex, type Takeover } from '../run-index.ts';
@@ -18,9 +19,10 @@ export function takeovers({
   const replicas = new Set<string>();
   // By node id; outside cluster mode all follow one master, under ''.
   const promoted = new Map<string, { readonly uid: string; readonly atUs: number }>();
+  const explaining = faults.filter((fault) => !traitsOf(fault).tolerated);
   // A victim that comes back believes to be the master until it learns otherwise.
-  const aimedAt = (view: NodeView, atUs: number) =>
-    faults.some(
+  const aimedAt = (view: NodeView, atUs: number, among: readonly IndexedFault[]) =>
+    among.some(
       ({ targets, beginUs, endUs }: IndexedFault) =>
         beginUs <= atUs &&
         atUs <= endUs &&
@@ -37,11 +39,12 @@ export function takeovers({
     replicas.add(uid);
     const was = masters.get(uid);
     masters.delete(uid);
-    if (was !== server.runId || atUs < sinceUs || aimedAt(view, atUs)) return [];
+    if (was !== server.runId || atUs < sinceUs || aimedAt(view, atUs, explaining)) return [];
     // The old master may say so before its successor does, and others may have been promoted before.
     const next = promoted.get(masterIdOf(server) ?? '');
     const fromUs = next && next.uid !== uid ? next.atUs : atUs;
-    const text = `${pod}, which the fault did not target, was replaced as master at ${momentText(fromUs)} while it was running`;
+    const which = aimedAt(view, atUs, faults) ? 'leaves running' : 'did not target';
+    const text = `${pod}, which the fault ${which}, was replaced as master at ${momentText(fromUs)} while it was running`;
     return [{ pod, node: server.myId ?? server.runId, fromUs, toUs: atUs, text }];
   });
 }

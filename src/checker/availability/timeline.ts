@@ -33,7 +33,7 @@ export function momentsOf(
   const promotedUs = promoted?.atUs ?? null;
   const probe = target ? probeOutage(run, fault, target, { stoppedUs, promotedUs }) : null;
   // A command has its effect before the run has read its answer, so it counts from when it was sent.
-  const isCommand = fault.injectedUs !== null && traitsOf(fault.name).takeover === 'commanded';
+  const isCommand = fault.injectedUs !== null && traitsOf(fault).takeover === 'commanded';
   return {
     injectedUs: isCommand ? fault.beginUs : fault.injectedUs,
     lastAckUs: probe?.lastOkUs ?? null,
@@ -123,7 +123,7 @@ export function timelineOf(moments: Moments): FaultTimeline {
  * a master that it demotes.
  */
 function stopped(run: ServerEvidence, fault: IndexedFault, target: FaultTarget): number | null {
-  const { ends, losses } = traitsOf(fault.name);
+  const { ends, losses } = traitsOf(fault);
   if (ends === 'never') return null;
   if (losses === 'unsynced' && fault.held) return powerCutUs(run, fault, target);
   // A server that loses its power cannot tell, so an observer notices only when its question times
@@ -282,7 +282,7 @@ function probeOutage(
   );
   // A server that restarts on a full disk may take a few writes before it fails again.
   const isStillFull = (atUs: number) =>
-    traitsOf(fault.name).fillsDisk && atUs < (promotedUs ?? fault.releaseUs ?? 0) - lookUs;
+    traitsOf(fault).budgetsFromHealing && atUs < (promotedUs ?? fault.releaseUs ?? 0) - lookUs;
   let handOver: Outage | null = null;
   for (const [index, turn] of turns.entries()) {
     if (turn.ok) continue;

@@ -35,7 +35,7 @@ export function allPrioritiesZero({ targets, before }: FaultState): boolean {
  * enough. Null when there were enough of them.
  */
 export function tooFewVotes({ name, targets, before }: FaultState): string | null {
-  const { ends, losses, silencesPod } = traitsOf(name);
+  const { ends, losses, silencesPod } = traitsOf({ name });
   // A killed process leaves the others in its pod.
   const isPodGone = silencesPod || (ends !== 'never' && losses !== 'sudden-death');
   const gone = new Set(isPodGone ? targets.map(({ uid }) => podUidOf(uid)) : []);

@@ -4,7 +4,7 @@ import type { Finding } from '../../model/verdict/finding.ts';
 import { stalledUs } from '../../rules/host-stall.ts';
 import { firstFrom } from '../ascending.ts';
 import { type FaultAccount, faultOutage } from '../availability/fault-account.ts';
-import { rescuedFromFullDisk } from '../availability/full-disk.ts';
+import { rescuedByHealing } from '../availability/full-disk.ts';
 import { budgetOf } from '../availability/outage/budget.ts';
 import { type Gap, longestGaps } from '../availability/outage/longest-gaps.ts';
 import { openGaps } from '../availability/outage/open-end.ts';
@@ -67,7 +67,7 @@ export function clientOutage(
   };
   const found = faultOutage(run, account) ?? finding('pass', 'it wrote again when Redis did');
   // The run frees a full disk and restarts its server without waiting for an informational client.
-  const rescue = rescuedFromFullDisk(run, fault, moments, gap);
+  const rescue = rescuedByHealing(run, fault, moments, gap);
   const doubt = unprovenBecause(client, account, figures.recovered) ?? rescue;
   const seen = found.verdict === 'pass' && doubt ? finding('inconclusive', doubt) : found;
   const judged = withoutRedisOutage(run, account, figures, weighed(run, seen));

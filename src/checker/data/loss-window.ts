@@ -92,7 +92,7 @@ export function lossWindow(
     text,
     ...copied,
   });
-  const { losses } = traitsOf(fault.name);
+  const { losses } = traitsOf(fault);
   const demotion = () => demotedUs(run, fault, target) ?? fault.endUs;
   const untilDemoted = 'until the old master learned that it was demoted';
   switch (losses) {

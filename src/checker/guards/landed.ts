@@ -51,6 +51,15 @@ export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
       "the pod's Events may be incomplete, and the fault ended before a failing liveness probe would have had the server killed; lower the probe's failureThreshold or terminationGracePeriodSeconds",
     );
   }
+  const doses = ofKind(run.events, 'dose').filter(({ faultId }) => faultId === fault.id);
+  const weak = doses.find(({ reached }) => !reached);
+  if (weak || (fault.dose && doses.length === 0)) {
+    const why = weak?.detail ?? 'it was not measured';
+    return result(
+      'inconclusive',
+      `nothing proves that the fault was as strong and long as planned: ${why}`,
+    );
+  }
   const disks = droppedBytes(run, fault);
   const kept = disks.find(({ dropped }) => !dropped);
   if (kept) {
@@ -63,7 +72,7 @@ export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
     'pass',
     [
       fault.landing?.detail ?? 'there was nothing to hit',
-      ...disks.map(({ detail }) => detail),
+      ...[...doses, ...disks].map(({ detail }) => detail),
     ].join('; '),
     stageLines(run, fault),
   );
@@ -75,7 +84,7 @@ function releasedWhileProbe(
   { events }: RunIndex,
   fault: IndexedFault,
 ): boolean {
-  if (!traitsOf(fault.name).fillsDisk) return false;
+  if (traitsOf(fault).answersWith !== 'MISCONF') return false;
   return ofKind(events, 'unprobed')
     .filter(({ atUs }) => atUs >= fault.beginUs && atUs <= (fault.releaseUs ?? fault.endUs))
     .flatMap(({ probes }) => probes)
@@ -85,9 +94,9 @@ function releasedWhileProbe(
 /** What the disk of each master showed after a fault that must drop unsynced bytes. */
 function droppedBytes(
   { events }: RunIndex,
-  { id, name, targets }: IndexedFault,
+  { id, name, traits, targets }: IndexedFault,
 ): readonly { readonly dropped: boolean; readonly detail: string }[] {
-  if (traitsOf(name).losses !== 'unsynced') return [];
+  if (traitsOf({ name, traits }).losses !== 'unsynced') return [];
   const proofs = ofKind(events, 'unsynced-bytes').filter(({ faultId }) => faultId === id);
   return targets
     .filter(({ role }) => role === 'master')
@@ -146,7 +155,7 @@ function earlySuccessors(run: RunIndex, fault: IndexedFault): string[] {
   const { injectedUs, releaseUs } = fault;
   if (injectedUs === null || releaseUs === null) return [];
   // The hold of such a fault keeps no pod down, so its victims may come back at once.
-  if (traitsOf(fault.name).takeover !== 'when-held') return [];
+  if (traitsOf(fault).takeover !== 'when-held') return [];
   const untilUs = Math.min(releaseUs, injectedUs + heldForMs * 1000);
   return ofKind(run.events, 'pod')
     .filter(({ atUs }) => atUs >= fault.beginUs && atUs < untilUs)

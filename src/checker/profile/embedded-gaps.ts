@@ -48,7 +48,7 @@ export function embeddedGaps(run: Pick<RunIndex, 'events' | 'faults'>): readonly
   const servers = simulatedServers(run);
   const memory = tightestMemory(run);
   const unowned = servers.find(({ container }) => container?.needsWritableClaim);
-  const powerLoss = run.faults.find(({ name }) => traitsOf(name).losses === 'power');
+  const powerLoss = run.faults.find((fault) => traitsOf(fault).losses === 'power');
   const appending = servers.find(
     ({ faultId, pod, settings, container }) =>
       settings.appendonly === 'yes' &&
@@ -56,7 +56,7 @@ export function embeddedGaps(run: Pick<RunIndex, 'events' | 'faults'>): readonly
       run.faults.some(
         ({ id, name, targets }) =>
           id === faultId &&
-          traitsOf(name).losses === 'power' &&
+          traitsOf({ name }).losses === 'power' &&
           targets.some((target) => target.pod === pod),
       ),
   );

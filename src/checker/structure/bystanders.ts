@@ -146,7 +146,7 @@ function sentinelRestarts(run: RunIndex, fault: IndexedFault): readonly Incident
 
 function bystanderIncidents(run: RunIndex, fault: IndexedFault): readonly Incident[] {
   // A fault that takes no server away leaves its victims running too.
-  const keepsRunning = ({ name }: IndexedFault) => traitsOf(name).takeover === 'none';
+  const keepsRunning = (one: IndexedFault) => traitsOf(one).takeover === 'none';
   const together = concurrentFaults(run, fault);
   const targeted = new Set(
     together.flatMap((one) => (keepsRunning(one) ? [] : one.targets.map(({ uid }) => uid))),

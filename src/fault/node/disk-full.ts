@@ -1,5 +1,6 @@
 import type { FaultTarget } from '../../model/fault.ts';
 import type { DisturbanceProof } from '../../provider/disturbance.ts';
+import { untilHealed } from '../dose.ts';
 import type { Fault, Injection } from '../fault.ts';
 import { missingClaim, persistenceInfo, refusalOf, unanswered } from '../server/persistence.ts';
 import { aimedMaster } from '../targets.ts';
@@ -18,12 +19,13 @@ export const diskFull: Fault = {
   ends: 'never',
   losses: 'none',
   takeover: 'free',
-  refusesWrites: true,
-  fillsDisk: true,
+  ...untilHealed,
+  answersWith: 'MISCONF',
   shownBy: 'its-volume',
   needs: () => ['node-access', 'disk-space'],
   unmetRequirement: missingClaim,
   choose: (choice) => [aimedMaster(choice, 'disk-full')],
+  before: (run) => run.requireDiskWrites(),
   async inject(injection) {
     const [target] = injection.targets;
     if (!target) return [];
@@ -53,6 +55,12 @@ export const diskFull: Fault = {
       },
     }));
   },
+  async whileHeld(run) {
+    await run.awaitDuration();
+    await run.outlastLivenessProbes();
+    await run.awaitClientsOfNewMaster();
+  },
+  afterRelease: (run) => run.awaitNextStart(),
   lastsMs: halfTimeoutMs,
 };
 

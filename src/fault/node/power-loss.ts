@@ -15,6 +15,8 @@ export const powerLoss: Fault = {
   needs: () => ['node-power', 'disk-power'],
   unmetRequirement: missingClaim,
   choose: (choice) => onNodeOf(choice, aimedMaster(choice, 'power-loss'), 'power-loss', 'power'),
+  before: (run) => run.recordDurability(),
+  afterRelease: (run) => run.recordDroppedBytes(),
   async inject({ provider, targets, nodeOf, hold, healAfterMs, signal }) {
     const [node] = targets.map(nodeOf);
     if (node === undefined || !provider.cutPower || !provider.healNode) {

@@ -1,3 +1,4 @@
+import type { Dose, DoseTraits } from '../dose.ts';
 import type { FaultName, FaultTarget, HoldMode, Prediction } from '../fault.ts';
 import { faultId, numberOf } from '../fault-step.ts';
 import type { PodState } from '../kube/pod.ts';
@@ -15,6 +16,7 @@ export type AroundFaultEvent =
   | WorkloadRolloutEvent
   | RolloutProgressEvent
   | FaultEvent
+  | DoseEvent
   | RepeatEvent
   | ShortenedEvent
   | SnapshotEvent
@@ -40,6 +42,17 @@ export interface FaultEvent {
   readonly predicted: Prediction | null;
   /** With `inject`: the choices that the seed made; left out when there were none. */
   readonly draws?: readonly Draw[];
+  /** With `inject`, for a fault with parameters. Old versions left out both. */
+  readonly dose?: Dose;
+  readonly traits?: DoseTraits;
+  readonly detail: string;
+}
+
+/** What one hold of a fault measured of its dose, right before the release. */
+interface DoseEvent {
+  readonly kind: 'dose';
+  readonly faultId: string;
+  readonly reached: boolean;
   readonly detail: string;
 }
 

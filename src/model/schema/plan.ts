@@ -105,6 +105,8 @@ const step = object('One fault of several', {
   hold: oneOf(['auto', 'none'], 'Whether a deleted pod is kept down until a promotion'),
   awayMs: orNull(number('How long a held pod stays down after the promotion, ms')),
   graceSeconds: orNull(number('Grace period of deletes, s; null: the pod’s own')),
+  strength: optional(text('Strength with its unit, such as 200ms or 30%; absent: the fault’s own')),
+  durationMs: optional(number('How long the fault lasts, ms; absent: the fault’s own')),
   pauseMs: number('Pause before the fault, ms'),
   mustFail: list(oneOf(checkIds, 'Check'), 'Checks that must fail after it'),
   overlap: optional(flag('Whether it began while the step before it was in force')),

@@ -3,7 +3,7 @@ import { faultNames } from '../../model/fault.ts';
 import type { TargetSpec } from '../../model/target.ts';
 import { checkIds, checkTraits } from '../../model/verdict/checks.ts';
 import type { CheckId } from '../../model/verdict/finding.ts';
-import { type Codec, choice, duration, flag, integer, listOf } from './codec.ts';
+import { type Codec, choice, duration, flag, integer, listOf, text } from './codec.ts';
 import { stepList } from './maps.ts';
 import { target } from './target.ts';
 
@@ -16,6 +16,8 @@ export interface StepValues {
   readonly hold?: HoldMode;
   readonly awayMs?: number;
   readonly graceSeconds?: number;
+  readonly strength?: string;
+  readonly durationMs?: number;
   readonly pauseMs?: number;
   readonly overlap?: boolean;
   readonly mustFail?: readonly CheckId[];
@@ -54,6 +56,16 @@ export function steps(): Codec<readonly StepValues[]> {
         key: 'graceSeconds',
         codec: integer(0, 3600),
         description: 'Grace period of the delete; 0 forces it',
+      },
+      strength: {
+        key: 'strength',
+        codec: text({ expected: 'a strength with its unit, e.g. 200ms or 30%' }),
+        description: 'How strong it is, for a fault that takes a strength: 200ms, 30%',
+      },
+      durationMs: {
+        key: 'duration',
+        codec: duration(),
+        description: 'How long it lasts, for a fault that takes a duration',
       },
       pauseMs: {
         key: 'pause',

@@ -223,7 +223,7 @@ function outcomeText(fault: FaultRecord): string {
   if (fault.missed) return outcomeName(fault);
   if (endedByHandover(fault)) return `a planned handover${untested}`;
   const { mode, target, timeline } = fault;
-  if (mode === 'promoted' && traitsOf(fault.name).takeover === 'commanded') {
+  if (mode === 'promoted' && traitsOf(fault).takeover === 'commanded') {
     return `a replica took over on command${untested}`;
   }
   const zeroMs = silentFromMs(timeline);

@@ -103,7 +103,10 @@ function holdForConsumers(
   poll: PollConsumers | null | undefined,
 ): ApplicationHold {
   const { fault, held, targets, step, progress } = injected;
-  const isDue = mustRecoverWhileHeld({ name: fault.name, held, targets }, progress.promoted);
+  const isDue = mustRecoverWhileHeld(
+    { name: fault.name, traits: fault, held, targets },
+    progress.promoted,
+  );
   // A consumer may itself run on a node that is held.
   if (!poll || !isDue || fault.takesNode || fault.takesZone) {
     return { isPending: () => false, wait: () => Promise.resolve() };

@@ -75,11 +75,12 @@ function end({ recorder, progress }: CampaignContext, text: string): void {
 }
 
 /** Whether a planned fault may lose acknowledged writes, so that a counter may repeat a value. */
-function mayLoseWrites({ plan, setup }: CampaignContext): boolean {
+function mayLoseWrites({ plan, setup, recorder }: CampaignContext): boolean {
   return (
     plan.assert.loss === 'any' ||
     !loadCheckerFor(setup.app, plan).keepsLedger ||
-    stepsOf(plan.faults).some(({ fault }) => traitsOf(fault).losses !== 'none')
+    stepsOf(plan.faults).some(({ fault }) => traitsOf({ name: fault }).losses !== 'none') ||
+    recorder.events.some((event) => event.kind === 'fault' && traitsOf(event).losses !== 'none')
   );
 }
 

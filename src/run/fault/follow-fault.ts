@@ -94,7 +94,9 @@ export async function followFault(
   } finally {
     await step('heal', () => releaseHolds(context, fault));
   }
-  if (fault.fault.fillsDisk) await awaitNextStart(context, fault, during);
-  if (fault.fault.losses === 'unsynced') await recordDroppedBytes(context, fault);
+  await fault.fault.afterRelease?.({
+    awaitNextStart: () => awaitNextStart(context, fault, during),
+    recordDroppedBytes: () => recordDroppedBytes(context, fault),
+  });
   return { faults: [fault, ...later], refused };
 }

@@ -1,3 +1,5 @@
+import { findFault } from '../../fault/catalogue.ts';
+import { dosed } from '../../fault/dose.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { type FaultStep, overlapping, stepOfNumber } from '../../model/fault-step.ts';
 import type { AssertPlan, Plan } from '../../model/plan.ts';
@@ -44,7 +46,9 @@ export function faultDeadlineMs(
 ): number {
   const { faults, assert } = plan;
   const [next] = overlapping(faults, number);
-  const ownMs = longestHoldMs(stepOfNumber(faults, number), timing, assert) + forApplicationsMs;
+  const step = stepOfNumber(faults, number);
+  const doseMs = dosed(findFault(step.fault), step, timing).dose?.durationMs ?? 0;
+  const ownMs = doseMs + longestHoldMs(step, timing, assert) + forApplicationsMs;
   if (next === undefined) return ownMs;
   const nextMs = faultDeadlineMs(plan, next, timing, forApplicationsMs);
   return ownMs + stepOfNumber(faults, next).pauseMs + nextMs;

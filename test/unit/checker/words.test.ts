@@ -75,9 +75,9 @@ describe('what is claimed', () => {
     ['maxmemory', 'one-pod', false, true],
   ])('%s takes away: %s', (name, fault, promotion, outage) => {
     expect(traitsOf(name).class).toBe(fault);
-    expect(applies('promotion', name)).toBe(promotion);
-    expect(applies('outage-within-budget', name)).toBe(outage);
-    expect(applies('one-owner', name)).toBe(true);
+    expect(applies('promotion', { name })).toBe(promotion);
+    expect(applies('outage-within-budget', { name })).toBe(outage);
+    expect(applies('one-owner', { name })).toBe(true);
   });
 
   const excused = (change: Partial<Finding>, name: FaultName = 'all-delete') =>

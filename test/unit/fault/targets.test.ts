@@ -126,7 +126,7 @@ describe('a Sentinel', () => {
     const server = { container: 'sentinel', server: `${uid}/sentinel`, shard: null };
     expect(target).toMatchObject({ uid, role: 'sentinel', ...server });
     const timing = sentinels.timing(sentinels.defaults);
-    expect(promotionAfter('process-kill', [target ?? victim], timing)).toBeNull();
+    expect(promotionAfter({ name: 'process-kill' }, [target ?? victim], timing)).toBeNull();
   });
   test('is not there in a cluster', () => {
     expect(() => processKill.choose(aimed('sentinel').choice)).toThrow('server is sentinel;');

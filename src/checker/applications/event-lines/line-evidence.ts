@@ -58,7 +58,7 @@ const printedUs = 1_000_000;
  * acknowledged a job, but one that is silent for everybody acknowledged none.
  */
 function whileAnswering(fault: IndexedFault, window: LossWindow): readonly LossWindow[] {
-  const { losses } = traitsOf(fault.name);
+  const { losses } = traitsOf(fault);
   const silentUs = (fault.injectedUs ?? fault.beginUs) + printedUs;
   const heardUs = fault.releaseUs;
   const isSilent = losses === 'silenced' || losses === 'paused';

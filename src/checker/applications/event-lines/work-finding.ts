@@ -66,7 +66,7 @@ export function findingOf(
     const afterRelease =
       !pause.isOpen &&
       redis.silent !== null &&
-      !traitsOf(account.fault.name).fillsDisk &&
+      !traitsOf(account.fault.name).answersWith &&
       rescuedByRelease(run, account, outage) !== null;
     const ending = afterRelease ? 'resumed only after the silent master was released' : null;
     return {

@@ -141,8 +141,8 @@ function recoveryOf(measured: Measured, outage: ProbeOutage): ProbeSymptom['reco
   if (afterRedisMs <= budgetSlackMs) {
     return redis.longestMs > allowance.budgetMs ? 'with-redis' : 'late';
   }
-  // A master with a full disk answers, so no timeout would have helped.
-  if (traitsOf(measured.account.fault.name).fillsDisk) return 'late';
+  // The master answered, so no timeout would have helped.
+  if (traitsOf(measured.account.fault.name).answersWith) return 'late';
   return endsAtRelease(measured, outage) ? 'at-release' : 'late';
 }
 

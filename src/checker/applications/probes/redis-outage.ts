@@ -141,14 +141,14 @@ export function allowanceOf(
     const servedUs = ofRedis?.verdict === 'fail' && !isRedisLong ? fault.endUs : backUs;
     return { kind: 'redis-late', budgetMs: budgetMs ?? servedAgainMs, fromUs: servedUs };
   }
-  if (traitsOf(fault.name).fillsDisk) {
+  if (traitsOf(fault).budgetsFromHealing) {
     const moments = victims[0]?.moments;
     const restart = ownRestart(run, fault);
     const replacedUs = takenOverUs(fault, moments);
     if (replacedUs !== null && budgetMs !== null && !isRedisLong) {
       return { kind: 'whole', budgetMs, fromUs: -Infinity, ...(restart && { restart }) };
     }
-    // The run decides how long the disk stays full, so not even a probe's own budget covers that.
+    // The run decides how long the fault lasts, so not even a probe's own budget covers that.
     const servedUs = restart ? reachableUs(run, moments?.firstAckUs ?? 0, clients) : backUs;
     return {
       kind: 'suspended',
@@ -157,8 +157,7 @@ export function allowanceOf(
       ...(restart && { restart }),
     };
   }
-  const hasDeadline =
-    plannedMs !== null || faults.every(({ name }) => applies('probe-recovers', name));
+  const hasDeadline = plannedMs !== null || faults.every((one) => applies('probe-recovers', one));
   if (budgetMs !== null && (ownMs !== null || (hasDeadline && !isRedisLong))) {
     const whole = { kind: 'whole', budgetMs, fromUs: Number.NEGATIVE_INFINITY } as const;
     if (delay === null) return whole;

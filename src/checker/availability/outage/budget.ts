@@ -40,8 +40,8 @@ export function budgetOf(
  * replica may have become a master before the fault hit it.
  */
 export function mastersStay(run: RunIndex, fault: IndexedFault): boolean {
-  const { name, targets } = fault;
-  const { takeover, losses, harmless } = traitsOf(name);
+  const { targets } = fault;
+  const { takeover, losses, harmless } = traitsOf(fault);
   if (harmless || (takeover === 'none' && losses === 'none')) return true;
   const aimed = targets.length > 0 && targets.every(({ role }) => role !== 'master');
   return aimed && rolesBefore(run, fault).length === 0;

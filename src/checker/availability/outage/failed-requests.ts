@@ -97,7 +97,7 @@ export function refusalIn(
     // A master that is held refuses nothing as a replica before its release.
     const wereHeld =
       fault?.held &&
-      !traitsOf(fault.name).refusesWrites &&
+      !traitsOf(fault).refusesWrites &&
       pods.every((pod) => fault.targets.some((one) => one.pod === pod && one.role === 'master'));
     return failedIn({
       fromUs: (wereHeld ? fault.releaseUs : null) ?? read.fromUs,
@@ -105,7 +105,7 @@ export function refusalIn(
     });
   };
   const mayBeEarlier = (name: string) =>
-    fault === null || name === 'READONLY' || traitsOf(fault.name).refusesWrites;
+    fault === null || name === 'READONLY' || traitsOf(fault).refusesWrites;
   const counted = countedRefusals(run, read).find(({ name, count, pods }) => {
     const inPeriod = count - (mayBeEarlier(name) ? earlier(pods) : 0);
     // A few failed requests may only coincide with the many errors of another client.

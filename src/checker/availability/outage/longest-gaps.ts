@@ -78,7 +78,7 @@ export function refusedBy(
   fault: IndexedFault,
   moments?: VictimDowntime,
 ): Refused | null {
-  if (!traitsOf(fault.name).refusesWrites) return null;
+  if (!traitsOf(fault).refusesWrites) return null;
   const shards = masteredShards(fault.targets);
   const waited = ofKind(events, 'disk-recovery').find(({ faultId }) => faultId === fault.id);
   return {

@@ -95,7 +95,7 @@ export function diskFactsOf(run: RunIndex, fault: IndexedFault): DiskFacts | nul
   const [target] = fault.targets;
   if (!target) return null;
   const durability = durabilityOf(run, fault.id, target);
-  if (!traitsOf(fault.name).fillsDisk) return { endedBy: null, durability };
+  if (traitsOf(fault).answersWith !== 'MISCONF') return { endedBy: null, durability };
   const before = fault.before.pods.get(target.uid)?.pod;
   const ours = ofKind(run.events, 'disk-recovery').find(
     ({ faultId, wait }) => faultId === fault.id && wait === 'restart',

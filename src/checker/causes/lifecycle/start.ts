@@ -69,7 +69,7 @@ export const startCauses = [
     explanation: 'Redis is at its maxmemory and may evict nothing, so it rejects every write',
     // A limit that the fault sets, or that only the promoted replica has, is another cause.
     matches: (symptoms, context) =>
-      !(context.fault && traitsOf(context.fault.name).refusesWrites) &&
+      !(context.fault && traitsOf(context.fault).refusesWrites) &&
       !context.promotedDifferences.some(({ rejected }) => rejected) &&
       writesRefused('OOM')(symptoms, context),
     fix: {

@@ -99,7 +99,7 @@ function subscribersFinding(run: RunIndex, fault: IndexedFault): Finding {
   // Without a failover the outage lasts as long as the hold, so only the subscriber's share counts.
   const failsOver =
     run.timing.promotion !== null &&
-    concurrentFaults(run, fault).every(({ name }) => applies('promotion', name));
+    concurrentFaults(run, fault).every((one) => applies('promotion', one));
   const excessMs = (silence: Silence) =>
     (failsOver
       ? Math.min(lengthMs(silence) - budgetMs, silence.deafUs / 1000 - budgetSlackMs)

@@ -156,7 +156,7 @@ function followedToTheEnd(pause: Pause, deliveries: Deliveries): Pause {
 /** The budget of the write outage; null after a fault that leaves no replica to take over. */
 function consumerBudgetMs(run: RunIndex, fault: IndexedFault): number | null {
   const [target] = fault.targets;
-  if (!target || !applies('consumers-resume', fault.name)) return run.plan.assert.outageBudgetMs;
+  if (!target || !applies('consumers-resume', fault)) return run.plan.assert.outageBudgetMs;
   return budgetOf(run, fault, momentsOf(run, fault, recoveryOf(run, fault).parts, target));
 }
 

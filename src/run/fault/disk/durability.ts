@@ -9,32 +9,49 @@ import { requireDiskWrites, save } from './save.ts';
 /** The load goes on for this long after a save, well beyond what `everysec` may lose. */
 const unsavedMs = 5000;
 
-/**
- * Asks the targets of a disk fault how they keep their data. Before a power loss, one that does not
- * sync by itself saves once, as a server in production has done. Otherwise it could lose everything
- * within its promise, and a pass would not show that its files load.
- * @throws UnsuitableFaultError for a server that saves nothing, or not to a claim
- */
-export async function prepareDiskFault(
+/** @throws UnsuitableFaultError for a server that saves nothing, or not to a claim */
+async function requireDurability(
   context: TopologyContext,
   asker: Asker,
-  { id, fault, targets }: AimedFault,
+  { fault }: AimedFault,
+  target: FaultTarget,
+): ReturnType<typeof readDurability> {
+  const durability = await readDurability(asker, target);
+  if (!durability.appendOnly && !durability.save) {
+    const snapshots = durability.save === null ? 'does not answer CONFIG GET save' : 'no save rule';
+    throw new UnsuitableFaultError(
+      `${fault.name} needs a server that saves its data; ${target.pod} has no append-only file and ${snapshots}`,
+    );
+  }
+  dataClaimOf(context, target);
+  return durability;
+}
+
+/** @throws UnsuitableFaultError for a master that would not notice a fault of its disk */
+export async function requireWrittenDisks(
+  context: TopologyContext,
+  asker: Asker,
+  aimed: AimedFault,
 ): Promise<void> {
-  if (!fault.fillsDisk && fault.losses !== 'unsynced') return;
+  for (const target of mastersAmong(aimed.targets)) {
+    const durability = await requireDurability(context, asker, aimed, target);
+    await requireDiskWrites(context, asker, target, durability);
+  }
+}
+
+/**
+ * Asks the masters how they keep their data. One that does not sync by itself saves once, as a
+ * server in production has done. Otherwise it could lose everything within its promise, and a pass
+ * would not show that its files load.
+ */
+export async function recordDurability(
+  context: TopologyContext,
+  asker: Asker,
+  aimed: AimedFault,
+): Promise<void> {
+  const { id, targets } = aimed;
   for (const target of mastersAmong(targets)) {
-    const durability = await readDurability(asker, target);
-    if (!durability.appendOnly && !durability.save) {
-      const snapshots =
-        durability.save === null ? 'does not answer CONFIG GET save' : 'no save rule';
-      throw new UnsuitableFaultError(
-        `${fault.name} needs a server that saves its data; ${target.pod} has no append-only file and ${snapshots}`,
-      );
-    }
-    dataClaimOf(context, target);
-    if (fault.fillsDisk) {
-      await requireDiskWrites(context, asker, target, durability);
-      continue;
-    }
+    const durability = await requireDurability(context, asker, aimed, target);
     const withinMs = syncedWithinMs(durability);
     const saved =
       withinMs === null ? await save(context, asker, target, durability) : { savedUs: null };

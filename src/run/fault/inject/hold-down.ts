@@ -1,7 +1,7 @@
+import { usualHoldMs } from '../../../fault/dose.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
-import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
 import { minimumDowntimeMs } from '../../../rules/outage-budget.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { TopologyContext } from '../../context.ts';
@@ -21,7 +21,7 @@ import {
 import { isRestarted } from '../recovery/restarted.ts';
 import { holdAfterPromotion } from './hold-after-promotion.ts';
 import { confirmLanded } from './landing.ts';
-import { releaseHolds } from './release.ts';
+import { measureAndRelease, releaseHolds } from './release.ts';
 
 /** Whose recovery a hold waits for. */
 interface Watched {
@@ -43,6 +43,18 @@ export async function awaitLandingAndPromotion(
 ): Promise<void> {
   const { load } = watched;
   await confirmLanded(context, injected);
+  if (injected.dose) {
+    const endUs = injected.doneUs + injected.dose.durationMs * 1000;
+    // Both end before an error is thrown, so that an overlapping fault is healed too.
+    const results = await Promise.allSettled([
+      holdUntil(context, injected, watched, endUs),
+      injectOverlapping(),
+    ]);
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+    await measureAndRelease(context, injected);
+    // An impaired server may not answer, and the wait would lengthen the dose.
+    return probeUnauthenticated(context, 'during', injected.id);
+  }
   if (injected.step.hold === 'none' && injected.fault.lastsMs) {
     const endUs = injected.injectedUs + injected.fault.lastsMs(injected.timing) * 1000;
     const leftMs = (endUs - context.recorder.nowUs()) / 1000;
@@ -55,13 +67,9 @@ export async function awaitLandingAndPromotion(
   await injectOverlapping();
   if (injected.holds.length === 0) return;
   if (injected.predicted === null || !injected.held) {
-    const landedUs = context.recorder.nowUs();
+    const endUs = context.recorder.nowUs() + usualHoldMs(injected.step, injected.timing) * 1000;
     const forApplications = holdForWatched(context, watched, injected);
-    await holdWithoutPromotion(context, injected);
-    if (injected.fault.fillsDisk) {
-      await outlastLivenessProbes(context, injected, landedUs);
-      await holdIfReplaced(context, watched, injected);
-    }
+    await holdUntil(context, injected, watched, endUs);
     await forApplications.wait();
   } else if (await awaitPromotions(context, injected)) {
     injected.progress.promoted = true;
@@ -77,7 +85,7 @@ export async function awaitLandingAndPromotion(
   }
 }
 
-/** Keeps a replaced master's disk full until its clients have left, since space would serve them. */
+/** Keeps a replaced master impaired until its clients have left, since healing would serve them. */
 async function holdIfReplaced(
   context: TopologyContext,
   watched: Watched,
@@ -174,23 +182,26 @@ export async function awaitPromotions(
   return allPromoted;
 }
 
-/**
- * Where no replica can take over, holds the victims for as long as a promotion would have taken,
- * counted from the last one's exit. A shorter hold would prove nothing about the other servers.
- */
-async function holdWithoutPromotion(
+/** Keeps a fault active until `endUs`, and until its own steps are done. */
+async function holdUntil(
   context: TopologyContext,
   injected: InjectedFault,
+  watched: Watched,
+  endUs: number,
 ): Promise<void> {
-  const { timing, step } = injected;
-  const { silenceMs, promotion } = timing;
-  const downMs = Math.max(
-    promotion?.highMs ?? 0,
-    2 * silenceMs,
-    holdAfterPromotionMs(step, silenceMs),
-  );
-  const what = injected.held ? 'holding the target down' : 'keeping the fault active';
-  const why = injected.fault.fillsDisk ? '' : ': no promotion is expected';
-  context.progress.status(`${what} for ${formatMs(downMs)}${why}`);
-  await context.clock.sleep(downMs, context.signal);
+  const { recorder, progress, clock, signal } = context;
+  const { fault, held } = injected;
+  const landedUs = recorder.nowUs();
+  const leftMs = () => Math.max(0, (endUs - recorder.nowUs()) / 1000);
+  const what = held ? 'holding the target down' : 'keeping the fault active';
+  const why = fault.takeover === 'free' ? '' : ': no promotion is expected';
+  progress.status(`${what} for ${formatMs(leftMs())}${why}`);
+  const awaitDuration = () => clock.sleep(leftMs(), signal);
+  await fault.whileHeld?.({
+    awaitDuration,
+    outlastLivenessProbes: () => outlastLivenessProbes(context, injected, landedUs),
+    awaitClientsOfNewMaster: () => holdIfReplaced(context, watched, injected),
+    release: () => measureAndRelease(context, injected),
+  });
+  await awaitDuration();
 }

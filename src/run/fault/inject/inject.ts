@@ -1,5 +1,6 @@
 import { isFailoverImpossible } from '../../../checker/availability/votes.ts';
 import { findFault, promotionAfter } from '../../../fault/catalogue.ts';
+import { dosed } from '../../../fault/dose.ts';
 import { randomOfFault } from '../../../fault/draw.ts';
 import { UnsuitableFaultError } from '../../../model/errors.ts';
 import { attemptId } from '../../../model/event/fault.ts';
@@ -13,7 +14,7 @@ import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import { type InjectedFault, recordFault } from '../../injected-fault.ts';
 import type { RunKeys } from '../../keys.ts';
 import { faultDeadlineMs, recoveryTimeoutMs, timingOf } from '../../watch/fault-timing.ts';
-import { prepareDiskFault } from '../disk/durability.ts';
+import { recordDurability, requireWrittenDisks } from '../disk/durability.ts';
 import { longestProbeHoldMs } from '../disk/full-disk.ts';
 import { longestApplicationHoldMs } from '../recovery/await-applications.ts';
 import { injectAndRecordUpgrade } from '../rollout/upgrade.ts';
@@ -37,7 +38,6 @@ export async function injectFault(
 ): Promise<InjectedFault> {
   const { plan, recorder, progress } = context;
   const planned = stepOfNumber(plan.faults, number);
-  const fault = findFault(planned.fault);
   const { targets, draws } = aimFault(context, keys, number, expectation, inForce);
   const risk = await dataLossRisk(context, planned, targets);
   if (risk !== null) throw new NoFaultTarget(risk);
@@ -46,18 +46,25 @@ export async function injectFault(
   if (isPlain) {
     progress.say('plain delete (like `kubectl delete pod`): the pod may return before a failover');
   }
-  const timing = faultTiming(context, fault.name, targets);
-  const predicted = promotionAfter(fault.name, targets, timing);
-  const aimed = { id: attemptId(recorder.events, number), fault, step, targets, predicted };
+  const timing = faultTiming(context, step.fault, targets);
+  const dosage = dosed(findFault(step.fault), step, timing);
+  const fault = { ...findFault(step.fault), ...dosage.traits };
+  const predicted = promotionAfter({ name: fault.name, ...dosage }, targets, timing);
+  const id = attemptId(recorder.events, number);
+  const aimed = { id, fault, step, targets, predicted, ...dosage };
 
   const forApplicationsMs = watches.applications
     ? longestApplicationHoldMs(plan, { predicted, timing })
     : 0;
   const forConsumersMs = watches.consumers ? recoveryTimeoutMs(context, { timing, targets }) : 0;
-  const moreMs = forApplicationsMs + forConsumersMs + (fault.fillsDisk ? longestProbeHoldMs : 0);
+  const moreMs = forApplicationsMs + forConsumersMs + (fault.whileHeld ? longestProbeHoldMs : 0);
   const healAfterMs = faultDeadlineMs(plan, number, timing, moreMs);
   const injection = injectionOf(context, keys, aimed, { healAfterMs });
-  await prepareDiskFault(context, injection, aimed).catch((error: unknown) => {
+  const steps = {
+    requireDiskWrites: () => requireWrittenDisks(context, injection, aimed),
+    recordDurability: () => recordDurability(context, injection, aimed),
+  };
+  await fault.before?.(steps, injection).catch((error: unknown) => {
     // The faults before this one are still judged.
     if (aimed.id === 'f1' || !(error instanceof UnsuitableFaultError)) throw error;
     throw new NoFaultTarget(error.message, { cause: error });
@@ -71,7 +78,7 @@ export async function injectFault(
   }
   const pods = targets.map(({ pod }) => pod).join(', ') || 'nothing';
   const drawn = draws.length > 0 ? { draws } : {};
-  recordFault(context, aimed, 'inject', `${fault.name} of ${pods}`, drawn);
+  recordFault(context, aimed, 'inject', `${fault.name} of ${pods}`, { ...drawn, ...dosage });
   const injectedUs = recorder.nowUs();
   const runIds = runIdsOf(context, targets);
   const holds = await injectAndRecordUpgrade(context, fault, injection);

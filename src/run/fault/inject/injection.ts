@@ -18,7 +18,7 @@ import { runningContainers } from './container-restarts.ts';
 export function injectionOf(
   context: TopologyContext,
   { load }: RunKeys,
-  { id, step, targets }: Pick<AimedFault, 'id' | 'step' | 'targets'>,
+  { id, step, targets, dose }: Pick<AimedFault, 'id' | 'step' | 'targets' | 'dose'>,
   { healAfterMs }: Pick<Injection, 'healAfterMs'>,
 ): Injection {
   const { observer, runId, topology, provider, plan, setup, signal } = context;
@@ -34,6 +34,7 @@ export function injectionOf(
     provider,
     targets,
     hold: step.hold,
+    dose,
     graceSeconds: step.graceSeconds,
     nodeOf: (target) => nodeNameOf(context, target),
     containerOf: (target) =>

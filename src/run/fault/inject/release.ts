@@ -9,6 +9,26 @@ import { isRestarted } from '../recovery/restarted.ts';
  */
 const releaseTimeoutMs = 20_000;
 
+/** Records what the holds measured of their dose, and releases them. */
+export async function measureAndRelease(
+  context: TopologyContext,
+  injected: InjectedFault,
+): Promise<void> {
+  if (injected.progress.released) return;
+  const until = AbortSignal.any([context.signal, AbortSignal.timeout(releaseTimeoutMs)]);
+  await Promise.all(
+    injected.holds.map(async (hold) => {
+      if (!hold.measureDose) return;
+      const { hit, detail } = await hold.measureDose(until).catch((error: unknown) => {
+        context.signal.throwIfAborted();
+        return { hit: false, detail: describeError(error) };
+      });
+      context.recorder.record({ kind: 'dose', faultId: injected.id, reached: hit, detail });
+    }),
+  );
+  await releaseHolds(context, injected);
+}
+
 /** Releases all holds in the order of injection, even if one release fails. */
 export async function releaseHolds(
   context: TopologyContext,

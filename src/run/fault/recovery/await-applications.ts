@@ -67,7 +67,10 @@ export function holdForApplications(
 ): ApplicationHold {
   const { id: faultId, fault, held, targets, step, injectedUs, progress } = injected;
   const budgetMs = budgetOf(context.plan, injected);
-  const isDue = mustRecoverWhileHeld({ name: fault.name, held, targets }, progress.promoted);
+  const isDue = mustRecoverWhileHeld(
+    { name: fault.name, traits: fault, held, targets },
+    progress.promoted,
+  );
   if (!isDue || step.awayMs !== null || budgetMs === null || !applications.isWatching()) {
     return { isPending: () => false, wait: () => Promise.resolve() };
   }
@@ -134,9 +137,10 @@ function overdueSince(
   budgetMs: number,
 ): ReadonlySet<string> {
   // Where Redis could not serve it meanwhile, its budget has not begun.
-  const wasDue = held
-    ? mustRecoverWhileHeld({ name: fault.name, held, targets }, progress.promoted)
-    : applies('probe-recovers', fault.name);
+  const wasDue =
+    held || fault.budgetsFromHealing
+      ? mustRecoverWhileHeld({ name: fault.name, traits: fault, held, targets }, progress.promoted)
+      : applies('probe-recovers', fault);
   if (!wasDue) return new Set();
   const since = { faultId, injectedUs, sinceUs: doneUs + applicationGraceMs * 1000, budgetMs };
   const standing = applications.pending({ ...since, graceMs: Number.POSITIVE_INFINITY });

@@ -184,8 +184,8 @@ describe('a natural delete', () => {
   });
   test('a pod with a full disk was not away', () => {
     expect(judged({ name: 'disk-full', injectedUs: 10e6, releasedUs: 20e6 }, {})).toMatchObject({
-      expected: 'a promotion only if the full disk stops the server',
-      observed: 'nothing was promoted; the disk was full for 10.0s',
+      expected: 'a promotion only if the fault stops the server',
+      observed: 'nothing was promoted; the master was out of disk space for 10.0s',
     });
   });
   test('a promotion before the exit is reported as a handover', () => {

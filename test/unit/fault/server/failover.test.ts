@@ -84,6 +84,6 @@ test('a master without a Sentinel is no target', () => {
 
 test('no detection time is predicted', () => {
   const timing = sentinel.timing(sentinel.defaults);
-  expect(promotionAfter('failover', choose(watched), timing)).toBeNull();
-  expect(promotionAfter('partition', choose(watched), timing)).not.toBeNull();
+  expect(promotionAfter({ name: 'failover' }, choose(watched), timing)).toBeNull();
+  expect(promotionAfter({ name: 'partition' }, choose(watched), timing)).not.toBeNull();
 });
