@@ -103,7 +103,7 @@ export const warningLimits: LimitsById<keyof typeof warningCatalogue> = {
 };
 
 const knownClients =
-  "Lint knows an app as a client only if the manifests show Redis's address or Secret in it. It does not check that the app follows when you turn a password or TLS on. Run your app to test that.";
+  "Lint knows an app as a client only if the manifests show Redis's address or Secret in it. It does not check that the app follows when you turn TLS on. Run your app to test that.";
 
 /** The ids of lint rules have no type, so a test checks these keys. */
 export const ruleLimits: LimitsById<string> = {
@@ -147,7 +147,7 @@ export const ruleLimits: LimitsById<string> = {
     'Lint reads the name from a URL or a variable, not from a separate key of a file. It says nothing if the Sentinels compute theirs.',
   ],
   'client-password-wrong': [
-    'Lint compares passwords only if the manifests show both, the server has no ACL, and the client connects to it without Sentinels. It does not report a client that has no password.',
+    'Lint compares passwords only if the manifests show both, the server has no ACL, and the client connects to it without Sentinels. A client without any password gets a warning only from the change that leaves it so.',
   ],
   'service-removed': [knownClients],
   'policy-blocks-client': [

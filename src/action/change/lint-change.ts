@@ -14,6 +14,7 @@ import { setOutputs } from '../outputs.ts';
 import { announce } from '../summary.ts';
 import { inBase } from './base-checkout.ts';
 import type { NotTested } from './not-tested.ts';
+import { unselectedChanges } from './second-redis.ts';
 import { showSuppressions } from './waiver-line.ts';
 import { wholeOf } from './waivers.ts';
 
@@ -56,6 +57,8 @@ export async function lintChange(
     (await inBase(base, () => read(null, asSameRelease(baseSettings, head))).catch(
       skipped('comparison with the base'),
     ));
+  const unselected = old ? unselectedChanges(head.read, old.read, plan.setup.selector) : [];
+  for (const line of unselected) await notTested.part(line);
   const result = old
     ? await lintSource(head, old, signal)
     : await lintSource(head, null, signal).catch(skipped('lint'));

@@ -1,6 +1,9 @@
 import { objectName } from '../../kube/manifest-source.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
+import { serverWorkloads } from '../../source/parts/workloads.ts';
+import { indexWhole } from '../../source/select/left-out.ts';
+import type { Source } from '../../source/source.ts';
 
 export interface SecondRedis {
   /** Selects the servers that the base has too. */
@@ -24,4 +27,25 @@ export function secondRedis(
     selector,
     warning: `this change adds another Redis (${names}), and only the one that the base has is tested. Later runs need setup.selector: ${selector} in the plan; give the new Redis a plan of its own`,
   };
+}
+
+/** One line for each server workload outside the plan's selector that comes or goes. */
+export function unselectedChanges(
+  head: Source,
+  base: Source,
+  selector: string | null,
+): readonly string[] {
+  if (selector === null) return [];
+  const serversOf = (source: Source, labels: string | null): readonly string[] =>
+    serverWorkloads(indexWhole(source).objects, labels).redis.map(objectName);
+  const onlyIn = (source: Source, other: Source, verb: string): readonly string[] => {
+    const known = [...serversOf(source, selector), ...serversOf(other, null)];
+    return serversOf(source, null)
+      .filter((name) => !known.includes(name))
+      .map(
+        (name) =>
+          `this change ${verb} another Redis (${name}), which this plan's setup.selector leaves out`,
+      );
+  };
+  return [...onlyIn(head, base, 'adds'), ...onlyIn(base, head, 'removes')];
 }

@@ -213,6 +213,17 @@ describe.each([
     expect(comment).toContain('adds another Redis (StatefulSet cache)');
   });
 
+  test('for a Redis that comes or goes outside the selector', async () => {
+    const other = (name: string) => ({ 'deploy/other.yaml': redis.replaceAll('store', name) });
+    const plan = 'setup: {manifests: deploy, onlyRedis: true, selector: app=store}\n';
+    const before = { ...files(redis), 'plan.yaml': plan, ...other('cache') };
+    const { outcome, comment } = await pullRequest(before, other('queue'), { inputs });
+    expect(outcome).toBe(expected);
+    expect(comment).toMatch(/adds another Redis \(StatefulSet queue.*removes .*StatefulSet cache/s);
+    const unrelated = await pullRequest(before, { 'README.md': 'Shop' }, { inputs });
+    expect(unrelated.comment).not.toContain('another Redis');
+  });
+
   test('for a directive that the servers do not report', async () => {
     const head = files(redis.replace('appendonly no', 'rename-command KEYS hidden'));
     const { outcome, comment } = await pullRequest(files(redis), head, { inputs });
