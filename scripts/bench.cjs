@@ -10,6 +10,7 @@ const benchmarks = {
   clients: 'clients.ts',
   default: 'default-run.ts',
   fill: 'fill.ts',
+  fix: 'fix.ts',
   init: 'init.ts',
   kind: 'kind-reuse.ts',
   lines: 'event-lines.ts',

@@ -97,6 +97,7 @@ export const slowUnit: string[] = [
   'run/evidence/redact-verdict',
   'run/fault/recovery/extend-observation',
   'run/load/pod-load',
+  'fix/property',
   'patch/known-bad',
   'patch/kustomize',
   'patch/patch',
