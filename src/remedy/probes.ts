@@ -52,9 +52,13 @@ function probeRemedy(id: string, title: string, probe: Probe): Remedy {
   });
 }
 
+/** A password may come later, or with a chart's other values. The probe must not fail for ever then. */
+const orNoAuth = (server: ServerFacts | null) => (server && !server.password ? '|NOAUTH' : '');
+
 const liveness = {
   field: 'livenessProbe',
-  script: (cli: string) => `${cli} ping | grep -qE "PONG|LOADING|MASTERDOWN|MISCONF"`,
+  script: (cli: string, server: ServerFacts | null) =>
+    `${cli} ping | grep -qE "PONG|LOADING|MASTERDOWN|MISCONF${orNoAuth(server)}"`,
   timing: () => ({ timeoutSeconds: 5, failureThreshold: 6 }),
   corrects: ['livenessProbe'],
 };
@@ -82,7 +86,7 @@ export const patientStartup = probeRemedy(
   'Give the server a startup probe that outlasts the load of its data',
   {
     field: 'startupProbe',
-    script: (cli) => `${cli} ping | grep -qE "PONG|MASTERDOWN"`,
+    script: (cli, server) => `${cli} ping | grep -qE "PONG|MASTERDOWN${orNoAuth(server)}"`,
     timing: (server) => ({
       periodSeconds: 5,
       timeoutSeconds: 5,
@@ -108,10 +112,10 @@ export const readyInSync = probeRemedy(
   {
     field: 'readinessProbe',
     script(cli, server) {
-      const synced = `${cli} info replication | grep -qE "^(${hasData})"`;
+      const synced = `${cli} info replication | grep -qE "^(${hasData}${orNoAuth(server)})"`;
       const orLate = `(${synced} || ${cli} info | grep -cE "^(${waitsInVain})" | grep -q 2)`;
       // A master that loads its data has the role already, and only PING says LOADING.
-      return `${cli} ping | grep -q PONG && ${server?.startsInOrder ? orLate : synced}`;
+      return `${cli} ping | grep -qE "PONG${orNoAuth(server)}" && ${server?.startsInOrder ? orLate : synced}`;
     },
     timing: () => ({ periodSeconds: 2, timeoutSeconds: 3 }),
     isThere: ({ probes }) => probes.readinessWaitsForSync,

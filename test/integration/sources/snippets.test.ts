@@ -247,6 +247,20 @@ test('a replica is ready once it has synced, and stays so while its master is do
   expect((await run(command)).code).toBe(0);
 });
 
+test.each([
+  ['ready-before-sync', 'readinessProbe'],
+  ['liveness-kills-loading', 'startupProbe'],
+])('the probe for %s still passes when the server gets a password', async (id, field) => {
+  const server = await startedServer();
+  await server.call('CONFIG', 'SET', 'requirepass', localPassword);
+  const objects = ownSetup(
+    'command',
+    watched({ conf: [`port ${server.port}`], container: { livenessProbe: pong } }),
+  );
+  const { run } = await containerOf(objects, 'data', [server.port]);
+  expect((await run(parse(snippetOf(objects, id).text)[field].exec.command)).code).toBe(0);
+});
+
 describe('the start that asks Sentinels with a password', () => {
   async function started(change: (text: string) => string) {
     const master = await startedServer();

@@ -131,6 +131,7 @@ describe.skipIf(!hasHelm)('the own template', () => {
       '--hz',
       '--cluster-require-full-coverage {{ .Values.all | default "yes" }} --hz',
     ],
+    ['other values turn on TLS', 'ready-before-sync', '.Values.more', '.Values.tls'],
     ['other values render the same key', 'pods-not-spread', 'hostname: kv', 'affinity: {}'],
     [
       'only a helper knows the name',
