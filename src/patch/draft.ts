@@ -213,9 +213,10 @@ class FolderDraft implements Draft {
     return rendering;
   }
 
-  async #objects(setup?: Partial<Plan['setup']>): Promise<Source> {
+  async #objects({ namespace, ...setup }: Parameters<Draft['render']>[1] = {}): Promise<Source> {
     const { signal } = this.#home;
-    const plan = { ...this.plan, setup: { ...this.plan.setup, ...setup } };
+    const provider = { ...this.plan.provider, ...(namespace && { namespace }) };
+    const plan = { ...this.plan, provider, setup: { ...this.plan.setup, ...setup } };
     const where = { ...this.#home.where, chart: undefined, fetched: this.#fetched };
     return plan.setup.steps
       ? (await prepareSteps(plan, 'r0', where, { signal })).setup

@@ -30,7 +30,10 @@ export interface Draft {
   /** Null for a file that is absent or must not be edited: encrypted, downloaded, outside the repository. */
   read(path: string): string | null;
   /** The objects with `trial` on top of what is kept; null when they are refused. Keeps nothing. Equal arguments share a rendering. */
-  render(trial?: Texts, setup?: Partial<Plan['setup']>): Promise<Source | null>;
+  render(
+    trial?: Texts,
+    setup?: Partial<Plan['setup'] & { namespace: string }>,
+  ): Promise<Source | null>;
   /** Makes exactly these the changed files, so that an earlier `texts` undoes what came after it. */
   keep(texts: Texts): void;
   /** What is kept, with `trial` on top, against the user's files as they were copied. */

@@ -1,20 +1,46 @@
-import { asList, asMap } from '../../model/json-value.ts';
+import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import { type SettingGoal, variableMark } from '../../remedy/goal.ts';
-import { type Line, likelyLines } from '../../source/server/likely.ts';
+import { type Line, likelyLines, linesIn } from '../../source/server/likely.ts';
 import { nodesConfOf } from '../../source/server/mistakes.ts';
-import { below } from '../../source/server/pod.ts';
+import { below, type Origin } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
+import { printed } from '../../source/server/settings.ts';
 import { computed, podAddress } from '../../source/server/shell.ts';
 import { environmentOf } from '../../source/server/trace.ts';
 import type { Edit } from '../edits.ts';
 import { waysToSet } from './directive-edits.ts';
 import type { Reading } from './reading.ts';
 
+/** Lines that scripts print, in branches or into files that the trace cannot follow. */
+function printedLines({ inPod }: Server, name: string): readonly Line[] {
+  return inPod.steps
+    .filter(({ program, output }) => ['echo', 'printf'].includes(program) && output !== null)
+    .flatMap((step) =>
+      linesIn({ text: printed(step), origin: step.origin }, name).map(({ words }) => ({
+        name,
+        words: words.map((word) => (word?.includes(computed) ? null : word)),
+        origin: step.origin,
+      })),
+    );
+}
+
+/** Bitnami's entry point writes this variable over the line of the file. Only a flag overrides it. */
+function decidingVariable({ name }: SettingGoal, server: Server): Origin | null {
+  const { spec, origin } = server.container;
+  if (name !== 'appendonly' || server.launch || server.start.text.includes('--appendonly'))
+    return null;
+  const at = asList(spec.env).findIndex((one) =>
+    /^(REDIS|VALKEY)_AOF_ENABLED$/.test(String(asMap(one).name)),
+  );
+  return at < 0 ? null : below(origin, 'env', at, 'value');
+}
+
 /** The line that decides. The first word of some directives says which user or master is meant. */
 function lineFor({ name, value }: SettingGoal, server: Server): Line | undefined {
   const [first, second] = value.split(' ');
   const isKeyed = second !== undefined && /^(user$|sentinel )/.test(name);
-  return likelyLines(server, name).findLast(
+  const inScripts = server.setting(name).state === 'hidden' ? printedLines(server, name) : [];
+  return [...inScripts, ...likelyLines(server, name)].findLast(
     ({ words }) => !isKeyed || (words[0] ?? first) === first,
   );
 }
@@ -80,6 +106,15 @@ function editsFor(goal: SettingGoal, server: Server, after: After): readonly Edi
 }
 
 export function readSetting(goal: SettingGoal, server: Server, after: After): Reading {
+  const origin = decidingVariable(goal, server);
+  if (origin !== null) {
+    const isSet = fieldAt(origin.object, origin.path) === goal.value;
+    return {
+      state: isSet ? 'likely' : 'unmet',
+      edits: [{ kind: 'set', origin, value: goal.value }],
+      mayChange: [origin],
+    };
+  }
   const state = stateIn(goal, server);
   return {
     state,

@@ -18,7 +18,10 @@ import {
 export type Line = Pick<Directive, 'name' | 'words' | 'origin'>;
 
 /** The directives of one name in a configuration or ACL file. */
-export function linesIn({ text, origin }: MountedFile, name: string): Line[] {
+export function linesIn(
+  { text, origin }: Pick<MountedFile, 'text' | 'origin'>,
+  name: string,
+): Line[] {
   return text.split('\n').flatMap((line, index) => {
     const words = wordsOf(line);
     const first = words.splice(0, name.split(' ').length).join(' ');

@@ -38,7 +38,9 @@ const sources = [
 
 function brokenDesign(seed: number): Design {
   const { release: _, isKustomized: __, ...design } = designOf(drawVariation(seed));
-  return { ...design, storage: seed % 2 === 0 ? 'empty-dir' : 'unused-claim' };
+  // Without DNS names a cluster cannot regroup, which lint says only once nodes.conf is kept.
+  const named = design.topology === 'cluster' && { headlessSuffix: 'nodes' };
+  return { ...named, ...design, storage: seed % 2 === 0 ? 'empty-dir' : 'unused-claim' };
 }
 
 const idsOf = ({ findings }: LintResult) => findings.map(({ id }) => id);

@@ -9,7 +9,7 @@ import { readSource } from '../../../src/lint/lint.ts';
 import { findingKeys, lintProposals } from '../../../src/lint/proposals.ts';
 import { openDraft } from '../../../src/patch/draft.ts';
 import { makePatch } from '../../../src/patch/engine.ts';
-import { withNames } from '../../../src/patch/writers/template/names.ts';
+import { withNames, withNamespace } from '../../../src/patch/writers/template/names.ts';
 import { templateWriter } from '../../../src/patch/writers/template/template.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { redactor } from '../../../src/redact/redact.ts';
@@ -132,6 +132,12 @@ describe.skipIf(!hasHelm)('the own template', () => {
       '--cluster-require-full-coverage {{ .Values.all | default "yes" }} --hz',
     ],
     ['other values turn on TLS', 'ready-before-sync', '.Values.more', '.Values.tls'],
+    [
+      'only a helper knows the namespace',
+      'no-disruption-budget',
+      'namespace: {{ .Release.Namespace }}',
+      '{{ printf "namespace: %s" .Release.Namespace }}',
+    ],
     ['other values render the same key', 'pods-not-spread', 'hostname: kv', 'affinity: {}'],
     [
       'only a helper knows the name',
@@ -145,6 +151,14 @@ describe.skipIf(!hasHelm)('the own template', () => {
       left: [rule],
     });
   });
+});
+
+test("a host name gets the template's own namespace", () => {
+  const [lines = []] = templateDocuments('host=a.{{ .Release.Namespace }}.svc');
+  const layout = { file: '', lines, output: ['host=a.shop.svc'], sources: [0] };
+  expect(withNamespace(['b.shop.svc c.other.svc'], [layout])).toEqual([
+    'b.{{ .Release.Namespace }}.svc c.other.svc',
+  ]);
 });
 
 test('a name is replaced in host names, and not in programs and paths', () => {

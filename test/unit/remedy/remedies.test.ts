@@ -7,6 +7,7 @@ import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { runProposals } from '../../../src/patch/run-proposals.ts';
 import { remedies } from '../../../src/remedy/catalogue.ts';
+import { directives } from '../../../src/remedy/directives.ts';
 import { serversOf } from '../../../src/source/server/server.ts';
 import { factsOfServers } from '../../../src/source/server-facts.ts';
 import { type Form, forms, type OwnParts, ownSetup } from '../../support/own-setup.ts';
@@ -172,6 +173,20 @@ test.each([
 ])('a directive is set within the script %j', (script, wanted) => {
   const server = serverAfter({ container: runs(script).exec }, 'persistence-off');
   expect(String(server?.container.spec.command)).toContain(wanted);
+});
+
+test.each([
+  [
+    { image: 'bitnami/redis:7.0', args: [], env: [{ name: 'REDIS_AOF_ENABLED', value: 'no' }] },
+    '"value":"yes"',
+  ],
+  [runs('[ -f /c ] || echo appendonly no > /c; exec redis-server /c').exec, 'echo appendonly yes'],
+])('a hidden setting is changed where it likely comes from: %j', (container, wanted) => {
+  const objects = ownSetup('flags', { container });
+  const [server] = factsOfServers({ objects, selector: null });
+  expect(
+    JSON.stringify(corrected(objects, server && directives(server, 'appendonly yes'))),
+  ).toContain(wanted);
 });
 
 test('a size comes from the running server where the manifests hide it', () => {

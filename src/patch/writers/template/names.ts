@@ -2,9 +2,11 @@
 import { actionMark } from '../../../source/helm/template-line.ts';
 import { depthOf, type Layout, linesUnder } from './layout.ts';
 
-/** For each rendered value of these keys, the text with actions that wrote it. The first layout wins. */
-function expressionsOf(layouts: readonly Layout[], keys: string): ReadonlyMap<string, string> {
-  const value = new RegExp(String.raw`(?<=(?<![\w./-])(?:${keys}): +["']?)[^\s,}"']+`);
+const valueOfKey = (keys: string) =>
+  new RegExp(String.raw`(?<=(?<![\w./-])(?:${keys}): +["']?)[^\s,}"']+`);
+
+/** For each rendered match, the text with actions that wrote it. The first layout wins. */
+function expressionsOf(layouts: readonly Layout[], value: RegExp): ReadonlyMap<string, string> {
   const pairs = layouts.flatMap(({ lines, output, sources }) =>
     output.flatMap((text, at): [string, string][] => {
       const line = lines[sources[at] ?? -1];
@@ -34,9 +36,11 @@ export function withNames(
   layouts: readonly Layout[],
   literal: string,
 ): readonly string[] {
-  const names = new Map(expressionsOf(layouts, 'name|serviceName|claimName|secretName'));
+  const names = new Map(
+    expressionsOf(layouts, valueOfKey('name|serviceName|claimName|secretName')),
+  );
   for (const name of namesIn(literal)) names.delete(name);
-  const namespaces = expressionsOf(layouts.slice(0, 1), 'namespace');
+  const namespaces = expressionsOf(layouts.slice(0, 1), valueOfKey('namespace'));
   return added.map((line) => {
     const known = /^\s*namespace:/.test(line) ? namespaces : names;
     return line.replaceAll(
@@ -45,6 +49,21 @@ export function withNames(
         known.get(whole) ?? (known.has(name) ? `${known.get(name)}${suffix}` : whole),
     );
   });
+}
+
+/** Writes the namespace in a host name as the templates do in theirs, or else in their metadata. */
+export function withNamespace(
+  added: readonly string[],
+  layouts: readonly Layout[],
+): readonly string[] {
+  const inHost = /(?<=\.)[^\s.]+(?=\.svc\b)/;
+  const known = new Map([
+    ...expressionsOf(layouts, valueOfKey('namespace')),
+    ...expressionsOf(layouts, inHost),
+  ]);
+  return added.map((line) =>
+    line.replaceAll(new RegExp(inHost, 'g'), (name) => known.get(name) ?? name),
+  );
 }
 
 /**

@@ -1,9 +1,10 @@
 /** Edits the team's own templates: it edits Helm's output, and carries the changed lines back. */
 import { basename } from 'node:path';
-import { objectName } from '../../../kube/manifest-source.ts';
+import { chartOriginOf, objectName } from '../../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { canonicalJson, fieldAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { isReleaseFile } from '../../../model/release-file.ts';
 import { type Snippet, yaml } from '../../../model/verdict/fix.ts';
 import type { Source } from '../../../source/source.ts';
 import { alignment, changedRange } from '../../alignment.ts';
@@ -11,7 +12,7 @@ import { applyEdits, type ObjectEdit } from '../../edits.ts';
 import type { Candidate, Texts, WriterTask } from '../../ports.ts';
 import { declaredIn, originOf, withEdit, withObject } from '../manifests.ts';
 import { type Layout, layoutOf } from './layout.ts';
-import { namesIn, withNames, withSelector } from './names.ts';
+import { namesIn, withNames, withNamespace, withSelector } from './names.ts';
 import { type Splice, splicesFor } from './splices.ts';
 
 type FileSplice = Splice & { readonly file: string };
@@ -82,7 +83,7 @@ function splicesOf(
         const old = lines.filter(({ number }) => number >= splice.line).slice(0, splice.removed);
         const literal = old.map(({ text }) => text).join('\n');
         const written = withSelector(splice.added, layout, (rest) =>
-          withNames(rest, [layout, ...others], literal),
+          withNames(withNamespace(rest, [layout, ...others]), [layout, ...others], literal),
         );
         if (written === null) return null;
         splices.push({ ...splice, file, added: written });
@@ -113,19 +114,29 @@ async function rendersEdits({ draft, source, edits }: WriterTask, texts: Texts):
   });
 }
 
-/** Whether the templates render under another release name, without a name of this release. */
+/** Whether the templates render under another release name and namespace, without those of this release. */
 async function followsRelease({ draft, source }: WriterTask, texts: Texts): Promise<boolean> {
-  const setup = { releaseName: 'other-name', selector: null };
+  const { name: release, namespace } = source.chart?.release ?? {};
+  // A release file fixes the name, and there this setting only chooses among several releases.
+  const renamed = isReleaseFile(draft.plan.setup.chart ?? '') ? {} : { releaseName: 'other-name' };
+  const setup = { ...renamed, namespace: 'other-space', selector: null };
   const after = await draft.render(texts, setup);
   if (after === null) return false;
-  const wordsOf = ({ objects }: Source) => namesIn(JSON.stringify(objects).replaceAll('\\n', ' '));
-  const release = source.chart?.release.name ?? '';
-  const known = new Set(wordsOf(source).filter((word) => `-${word}-`.includes(`-${release}-`)));
-  const left = wordsOf(after).filter((word) => known.has(word));
+  const outputOf = ({ objects }: Source) =>
+    objects.flatMap((one) => chartOriginOf(one)?.output ?? []).join('\n');
+  const known = new Set(
+    namesIn(outputOf(source)).filter((word) => `-${word}-`.includes(`-${release}-`)),
+  );
+  const ofNamespace = new RegExp(String.raw`(\.|namespace: )${namespace}(?![\w-])`, 'g');
+  const leftIn = (other: Source) => [
+    ...namesIn(outputOf(other)).filter((word) => known.has(word)),
+    ...(outputOf(other).replaceAll(/["']/g, '').match(ofNamespace) ?? []),
+  ];
+  const left = leftIn(after);
   if (left.length === 0) return true;
-  // A release that is called redis shares its name with programs and labels.
+  // A release called redis shares its name with labels, and a chart may fix its namespace.
   const before = await draft.render(new Map(), setup);
-  const constant = new Set(before ? wordsOf(before) : []);
+  const constant = new Set(before ? leftIn(before) : []);
   return left.every((word) => constant.has(word));
 }
 
