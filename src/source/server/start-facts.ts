@@ -99,6 +99,14 @@ export function passwordFacts(server: Server): PasswordFacts | null {
   const given = ['command', 'args'].flatMap((field) => asList(container.spec[field])).join(' ');
   const [, named] =
     /requirepass\s+(?:\\?["'])?\$[({]?(\w+)/.exec(`${given}\n${beforeStart.text}`) ?? [];
+  // A variable that the container's own start uses and never sets comes from its envFrom.
+  const isInherited =
+    asList(container.spec.envFrom).length > 0 &&
+    /^[A-Z]/.test(named ?? '') &&
+    server.start.isComplete &&
+    `${given}\n${server.start.text}`.includes(String(named)) &&
+    !new RegExp(`${named}:?=|\\bread\\b`).test(server.start.text);
+  if (isInherited) env.push({ name: named });
   const source = [named, 'REDISCLI_AUTH', 'REDIS_PASSWORD']
     .map((name) => env.find((one) => one.name === name))
     .find((one) => one !== undefined);

@@ -116,7 +116,12 @@ async function rendersEdits({ draft, source, edits }: WriterTask, texts: Texts):
 
 /** Whether the templates render under another release name and namespace, without those of this release. */
 async function followsRelease({ draft, source }: WriterTask, texts: Texts): Promise<boolean> {
-  const { name: release, namespace } = source.chart?.release ?? {};
+  const release = source.chart?.release.name;
+  const namespace =
+    source.chart?.release.namespace ??
+    draft.plan.provider.namespace ??
+    source.objects.find(({ metadata }) => metadata.namespace)?.metadata.namespace ??
+    'default';
   // A release file fixes the name, and there this setting only chooses among several releases.
   const renamed = isReleaseFile(draft.plan.setup.chart ?? '') ? {} : { releaseName: 'other-name' };
   const setup = { ...renamed, namespace: 'other-space', selector: null };
