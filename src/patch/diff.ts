@@ -1,4 +1,5 @@
 import { isMap, isPair, isScalar, isSeq, type Node, visit } from 'yaml';
+import { redactionMark } from '../model/text/hidden-values.ts';
 import { cautiousPasswordWord } from '../model/text/password-names.ts';
 import type { Redact } from '../redact/redact.ts';
 import { alignment } from './alignment.ts';
@@ -102,7 +103,12 @@ function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
 
 /** The name that shows a value to be a password may stand on the line before or after it. */
 function isRedacted(lines: readonly string[], index: number, redact: Redact): boolean {
-  const [before = '', line = '', after = ''] = [-1, 0, 1].map((offset) => lines[index + offset]);
+  const [before = '', line = '', after = ''] = [-1, 0, 1].map((offset) =>
+    // A short password may be part of a field's name, as `temp` is of `template`.
+    lines[index + offset]?.replace(/(?<=^[ -]*)[a-z][A-Za-z]*(?=:\s)/, (key) =>
+      [key, redactionMark].includes(redact(key)) || secretName.test(key) ? key : 'field',
+    ),
+  );
   return (
     redact(line) !== line ||
     !redact(before + line).endsWith(line) ||

@@ -106,7 +106,17 @@ function replacement(
   const { text } = page;
   const item = parent.items[index];
   const [key, node] = isPair(item) ? [String(item.key), item.value] : [index, item];
-  const inner = within(page, node, old, now);
+  // A script in a flow list would be one long line of escapes.
+  const hasLines = (list: unknown) =>
+    asList(list).some((one) => typeof one === 'string' && one.includes('\n'));
+  const unfolds =
+    !parent.flow &&
+    isSeq(node) &&
+    node.flow &&
+    hasLines(now) &&
+    !hasLines(old) &&
+    !/\s#/.test(text.slice(rangeOf(node)[0], endOf(node)));
+  const inner = unfolds ? null : within(page, node, old, now);
   if (inner !== null) return inner;
   // Writing a collection anew would drop its comments, and an alias says that two values are one.
   if (!isNode(node) || isAlias(node)) return [];
@@ -114,7 +124,7 @@ function replacement(
   if (isCollection(node) && /\s#/.test(text.slice(from, end))) return [];
   const isBlock = isCollection(node) ? !node.flow : node.type?.startsWith('BLOCK');
   const isFlow = parent.flow || (isCollection(node) && node.flow && node.items.length > 0);
-  if (isFlow || (!isBlock && from < end && fitsOneLine(now)))
+  if ((isFlow && !unfolds) || (!isBlock && from < end && fitsOneLine(now)))
     return [{ from, to: end, by: inline(page, key, now, isSeq(node) ? node.items[0] : node) }];
   const [head, ...body] = entry(page, parent, key, now, null).split('\n');
   const to = lineEnd(text, end);

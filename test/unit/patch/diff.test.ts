@@ -21,3 +21,9 @@ test.each([
 test('the context keeps the same word in another variable', () => {
   expect(diffAfter('  - name: HOST\n    value: redis')).toContain('value: redis');
 });
+
+test('a password within the name of a field is no secret, but one in a value is', () => {
+  const redact = redactor({ anywhere: ['temp'], asWords: [] });
+  expect(unifiedDiff('a', [null, 'template:\n  a: 1\n'], redact)).toContain('+template:');
+  expect(unifiedDiff('a', [null, 'template: temp\n'], redact)).toBeNull();
+});

@@ -42,6 +42,13 @@ describe.each([
       [{ k: 1, z: 2 }],
       'a:\n- k: 1\n  z: 2\n',
     ],
+    [
+      'a script in a flow list',
+      'a: [x] # a\n',
+      'a',
+      ['v\nw\n', 'x'],
+      'a: # a\n  - |\n    v\n    w\n  - x\n',
+    ],
     ['the only key', 'a:\n  b: 1\nz: 1\n', 'a.b', undefined, 'a: {}\nz: 1\n'],
     ['a key of a flow map', 'a: { b: 1, c: 2 }\n', 'a.c', undefined, 'a: { b: 1 }\n'],
     [
