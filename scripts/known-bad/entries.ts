@@ -5,7 +5,12 @@ import * as auth from './cluster-auth-edits.ts';
 import * as cluster from './cluster-edits.ts';
 import * as app from './hit-counter-edits.ts';
 import * as sentinel from './sentinel-edits.ts';
-import { livenessWantsPong, noSyncDuringRewrite, nothingPersisted } from './standalone-edits.ts';
+import {
+  impatientLiveness,
+  livenessWantsPong,
+  noSyncDuringRewrite,
+  nothingPersisted,
+} from './standalone-edits.ts';
 import type { TextEdit } from './text-edits.ts';
 
 /** A control is a healthy set-up under the same fault. It must pass, so that a failure is the mistake's. */
@@ -18,6 +23,7 @@ export type ControlName =
   | 'password'
   | 'own password'
   | 'single'
+  | 'busy script'
   | 'full disk'
   | 'power loss'
   | 'Sentinels'
@@ -62,6 +68,7 @@ const natural = ['--fault', 'master-delete', '--hold', 'none'] as const;
 const paused = ['--fault', 'process-pause'] as const;
 const commanded = ['--fault', 'failover'] as const;
 const restarted = ['--fault', 'container-restart'] as const;
+const busyScript = ['--fault', 'busy-script'] as const;
 const fullDisk = ['--fault', 'disk-full'] as const;
 const powerLoss = ['--fault', 'power-loss', '--nodes', '2'] as const;
 const noFault = ['--fault', 'noop'] as const;
@@ -92,6 +99,7 @@ export const controls: Readonly<Record<ControlName, Control>> = {
   password: { file: 'healthy-password', flags: [...held, ...withSecret] },
   'own password': { file: { shipped: 'cluster-auth' }, flags: held },
   single: { file: { shipped: 'standalone' }, flags: held },
+  'busy script': { file: { shipped: 'standalone' }, flags: busyScript },
   'full disk': { file: { shipped: 'standalone' }, flags: fullDisk },
   'power loss': { file: { shipped: 'standalone' }, flags: powerLoss },
   Sentinels: { file: { shipped: 'sentinel' }, flags: [...held, ...once] },
@@ -407,6 +415,18 @@ export const entries: readonly Entry[] = [
     control: 'single',
     base: 'standalone',
     edits: nothingPersisted,
+  },
+  {
+    name: 'standalone-impatient-liveness',
+    mistake: 'The liveness probe has the server killed after one PING that takes two seconds.',
+    origin: 'A probe that was tuned to find a dead server quickly.',
+    hiddenBy: 'A server answers PING at once, until a slow command or script blocks it.',
+    fault: busyScript,
+    failingCheck: 'topology-converged',
+    cause: 'slow-server-killed',
+    control: 'busy script',
+    base: 'standalone',
+    edits: impatientLiveness,
   },
   {
     name: 'standalone-liveness-wants-pong',

@@ -26,3 +26,10 @@ export const noSyncDuringRewrite = (): readonly TextEdit[] => [
     ].join('\n    '),
   },
 ];
+
+export const impatientLiveness = (): readonly TextEdit[] => [
+  {
+    from: [' periodSeconds: 10', 'timeoutSeconds: 5', 'failureThreshold: 6'].join('\n            '),
+    to: [' periodSeconds: 2', 'timeoutSeconds: 2', 'failureThreshold: 1'].join('\n            '),
+  },
+];

@@ -86,6 +86,8 @@ function wordsFor(symptom: Symptom, run: RunIndex, { id, faultId, cause }: Findi
       return symptom.how === 'job-failed'
         ? `${symptom.workload} failed after the fault`
         : `${symptom.workload} was still down after Redis had recovered`;
+    case 'slow-server-killed':
+      return 'A liveness probe had a server killed that was only slow';
     case 'others-killed':
       return 'Servers that the fault did not target were killed';
     case 'upgrade-hook-failed':

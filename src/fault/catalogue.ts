@@ -30,6 +30,7 @@ import { scale } from './pods/scale.ts';
 import { shardDelete } from './pods/shard-delete.ts';
 import { twoMasters } from './pods/two-masters.ts';
 import { upgrade } from './pods/upgrade.ts';
+import { busyScript } from './server/busy-script.ts';
 import { failover } from './server/failover.ts';
 import { maxmemory } from './server/maxmemory.ts';
 import { reshard } from './server/reshard.ts';
@@ -61,6 +62,7 @@ const catalogue: Readonly<Record<FaultName, Fault>> = {
   loss,
   dns,
   maxmemory,
+  'busy-script': busyScript,
   'disk-full': diskFull,
   'power-loss': powerLoss,
   reshard,

@@ -30,9 +30,10 @@ export function dosed(
     dosing.durationMs?.(timing) ?? usualHoldMs(step, timing),
     step.awayMs ?? 0,
   );
+  const ownMs = step.hold === 'none' && lastsMs ? lastsMs(timing) : heldMs;
   const range = dosing.strength;
   const dose = {
-    durationMs: step.durationMs ?? (step.hold === 'none' && lastsMs ? lastsMs(timing) : heldMs),
+    durationMs: step.durationMs ?? Math.min(ownMs, dosing.maxDurationMs ?? ownMs),
     ...(range && {
       strength: parseStrength(step.strength ?? '', range.unit) ?? range.byDefault(timing),
     }),

@@ -137,6 +137,8 @@ export interface Hold {
    * @returns what was not as expected at that moment, or null
    */
   release(signal: AbortSignal): Promise<string | null>;
+  /** Resolves when the fault has ended by itself, which cuts its duration short. */
+  readonly over?: Promise<unknown>;
   /** The result, where it is already known, so that the run need not poll for it. */
   readonly answer?: DisturbanceProof;
   /** Whether the disturbance is active, as its node sees it. */
@@ -153,6 +155,8 @@ export interface Dosing {
   readonly strength?: StrengthRange & { byDefault(timing: Timing): number };
   /** The default duration; left out: as long as a promotion would take. */
   durationMs?(timing: Timing): number;
+  /** The longest duration; left out: an hour. */
+  readonly maxDurationMs?: number;
   /** The traits that differ at this dose from the fault's own, which judge reports without a dose. */
   traits?(dose: Dose, timing: Timing): Partial<DoseTraits>;
 }

@@ -41,6 +41,11 @@ export const faultLimits: LimitsById<FaultName> = {
   dns: [
     'No pod restarts and no failover is forced during this fault, so a set-up that needs host names for those can pass. The shipped Sentinels do.',
   ],
+  'busy-script': [
+    'Sentinels kill the script once they take the master for down, so the fault may end early. They could not kill a script that has written.',
+    'From Redis 7.2 on, the script counts CPU time until the server answers BUSY. On a throttled server, a `duration` below `busy-reply-threshold` then lasts too long and is inconclusive.',
+    'An interrupted run does not stop the script, which ends by itself.',
+  ],
   'disk-full': [
     ...disks,
     '`disk-full` is inconclusive if the run cannot restart the server, as when its last save fails.',

@@ -47,6 +47,7 @@ export const battery: readonly BatteryEntry[] = [
   { ...row('container-restart', 0.7), risksData: true },
   row('power-loss', 1),
   row('disk-full', 1.5),
+  { ...row('busy-script', 1), optInWhenExisting: true },
   { ...row('all-delete', 3), risksData: true, afterFailover: true },
 ];
 

@@ -10,7 +10,9 @@ export interface FaultTraits {
   /** Whether a fault can be in force together with another one (`overlaps` in fault/fault.ts). */
   overlaps?(fault: FaultName): 'held' | 'brief' | undefined;
   /** A fault's parameters; undefined when it has none. */
-  dosing?(fault: FaultName): { readonly strength?: StrengthRange } | undefined;
+  dosing?(
+    fault: FaultName,
+  ): { readonly strength?: StrengthRange; readonly maxDurationMs?: number } | undefined;
 }
 
 /** Targets that are always the same server. The others are drawn among those that are not hit. */

@@ -233,7 +233,10 @@ function doseRefusal(
     `${key}: ${fault} takes none; leave it out, or use one of: ${faultNames.filter(takes).join(', ')}`;
   if (durationMs !== undefined) {
     if (!dosing(fault)) return takesNone('duration', dosing);
-    if (durationMs < minDurationMs || durationMs > maxDurationMs) return 'duration: give 1s to 1h';
+    const maxMs = dosing(fault)?.maxDurationMs ?? maxDurationMs;
+    if (durationMs < minDurationMs || durationMs > maxMs) {
+      return `duration: ${fault} takes ${minDurationMs / 1000}s to ${maxMs / 1000}s`;
+    }
   }
   if (strength === undefined) return null;
   const range = dosing(fault)?.strength;

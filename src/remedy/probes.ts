@@ -69,6 +69,16 @@ export const livenessOnFullDisk = probeRemedy(
   { ...liveness, isThere: () => false },
 );
 
+export const patientLiveness = probeRemedy(
+  'patient-liveness',
+  'Let the liveness probe outlast a stall',
+  {
+    ...liveness,
+    script: (cli) => `${cli} ping | grep -qE "PONG|LOADING|MASTERDOWN|MISCONF|BUSY"`,
+    isThere: () => false,
+  },
+);
+
 export const tolerantLiveness = probeRemedy(
   'tolerant-liveness',
   'Let the liveness probe ask only whether this server answers',

@@ -19,6 +19,7 @@ import { mostRelevant } from './most-relevant.ts';
 import type { RateSlices } from './rate-slices.ts';
 import { checksMarkdown } from './summary-checks.ts';
 import { clientsMarkdown } from './tables/client-table.ts';
+import { doseHeads, doseRows } from './tables/dose-rows.ts';
 import { eventLinesMarkdown } from './tables/event-line-table.ts';
 import { probesMarkdown } from './tables/probe-table.ts';
 import { markdownTable } from './tables/tables.ts';
@@ -145,6 +146,15 @@ function timeline(fault: FaultRecord, entry: string): string {
     '',
     ...markdownTable(['event', 'in the run', sinceText(fault)], rows),
     '',
+    ...(fault.dose
+      ? [
+          ...markdownTable(
+            doseHeads,
+            doseRows(fault).map((row) => row.map(cell)),
+          ),
+          '',
+        ]
+      : []),
   ].join('\n');
 }
 

@@ -13,6 +13,7 @@ import type { Comparison } from './compare/compare.ts';
 import { replayOf } from './replay.ts';
 import { replayLines, reportFiles, verdictLine } from './result-text.ts';
 import { clientLines, clientsTitle } from './tables/client-table.ts';
+import { doseRows } from './tables/dose-rows.ts';
 import { eventLineLines, eventLinesTitle } from './tables/event-line-table.ts';
 import { probeLines, probesTitle } from './tables/probe-table.ts';
 import { workloadLines, workloadsTitle } from './tables/workload-table.ts';
@@ -206,6 +207,10 @@ function faultLines(fault: FaultRecord, entry: string): Line[] {
       ({ of, among }) => `  chosen      by the seed, out of ${among.length} ${of}`,
     ),
     ...(oldIp === newIp ? [] : [`  address     ${oldIp ?? '–'} → ${newIp ?? '–'}${id}`]),
+    ...doseRows(fault).map(
+      ([period, share, p50, p99]) =>
+        `  requests    ${period}: ${share} acknowledged, p50 ${p50}, p99 ${p99}`,
+    ),
     ...line('suspected', after(suspectedMs), suspectedMs),
     ...line('failed', after(failedMs), failedMs),
     ...line('promoted', `${promotion}${expected}`, promotedMs, predicted?.lowMs ?? null),

@@ -39,25 +39,26 @@ const pressureSamples = 10;
 const sampleUs = 1_000_000;
 
 /**
- * The stalls of a run; ascending and without overlap. The TILT that a stall of the host causes
- * belongs to it, because it costs a Sentinel's vote and perhaps the quorum.
+ * What a stall held up. `processes`: anything on the machine. `votes`: also the Sentinels' votes,
+ * for the half minute of TILT that follows a stall. TILT delays a failover, but it starts none and
+ * slows no server.
  */
-export function hostStalls(events: readonly RunEvent[]): readonly HostStall[] {
+export type StallScope = 'processes' | 'votes';
+
+/** The stalls of a run whose origin is the host; ascending and without overlap. */
+export function hostStalls(
+  events: readonly RunEvent[],
+  scope: StallScope = 'votes',
+): readonly HostStall[] {
   const stalls = measuredStalls(events);
-  const hostCaused = classifyTilts(events, stalls).filter(({ selfInflicted }) => !selfInflicted);
+  if (scope === 'processes') return stalls;
+  const hostCaused = classifyTilts(events, stalls).filter(({ origin }) => origin === 'host');
   return merged([...stalls, ...hostCaused.map(({ fromUs, toUs }) => ({ fromUs, toUs, share: 1 }))]);
 }
 
-/** The TILT periods that the host caused. */
-export function hostCausedTilts(events: readonly RunEvent[]): readonly Tilt[] {
-  return classifyTilts(events, measuredStalls(events)).filter(
-    ({ selfInflicted }) => !selfInflicted,
-  );
-}
-
-/** The TILT periods that the host did not cause. */
-export function selfInflictedTilts(events: readonly RunEvent[]): readonly Tilt[] {
-  return classifyTilts(events, measuredStalls(events)).filter(({ selfInflicted }) => selfInflicted);
+/** The TILT periods of one origin. */
+export function tiltsOf(events: readonly RunEvent[], origin: Tilt['origin']): readonly Tilt[] {
+  return classifyTilts(events, measuredStalls(events)).filter((tilt) => tilt.origin === origin);
 }
 
 function classifyTilts(events: readonly RunEvent[], stalls: readonly HostStall[]): readonly Tilt[] {

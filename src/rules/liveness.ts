@@ -178,6 +178,11 @@ function attemptsMs(probe: JsonMap, count: number): number {
   return count * Math.max(periodMs, timeoutMs) + timeoutMs + slackMs;
 }
 
+/** The shortest silence in which a probe can time out often enough to give up. */
+export function fatalSilenceMs(probe: JsonMap): number {
+  return attemptsMs(probe, Number(probe.failureThreshold ?? defaultFailureThreshold) - 1) - slackMs;
+}
+
 function giveUpMs(probe: JsonMap): number {
   return attemptsMs(probe, Number(probe.failureThreshold ?? defaultFailureThreshold));
 }

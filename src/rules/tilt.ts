@@ -8,8 +8,8 @@ import type { RunEvent } from '../model/event.ts';
 export interface Tilt extends Span {
   readonly uid: string;
   readonly pod: string;
-  /** The Sentinel blocks by itself, as in a slow DNS lookup; otherwise the host is to blame. */
-  readonly selfInflicted: boolean;
+  /** What blocked it: a fault of the run, its own work such as a slow DNS lookup, or the host. */
+  readonly origin: 'fault' | 'sentinel' | 'host';
 }
 
 /** The observer reports a timeout after this long without an answer, µs. */
@@ -20,7 +20,7 @@ const shownWithinUs = 10_000_000;
 const repeatedWithinUs = 60_000_000;
 
 /**
- * The TILT periods of all Sentinels. One is self-inflicted when the Sentinel repeatedly stopped
+ * The TILT periods of all Sentinels. The Sentinel itself is the origin when it repeatedly stopped
  * answering and was in TILT afterwards, while no fault targeted it and `hostRan` in that time.
  */
 export function tilts(
@@ -34,16 +34,39 @@ export function tilts(
         (one) => one.uid === uid && one.fromUs >= atUs && one.fromUs <= atUs + shownWithinUs,
       ) && hostRan({ fromUs: atUs - blockedUs, toUs: atUs }),
   );
-  return periods.map((period) => {
+  const faults = events.filter((event) => event.kind === 'fault');
+  return periods.map((period): Tilt => {
+    if (isByFault(faults, period)) return { ...period, origin: 'fault' };
     const nearbyBlocks = blocks.filter(
       ({ uid, atUs }) => uid === period.uid && Math.abs(atUs - period.fromUs) <= repeatedWithinUs,
     );
-    return { ...period, selfInflicted: nearbyBlocks.length >= 2 };
+    return { ...period, origin: nearbyBlocks.length >= 2 ? 'sentinel' : 'host' };
+  });
+}
+
+/** A lookup that began before the healing can block a Sentinel for this long after it, µs. */
+const lingersUs = 30_000_000;
+
+/** Whether the TILT began under a fault that blocks this Sentinel, or in its wake. */
+function isByFault(
+  faults: readonly Extract<RunEvent, { kind: 'fault' }>[],
+  { uid, pod, fromUs }: Omit<Tilt, 'origin'>,
+): boolean {
+  return faults.some(({ faultId, stage, atUs, targets, traits }) => {
+    if (stage !== 'inject' || atUs > fromUs) return false;
+    const stages = faults.filter((event) => event.faultId === faultId);
+    // A kill is neither held nor released, and leaves no process that it could have blocked.
+    const isActive = traits !== undefined || stages.some(({ held }) => held);
+    const healedUs =
+      stages.find((event) => event.stage === 'released')?.atUs ?? (isActive ? Infinity : -Infinity);
+    return traits?.blocksSentinels
+      ? fromUs <= healedUs + lingersUs && targets.some((target) => target.pod === pod)
+      : fromUs <= healedUs + shownWithinUs && targets.some(({ server }) => server === uid);
   });
 }
 
 function readViews(events: readonly RunEvent[]) {
-  const periods: Omit<Tilt, 'selfInflicted'>[] = [];
+  const periods: Omit<Tilt, 'origin'>[] = [];
   const timeouts: { readonly uid: string; readonly atUs: number }[] = [];
   const open = new Map<string, { readonly pod: string; readonly fromUs: number }>();
   const answering = new Set<string>();

@@ -16,6 +16,7 @@ import { withFirstStep } from '../structure/first-step.ts';
 import { withPlainClients } from '../structure/plain-clients.ts';
 import { upgradeFinding } from '../structure/upgrade.ts';
 import { appConsumersFinding } from './app-consumers.ts';
+import { doseFigures } from './dose-figures.ts';
 import { ownRestart } from './full-disk.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
@@ -25,6 +26,7 @@ import { predictionOf, promotionFinding } from './promotion.ts';
 import { modeOf } from './recovery-mode.ts';
 import { withStaleReplicas } from './stale-replicas.ts';
 import { isHandoverOf, isMissed, type Moments, momentsOf, timelineOf } from './timeline.ts';
+import { withEarlyRestart } from './tolerated.ts';
 
 /** Everything that the report says about one fault. */
 export interface FaultAccount {
@@ -125,7 +127,11 @@ function findingsOf(
       return refined(finding);
     }
     if (finding.id === 'topology-converged') {
-      return withBystanders(run, fault, finding, recovery.recoveredUs);
+      return withEarlyRestart(
+        run,
+        fault,
+        withBystanders(run, fault, finding, recovery.recoveredUs),
+      );
     }
     const drifted =
       finding.id === 'replication-restored' &&
@@ -174,6 +180,7 @@ function recordOf(
     ...(isRemoved && { removed: true }),
     ...(isHandoverOf(run, fault, target) ? { handover: true } : {}),
     timeline: timelineOf(moments),
+    ...(target === fault.targets[0] && doseFigures(run, fault)),
     predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,
     oldIp: target.ip || null,
     newIp: successor?.ips[0] ?? null,

@@ -4,7 +4,7 @@ import type { FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { NodeView } from '../../model/view.ts';
-import { selfInflictedTilts } from '../../rules/host-stall.ts';
+import { tiltsOf } from '../../rules/host-stall.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { shortened } from '../evidence.ts';
 import { doubtOfMissing } from '../guards/doubt.ts';
@@ -210,7 +210,7 @@ function dependencies(
 
 /** A failure that names the Sentinels which were in TILT through no fault of the host. */
 function notPromoted({ events }: RunIndex, observed: string, down: Span): Result {
-  const tilted = selfInflictedTilts(events).filter(
+  const tilted = [...tiltsOf(events, 'sentinel'), ...tiltsOf(events, 'fault')].filter(
     ({ fromUs, toUs }) => fromUs < down.toUs && toUs > down.fromUs,
   );
   const pods = [...new Set(tilted.map(({ pod }) => pod))].sort();

@@ -1,7 +1,7 @@
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { HostDependency } from '../../model/verdict/host-dependency.ts';
-import { hostCausedTilts } from '../../rules/host-stall.ts';
+import { tiltsOf } from '../../rules/host-stall.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Moments } from './timeline.ts';
 import { isFailoverImpossible } from './votes.ts';
@@ -30,7 +30,7 @@ export function withStaleReplicas(
     const fromUs = moments.stoppedUs ?? fault.injectedUs;
     if (masteredShard(target) === null || moments.promotedUs !== null || fromUs === null) return [];
     const period = { fromUs, toUs: fromUs + validTimeouts * timing.silenceMs * 1000 };
-    if (!hostCausedTilts(events).some((tilt) => tilt.fromUs < period.toUs && tilt.toUs > fromUs))
+    if (!tiltsOf(events, 'host').some((tilt) => tilt.fromUs < period.toUs && tilt.toUs > fromUs))
       return [];
     const share = 1 - detectionTimeouts / validTimeouts;
     return [{ kind: 'share', period, share, name: 'the time in which a replica can be promoted' }];

@@ -282,7 +282,8 @@ function probeOutage(
   );
   // A server that restarts on a full disk may take a few writes before it fails again.
   const isStillFull = (atUs: number) =>
-    traitsOf(fault).budgetsFromHealing && atUs < (promotedUs ?? fault.releaseUs ?? 0) - lookUs;
+    traitsOf(fault).answersWith === 'MISCONF' &&
+    atUs < (promotedUs ?? fault.releaseUs ?? 0) - lookUs;
   let handOver: Outage | null = null;
   for (const [index, turn] of turns.entries()) {
     if (turn.ok) continue;

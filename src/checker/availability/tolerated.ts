@@ -1,7 +1,15 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
+import { restartedContainer } from '../../model/kube/pod.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { concurrentFaults, type IndexedFault, type RunIndex } from '../run-index.ts';
+import {
+  concurrentFaults,
+  during,
+  type IndexedFault,
+  ofKind,
+  type RunIndex,
+} from '../run-index.ts';
+import { wasStopped } from '../structure/pod-trouble.ts';
 import type { Moments } from './timeline.ts';
 
 /**
@@ -31,6 +39,44 @@ export function toleratedFinding(
     headline: `A master that was only ${traitsOf(fault).victimWas} was replaced`,
     // A tolerated dose takes up to half of the timeout, and the time between two pings takes more.
     dependsOnHost: [{ kind: 'deadline', period, slackMs: silenceMs / 5 }],
-    ...(run.timingKnown ? {} : { missingEvidence: 'the failure timeout is not known' }),
+    ...unprovenDose(run, fault),
   };
+}
+
+/** A dose is known to be weak only if it was measured, against a timeout that is known. */
+function unprovenDose(run: RunIndex, { id }: IndexedFault): Pick<Finding, 'missingEvidence'> {
+  if (!run.timingKnown) return { missingEvidence: 'the failure timeout is not known' };
+  const other = ofKind(run.events, 'dose').find(
+    ({ faultId, reached }) => faultId === id && !reached,
+  );
+  return other ? { missingEvidence: `the fault was not as planned: ${other.detail}` } : {};
+}
+
+/**
+ * Fails `topology-converged` when a victim was restarted for a stall that it must survive. A blocked
+ * server exits long after the kubelet has decided to stop it, so its probe tells when that can be.
+ */
+export function withEarlyRestart(run: RunIndex, fault: IndexedFault, finding: Finding): Finding {
+  const { survivesMs, victimWas } = traitsOf(fault);
+  if (survivesMs === undefined) return finding;
+  for (const { uid, pod, container } of fault.targets) {
+    const before = fault.before.pods.get(uid)?.pod;
+    const wasKilled = during(ofKind(run.events, 'pod'), fault)
+      .flatMap((event) => (event.pod.uid === uid && restartedContainer(before, event.pod)) || [])
+      .some(({ name, lastExit }) => name === container && wasStopped(lastExit));
+    const profile = ofKind(run.events, 'server-profile').findLast((one) => one.pod === pod);
+    const silenceMs = profile?.container?.livenessProbe?.silenceMs ?? Infinity;
+    if (!wasKilled || silenceMs > survivesMs) continue;
+    const { note: _, starved: __, ...rest } = finding;
+    const headline = `${pod} was restarted although it was only ${victimWas}`;
+    return {
+      ...rest,
+      verdict: 'fail',
+      headline,
+      observed: `${headline}: its liveness probe gives up after ${formatMs(silenceMs)} of silence, and must outlast ${formatMs(survivesMs)}`,
+      symptoms: [{ kind: 'slow-server-killed' }],
+      ...(run.timingKnown ? {} : unprovenDose(run, fault)),
+    };
+  }
+  return finding;
 }

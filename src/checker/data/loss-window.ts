@@ -4,7 +4,7 @@ import type { FaultTarget } from '../../model/fault.ts';
 import { acknowledgesAs } from '../../model/fault.ts';
 import { hasTakenOver, type Moments, promotionOf } from '../availability/timeline.ts';
 import { clockSteps } from '../guards/clock-steps.ts';
-import { stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
+import { processStalls, stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
 import type { History, OpIndex } from '../history.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import {
@@ -211,7 +211,7 @@ export function stallWindows(run: RunIndex): readonly LossWindow[] {
   return run.takeovers.flatMap(({ node, text, ...seen }) => {
     const fromUs = seen.fromUs - silenceUs - behindUs;
     const { toUs } = seen;
-    if (!stalledDuring(run, fromUs, seen.fromUs)) return [];
+    if (!stalledDuring(processStalls(run), fromUs, seen.fromUs)) return [];
     return [
       {
         faultId: '',

@@ -1,9 +1,14 @@
 import { formatMs, type Span } from '../../model/duration.ts';
-import { longestStallUs, stalledUs } from '../../rules/host-stall.ts';
+import { hostStalls, longestStallUs, stalledUs } from '../../rules/host-stall.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 /** The part of the evidence that records stalls. */
 export type StallEvidence = Pick<RunIndex, 'stalls'>;
+
+/** The stalls that can have slowed a server or its probe. */
+export function processStalls({ events }: Pick<RunIndex, 'events'>): StallEvidence {
+  return { stalls: hostStalls(events, 'processes') };
+}
 
 /** How long the host stalled within a period, ms. */
 export function stalledMs({ stalls }: StallEvidence, fromUs: number, toUs: number): number {

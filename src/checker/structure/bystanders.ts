@@ -5,7 +5,7 @@ import type { Finding } from '../../model/verdict/finding.ts';
 import type { Risk } from '../../model/verdict/warning.ts';
 import { livePods, liveServerPods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
-import { stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
+import { processStalls, stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
 import { lostPower } from '../lost-power.ts';
 import {
   concurrentFaults,
@@ -55,7 +55,9 @@ export function withBystanders(
     kind === 'gone' ||
     kind === 'unseen' ||
     (kind === 'killed' &&
-      [fault.beginUs, atUs - livenessKillUs].some((fromUs) => stalledDuring(run, fromUs, atUs)));
+      [fault.beginUs, atUs - livenessKillUs].some((fromUs) =>
+        stalledDuring(processStalls(run), fromUs, atUs),
+      ));
   const unexplained = incidents.filter((incident) => !explained(incident));
   const lines = [...unexplained, ...incidents.filter(explained)].map(
     ({ atUs, text }) => `${momentText(atUs)} ${text}`,

@@ -87,6 +87,8 @@ export interface ProbeLimit {
   readonly delayMs: number;
   /** How long it may fail until the container is killed. */
   readonly failingMs: number;
+  /** The shortest silence of the server that can have it killed. Old versions left it out. */
+  readonly silenceMs?: number;
   /** Its result while Redis answers LOADING. */
   readonly whileLoading: 'passes' | 'fails' | 'unknown';
 }

@@ -74,6 +74,13 @@ export const survivingGap = {
   ended: flag('False when an outage lasted to the end of the load, so that ms is a lower bound'),
 };
 
+const served = {
+  requests: count('Requests of the load that began in it, number'),
+  acknowledged: count('Those that were acknowledged, number'),
+  p50Us: orNull(number('Their median latency, µs')),
+  p99Us: orNull(number('The 99th percentile of their latency, µs')),
+};
+
 export const fault = object('One victim of one fault', {
   id: text('Fault id'),
   repeats: optional(text('The id of the undecided attempt that this one repeats')),
@@ -102,6 +109,14 @@ export const fault = object('One victim of one fault', {
       'The fault’s longest gap between surviving writes; left out unless it has lost writes in it',
       survivingGap,
     ),
+  ),
+  dose: optional(
+    object('For the first victim of a fault with parameters: those, and the load under them', {
+      durationMs: number('Planned duration, ms'),
+      strength: optional(text('Planned strength with its unit, such as 200ms or 30%')),
+      baseline: object('The time before the first fault', served),
+      during: object('The time in which the fault was active', served),
+    }),
   ),
   rpo: optional(
     object('For a power loss: what it cost, beside what the server’s settings promised', {

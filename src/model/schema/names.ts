@@ -45,6 +45,7 @@ export const faultNames = [
   'loss',
   'dns',
   'maxmemory',
+  'busy-script',
   'disk-full',
   'power-loss',
   'reshard',

@@ -117,9 +117,9 @@ export interface ClientSymptom {
   readonly stays: boolean;
 }
 
-/** Servers that the fault did not target were stopped from outside, for example by the kubelet. */
+/** Servers that the fault did not target, or only slowed, were stopped from outside. */
 export interface KilledSymptom {
-  readonly kind: 'others-killed';
+  readonly kind: 'others-killed' | 'slow-server-killed';
 }
 
 /** A consumer that kept up before the fault did not resume, or not in time. */

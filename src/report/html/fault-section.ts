@@ -5,6 +5,7 @@ import type { FaultRecord, FaultTarget, Prediction } from '../../model/fault.ts'
 import { masteredShard, targetRoleText } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { rateSlices } from '../rate-slices.ts';
+import { doseHeads, doseRows } from '../tables/dose-rows.ts';
 import { signedText, sinceText, timelineRows } from '../tables/timeline-rows.ts';
 import { shownPrediction } from '../text/fault-text.ts';
 import { failuresOf } from './chart/failure-lanes.ts';
@@ -148,7 +149,7 @@ function outageTable(fault: FaultRecord, entry: string): Markup {
     predictedMs === null || fault.timeline.promotedMs !== null
       ? nothing
       : html`<p class="dim">Had it stayed down, its replica would have taken over ${rangeText(predictedMs)} after the exit.</p>`;
-  return html`${table(
+  return html`${doseTable(fault)}${table(
     null,
     ['event', 'in the run', sinceText(fault), 'predicted', 'since previous event'],
     lines,
@@ -157,4 +158,12 @@ function outageTable(fault: FaultRecord, entry: string): Markup {
 
 function rangeText({ lowMs, highMs }: Prediction): string {
   return `${formatMs(lowMs)} to ${formatMs(highMs)}`;
+}
+
+function doseTable(fault: FaultRecord): Markup {
+  const rows = doseRows(fault).map(
+    ([period, ...cells]) =>
+      html`<tr><th scope="row">${period}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`,
+  );
+  return rows.length === 0 ? nothing : table('Success rate and latency', doseHeads, rows);
 }

@@ -78,6 +78,7 @@ const podRows = [
   'process-kill',
   'container-restart',
   'stall',
+  'busy-script',
 ] as const;
 const failoverRows = [...podRows, 'partition', 'process-pause', 'failover'] as const;
 

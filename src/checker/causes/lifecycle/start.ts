@@ -143,6 +143,21 @@ export const startCauses = [
         : null,
   },
   {
+    id: 'slow-server-killed',
+    checks: ['topology-converged'],
+    evidence:
+      'A stalled server was stopped, and its liveness probe gives up within half the failure timeout',
+    explanation:
+      'The liveness probe takes a short stall for a dead server, so one slow command or disk write restarts it',
+    matches: (symptoms) => has(symptoms, 'slow-server-killed'),
+    fix: {
+      summary: 'Raise the timeoutSeconds and failureThreshold of the liveness probe',
+      snippet: snippets.patientLiveness,
+      at: ['server-liveness-probe', ...inWorkload],
+      inVictim: true,
+    },
+  },
+  {
     id: 'healthy-servers-stopped',
     checks: ['topology-converged', 'promotion'],
     evidence: 'During the fault, servers that it did not target exited with code 0, 137 or 143',

@@ -196,7 +196,12 @@ async function holdUntil(
   const what = held ? 'holding the target down' : 'keeping the fault active';
   const why = fault.takeover === 'free' ? '' : ': no promotion is expected';
   progress.status(`${what} for ${formatMs(leftMs())}${why}`);
-  const awaitDuration = () => clock.sleep(leftMs(), signal);
+  const over = new AbortController();
+  for (const hold of injected.holds) void hold.over?.then(() => over.abort());
+  const awaitDuration = () =>
+    clock
+      .sleep(leftMs(), AbortSignal.any([signal, over.signal]))
+      .catch(() => signal.throwIfAborted());
   await fault.whileHeld?.({
     awaitDuration,
     outlastLivenessProbes: () => outlastLivenessProbes(context, injected, landedUs),

@@ -58,7 +58,14 @@ describe('the choice of rows', () => {
   test('a provider skips what it cannot inject', () => {
     const rows = rowsOf({ provider: 'kubeconfig', allowContext: 'c' }, { provider: 'kubeconfig' });
     expect(rows.filter(({ obstacle }) => obstacle === null).map(({ id }) => id)).toEqual([
-      ...['held-delete', 'plain-delete', 'rolling-restart', 'failover', 'all-delete'],
+      ...[
+        'held-delete',
+        'plain-delete',
+        'rolling-restart',
+        'failover',
+        'busy-script',
+        'all-delete',
+      ],
     ]);
     expect(obstacles(rows).partition).toContain('kubeconfig provider does not have');
   });

@@ -57,12 +57,31 @@ describe('a Sentinel in TILT while the master is down', () => {
     predicted: null,
     detail: '',
   });
+  const sentinel = { ...masterAt(1), role: 'sentinel', server: calm.uid };
+  test.each([
+    ['pauses it', { targets: [sentinel] }],
+    ['blocks the Sentinels in its pod', { traits: { blocksSentinels: true } }],
+  ])('is no host stall under a fault that %s, but is one long after it', (_, change) => {
+    const fault = [
+      { ...paused, ...change },
+      { ...paused, atUs: 12e6, stage: 'released' },
+    ] as RunEvent[];
+    expect(judged([...fault, ...blocked([12]), ...samples()])).toMatchObject({ verdict: 'fail' });
+    expect(hostStalls([...fault, ...blocked([50]), ...samples()])).toHaveLength(1);
+  });
+
+  test('holds up a failover, and no other process', () => {
+    const events = [...blocked([12]), ...samples()];
+    expect(hostStalls(events, 'votes')).toHaveLength(1);
+    expect(hostStalls(events, 'processes')).toEqual([]);
+  });
+
   test.each([
     ['the host stalled at the same times', [...blocked([12, 22]), ...samples([11, 12, 21, 22])]],
     ['it blocked only once', [...blocked([12]), ...samples()]],
     ['nothing measured the host', [...blocked([12, 22]), seenAt(59_000, calm)]],
     ['only its connections were closed', [...blocked([12, 22], 'closed'), ...samples()]],
-    ['a fault of ours aimed at it', [paused, ...blocked([12, 22]), ...samples()]],
+    ['a fault aimed at the server in its pod', [paused, ...blocked([12, 22]), ...samples()]],
   ])('leaves promotion inconclusive when %s', (_, events) => {
     expect(judged(events)).toMatchObject({ verdict: 'inconclusive', starved: true });
   });
