@@ -67,6 +67,9 @@ spec:
               mountPath: /data
             - name: conf
               mountPath: /conf
+      securityContext:
+        runAsUser: 999
+        fsGroup: 999
       volumes:
         - name: conf
           configMap:
