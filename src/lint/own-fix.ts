@@ -2,7 +2,7 @@ import { fixFrom, tailored } from '../checker/fixes/tailor.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import type { Fix } from '../model/verdict/fix.ts';
 import { isRemedy, type OwnSetup, type Proposal } from '../remedy/remedy.ts';
-import { serverFacts } from '../source/server-facts.ts';
+import { isResourceCap, serverFacts } from '../source/server-facts.ts';
 import { type LintRule, type Problem, wordsOf } from './rule.ts';
 import type { Subject } from './subject.ts';
 
@@ -36,9 +36,15 @@ export function fixWriter(
 
 /** Returns what gives the facts of a server and of those that belong with it. */
 function setupReader(subjects: readonly Subject[]): (server: Subject) => OwnSetup | null {
+  const namespaces = [...new Set(subjects.map(({ namespace }) => namespace))];
+  const caps = new Map(namespaces.map((one) => [one, one.objects.filter(isResourceCap)]));
   const known = new Map<Subject, ServerFacts | null>();
   const factsOf = (server: Subject) => {
-    if (!known.has(server)) known.set(server, serverFacts(server, server.selectedBy));
+    if (!known.has(server))
+      known.set(
+        server,
+        serverFacts(server, [...server.selectedBy, ...(caps.get(server.namespace) ?? [])]),
+      );
     return known.get(server) ?? null;
   };
   const followers = Map.groupBy(subjects, followedName);

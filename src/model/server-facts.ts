@@ -64,6 +64,10 @@ export interface ServerFacts {
     readonly readinessWaitsForSync: boolean;
     readonly livenessAcceptsLoading: boolean;
     readonly startupSeconds: number;
+    /** Whether each probe also looks at a file or runs another program, by its field. */
+    readonly checksMore?: Readonly<Record<string, boolean>>;
+    /** One of them sends a write. */
+    readonly writes?: boolean;
     /** The numbers of each probe, by the probe's field. */
     readonly timing?: Readonly<Record<string, Readonly<Record<string, number>>>>;
   };
@@ -73,6 +77,18 @@ export interface ServerFacts {
   readonly needsSaveFlags?: boolean;
   /** An ACL or a hidden configuration may ask for a login that `password` does not show. */
   readonly mayHideLogin?: boolean;
+  /** Its probes name a user or a socket, which `cli` lacks. */
+  readonly hasOwnLogin?: boolean;
+  /** PING or INFO has another name, or none. */
+  readonly renamesChecks?: boolean;
+  /** It does not listen on the loopback address. */
+  readonly needsHost?: boolean;
+  /** Some of its configuration comes from where the manifests do not show it. */
+  readonly hidesSettings?: boolean;
+  /** It may evict any key, and takes no snapshots. */
+  readonly isCache?: boolean;
+  /** The manifests have a LimitRange or a ResourceQuota. */
+  readonly hasResourceCaps?: boolean;
   /** Its StatefulSet creates a pod only when those before it are ready. */
   readonly startsInOrder?: boolean;
   readonly script?: ScriptFacts;
@@ -132,7 +148,7 @@ export interface DataFacts {
   readonly isPersistent: boolean;
   /** The volume that the folder is on, and the sizeLimit of an emptyDir. */
   readonly volume: { readonly name: string; readonly size: string | null } | null;
-  /** The claims that the server may write to, and those that no container mounts. */
+  /** The claims that only the server writes to, and those that no container mounts. */
   readonly claims?: readonly string[];
   /** A command before the start removes files in the folder, or files that are not known. */
   readonly mayBeCleared?: boolean;

@@ -1,4 +1,5 @@
 /** Remedies that let replicas, Sentinels, exporters and clients reach a server. */
+import { canonicalJson } from '../model/json-value.ts';
 import type { PasswordFacts } from '../model/server-facts.ts';
 import { redisConf, sentinelConf } from '../model/verdict/fix.ts';
 import { directives, whichVariable } from './directives.ts';
@@ -12,8 +13,13 @@ const passwordLines = ['requirepass PASSWORD', 'masterauth PASSWORD'];
 export const samePassword = remedy(
   { id: 'same-password', title: 'Give masterauth the password of requirepass' },
   redisConf(...passwordLines),
-  ({ server }) => ({
+  ({ server, servers }) => ({
     ...directives(server, ...passwordLines),
+    ...(servers.some(
+      ({ kind, password }) =>
+        kind === 'data' &&
+        canonicalJson(password?.secret) !== canonicalJson(server.password?.secret),
+    ) && { question: 'Does the master have the same password as this server?' }),
     ...(!('requirepass' in server.settings) && {
       question: 'Do all clients of this server have the password?',
     }),

@@ -122,7 +122,10 @@ export function cliFor(server: ServerFacts, target: ServerFacts = server, prefix
   const login = variable && variable !== 'REDISCLI_AUTH' ? `REDISCLI_AUTH="$${variable}" ` : '';
   // The certificates are those of the container that the client runs in.
   const cli = target.cli.includes('--tls') ? server.cli : server.cli.split(' ')[0];
-  return `${login}${prefix}${cli}${target.port === 6379 ? '' : ` -p ${target.port}`}`;
+  // A later -h overrides this one.
+  const host =
+    target === server && server.needsHost ? ` -h "$${server.podIpVariable ?? 'HOSTNAME'}"` : '';
+  return `${login}${prefix}${cli}${host}${target.port === 6379 ? '' : ` -p ${target.port}`}`;
 }
 
 /** For a client that cannot log in as it is. */

@@ -15,10 +15,16 @@ export function raisedLimit(
 ): Correction {
   const hasRequest = server.fields.includes(`container.resources.requests.${resource}`);
   const request = hasRequest ? [] : [{ path: ['resources', 'requests', resource], value: from }];
-  return fields(server, { of: 'container' }, ...request, {
-    path: ['resources', 'limits', resource],
-    value: to,
-  });
+  return {
+    ...fields(server, { of: 'container' }, ...request, {
+      path: ['resources', 'limits', resource],
+      value: to,
+    }),
+    caveat: "the request stays, so the pod's QoS class is Burstable",
+    ...(server.hasResourceCaps && {
+      question: `Does the namespace's LimitRange or ResourceQuota allow a limit of ${to}?`,
+    }),
+  };
 }
 
 function memoryQuantity(bytes: number): string {

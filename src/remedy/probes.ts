@@ -42,14 +42,23 @@ function probeRemedy(id: string, title: string, probe: Probe): Remedy {
     );
     if (probe.corrects?.every((name) => !server.fields.includes(`container.${name}`)))
       return { snippet };
-    // A probe that cannot log in would fail for ever.
-    const cannotLogIn = (server.password || server.mayHideLogin) && !server.password?.variable;
+    const question = doubtAbout(probe, server);
     return {
       ...fields(server, { of: 'container' }, field),
       snippet,
-      ...(cannotLogIn && { question: whichVariable }),
+      ...(question && { question }),
     };
   });
+}
+
+/** Why the probe might fail for ever, or drop a check of the owner's. */
+function doubtAbout({ field }: Probe, server: ServerFacts): string | null {
+  const { password, probes } = server;
+  if (server.hasOwnLogin || (server.mayHideLogin && !password))
+    return 'How should the probe connect and log in, and may it run PING and INFO?';
+  if (password && !password.variable) return whichVariable;
+  if (server.renamesChecks) return 'Under which names may the probe run PING and INFO?';
+  return probes.checksMore?.[field] ? `Which of its other checks must the ${field} keep?` : null;
 }
 
 /** A password may come later, or with a chart's other values. The probe must not fail for ever then. */

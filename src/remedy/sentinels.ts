@@ -87,6 +87,8 @@ function hostNameGoals(setup: OwnSetup): readonly Goal[] {
       server.script?.isKnownByIp &&
       ('replicaof' in server.settings || sentinels.some((one) => watches(one, server))),
   );
+  // Such a server may go on announcing its IP address.
+  if (data.some((one) => one.hidesSettings && !byIp.includes(one))) return [];
   const haveNames = byIp.every((one) => one.podDomain?.isHeadless && one.script?.hasPodHostName);
   if (sentinels.length === 0 || !sentinels.every(canUseNames) || !haveNames) return [];
   return [

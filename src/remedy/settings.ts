@@ -62,7 +62,10 @@ export const fence = remedy(
     // A cluster has at least three shards.
     if (hasSpareReplica(server.nodesConf ? pods / 3 : pods)) {
       const isFenced = Number(ownValue(server, 'min-replicas-to-write')) > 0;
-      return isFenced ? nothingToPaste : directives(server, fenceLine);
+      if (isFenced) return nothingToPaste;
+      const question =
+        'Can the probes do without their write? A master without a replica would fail them';
+      return { ...directives(server, fenceLine), ...(server.probes.writes && { question }) };
     }
     // More pods of a workload that has only the master would be further masters.
     const isOneWorkload = pods === 2 && server.replicas === pods && server.nodesConf === null;

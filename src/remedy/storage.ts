@@ -155,7 +155,7 @@ function turnOnAppendOnly(server: ServerFacts): Correction {
   const migration = {
     reason: 'a server that restarts with appendonly and has no such file yet starts empty',
     steps: [
-      'Run CONFIG SET appendonly yes on every server',
+      'Run CONFIG SET appendonly yes on every server; where CONFIG is disabled, stop the writers and run BGREWRITEAOF',
       'Wait until INFO persistence shows aof_rewrite_in_progress:0, aof_rewrite_scheduled:0 and aof_last_bgrewrite_status:ok',
       'Roll out the change',
     ],
@@ -173,6 +173,10 @@ export const appendOnly = remedy(
     return {
       ...(claim?.goals ? together(claim, file, 'set appendonly yes too') : file),
       ...(claim?.goals && file.goals && { title: `${claim.title}, and turn on appendonly` }),
+      ...(server.isCache &&
+        ownValue(server, 'appendonly') !== 'yes' && {
+          question: 'Is this a cache, as its eviction policy suggests? Then pass --loss any',
+        }),
       ...(server.data?.mayBeCleared && { question }),
     };
   },

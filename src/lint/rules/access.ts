@@ -48,6 +48,23 @@ function followsItsOwnKind(server: Subject): boolean {
   );
 }
 
+/** Whether its fixed master is among the manifests, and has a password. */
+function followsPassword(server: Subject): boolean {
+  const host = wordsOf(server, 'replicaof')[0]?.split('.') ?? [];
+  const [first] = host;
+  if (first === undefined) return false;
+  const masters = server.namespace.servers.filter((one) => {
+    const at = Number(first === `${one.workload.metadata.name}-0`);
+    const isNear = [undefined, one.workload.metadata.namespace].includes(host[at + 1]);
+    return (
+      one.kind === 'data' &&
+      isNear &&
+      one.selectedBy.some(({ kind, metadata }) => kind === 'Service' && metadata.name === host[at])
+    );
+  });
+  return masters.length > 0 && masters.every(hasPassword);
+}
+
 /** The Services that lead to the server's own port. */
 function servicesOf(server: Subject): readonly KubeObject[] {
   const port = Number(
@@ -81,8 +98,8 @@ export const accessRules: readonly LintRule[] = [
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
-      if (!followsItsOwnKind(server) || !hasPassword(server) || !lacksMasterauth(server))
-        return null;
+      if (!hasPassword(server) || !lacksMasterauth(server)) return null;
+      if (!followsItsOwnKind(server) && !followsPassword(server)) return null;
       return {
         origin: originOf(server, 'requirepass'),
         message: 'no replica can log in to its master, so none has the data',

@@ -139,6 +139,14 @@ export const lifecycleRules: readonly LintRule[] = [
         return null;
       return {
         origin: child.origin,
+        ...(child === launch &&
+          launch.end !== '&' &&
+          start.steps.at(-1) !== launch && {
+            correction: {
+              snippet: null,
+              caveat: 'first move the commands that follow it, because exec would skip them',
+            },
+          }),
         ...(child !== launch && {
           correction: (setup) => ({
             snippet: shell('# at the start of this command', 'exec'),

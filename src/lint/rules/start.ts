@@ -34,6 +34,8 @@ function executableMode({ mode, modeOrigin: { object, path } }: MountedFile): Co
   return { snippet, goals: [valueGoal({ object, path }, executable)] };
 }
 
+const namesDataFile = /^(dbfilename|append(file|dir)name|cluster-config-file)$/;
+
 /** Null unless each such directive has one variable, which the container defines. */
 function passedAsFlags(server: Server, facts: ServerFacts): Correction | null {
   const unexpanded = unexpandedDirectives(server);
@@ -60,6 +62,10 @@ function passedAsFlags(server: Server, facts: ServerFacts): Correction | null {
       first.variable,
     ),
     ...(goals.some(({ name }) => name === 'requirepass') && { migration }),
+    ...(goals.some(({ name }) => namesDataFile.test(name)) && {
+      question:
+        "Have running servers saved files under the variable's name? They would no longer load them",
+    }),
   };
 }
 

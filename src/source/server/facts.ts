@@ -12,11 +12,12 @@ import {
 import { likelyLines, likelyNumber } from './likely.ts';
 import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
 import { type Container, isPersistent, mountAt } from './pod.ts';
+import { probesOf, probeWords } from './probe-facts.ts';
 import { scriptFacts } from './script-facts.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import { computed, podAddress } from './shell.ts';
 import { fileName, passwordFacts, plainWord, startFacts } from './start-facts.ts';
-import { environmentOf, traceHandler } from './trace.ts';
+import { environmentOf } from './trace.ts';
 import { hasRelease, needsSaveFlags } from './version.ts';
 
 const requiredAntiAffinity = [
@@ -88,6 +89,16 @@ export function factsOf(
     mayPredate62: !hasRelease(server, [6, 2]),
     needsSaveFlags: needsSaveFlags(server),
     mayHideLogin: mayHideLogin(server),
+    hasOwnLogin: probeWords(container).some((word) => ['--user', '-u', '-s'].includes(word)),
+    needsHost:
+      likelyLines(server, 'bind')
+        .at(-1)
+        ?.words.every((word) => !/^-?(\*|0\.0\.0\.0|127\.0\.0\.1|localhost)$/.test(word ?? '')) ??
+      false,
+    renamesChecks: likelyLines(server, 'rename-command').some(({ words }) =>
+      /^(ping|info)$/i.test(words[0] ?? ''),
+    ),
+    hidesSettings: settings.isOpaque,
     startsInOrder:
       workload.kind === 'StatefulSet' && asMap(workload.spec).podManagementPolicy !== 'Parallel',
     script: scriptFacts(server),
@@ -139,9 +150,11 @@ function claimsOf({ container, containers, workload }: Server): readonly string[
     (one) => asMap(one).metadata,
   );
   const volumes = asList(container.pod.volumes).filter((one) => asMap(one).persistentVolumeClaim);
+  const inSidecars = containers.filter((one) => one !== container && !one.isInit).flatMap(mountsOf);
   // Several pods would share a claim that is not made from a template.
   return [...templates, ...(Number(asMap(workload.spec).replicas ?? 1) === 1 ? volumes : [])]
     .flatMap((one) => plainWord(asMap(one).name) ?? [])
+    .filter((claim) => !inSidecars.some(({ name, readOnly }) => name === claim && !readOnly))
     .filter(
       (claim) =>
         mountsOf(container).some(
@@ -196,7 +209,11 @@ function clientOf(server: Server): Pick<ServerFacts, 'port' | 'cli'> {
     return { port: typeof plain === 'number' && plain > 0 ? plain : usual, cli: `${family}-cli` };
   }
   const files = Object.entries(tlsOptions).flatMap(([option, name]) => {
-    const path = plainWord(likelyLines(server, name).at(-1)?.words[0]);
+    // The server's own certificate may not be valid for a client.
+    const ofProbe = probeWords(server.container).find(
+      (_, at, all) => all[at - 1] === `--${option}`,
+    );
+    const path = plainWord(ofProbe) ?? plainWord(likelyLines(server, name).at(-1)?.words[0]);
     return path === null ? [] : `--${option} ${path}`;
   });
   return { port: secure, cli: [`${family}-cli`, '--tls', ...files].join(' ') };
@@ -259,36 +276,4 @@ function dataOf(server: Server): DataFacts | null {
 function idOf({ spec, pod }: Container, field: string): number | null {
   const id = asMap(spec.securityContext)[field] ?? asMap(pod.securityContext)[field];
   return typeof id === 'number' ? id : null;
-}
-
-function numbersOf(map: unknown): Readonly<Record<string, number>> {
-  return Object.fromEntries(
-    Object.entries(asMap(map)).flatMap(([key, value]) =>
-      typeof value === 'number' ? [[key, value]] : [],
-    ),
-  );
-}
-
-function probesOf(container: Container): ServerFacts['probes'] {
-  const [readiness = '', liveness = '', startup = ''] = ['readiness', 'liveness', 'startup'].map(
-    (name) => traceHandler(container, `${name}Probe`)?.text,
-  );
-  const {
-    initialDelaySeconds = 0,
-    periodSeconds = 10,
-    failureThreshold = 3,
-  } = asMap(container.spec.startupProbe);
-  const seconds = Number(initialDelaySeconds) + Number(periodSeconds) * Number(failureThreshold);
-  return {
-    readinessWaitsForSync:
-      readiness.includes('master_link_status') && `${readiness} ${startup}`.includes('PONG'),
-    livenessAcceptsLoading: liveness.includes('LOADING') && liveness.includes('MASTERDOWN'),
-    startupSeconds: container.spec.startupProbe ? seconds || 0 : 0,
-    timing: Object.fromEntries(
-      ['readinessProbe', 'livenessProbe', 'startupProbe'].map((name) => [
-        name,
-        numbersOf(container.spec[name]),
-      ]),
-    ),
-  };
 }

@@ -44,6 +44,10 @@ function embedded(text: string): object {
     metadata: { labels, ...at('pod template') },
     spec: { containers, volumes, ...at('pod') },
   };
+  if ('kind' in part && 'spec' in part) {
+    const spec = { selector: { matchLabels: labels }, template, ...(part.spec as object) };
+    return { apiVersion: 'apps/v1', kind: part.kind, metadata, spec };
+  }
   if (where === 'Deployment') {
     const spec = { selector: { matchLabels: labels }, template, ...part };
     return { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec };

@@ -138,6 +138,12 @@ describe.skipIf(!hasHelm)('the own template', () => {
       'namespace: {{ .Release.Namespace }}',
       '{{ printf "namespace: %s" .Release.Namespace }}',
     ],
+    [
+      'a value sets the port',
+      'ready-before-sync',
+      '--hz',
+      '--port {{ .Values.port | default 6379 }} --hz',
+    ],
     ['other values render the same key', 'pods-not-spread', 'hostname: kv', 'affinity: {}'],
     [
       'only a helper knows the name',

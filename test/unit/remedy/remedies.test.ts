@@ -102,6 +102,29 @@ test.each(
 
 test.each<[string, OwnParts]>([
   ['limit-without-maxmemory', { container: limit }],
+  ['no-write-fence', { ...watched, container: { livenessProbe: runs('redis-cli set up 1') } }],
+  ['ready-before-sync', cluster('rename-command INFO ""')],
+  [
+    'ready-before-sync',
+    { ...watched, container: { readinessProbe: runs('test ! -f /drain && redis-cli ping') } },
+  ],
+  ['persistence-off', { conf: ['save ""', 'maxmemory 9mb', 'maxmemory-policy allkeys-lru'] }],
+  [
+    'no-room-for-fork',
+    {
+      conf: ['maxmemory 1gb'],
+      container: limit,
+      others: [{ apiVersion: 'v1', kind: 'LimitRange', metadata: { name: 'caps' } }],
+    },
+  ],
+  [
+    'variable-not-expanded',
+    { conf: ['dbfilename $(DB).rdb'], container: { env: [{ name: 'DB', value: 'a' }] } },
+  ],
+  [
+    'liveness-kills-loading',
+    { container: { livenessProbe: runs('redis-cli --user probe ping | grep PONG') } },
+  ],
   ['no-write-fence', { ...watched, replicas: 2 }],
   ['bound-to-loopback', { conf: ['bind 127.0.0.1'] }],
   ['masterauth-missing', cluster('requirepass hunter2')],
@@ -187,6 +210,43 @@ test.each([
   expect(
     JSON.stringify(corrected(objects, server && directives(server, 'appendonly yes'))),
   ).toContain(wanted);
+});
+
+test.each([
+  [['bind 10.0.0.5'], '-h "$HOSTNAME"'],
+  [['port 0', 'tls-port 6379', 'tls-cert-file /server.crt'], '--tls --cert /client.crt'],
+])('a new probe reaches a server with %j', (conf, options) => {
+  const container = { livenessProbe: runs(`redis-cli ${options} ping | grep PONG`) };
+  expect(
+    serverAfter({ conf, container }, 'liveness-kills-loading')?.container.spec.startupProbe,
+  ).toMatchObject(runs(expect.stringContaining(`redis-cli ${options} ping`)));
+});
+
+test('the data does not go onto a claim that a sidecar writes to', () => {
+  const sidecar = { name: 'backup', image: 'busybox', ...claimAt('/backup') };
+  const server = serverAfter(
+    { conf: ['appendonly yes'], container: claimAt('/backup'), sidecar },
+    'data-not-persistent',
+  );
+  expect(server?.container.spec.volumeMounts).toContainEqual({
+    name: 'redis-data',
+    mountPath: '/data',
+  });
+});
+
+test('a replica in another workload needs masterauth only if its master has a password', () => {
+  const setup = (hasPassword: boolean) => [
+    ...ownSetup('command', { name: 'main', hasPassword }),
+    ...ownSetup('command', { conf: ['replicaof main-0.main-pods 6379'], hasPassword: true }),
+  ];
+  const rule = 'masterauth-missing';
+  expect(findingKeys(setup(false))).not.toContain(rule);
+  expect(findingKeys(after(setup(true), rule))).not.toContain(rule);
+});
+
+test('exec is not offered where it would skip a command', () => {
+  const objects = ownSetup('command', { container: runs('redis-server\ncp a b').exec });
+  expect(correctionFor(objects, 'shell-swallows-sigterm')?.snippet).toBeNull();
 });
 
 test('a size comes from the running server where the manifests hide it', () => {

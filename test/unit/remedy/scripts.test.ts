@@ -109,7 +109,7 @@ test.each([
   ['shell-swallows-sigterm', 'redis-server &\nsleep infinity'],
   ['start-ignores-sentinels', 'test -e /data/stop ||\nexec redis-server'],
 ])('%s has no edit that would change what %j does', (rule, script) => {
-  expect(() => scriptAfter({ ...watched, ...runs(script) }, rule)).toThrow('no edits');
+  expect(() => scriptAfter({ ...watched, ...runs(script) }, rule)).toThrow(/no (edits|goals)/);
 });
 
 test("an unexpanded address gets the owner's variable, and a new password is a migration", () => {

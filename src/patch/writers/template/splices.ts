@@ -17,9 +17,6 @@ export function splicesFor(
   added: readonly string[],
 ): readonly Splice[] | null {
   if (added.some((line) => line.includes('{{'))) return null;
-  // A client that is written for these values could not connect once others switch TLS.
-  const mayUseTls = layout.lines.some(({ text }) => /\{\{[^}]*tls/i.test(text));
-  if (mayUseTls && added.some((line) => /-cli\b/.test(line))) return null;
   if (removed === 0) {
     const line = insertionAt(layout, start, added)?.number;
     return line === undefined ? null : [{ line, removed, added }];

@@ -80,6 +80,7 @@ function splicesOf(
       const made = splicesFor(layout, gap, edited.slice(gap.newStart, gap.newStart + gap.added));
       if (made === null) return null;
       for (const splice of made) {
+        if (needsTheseValues(splice.added.join('\n'), layout, others)) return null;
         const old = lines.filter(({ number }) => number >= splice.line).slice(0, splice.removed);
         const literal = old.map(({ text }) => text).join('\n');
         const written = withSelector(splice.added, layout, (rest) =>
@@ -91,6 +92,19 @@ function splicesOf(
     }
   }
   return splices;
+}
+
+/** Whether the text would do harm under other values, which no run of this plan could show. */
+function needsTheseValues(added: string, own: Layout, others: readonly Layout[]): boolean {
+  const has =
+    (pattern: RegExp) =>
+    ({ lines }: Layout) =>
+      lines.some(({ text }) => pattern.test(text));
+  // With fewer pods, a fence refuses every write.
+  if (/min-(replicas|slaves)-to-write/.test(added))
+    return [own, ...others].some(has(/\breplicas: *\{\{/));
+  // With TLS or another port, a client cannot connect.
+  return /-cli\b/.test(added) && has(/\{\{[^}]*tls|(containerPort:|--port)\W*\{\{/i)(own);
 }
 
 function spliced(text: string, splices: readonly Splice[]): string {

@@ -1,0 +1,61 @@
+/** What a container's probes do. */
+import { asMap } from '../../model/json-value.ts';
+import type { ServerFacts } from '../../model/server-facts.ts';
+import type { Container } from './pod.ts';
+import { traceHandler } from './trace.ts';
+
+const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'];
+
+/** The words of the clients in the container's probes. */
+export function probeWords(container: Container): readonly string[] {
+  return probeFields
+    .flatMap((name) => traceHandler(container, name)?.steps ?? [])
+    .flatMap(({ words }) => {
+      const at = words.findIndex((word) => word.endsWith('-cli'));
+      return at < 0 ? [] : words.slice(at);
+    });
+}
+
+const asksOnly =
+  /^(\w+-cli|(ba|da|a)?sh|.*\.sh|timeout|e?grep|awk|head|tr|cut|set|export|echo|exit|test|\[\[?|)$/;
+
+function checksMore(container: Container, field: string): boolean {
+  const { steps = [], isComplete = true } = traceHandler(container, field) ?? {};
+  return (
+    !isComplete ||
+    steps.some(
+      ({ program, text }) => !asksOnly.test(program) || /(test|\[) (! )?-[defrswx] /.test(text),
+    )
+  );
+}
+
+function numbersOf(map: unknown): Readonly<Record<string, number>> {
+  return Object.fromEntries(
+    Object.entries(asMap(map)).flatMap(([key, value]) =>
+      typeof value === 'number' ? [[key, value]] : [],
+    ),
+  );
+}
+
+export function probesOf(container: Container): ServerFacts['probes'] {
+  const [readiness = '', liveness = '', startup = ''] = ['readiness', 'liveness', 'startup'].map(
+    (name) => traceHandler(container, `${name}Probe`)?.text,
+  );
+  const {
+    initialDelaySeconds = 0,
+    periodSeconds = 10,
+    failureThreshold = 3,
+  } = asMap(container.spec.startupProbe);
+  const seconds = Number(initialDelaySeconds) + Number(periodSeconds) * Number(failureThreshold);
+  return {
+    readinessWaitsForSync:
+      readiness.includes('master_link_status') && `${readiness} ${startup}`.includes('PONG'),
+    livenessAcceptsLoading: liveness.includes('LOADING') && liveness.includes('MASTERDOWN'),
+    startupSeconds: container.spec.startupProbe ? seconds || 0 : 0,
+    checksMore: Object.fromEntries(probeFields.map((name) => [name, checksMore(container, name)])),
+    writes: probeWords(container).some((word) =>
+      /^([hm]?set(ex|nx)?|incr(by)?|del|[lr]push|[sxz]add|eval)$/i.test(word),
+    ),
+    timing: Object.fromEntries(probeFields.map((name) => [name, numbersOf(container.spec[name])])),
+  };
+}
