@@ -23,6 +23,8 @@ export interface Layers {
   readonly all: readonly Layer[];
   /** Whether a change of this file would reach an overlay that was not tested. */
   isShared(file: string): boolean;
+  /** Whether an overlay that builds on the tested one, or one of its patches, has this word. */
+  isNamedAbove(word: string): boolean;
 }
 
 export async function layersOf(draft: Draft, folder: string): Promise<Layers> {
@@ -41,7 +43,19 @@ export async function layersOf(draft: Draft, folder: string): Promise<Layers> {
     const layer = byFolder.get(path);
     for (const inner of layer ? [layer.file, ...pathsOf(layer)] : []) shared.add(own(inner));
   }
-  return { all, isShared: (file) => shared.has(own(file)) };
+  const isNamedAbove = (word: string) =>
+    [...layersAbove(draft, own(folder))]
+      .flatMap(({ file, patches }) => [file, ...patches])
+      .some((file) => plainText(file)?.includes(word));
+  return { all, isShared: (file) => shared.has(own(file)), isNamedAbove };
+}
+
+function layersAbove(draft: Draft, folder: string): ReadonlySet<Layer> {
+  const usersOf = (base: string) =>
+    layersIn(draft).filter(({ resources }) => resources.includes(base));
+  const above = new Set(usersOf(folder));
+  for (const { file } of above) for (const user of usersOf(dirname(file))) above.add(user);
+  return above;
 }
 
 const ofRepositories = new WeakMap<Draft, readonly Layer[]>();

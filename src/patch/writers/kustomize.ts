@@ -10,7 +10,7 @@ import { kustomizationNames } from '../../source/render/kustomize-words.ts';
 import { plainText } from '../draft-files.ts';
 import { applyEdits, type Edit, type ObjectEdit } from '../edits.ts';
 import type { Candidate, Draft, WriterTask } from '../ports.ts';
-import { withoutHash } from '../side-effects.ts';
+import { differences, withoutHash } from '../side-effects.ts';
 import { documentsOf, editYaml, withValue } from '../yaml-edit.ts';
 import { blockYaml, lineBreakOf } from '../yaml-splices.ts';
 import { type Layer, type Layers, layersOf } from './kustomize-layers.ts';
@@ -34,7 +34,11 @@ interface Written {
 type Way = (work: Work, object: KubeObject, edits: readonly ObjectEdit[]) => Written | null;
 
 /** Edits the file that holds a field, or patches the tested overlay where that file is not its own. */
-export async function* kustomizeWriter({ draft, edits }: WriterTask): AsyncIterable<Candidate> {
+export async function* kustomizeWriter({
+  draft,
+  source,
+  edits,
+}: WriterTask): AsyncIterable<Candidate> {
   const groups = [...Map.groupBy(edits ?? [], (edit) => originOf(edit).object)];
   const object = groups[0]?.[0];
   if (!object || groups.some(([{ kind }]) => kind === 'Secret')) return;
@@ -45,6 +49,10 @@ export async function* kustomizeWriter({ draft, edits }: WriterTask): AsyncItera
   const layers = folder === undefined ? null : await layersOf(draft, folder);
   const top = layers?.all[0];
   if (!layers || !top) return;
+  // A patch whose target names the old kind would silently stop applying.
+  const changesKind = edits?.some((edit) => originOf(edit).path.join() === 'kind');
+  if (changesKind && layers.isNamedAbove(object.kind)) return;
+  const expected = { objects: applyEdits(source.objects, edits ?? []) };
   const ways = [inHolders, inOverlay(true), inOverlay(false)];
   // A later patch may override what an earlier way wrote.
   for (const start of ways.keys()) {
@@ -60,6 +68,13 @@ export async function* kustomizeWriter({ draft, edits }: WriterTask): AsyncItera
       return null;
     });
     if (!first || others.includes(null)) return;
+    const { objects = [] } = (changesKind ? await draft.render(texts) : expected) ?? {};
+    if (
+      differences(expected, { objects }).some(
+        (one) => one.object.metadata.name === object.metadata.name,
+      )
+    )
+      continue;
     const { snippet, ...place } = first;
     yield { texts, place: { object: objectName(object), ...place }, ...(snippet && { snippet }) };
   }

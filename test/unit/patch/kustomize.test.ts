@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
+import { loadManifests } from '../../../src/source/render/manifests.ts';
 import { drafted, server, serverWithClaim } from './drafted.ts';
 
 const program =
@@ -29,6 +30,24 @@ const noClaim = { 'base/store.yaml': server.replace('"no"', '"yes"') };
 const newPatch = ['prod/kustomization.yaml', 'prod/store-deployment-patch.yaml'];
 
 describe.skipIf(program === null)('a kustomization', () => {
+  const targeting = `${overlay}patches:
+- target: { kind: Deployment }
+  patch: '[{ "op": "replace", "path": "/spec/template/spec/containers/0/args/1", "value": "77" }]'
+`;
+
+  test.each([
+    ['prod', 'StatefulSet'],
+    ['base', 'Deployment'],
+  ])('keeps a patch for Deployments in force when %s is corrected', async (path, kind) => {
+    const { root, patch } = drafted(
+      { ...alone, ...noClaim, 'prod/kustomization.yaml': targeting },
+      path,
+    );
+    expect((await patch()).diff).toContain('mountPath: /data');
+    const objects = await loadManifests(join(root, 'prod'));
+    expect(JSON.stringify(objects.find((one) => one.kind === kind))).toContain('"77"');
+  });
+
   test.each([
     ['a base of its own', alone, ['base/store.yaml']],
     ['a shared base', shared, newPatch],
