@@ -10,7 +10,7 @@ import { failuresOf, type Review, type Trial } from './trial.ts';
 
 export interface FixEvidence extends ChangeEvidence {
   readonly changes: readonly MadeChange[];
-  readonly patch: Omit<FixPatch, 'isVerified' | 'isWritten'> | null;
+  readonly patch: Omit<FixPatch, 'isVerified' | 'isHarmful' | 'isWritten'> | null;
   /** Of the patched files. */
   readonly linted: LintResult;
   readonly reviews: readonly Review[];
@@ -34,6 +34,7 @@ export function conclude(evidence: FixEvidence): FixResult {
     patch: patch && {
       ...patch,
       isVerified: hasPassed && objections.length === 0,
+      isHarmful: objections.some(({ isHarm }) => isHarm),
       isWritten: false,
     },
     migrations: [...new Map(migrations.map((one) => [one.reason, one])).values()],

@@ -1,38 +1,104 @@
+import { isDeepStrictEqual } from 'node:util';
+import { rolloutObstacle } from '../fault/pods/rolling-restart.ts';
 import { isComparison } from '../lint/catalogue.ts';
 import type { LintResult } from '../lint/result.ts';
 import { UsageError } from '../model/errors.ts';
+import { valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { MadeChange } from '../patch/ports.ts';
 import type { Goal } from '../remedy/goal.ts';
+import type { Correction, Migration } from '../remedy/remedy.ts';
 import { nameOf, rolloutBetween } from '../source/upgrade/rollout.ts';
-import type { Review } from './trial.ts';
+import { harm, type Review } from './trial.ts';
 
-const movesData = ({ kind }: Goal): boolean => kind === 'claim';
+export const copySteps: readonly string[] = [
+  'Stop the writers, and copy the data of each master with redis-cli --rdb',
+  'Apply the change, and replace every pod',
+  'Check the roles and DBSIZE, restore what is missing, and start the writers',
+];
 
-/** The rules that find a migration, each with the goals whose remedy has the steps for it. */
-const migrationRules: Readonly<Record<string, (goal: Goal) => boolean>> = {
-  'immutable-field-changed': (goal) => goal.kind === 'claim' && goal.size !== null,
-  'data-folder-changed': movesData,
-  'claims-left-behind': () => false,
-  'appendonly-switched-on': (goal) => goal.kind === 'setting' && goal.name === 'appendonly',
+/** These say where a server looks for its files. */
+const fileSettings = [
+  'dir',
+  'dbfilename',
+  'appendfilename',
+  'appenddirname',
+  'cluster-config-file',
+];
+
+interface MigrationRule {
+  /** Whether a remedy with this goal has the steps already. */
+  isCoveredBy(goal: Goal): boolean;
+  /** In place of the rule's advice, where that is to take the change back. */
+  steps?(object: string): readonly string[];
+}
+
+const migrationRules: Readonly<Record<string, MigrationRule>> = {
+  'immutable-field-changed': {
+    isCoveredBy: (goal) =>
+      goal.kind === 'claim'
+        ? goal.size !== null
+        : 'path' in goal &&
+          goal.path.some(
+            (step) => step === 'volumeClaimTemplates' || step === 'podManagementPolicy',
+          ),
+    steps: recreationSteps,
+  },
+  'data-folder-changed': { isCoveredBy: ({ kind }) => kind === 'claim', steps: () => copySteps },
+  'claims-left-behind': { isCoveredBy: () => false, steps: () => copySteps },
+  'appendonly-switched-on': {
+    isCoveredBy: (goal) => goal.kind === 'setting' && goal.name === 'appendonly',
+  },
 };
+
+function recreationSteps(object: string): readonly string[] {
+  if (object.startsWith('StatefulSet '))
+    return [
+      `Delete the ${object} with --cascade=orphan, which keeps its pods and claims`,
+      'Apply the change',
+    ];
+  const holdsNoData = /^(ConfigMap|Secret|Service|Job) /.test(object);
+  return holdsNoData
+    ? [`Delete the ${object}`, 'Apply the change at once']
+    : copySteps.toSpliced(1, 0, `Delete the ${object}`);
+}
+
+function migrationOf({ migration, goals = [] }: Correction): Migration | undefined {
+  const moved = goals
+    .filter((goal) => goal.kind === 'setting')
+    .find(({ name }) => fileSettings.includes(name));
+  return (
+    migration ??
+    (moved && {
+      reason: `with another ${moved.name}, a server does not find its old files`,
+      steps: copySteps,
+    })
+  );
+}
 
 /** What the remedies, and lint's comparison of the old objects with the new, say of a rollout. */
 export function reviewMigrations(
   changes: readonly MadeChange[],
   { findings, suppressed }: LintResult,
 ): Review {
-  const stated = changes.flatMap(({ proposals: [{ workload }], correction: { migration } }) =>
-    migration ? { ...migration, reason: `${workload}: ${migration.reason}` } : [],
-  );
-  const goals = changes.flatMap(
-    ({ correction }) => (correction.migration && correction.goals) ?? [],
-  );
+  const stated = changes.flatMap(({ proposals: [{ workload }], correction }) => {
+    const migration = migrationOf(correction);
+    return migration ? { ...migration, reason: `${workload}: ${migration.reason}` } : [];
+  });
+  const goalsOf = (object: string): readonly Goal[] =>
+    changes.flatMap(
+      ({ proposals: [{ workload }], correction: { migration, goals = [] }, written }) =>
+        migration &&
+        (object.endsWith(` ${workload}`) || written.some(({ place }) => place.object === object))
+          ? goals
+          : [],
+    );
   // An annotation was written for an earlier change, so it does not excuse this one.
   const compared = [...findings, ...suppressed].filter(isComparison);
   const shown = compared.flatMap(({ id, message, fix }) => {
-    const hasSteps = migrationRules[id];
-    return hasSteps && !goals.some(hasSteps) ? { reason: message, steps: [fix.summary] } : [];
+    const [rule, { object }] = [migrationRules[id], fix.place];
+    if (!rule || goalsOf(object).some(rule.isCoveredBy)) return [];
+    return { reason: `${object}: ${message}`, steps: rule.steps?.(object) ?? [fix.summary] };
   });
   const others = (severity: string): readonly string[] =>
     compared
@@ -40,7 +106,7 @@ export function reviewMigrations(
       .map(({ id, message }) => `when the patch is rolled out, ${message} (${id})`);
   return {
     migrations: [...stated, ...shown],
-    objections: others('error').map((reason) => ({ verdict: 'fail', reason })),
+    objections: others('error').map(harm),
     notes: others('warning'),
   };
 }
@@ -52,9 +118,19 @@ export function restartNotes(
   after: readonly KubeObject[],
 ): readonly string[] {
   const workloads = changes.map(({ proposals: [{ workload }] }) => workload);
+  const templateOf = (object?: KubeObject): unknown => valueAt(object, ['spec', 'template']);
+  const heldBack = after.filter(
+    (one) =>
+      one.kind !== 'DaemonSet' &&
+      rolloutObstacle(one) !== null &&
+      !isDeepStrictEqual(
+        templateOf(one),
+        templateOf(before.find((old) => nameOf(old) === nameOf(one))),
+      ),
+  );
   try {
     const { deferred = [], notRestarted = [] } = rolloutBetween(before, after);
-    return [...deferred.map(nameOf), ...notRestarted]
+    return [...[...deferred, ...heldBack].map(nameOf), ...notRestarted]
       .filter((name) => workloads.some((workload) => name.endsWith(` ${workload}`)))
       .map(
         (name) =>

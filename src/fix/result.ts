@@ -64,6 +64,8 @@ export interface FixPatch {
   readonly diff: string;
   /** With migrations, this holds for a fresh install only. */
   readonly isVerified: boolean;
+  /** It was seen to break something that works without it. */
+  readonly isHarmful: boolean;
   readonly isWritten: boolean;
   /** Why `--write` changed no file. */
   readonly whyNotWritten?: string;

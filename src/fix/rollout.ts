@@ -2,8 +2,10 @@
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Finding } from '../model/verdict/finding.ts';
+import { copySteps } from './migrations.ts';
 import {
   failuresOf,
+  harm,
   objecting,
   type Review,
   type RunPlan,
@@ -23,12 +25,6 @@ export function hasStarted(trial: Trial): boolean {
     trial.report.faults.length > 0 || !failuresOf(trial).some(({ id }) => id === 'topology-formed')
   );
 }
-
-const carefulSteps = [
-  'Stop the writers, and copy the data of each master with redis-cli --rdb',
-  'Apply the change, and replace every pod',
-  'Check the roles and DBSIZE, restore what is missing, and start the writers',
-];
 
 /** @param freshRun the report folder of the fresh install, which is all that this needs of that run */
 export async function reviewRollout(
@@ -54,7 +50,7 @@ export async function reviewRollout(
     );
   if (!notJudged.some(({ type }) => type === 'loss-of-base')) return {};
   const reason = 'the rollout replaces the only server, whose data ends with its pod';
-  return { migrations: [{ reason, steps: carefulSteps }] };
+  return { migrations: [{ reason, steps: copySteps }] };
 }
 
 /** The old set-up is to blame only if a plain restart breaks it in the same way, and spares the new one. */
@@ -75,6 +71,15 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
   );
   const recurs = ({ id, client, probe }: Finding): boolean =>
     failuresOf(old).some((one) => one.id === id && one.client === client && one.probe === probe);
+  if (old.report.verdict === 'pass') {
+    const { objections = [] } = requirePass(upgrade);
+    return {
+      objections: [
+        harm('your files survive a restart, but not the rollout of the patch'),
+        ...objections,
+      ],
+    };
+  }
   if (!failures.every(recurs)) return requirePass(upgrade);
   const next = await run(
     { name: 'restart-after', purpose: 'whether the patched files survive a rollout' },
@@ -84,5 +89,5 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
     return { objections: [upgrade, next].flatMap((one) => requirePass(one).objections ?? []) };
   const ids = [...new Set(failures.map(({ id }) => id))].join(', ');
   const reason = `the rollout meets the old pods' defect once more: it fails ${ids}, as a plain restart does without the patch and does not with it`;
-  return { migrations: [{ reason, steps: carefulSteps }] };
+  return { migrations: [{ reason, steps: copySteps }] };
 }

@@ -10,6 +10,7 @@ import type { Patching, Proposer } from './patching.ts';
 import { compareRuns, missedFaults } from './same-faults.ts';
 import {
   failuresOf,
+  harm,
   objecting,
   type Review,
   type RunPlan,
@@ -61,10 +62,8 @@ export async function runRounds(plans: Plans, patch: GrowingPatch, run: RunPlan)
   const [before] = earlier;
   if (!before || last.report.verdict !== 'pass') {
     const isWorse = before?.report.verdict === 'pass' && last.report.verdict === 'fail';
-    const harm = isWorse
-      ? objecting('fail', 'do not apply the patch: your files pass without it')
-      : {};
-    return { earlier, last, reviews: [harm, requirePass(last)] };
+    const objections = isWorse ? [harm('your files pass without the patch, and fail with it')] : [];
+    return { earlier, last, reviews: [{ objections }, requirePass(last)] };
   }
   const reviews: Review[] = [];
   for (const trial of earlier) reviews.push(await answer(trial, last, plans.patched, run));
@@ -96,7 +95,9 @@ async function answer(trial: Trial, passed: Trial, patched: Plan, run: RunPlan):
     },
     { ...patched, faults: trial.report.plan.faults },
   );
-  return again.report.verdict === 'pass' ? compareRuns(trial, again) : requirePass(again);
+  if (again.report.verdict !== 'pass') return requirePass(again);
+  const note = `${passed.name} met other faults than ${trial.name}, so compare the figures of ${again.name}`;
+  return { ...compareRuns(trial, again), notes: [note] };
 }
 
 /** A failure that no change was made for may have gone by chance, so it has to come a second time. */

@@ -7,7 +7,7 @@ import { type SettingGoal, variableMark } from '../remedy/goal.ts';
 import { plural } from '../report/text/plural.ts';
 import { compareSettings } from '../rules/kept-settings.ts';
 import type { ChangedSetting } from './result.ts';
-import type { Objection, Review } from './trial.ts';
+import { harm, type Objection, type Review } from './trial.ts';
 
 export function settingGoals({ correction }: MadeChange): readonly SettingGoal[] {
   return correction.goals?.filter((goal) => goal.kind === 'setting') ?? [];
@@ -122,7 +122,7 @@ export function reviewOtherSettings(
       continue;
     const reason = `the patch also changes ${name} of ${server.workload} from "${value}" to "${freshValue}"`;
     if (safeguards.includes(name) && ['', 'no', '0'].includes(freshValue))
-      objections.push({ verdict: 'fail', reason });
+      objections.push(harm(reason));
     else notes.push(reason);
   }
   return { objections, notes };

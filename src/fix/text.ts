@@ -19,7 +19,7 @@ export function fixResultLines(result: FixResult): readonly Line[] {
   return [
     ...section('Needs a migration where it already runs', migrations.flatMap(migrationLines)),
     ...section('Changes', changes.flatMap(changeLines)),
-    ...section('Left', left.flatMap(leftLines)),
+    ...section(patch ? 'Left, with the patch applied' : 'Left', left.flatMap(leftLines)),
     ...section('Runs', runLines(runs)),
     ...notes.flatMap((note) => labelled('note: ', note)),
     ...labelled(`${verdict.toUpperCase()}: `, headline(result), { tone: verdictTones[verdict] }),
@@ -40,6 +40,7 @@ function headline({ patch, changes, migrations, left }: FixResult): string {
   ];
   const rest = counts.length > 0 ? `; ${counts.join(' and ')} left` : '';
   if (patch === null) return `no patch${rest || ', and no finding'}`;
+  if (patch.isHarmful) return 'the patch does harm; do not apply it';
   const needsMigration = migrations.length > 0;
   const verified = needsMigration ? 'verified on a fresh install' : 'verified';
   const state = patch.isVerified ? verified : 'not verified';
@@ -105,7 +106,15 @@ function runLines(runs: readonly FixRun[]): readonly Line[] {
   return [{ wide, narrow }];
 }
 
-function patchLines({ path, root, files, isWritten, whyNotWritten }: FixPatch): readonly Line[] {
+function patchLines({
+  path,
+  root,
+  files,
+  isHarmful,
+  isWritten,
+  whyNotWritten,
+}: FixPatch): readonly Line[] {
+  if (isHarmful) return [`patch, only to read: ${path}`];
   if (isWritten) return [`patch: ${path}`, `written: ${files.join(', ')}`];
   // In a subfolder, git skips the files outside it without a word.
   const up = relative('.', root);

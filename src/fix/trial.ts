@@ -27,6 +27,12 @@ export interface Objection {
   /** The best verdict that it leaves to the command; `pass` for what no run could show. */
   readonly verdict: Verdict;
   readonly reason: string;
+  readonly isHarm?: true;
+}
+
+/** The patch breaks something that works without it. */
+export function harm(reason: string): Objection {
+  return { verdict: 'fail', reason, isHarm: true };
 }
 
 /** What one part of the verification found. */

@@ -67,6 +67,37 @@ test('a migration comes first, and a cache gets no persistence', async () => {
   expect((await lintOnly({ loss: 'any' })).patch).toBeNull();
 });
 
+test.each([
+  ['kind: ConfigMap', '$&\nimmutable: true', 'Delete the ConfigMap redis'],
+  ['dir /data', '$&\n    maxmemory 1gb', 'Raise each existing claim'],
+])('an immutable field after %s gets one migration, which keeps the change', async (from, to, step) => {
+  const { manifests, lintOnly } = repository(...neverSynced);
+  writeFileSync(manifests, readFileSync(manifests, 'utf8').replace(from, to));
+  const { migrations } = await lintOnly();
+  expect(migrations.map(({ steps }) => steps[0])).toEqual([expect.stringContaining(step)]);
+});
+
+test.each([
+  ['OnDelete', true],
+  ['RollingUpdate', false],
+])('new arguments with %s need a restart by hand: %s', async (type, isNeeded) => {
+  const { manifests, lintOnly } = repository('appendonly yes');
+  const text = readFileSync(manifests, 'utf8').replace(
+    '/conf/redis.conf',
+    '$&, --appendfsync, "no"',
+  );
+  writeFileSync(manifests, `${text}  updateStrategy: {type: ${type}}\n`);
+  expect((await lintOnly()).notes.join().includes('restart the pods')).toBe(isNeeded);
+});
+
+test('a harmful patch comes without the command that applies it', async () => {
+  const { patch, ...rest } = await repository(...neverSynced).lintOnly();
+  const screen = (isHarmful: boolean) =>
+    plainText(fixResultLines({ ...rest, patch: patch && { ...patch, isHarmful } }));
+  expect(screen(false)).toContain('apply: git');
+  expect(screen(true)).not.toContain('apply: git');
+});
+
 test.each<[FixOptions, string]>([
   [{ flags: { existing: true } }, 'not a running set-up'],
   [{ manifests: undefined }, 'a set-up of your own'],

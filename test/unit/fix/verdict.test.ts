@@ -86,6 +86,7 @@ async function judged(outcomes: Outcomes, growths = 1): Promise<string> {
     patch: { path: '', root: '', files: [], diff: '' },
     linted: { servers: [], findings: [], suppressed: [] },
   });
+  if (patch?.isHarmful) return `${verdict} harmful`;
   return `${verdict} ${patch?.isVerified ? 'verified' : 'unverified'} ${changes[0]?.provedBy}`;
 }
 
@@ -142,6 +143,10 @@ describe('a fresh install', () => {
     expect(await judged({ ...runs, 'before-again': failing() })).toBe('pass verified lint');
   });
 
+  test('shows harm if only the patched files fail', async () => {
+    expect(await judged({ before: passing(), 'round-1': failing() })).toBe('fail harmful');
+  });
+
   test('is tried three times at most', async () => {
     const runs = { before, 'round-1': before, 'round-2': before, 'round-3': before };
     expect(await judged(runs, Infinity)).toBe('fail unverified lint');
@@ -151,7 +156,7 @@ describe('a fresh install', () => {
 test.each<[string, Outcomes, string]>([
   ['passes', { upgrade: {} }, ''],
   ['does not decide', { upgrade: { verdict: 'inconclusive' } }, 'inconclusive'],
-  ['fails where a restart passes', { upgrade: failing(), 'restart-before': {} }, 'fail'],
+  ['fails where a restart passes', { upgrade: failing(), 'restart-before': {} }, 'harm,fail'],
   [
     'fails in a new way',
     { upgrade: failing(), 'restart-before': failing({ id: 'promotion' }) },
@@ -173,7 +178,10 @@ test.each<[string, Outcomes, string]>([
     reviewRollout(plans, '', run),
   );
   expect(
-    [...objections.map(({ verdict }) => verdict), ...migrations.map(() => 'migration')].join(),
+    [
+      ...objections.map(({ verdict, isHarm }) => (isHarm ? 'harm' : verdict)),
+      ...migrations.map(() => 'migration'),
+    ].join(),
   ).toBe(expected);
 });
 
