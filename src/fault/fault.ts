@@ -218,6 +218,8 @@ export interface FaultTraits extends DoseTraits {
   readonly silencesPod?: true;
   /** It is over as soon as the victim's container is started again, whoever does that. */
   readonly endsWithRestart?: true;
+  /** The run cannot prolong it for clients to follow a takeover, so budgets count from its end. */
+  readonly endsByItself?: true;
   /** Slots change their owner although no replica is promoted. */
   readonly movesSlots?: true;
   /** It fills the master's memory, so an eviction policy removes keys. */

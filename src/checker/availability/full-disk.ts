@@ -11,7 +11,8 @@ export function takenOverUs(
   fault: Pick<IndexedFault, 'name' | 'traits' | 'releaseUs'>,
   { promotedUs, firstAckUs }: Partial<Pick<Moments, 'promotedUs' | 'firstAckUs'>> = {},
 ): number | null {
-  if (!traitsOf(fault).budgetsFromHealing) return null;
+  const { budgetsFromHealing, endsByItself } = traitsOf(fault);
+  if (!budgetsFromHealing || endsByItself) return null;
   const atUs = Math.max(promotedUs ?? Infinity, firstAckUs ?? Infinity);
   return atUs < (fault.releaseUs ?? 0) ? atUs : null;
 }

@@ -40,6 +40,7 @@ export const busyScript: Fault = {
   ...eitherOutcome,
   ...untilHealed,
   answersWith: 'BUSY',
+  endsByItself: true,
   shownBy: 'its-volume',
   needs: () => [],
   dosing: {
@@ -115,12 +116,14 @@ interface ScriptRun {
 /** A busy server may be freed early by its set-up: Sentinels kill the script, and probes the server. */
 export function scriptDose({ durationMs, blockedMs, wasBusy, error }: ScriptRun): DisturbanceProof {
   const detail = `the script blocked it for ${formatMs(blockedMs)} of ${formatMs(durationMs)}, ${wasBusy ? 'with' : 'without'} BUSY answers`;
-  if (error === null) {
-    // A script that has to count CPU time runs too long on a throttled server.
-    return { hit: blockedMs >= 0.9 * durationMs && blockedMs <= 1.3 * durationMs + 500, detail };
-  }
+  // A script that has to count CPU time runs too long on a throttled server.
+  const isTooLong = blockedMs > 1.3 * durationMs + 500;
+  if (error === null) return { hit: blockedMs >= 0.9 * durationMs && !isTooLong, detail };
   if (/Script killed/.test(error)) {
     return { hit: true, detail: `${detail}, until a Sentinel or a client sent SCRIPT KILL` };
   }
-  return { hit: wasBusy && blockedMs < durationMs, detail: `${detail}; then ${error}` };
+  // A server that was told to stop exits at the script's end without a reply, or is killed before.
+  return blockedMs > pingTimeoutMs && /\b(closed|ECONNRESET)\b/.test(error)
+    ? { hit: !isTooLong, detail: `${detail}, until its connection was closed` }
+    : { hit: false, detail: `${detail}; then ${error}` };
 }

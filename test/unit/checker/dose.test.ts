@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { doseFigures } from '../../../src/checker/availability/dose-figures.ts';
+import { refusedBy } from '../../../src/checker/availability/outage/longest-gaps.ts';
 import { momentsOf } from '../../../src/checker/availability/timeline.ts';
 import { withEarlyRestart } from '../../../src/checker/availability/tolerated.ts';
 import { lossWindow } from '../../../src/checker/data/loss-window.ts';
@@ -60,6 +61,13 @@ describe('the fair rules', () => {
   ])('%s', (_, fault, promotedUs, change, verdict) => {
     const hit = { target: victim, moments: { ...moments, promotedUs } };
     expect(promotionFinding({ ...run, ...change }, fault, hit)?.verdict).toBe(verdict);
+  });
+
+  test('the budget counts from a takeover only where the run can wait for the clients', () => {
+    const fault = { ...strong, releaseUs: 25e6, releasedUs: 25e6 };
+    const takeover = { lastAckUs: 10e6, promotedUs: 17e6, firstAckUs: 17e6 };
+    expect(refusedBy(run, fault, takeover)?.toUs).toBe(25e6);
+    expect(refusedBy(run, { ...fault, name: 'disk-full' }, takeover)?.toUs).toBe(17e6);
   });
 
   test('only a strong dose may lose writes', () => {

@@ -9,6 +9,7 @@ test.each([
   ['ran much too long', 25_000, true, null, false],
   ['was killed by a Sentinel', 5600, true, 'ERR Script killed by user with SCRIPT KILL...', true],
   ['ended with its busy server', 9000, true, 'ECONNRESET', true],
+  ['ended as its server shut down', 15_100, true, 'closed: Connection is closed.', true],
   ['never reached the server', 3, false, 'ECONNREFUSED', false],
   ['never ended', 30_000, true, 'timeout', false],
 ])('the dose of a script that %s', (_, blockedMs, wasBusy, error, hit) => {
