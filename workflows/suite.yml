@@ -27,6 +27,7 @@ jobs:
         with:
           manifests: deploy/redis
           suite: true
+          nodes: 4 # the control plane and three workers; with one node, most node faults are skipped
           part: ${{ matrix.part }}/${{ strategy.job-total }}
           seed: ${{ github.run_number }} # one seed for all parts
           fail-on-inconclusive: false # the merge decides that

@@ -25,6 +25,7 @@ export type ControlName =
   | 'single'
   | 'busy script'
   | 'full disk'
+  | 'stalled disk'
   | 'power loss'
   | 'Sentinels'
   | 'Sentinels, natural'
@@ -70,6 +71,7 @@ const commanded = ['--fault', 'failover'] as const;
 const restarted = ['--fault', 'container-restart'] as const;
 const busyScript = ['--fault', 'busy-script'] as const;
 const fullDisk = ['--fault', 'disk-full'] as const;
+const stalledDisk = ['--fault', 'disk-stall'] as const;
 const powerLoss = ['--fault', 'power-loss', '--nodes', '2'] as const;
 const noFault = ['--fault', 'noop'] as const;
 const withSecret = ['--auth', 'secret:redis-cluster-auth/password'] as const;
@@ -101,6 +103,7 @@ export const controls: Readonly<Record<ControlName, Control>> = {
   single: { file: { shipped: 'standalone' }, flags: held },
   'busy script': { file: { shipped: 'standalone' }, flags: busyScript },
   'full disk': { file: { shipped: 'standalone' }, flags: fullDisk },
+  'stalled disk': { file: { shipped: 'standalone' }, flags: stalledDisk },
   'power loss': { file: { shipped: 'standalone' }, flags: powerLoss },
   Sentinels: { file: { shipped: 'sentinel' }, flags: [...held, ...once] },
   'Sentinels, natural': { file: { shipped: 'sentinel' }, flags: [...natural, ...once] },
@@ -439,6 +442,18 @@ export const entries: readonly Entry[] = [
     control: 'full disk',
     base: 'standalone',
     edits: livenessWantsPong,
+  },
+  {
+    name: 'standalone-killed-on-slow-disk',
+    mistake: 'The liveness probe allows two seconds, and PING waits for the append-only file.',
+    origin: 'A probe that was tuned on a local disk, and a volume on the network.',
+    hiddenBy: 'While the disk answers at once, so does the server.',
+    fault: stalledDisk,
+    failingCheck: 'topology-converged',
+    cause: 'slow-server-killed',
+    control: 'stalled disk',
+    base: 'standalone',
+    edits: impatientLiveness,
   },
   {
     name: 'standalone-no-sync-on-rewrite',

@@ -6,6 +6,7 @@ import { blackhole } from './node/blackhole.ts';
 import { busPartition } from './node/bus-partition.ts';
 import { containerRestart } from './node/container-restart.ts';
 import { diskFull } from './node/disk-full.ts';
+import { diskStall } from './node/disk-stall.ts';
 import { dns } from './node/dns.ts';
 import { loss } from './node/loss.ts';
 import { nodeDrain } from './node/node-drain.ts';
@@ -64,6 +65,7 @@ const catalogue: Readonly<Record<FaultName, Fault>> = {
   maxmemory,
   'busy-script': busyScript,
   'disk-full': diskFull,
+  'disk-stall': diskStall,
   'power-loss': powerLoss,
   reshard,
   failover,

@@ -3,6 +3,7 @@ import type { FaultStep } from '../model/fault-step.ts';
 import { holdAfterPromotionMs } from '../rules/hold-after-promotion.ts';
 import type { Timing } from '../topology/topology.ts';
 import type { Fault, Injection } from './fault.ts';
+import { halfTimeoutMs } from './node/disturb.ts';
 
 /** The traits of a dose that must cause no failover, no restart and no lost write. */
 export const tolerated = { tolerated: true, takeover: 'none', losses: 'none' } as const;
@@ -12,6 +13,16 @@ export const eitherOutcome = { takeover: 'free', losses: 'paused' } as const;
 
 /** The traits of a fault under which no write needs to be served. */
 export const untilHealed = { refusesWrites: true, budgetsFromHealing: true } as const;
+
+/** What differs from `eitherOutcome` for a master that is blocked for the whole duration. */
+export function stallTraits({ durationMs }: Dose, timing: Timing): Partial<DoseTraits> {
+  const survivesMs = halfTimeoutMs(timing);
+  return {
+    survivesMs,
+    ...(timing.promotion === null && { losses: 'none' }),
+    ...(durationMs <= survivesMs && tolerated),
+  };
+}
 
 /** As long as a promotion would take. A shorter hold would prove nothing about the other servers. */
 export function usualHoldMs(step: FaultStep, { promotion, silenceMs }: Timing): number {

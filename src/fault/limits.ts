@@ -46,6 +46,11 @@ export const faultLimits: LimitsById<FaultName> = {
     'From Redis 7.2 on, the script counts CPU time until the server answers BUSY. On a throttled server, a `duration` below `busy-reply-threshold` then lasts too long and is inconclusive.',
     'An interrupted run does not stop the script, which ends by itself.',
   ],
+  'disk-stall': [
+    ...disks,
+    'A server with only snapshots goes on serving, because only its background saves wait for the disk. Reads from the disk never wait.',
+    'On embedded, `disk-stall` needs root.',
+  ],
   'disk-full': [
     ...disks,
     '`disk-full` is inconclusive if the run cannot restart the server, as when its last save fails.',

@@ -16,8 +16,19 @@ export const ext4MountOptions = 'loop,discard,noinit_itable';
  * - `sync` writes everything to the disk.
  * - `cut` writes the unsynced canary and shuts the file system down without a flush.
  * - `canaries` prints what `canaryProof` reads, after the next mount and before the next `mark`.
+ * - `stall` freezes the file system until its input ends, or for the seconds in a fourth argument.
+ *   For each line of input it prints what `stallProof` reads. `thaw` is for a `stall` that was killed.
  */
-export type DiskAction = 'fill' | 'free' | 'space' | 'mark' | 'sync' | 'cut' | 'canaries';
+export type DiskAction =
+  | 'fill'
+  | 'free'
+  | 'space'
+  | 'mark'
+  | 'sync'
+  | 'cut'
+  | 'canaries'
+  | 'stall'
+  | 'thaw';
 
 /**
  * Acts on a disk: `perl -e SCRIPT ACTION FOLDER SOURCE`. SOURCE is the loop device's backing file,
@@ -30,7 +41,7 @@ export const diskScript = String.raw`
 use strict;
 use Fcntl;
 use IO::Handle;
-my ($action, $folder, $source) = @ARGV;
+my ($action, $folder, $source, $seconds) = @ARGV;
 sub text { open(my $file, '<', $_[0]) or return ''; local $/; return <$file> // ''; }
 sub run { system(@_) == 0 or die "@_ failed\n"; }
 sub create {
@@ -58,6 +69,10 @@ my $ours = $type eq 'tmpfs' ? $name eq $source
   : $type eq 'ext4' && text("/sys/dev/block/$device/loop/backing_file") eq "$source\n";
 $ours && $source =~ m{^/} or die "$folder is on $name ($type) and not on the disk $source, so it is left alone\n";
 chdir $disk or die "$folder: $!\n";
+
+# This is FITHAW, which fails with EINVAL on a disk that is not frozen.
+sub thaw { ioctl($disk, 0xC0045878, 0) or $!{EINVAL} or die "thaw: $!\n"; }
+sub now_ms { return 1000 * (split ' ', text('/proc/uptime'))[0]; }
 
 my $block = 'x' x 4096;
 if ($action eq 'fill') {
@@ -103,6 +118,24 @@ if ($action eq 'fill') {
   ioctl($disk, 0x8004587D, $flags) or die "shutdown: $!\n";
 } elsif ($action eq 'canaries') {
   print join ' ', map { text($_) eq $block ? 'kept' : 'gone' } '.rkc-synced', '.rkc-unsynced';
+} elsif ($action eq 'stall') {
+  $SIG{$_} = sub { thaw(); exit } for qw(ALRM HUP INT PIPE TERM);
+  alarm $seconds;
+  # This is FIFREEZE.
+  ioctl($disk, 0xC0045877, 0) or die "freeze: $!\n";
+  my ($since, $writer) = (now_ms(), fork);
+  if (defined $writer && !$writer) {
+    close $_ for *STDIN, *STDOUT, *STDERR;
+    canary('.rkc-stalled', $block);
+    exit;
+  }
+  $| = 1;
+  # The flag 1 is WNOHANG.
+  printf "%s %d\n", $writer && waitpid($writer, 1) == 0 ? 'waiting' : 'done', now_ms() - $since while <STDIN>;
+  thaw();
+  wait;
+} elsif ($action eq 'thaw') {
+  thaw();
 } else {
   die "no action $action\n";
 }

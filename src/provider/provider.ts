@@ -3,6 +3,7 @@ import type { LogReader } from '../model/kube/log-read.ts';
 import type { ProviderName } from '../model/plan.ts';
 import type { ProviderTraits } from '../model/provider-traits.ts';
 import type { ProcessResult } from '../platform/process.ts';
+import type { StalledDisk } from './disk-stall.ts';
 import type { Disturbance, DisturbanceProof, Disturbed, PodRef } from './disturbance.ts';
 
 /**
@@ -261,6 +262,11 @@ export interface Provider extends LogReader {
    * the kernel would long have written in production.
    */
   syncDisks?(signal: AbortSignal): Promise<void>;
+  /** Freezes a claim's disk, so that every write to it waits. Needs `disk-power`. */
+  stallDisk?(
+    disk: { readonly node: string; readonly claim: string; readonly healAfterMs: number },
+    signal: AbortSignal,
+  ): Promise<StalledDisk>;
   /**
    * Like `breakNode` with `stop`, and the disks on the node also lose every byte that was not
    * synced. `healNode` ends it. Needs `disk-power`.

@@ -81,7 +81,8 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
         await refuseObstacle(plan, await obstacleOf(plan, context.needs ?? {}), signal);
       }
       await refuseMissingDisks(plan, name, signal);
-      return open(name, plan, { runId, stateDir, say }, context);
+      const provider = { ...plan.provider, nodes: context.nodes ?? plan.provider.nodes };
+      return open(name, { ...plan, provider }, { runId, stateDir, say }, context);
     },
   });
   progress.end();

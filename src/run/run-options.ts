@@ -40,6 +40,8 @@ export interface ProviderContext extends ProviderOptions {
   /** Local images that were built for the clients. */
   readonly clientImages?: readonly string[];
   readonly needs?: ProviderNeeds;
+  /** The number of nodes, where the set-up may have raised the plan's. */
+  readonly nodes?: number;
 }
 
 export interface RunResult {

@@ -2,7 +2,7 @@ import { formatMs } from '../../model/duration.ts';
 import { describeError, InfrastructureError, UnsuitableFaultError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { DisturbanceProof } from '../../provider/disturbance.ts';
-import { doseOf, eitherOutcome, tolerated, untilHealed } from '../dose.ts';
+import { doseOf, eitherOutcome, stallTraits, untilHealed } from '../dose.ts';
 import type { Fault, Hold, Injection } from '../fault.ts';
 import { halfTimeoutMs } from '../node/disturb.ts';
 import { aimedMaster } from '../targets.ts';
@@ -46,11 +46,7 @@ export const busyScript: Fault = {
   dosing: {
     durationMs: () => defaultDurationMs,
     maxDurationMs,
-    traits: ({ durationMs }, timing) => ({
-      survivesMs: halfTimeoutMs(timing),
-      ...(timing.promotion === null && { losses: 'none' }),
-      ...(durationMs <= halfTimeoutMs(timing) && tolerated),
-    }),
+    traits: stallTraits,
   },
   choose: (choice) => [aimedMaster(choice, 'busy-script')],
   async before(_, injection) {

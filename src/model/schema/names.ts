@@ -47,6 +47,7 @@ export const faultNames = [
   'maxmemory',
   'busy-script',
   'disk-full',
+  'disk-stall',
   'power-loss',
   'reshard',
   'failover',

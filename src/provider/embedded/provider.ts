@@ -4,6 +4,7 @@ import { disturbanceName } from '../disturbance.ts';
 import type { Provider, ProviderOptions } from '../provider.ts';
 import { type NodeLossTimings, realNodeLoss } from './agent/machines.ts';
 import { fidelityOf } from './fidelity.ts';
+import { freezeDisk } from './frozen-disk.ts';
 import { listingByVersion } from './listing.ts';
 import { hostPort, loadBalancerPorts } from './load-balancer-ports.ts';
 import { NodeProcess } from './node-process.ts';
@@ -115,6 +116,11 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     },
     cutPower: async (node, _options, abort) => {
       await agent.call('cutPower', { node }, abort);
+    },
+    stallDisk: async ({ claim, healAfterMs }, abort) => {
+      const claims = await list('PersistentVolumeClaim', null, abort);
+      const uid = claims.find(({ metadata }) => metadata.name === claim)?.metadata.uid;
+      return freezeDisk(uid ?? '', healAfterMs, undo, abort);
     },
     powerLossProof: (claim, abort) => agent.call('powerLossProof', { claim }, abort),
     labelNode: async (node, labels, abort) => {

@@ -138,8 +138,14 @@ ${installGate}
 `;
 }
 
+export const thawScript = `${functions}for disk in ${disksFolder}/pvc-*; do
+  # The actions of an older release cannot freeze a disk, and have no thaw.
+  if mountpoint -q "$disk/root" && grep -q thaw ${actionsFile}; then act thaw "$disk"; fi
+done
+`;
+
 /** Idempotent. It kills the containers that still use a disk, because they hold its device. */
-export const removeScript = `${functions}if [ -e /etc/systemd/system/${unit} ]; then
+export const removeScript = `${thawScript}if [ -e /etc/systemd/system/${unit} ]; then
   # The undo before this one may just have started the node.
   until systemctl show-environment &>/dev/null || [ $SECONDS -ge 30 ]; do sleep 0.2; done
   systemctl disable --quiet ${unit}
@@ -147,20 +153,33 @@ export const removeScript = `${functions}if [ -e /etc/systemd/system/${unit} ]; 
   rm /etc/systemd/system/${unit}
 fi
 rm -rf ${gateFolder}
+# A stall whose input is still open would keep its disk mounted.
+for root in ${disksFolder}/pvc-*/root; do
+  for process in /proc/[0-9]*; do
+    if [ "$process/cwd" -ef "$root" ]; then kill "\${process##*/}" 2>/dev/null || true; fi
+  done
+done
 for disk in ${disksFolder}/*/; do detach "$disk"; done
 rm -rf --one-file-system ${disksFolder}
 `;
 
-/**
- * The parts of a disturbance that find the claim's disk, free it and fill it. A deleted claim may
- * have had the same name, but its disk is not in use.
- */
-export function fillParts(name: string, claim: string): [string, string, string] {
+/** Sets `disk`. A deleted claim may have had the same name, but its disk is not in use. */
+function findDisk(claim: string): string {
   if (!/^[a-z0-9.-]+$/.test(claim)) throw new InfrastructureError(`not a claim's name: ${claim}`);
-  return [
-    `${functions}disk=
+  return `${functions}disk=
 for one in ${disksFolder}/pvc-*_${claim}; do if in_use "$one"; then disk=$one; fi; done
-[ -n "$disk" ] || fail "no container has claim ${claim} on a disk that this run made"`,
+[ -n "$disk" ] || fail "no container has claim ${claim} on a disk that this run made"`;
+}
+
+export function stallScript(claim: string, seconds: number): string {
+  return `${findDisk(claim)}
+exec perl ${actionsFile} stall "$disk/root" "$disk/image" ${seconds}`;
+}
+
+/** The parts of a disturbance that find the claim's disk, free it and fill it. */
+export function fillParts(name: string, claim: string): [string, string, string] {
+  return [
+    findDisk(claim),
     `[ ! -e $disk ] || perl ${actionsFile} free $disk/root $disk/image || exit 1`,
     `echo "$disk" > ${disksFolder}/${name}
 act fill "$disk"`,

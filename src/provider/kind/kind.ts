@@ -317,6 +317,7 @@ function nodeAccess(
     disks: {
       provideDisks: disks.provide,
       syncDisks: disks.sync,
+      stallDisk: disks.stall,
       cutPower: (node, { healAfterMs }, signal) =>
         power.off(node, healAfterMs, signal, () => disks.shutDown(node, signal)),
       powerLossProof: disks.powerLossProof,

@@ -1,14 +1,17 @@
 import { InfrastructureError, UnsuitableFaultError } from '../../model/errors.ts';
 import { canaryProof } from '../disk.ts';
+import { startStall } from '../disk-stall.ts';
 import type { DisturbanceProof } from '../disturbance.ts';
-import type { DiskOptions, Undo, UndoLog } from '../provider.ts';
+import type { DiskOptions, Provider, Undo, UndoLog } from '../provider.ts';
 import { type ContainerRuntime, nodeContainers } from './container-runtime.ts';
 import {
   canaryScript,
   provideScript,
   removeScript,
   shutDownScript,
+  stallScript,
   syncScript,
+  thawScript,
   unsuitableExitCode,
 } from './disk-scripts.ts';
 import { isNodeGone, onNode, saidBy } from './node-disturbance.ts';
@@ -26,6 +29,8 @@ const scriptTimeoutMs = 60_000;
 export interface NodeDisks {
   provide(options: DiskOptions, signal: AbortSignal): Promise<void>;
   sync(signal: AbortSignal): Promise<void>;
+  /** Its undo is that of the node's disks, which thaws them first. */
+  readonly stall: NonNullable<Provider['stallDisk']>;
   /** Stops the node's pods, and makes its disks drop what was not synced. The node must end next. */
   shutDown(node: string, signal: AbortSignal): Promise<void>;
   powerLossProof(claim: string, signal: AbortSignal): Promise<DisturbanceProof>;
@@ -58,6 +63,18 @@ export function createNodeDisks(
     async sync(signal) {
       for (const { record } of recorded)
         await run('sync the disks', record.node, syncScript, signal);
+    },
+    stall({ node, claim, healAfterMs }, signal) {
+      const script = stallScript(claim, Math.ceil(healAfterMs / 1000));
+      const ensureThawed = async (during: AbortSignal) => {
+        await run('thaw the disks', node, thawScript, during);
+      };
+      return startStall(
+        [program, 'exec', '-i', node, 'bash', '-c', script],
+        process.env,
+        ensureThawed,
+        signal,
+      );
     },
     async shutDown(node, signal) {
       lastCut = null;

@@ -4,7 +4,7 @@ import { type Disturbance, type Disturbed, disturbanceName } from '../disturbanc
 import type { Provider } from '../provider.ts';
 import type { OwnPods } from './own-pods.ts';
 
-type DiskCalls = 'provideDisks' | 'syncDisks' | 'cutPower' | 'powerLossProof';
+type DiskCalls = 'provideDisks' | 'syncDisks' | 'stallDisk' | 'cutPower' | 'powerLossProof';
 
 /** Actions on a node, for a pod that exists and belongs to the run. */
 export interface NodeAccess {

@@ -5,6 +5,7 @@ import { type PreparedStep, prepareSteps } from '../../source/prepare-steps.ts';
 import type { Setup } from '../../source/setup.ts';
 import { withStepStandIns } from '../../source/stand-ins/steps.ts';
 import { chooseProvider } from '../../source/target/choose-provider.ts';
+import { withNeededWorker } from '../../source/target/fault-fit.ts';
 import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 import {
   type PreparedClients,
@@ -32,7 +33,9 @@ export async function prepareRun(options: RunOptions): Promise<PreparedRun> {
     ? withStepStandIns(plan, runId, await prepareSteps(plan, runId, where, { signal }))
     : { steps: null, setup: await prepareSetup(plan, runId, where, { signal }) };
   if (steps !== null) requireReferences(plan, setup.objects, { namespace: setup.namespace, where });
-  const adjusted = withoutUnsupportedHolds(plan, serversIn(setup.objects));
+  const servers = serversIn(setup.objects);
+  const placed = withNeededWorker(plan, { objects: setup.objects, servers });
+  const adjusted = withoutUnsupportedHolds(placed, servers);
   const { name } = plan.provider;
   const isKnown = name !== 'auto' || !packingNeedsProvider(plan);
   const provider = isKnown ? name : await chooseProvider(plan, signal, setup);

@@ -74,6 +74,7 @@ export async function executeRun(
       ...contextOf(plan, setup, clients, runId),
       clientImages: builtImages(clients),
       needs: setup,
+      nodes: plan.provider.nodes,
       undo,
       signal,
       chose,

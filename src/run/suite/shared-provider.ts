@@ -33,6 +33,7 @@ export function shareProvider(
   say: (line: string) => void,
 ): SharedProvider {
   let cluster: KindProvider | null = null;
+  let nodes = 0;
   let creationMs: number | null = null;
   const dispose = async () => {
     await cluster?.dispose();
@@ -43,6 +44,8 @@ export function shareProvider(
       const context = { ...rowContext, undo };
       const { signal } = context;
       if (opensItsOwn(name, plan)) return openProvider(name, plan, run, context);
+      // The later rows keep a worker that one row has added, which a single server does not notice.
+      if (plan.provider.nodes > nodes) await dispose();
       if (cluster !== null) {
         try {
           return await cluster.lend(signal);
@@ -55,6 +58,7 @@ export function shareProvider(
       const startUs = systemClock.nowUs();
       const ofSuite = { ...run, runId: suiteId };
       cluster = (await openProvider(name, plan, ofSuite, context)) as KindProvider;
+      nodes = plan.provider.nodes;
       creationMs ??= (systemClock.nowUs() - startUs) / 1000;
       return cluster.lend(signal);
     },

@@ -18,6 +18,8 @@ const handlers: Readonly<Record<string, () => Promise<UndoHandler>>> = {
     (await import('../../provider/kubeconfig/kubeconfig.ts')).undoKubeconfigRun,
   'redis-keys': async () => (await import('./redis-keys.ts')).undoKeys,
   'helm-release': async () => (await import('../../provider/kubeconfig/releases.ts')).undoRelease,
+  'frozen-disk': async () =>
+    (await import('../../provider/embedded/frozen-disk.ts')).undoFrozenDisk,
   'embedded-node': async () =>
     (await import('../../provider/embedded/node-process.ts')).undoEmbeddedNode,
 };

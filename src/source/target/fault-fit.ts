@@ -4,7 +4,7 @@ import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
-import { providerTraits } from '../../model/provider-traits.ts';
+import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
 import { roleOf } from '../../model/target.ts';
 import type { Capability } from '../../provider/provider.ts';
 import { declaredPodCount, declaredPodNames, requireServerPods } from '../parts/declared-pods.ts';
@@ -48,7 +48,7 @@ export function faultObstacle(plan: Plan, facts: DeclaredFacts): string | null {
  * @throws UsageError naming the fault and what is missing
  */
 export function refuseUnfitFaults(plan: Plan, facts: DeclaredFacts): void {
-  refuseUnsupportedFault(plan, facts.provider);
+  refuseUnsupportedFault(withNeededWorker(plan, facts), facts.provider);
   // Only the cluster shows what exists already, and what a step creates.
   if (plan.setup.existing || plan.setup.steps || facts.servers.length === 0) return;
   requireServerPods(facts.objects, facts.servers);
@@ -58,6 +58,25 @@ export function refuseUnfitFaults(plan: Plan, facts: DeclaredFacts): void {
     if (why !== null) throw new UnsuitableFaultError(`fault ${step.fault} ${why}`);
     if (rollsTo === 'to-setup') return; // Later faults meet other manifests.
   }
+}
+
+/**
+ * Gives a single server the worker on which its disk can lose power. For several servers the number
+ * of nodes decides what is lost together, so the user chooses it.
+ */
+export function withNeededWorker(
+  plan: Plan,
+  { objects, servers }: Omit<DeclaredFacts, 'provider'>,
+): Plan {
+  const { provider, faults } = plan;
+  const needsWorker = stepsOf(faults).some(({ fault, hold }) => {
+    const { takesNode, needs } = findFault(fault);
+    return takesNode && needsDisks(needs(hold));
+  });
+  const mayGrow = provider.nodes === 1 && !provider.reuseCluster && !isUsersCluster(provider.name);
+  return needsWorker && mayGrow && declaredPodCount(objects, servers) === 1
+    ? { ...plan, provider: { ...provider, nodes: 2 } }
+    : plan;
 }
 
 export function needsDisks(needs: readonly Capability[]): boolean {

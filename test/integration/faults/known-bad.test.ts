@@ -31,6 +31,10 @@ describe.concurrent('the known-bad suite', () => {
     testKnownBad(['standalone-liveness-wants-pong', 'standalone-no-sync-on-rewrite']);
   });
 
+  describe('a blocked server', { tags: 'nightly' }, () => {
+    testKnownBad(['standalone-impatient-liveness', 'standalone-killed-on-slow-disk']);
+  });
+
   /** The report of a control, which must have passed with its fault landed. */
   const controlOf = async (name: ControlName, signal: AbortSignal) => {
     const control = await runControl(name, onEmbedded(signal));
