@@ -16,7 +16,7 @@ export interface StalledDisk {
 const answerTimeoutMs = 60_000;
 
 /**
- * Runs the `stall` action of disk.ts, and resolves once the disk is frozen. Even SIGKILL waits for a
+ * Runs the `freeze` action of disk.ts, and resolves once the disk is frozen. Even SIGKILL waits for a
  * frozen disk, so the action must outlive this process: it thaws when its input closes.
  * @param ensureThawed runs after the action has ended, which may have been by a kill
  */

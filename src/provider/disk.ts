@@ -16,8 +16,8 @@ export const ext4MountOptions = 'loop,discard,noinit_itable';
  * - `sync` writes everything to the disk.
  * - `cut` writes the unsynced canary and shuts the file system down without a flush.
  * - `canaries` prints what `canaryProof` reads, after the next mount and before the next `mark`.
- * - `stall` freezes the file system until its input ends, or for the seconds in a fourth argument.
- *   For each line of input it prints what `stallProof` reads. `thaw` is for a `stall` that was killed.
+ * - `freeze` freezes the file system until its input ends, or for the seconds in a fourth argument.
+ *   For each line of input it prints what `stallProof` reads. `thaw` is for a `freeze` that was killed.
  */
 export type DiskAction =
   | 'fill'
@@ -27,7 +27,7 @@ export type DiskAction =
   | 'sync'
   | 'cut'
   | 'canaries'
-  | 'stall'
+  | 'freeze'
   | 'thaw';
 
 /**
@@ -118,7 +118,7 @@ if ($action eq 'fill') {
   ioctl($disk, 0x8004587D, $flags) or die "shutdown: $!\n";
 } elsif ($action eq 'canaries') {
   print join ' ', map { text($_) eq $block ? 'kept' : 'gone' } '.rkc-synced', '.rkc-unsynced';
-} elsif ($action eq 'stall') {
+} elsif ($action eq 'freeze') {
   $SIG{$_} = sub { thaw(); exit } for qw(ALRM HUP INT PIPE TERM);
   alarm $seconds;
   # This is FIFREEZE.

@@ -39,7 +39,7 @@ export async function freezeDisk(
   undo: UndoLog,
   signal: AbortSignal,
 ): Promise<StalledDisk> {
-  const command = commandFor(claimUid, 'stall', Math.ceil(healAfterMs / 1000));
+  const command = commandFor(claimUid, 'freeze', Math.ceil(healAfterMs / 1000));
   const record = { kind: 'frozen-disk', claimUid };
   const undoId = await undo.record(record);
   const ensureThawed = async (during: AbortSignal) => {

@@ -173,7 +173,7 @@ for one in ${disksFolder}/pvc-*_${claim}; do if in_use "$one"; then disk=$one; f
 
 export function stallScript(claim: string, seconds: number): string {
   return `${findDisk(claim)}
-exec perl ${actionsFile} stall "$disk/root" "$disk/image" ${seconds}`;
+exec perl ${actionsFile} freeze "$disk/root" "$disk/image" ${seconds}`;
 }
 
 /** The parts of a disturbance that find the claim's disk, free it and fill it. */

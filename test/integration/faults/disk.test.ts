@@ -37,7 +37,7 @@ describe.concurrent('a single server', { tags: 'nightly' }, () => {
   });
 
   test.skipIf(isRootless())('loses nothing in a power loss with appendfsync always', async () => {
-    const { report } = await passing(shipped, '--fault', 'power-loss', '--nodes', '2');
+    const { report } = await passing(shipped, '--fault', 'power-loss');
     expect(report.faults.map(({ rpo }) => rpo)).toMatchObject([{ lost: 0, promisedMs: 0 }]);
   });
 });

@@ -5,7 +5,7 @@ import type { CheckId } from '../../../src/model/verdict/finding.ts';
 export interface Design {
   /** `replicated` is a fixed master with a replica, and nothing that promotes. */
   readonly topology: 'single' | 'replicated' | 'sentinel' | 'cluster';
-  /** The id of a row of the suite. */
+  /** The id of a row of the suite, or a fault that has none. */
   readonly row: string;
   readonly storage: 'claim' | 'unused-claim' | 'empty-dir';
   readonly name: string;
@@ -80,6 +80,8 @@ const podRows = [
   'stall',
   'busy-script',
 ] as const;
+/** Their disks are loop devices. */
+export const rootRows: readonly string[] = ['disk-stall', 'power-loss'];
 const failoverRows = [...podRows, 'partition', 'process-pause', 'failover'] as const;
 
 /**
@@ -91,7 +93,7 @@ export const bases: readonly Base[] = [
     name: 'single',
     weight: 11,
     design: {},
-    otherRows: [...podRows, 'all-delete', 'disk-full', 'power-loss'],
+    otherRows: [...podRows, 'all-delete', 'disk-full', 'disk-stall', 'power-loss'],
   },
   {
     name: 'single-no-persistence',

@@ -1,6 +1,7 @@
 /** What real repositories and charts do differently, and what must not alter a verdict. */
+
 import type { Random } from '../../../src/platform/random.ts';
-import { canFailOver, type Design } from './bases.ts';
+import { canFailOver, type Design, rootRows } from './bases.ts';
 
 interface Change {
   /** The probability that it is drawn. */
@@ -104,7 +105,7 @@ export const changes: Readonly<Record<string, Change>> = {
   // Only root can cut a disk's power.
   'plain-user': {
     chance: 0.4,
-    fits: ({ row }) => row !== 'power-loss',
+    fits: ({ row }) => !rootRows.includes(row),
     make: () => ({ isPlainUser: true }),
   },
   'default-length': {

@@ -49,8 +49,7 @@ function filesOf(design: Design): File[] {
 
 export function flagsOf(design: Design, dir: string): string[] {
   const { row, release, outageBudgetSeconds } = design;
-  const entry = battery.find(({ id }) => id === row);
-  if (!entry) throw new Error(`the suite has no row ${row}`);
+  const entry = battery.find(({ id }) => id === row) ?? { fault: row, hold: 'auto' };
   const hasProbe = design.web && !design.isOnlyRedis;
   const isShort = !design.hasDefaultLength;
   const flags = [
@@ -59,7 +58,6 @@ export function flagsOf(design: Design, dir: string): string[] {
     row !== 'held-delete' && ['--fault', entry.fault],
     entry.hold === 'none' && ['--hold', 'none'],
     /^(node|zone)-/.test(row) && ['--zones', '3'],
-    row === 'power-loss' && ['--nodes', '2'],
     outageBudgetSeconds && ['--outage-budget', `${outageBudgetSeconds}s`],
     hasProbe && ['--probe', 'http://web/'],
     ['--rate', '40', '--client', 'none'],

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { findProgram } from '../../../src/provider/embedded/agent/image/tools.ts';
 import { asPlainUser } from '../plain-user.ts';
 import { openWorkspace, readReport, runTool } from '../run-tool.ts';
-import { plainDesign } from './bases.ts';
+import { plainDesign, rootRows } from './bases.ts';
 import { describeVariation, designOf, type Variation } from './draw.ts';
 import { flagsOf, writeSource } from './folder.ts';
 import { type Judgement, judgeFigures, judgeVerdict } from './oracles.ts';
@@ -46,8 +46,8 @@ export function runnableHere(
       return !lack;
     },
   );
-  const lacksRoot = isEmbedded && variation.row === 'power-loss' && process.getuid?.() !== 0;
-  if (lacksRoot) missing.add('power-loss: it needs root');
+  const lacksRoot = isEmbedded && rootRows.includes(variation.row) && process.getuid?.() !== 0;
+  if (lacksRoot) missing.add(`${variation.row}: it needs root`);
   return { ...variation, changes, row: lacksRoot ? plainDesign.row : variation.row };
 }
 

@@ -31,6 +31,8 @@ const scaler = object(
 
 test.each([
   ['--topology sentinel --fault bus-partition', 'needs a Redis Cluster', undefined],
+  ['--fault power-loss', 'needs a worker node', undefined],
+  ['--topology standalone --fault node-stop', 'needs a worker node', undefined],
   ['--fault zone-outage', 'add --zones 3', undefined],
   ['--topology standalone --fault partition', 'has no peer', undefined],
   ['--fault replica-delete', 'needs a replica', store()],
@@ -49,6 +51,7 @@ test.each([
 
 test.each([
   ['--fault bus-partition', undefined],
+  ['--topology standalone --fault power-loss', undefined],
   ['--fault zone-outage --zones 3', undefined],
   ['--topology sentinel-proxy --fault proxy-delete', undefined],
   ['--topology sentinel --fault stall --target sentinel', undefined],
