@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { isAlive } from '../../../src/platform/process-identity.ts';
@@ -37,7 +37,9 @@ test.skipIf(isRootless()).for(['the tool', 'the tool and its freezer'])(
     const freezer = children.find(imageOf) ?? expect.fail('nothing freezes the disk');
     const image = imageOf(freezer) ?? expect.fail();
     const devices = () =>
-      globSync('/sys/block/loop*/loop/backing_file').filter((file) => textOf(file).includes(image));
+      readdirSync('/sys/block').filter((name) =>
+        textOf(`/sys/block/${name}/loop/backing_file`).includes(image),
+      );
     expect(devices()).toHaveLength(1);
 
     if (killed !== 'the tool') process.kill(freezer.pid, 'SIGKILL');

@@ -92,6 +92,9 @@ const missed: Readonly<Record<string, readonly string[]>> = {
   // Only a disk fault shows the defect.
   'standalone-liveness-wants-pong': [],
   'standalone-no-sync-on-rewrite': [],
+  // Only a stall shows the defect.
+  'standalone-impatient-liveness': [],
+  'standalone-killed-on-slow-disk': [],
 };
 
 test.each(Object.entries({ ...detected, ...missed }))('known-bad/%s has %j', (name, ids) => {
