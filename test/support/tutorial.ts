@@ -33,10 +33,10 @@ export function runGit({ dir }: Workspace, page: Page, start: string): void {
   execFileSync('git', tutorialArguments(page, start), { cwd: dir, stdio: 'pipe' });
 }
 
-/** A copy of the tutorial's sample, as a Git repository. */
-export function openShop(): Workspace {
+/** A copy of one of the tutorial's samples, as a Git repository. */
+export function openSample(name: 'shop' | 'queue'): Workspace {
   const workspace = openWorkspace();
-  cpSync(join(root, 'docs/shop'), workspace.dir, { recursive: true });
+  cpSync(join(root, 'docs', name), workspace.dir, { recursive: true });
   runGit(workspace, 'test-your-redis', 'git init');
   return workspace;
 }

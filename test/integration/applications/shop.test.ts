@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
 import { lineCount, readReport, redChecks, runTool } from '../../support/run-tool.ts';
-import { openShop, runGit, tutorialArguments, tutorialText } from '../../support/tutorial.ts';
+import { openSample, runGit, tutorialArguments, tutorialBlocks } from '../../support/tutorial.ts';
 
 const page = 'fix-a-failure';
 
 test("the tutorial's sample fails with the output and the patch that the tutorial shows", async () => {
-  using shop = openShop();
+  using shop = openSample('shop');
   const init = await runTool(shop, tutorialArguments('test-your-redis', 'redis-k8s-chaos init'));
   expect(init.exitCode, init.stderr).toBe(0);
 
@@ -21,8 +21,9 @@ test("the tutorial's sample fails with the output and the patch that the tutoria
   expect(lineCount(result), stderr + stdout).toBeLessThanOrEqual(50);
   const { report, file } = readReport(shop.reportDir);
   expect(redChecks(report)).toEqual(['ip-rewrite']);
-  for (const line of tutorialText(page, 'text').trimEnd().split('\n'))
-    expect(stdout).toContain(line);
-  expect(file('fix.patch')).toContain(tutorialText(page, 'diff'));
+  const [failure = ''] = tutorialBlocks(page, 'text');
+  expect(failure).toContain('FAIL');
+  for (const line of failure.trimEnd().split('\n')) expect(stdout).toContain(line);
+  expect(file('fix.patch')).toContain(tutorialBlocks(page, 'diff')[0]);
   runGit(shop, page, 'git apply');
 });

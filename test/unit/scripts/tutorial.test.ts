@@ -1,12 +1,14 @@
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { parseArguments } from '../../../src/cli/arguments.ts';
-import { runTool } from '../../support/run-tool.ts';
+import type { FixResult } from '../../../src/fix/result.ts';
+import { findOnPath } from '../../../src/platform/find-on-path.ts';
+import { runTool, type Workspace } from '../../support/run-tool.ts';
 import { root } from '../../support/tool-program.ts';
 import {
-  openShop,
+  openSample,
   runGit,
   tutorialArguments,
   tutorialBlocks,
@@ -14,9 +16,22 @@ import {
 } from '../../support/tutorial.ts';
 import { pullRequest } from '../action/pull-request.ts';
 
+const hasHelm = (await findOnPath('helm', process.env)) !== null;
+
+/** Runs the tutorial's `fix` without a cluster, and applies the patch. */
+async function patchByLint(workspace: Workspace): Promise<FixResult> {
+  const args = tutorialArguments('fix-a-failure', 'redis-k8s-chaos fix').filter(
+    (word) => word !== '--write',
+  );
+  const { exitCode, stdout, stderr } = await runTool(workspace, [...args, '--lint-only', '--json']);
+  expect(exitCode, stderr).toBe(0);
+  runGit(workspace, 'fix-a-failure', 'git apply');
+  return JSON.parse(stdout);
+}
+
 /** The tutorial's failing run, and that it writes this patch, is in test/integration/applications/shop.test.ts. */
 test("the tutorial's plan deploys only Redis, and its patch removes the mistake that lint finds", async () => {
-  using shop = openShop();
+  using shop = openSample('shop');
   const outputOf = async (command: string) => {
     const page = command === 'lint' ? 'fix-a-failure' : 'test-your-redis';
     const result = await runTool(shop, tutorialArguments(page, `redis-k8s-chaos ${command}`));
@@ -35,11 +50,30 @@ test("the tutorial's plan deploys only Redis, and its patch removes the mistake 
   }
   expect(await outputOf('lint')).toContain('address-not-announced');
 
-  mkdirSync(shop.reportDir);
-  writeFileSync(join(shop.reportDir, 'fix.patch'), tutorialText('fix-a-failure', 'diff'));
-  runGit(shop, 'fix-a-failure', 'git apply');
+  const { changes, migrations, left, patch } = await patchByLint(shop);
+  expect(patch?.diff).toContain(tutorialBlocks('fix-a-failure', 'diff')[0]);
+  expect([...migrations, ...left]).toEqual([]);
+  const shown = tutorialBlocks('fix-a-failure', 'text')[1];
+  expect(shown).toContain(`1. redis: ${changes[0]?.title}`);
+  expect(shown).toContain(`a patch with ${changes.length} changes`);
   expect(await outputOf('lint')).not.toContain('address-not-announced');
 });
+
+test.skipIf(!hasHelm)(
+  "the tutorial's chart gets the patch that it and the README show",
+  async () => {
+    using queue = openSample('queue');
+    const init = await runTool(queue, tutorialArguments('fix-a-failure', 'redis-k8s-chaos init'));
+    expect(init.exitCode, init.stderr).toBe(0);
+
+    const { migrations, left, patch } = await patchByLint(queue);
+    const shown = tutorialBlocks('fix-a-failure', 'diff')[1];
+    expect(patch?.diff.replace(/^diff .*\n/, '')).toBe(shown);
+    expect(readFileSync(join(root, 'README.md'), 'utf8')).toContain(shown);
+    expect(migrations).toHaveLength(1);
+    expect(left).toEqual([]);
+  },
+);
 
 test("the tutorial's nightly workflow runs the same suite as its command", () => {
   const { steps } = parse(tutorialText('nightly', 'yaml')).jobs.suite;
@@ -59,7 +93,7 @@ const renamed = (metadata = 'metadata:\n'): string =>
   sample.replace('StatefulSet\nmetadata:\n  name: redis', `StatefulSet\n${metadata}  name: cache`);
 
 test('lint reports a renamed StatefulSet as the guide shows', async () => {
-  using shop = openShop();
+  using shop = openSample('shop');
   cpSync(join(shop.dir, 'deploy'), join(shop.dir, 'base/deploy'), { recursive: true });
   writeFileSync(join(shop.dir, 'deploy/redis.yaml'), renamed());
   const args = tutorialArguments('pull-requests', 'redis-k8s-chaos lint').map((word) =>
