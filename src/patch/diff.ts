@@ -16,6 +16,8 @@ interface Line {
 }
 
 const contextLines = 3;
+/** A long run of letters and digits may be a key, so it is shown only where git needs its line. */
+const opaqueWord = /(?<![a-z\d])(?=[a-z]*\d)[a-z\d]{12}/i;
 
 /** A unified diff. The context ends before a line with a secret; null when `git apply` needs one. */
 export function diffOf(files: readonly FileChange[], redact: Redact): string | null {
@@ -30,7 +32,10 @@ export function unifiedDiff(
 ): string | null {
   const lines = diffLines(before ?? '', after, redact);
   const hunks: { from: number; to: number }[] = [];
-  const isContext = (index: number) => lines[index]?.sign === ' ' && !lines[index].isSecret();
+  const isContext = (index: number) =>
+    lines[index]?.sign === ' ' &&
+    !lines[index].isSecret() &&
+    ((lines[index - 1]?.sign ?? ' ') !== ' ' || !opaqueWord.test(lines[index].text));
   for (const [index, { sign, isSecret }] of lines.entries()) {
     if (sign === ' ') continue;
     // Git takes a hunk without a line after it for the end of the file.
@@ -86,6 +91,13 @@ const secretName = new RegExp(`${cautiousPasswordWord}|[_-]key$`, 'i');
 const secretOption = new RegExp(String.raw`^-(a|-[\w-]*${cautiousPasswordWord})$`);
 const secretAssignment = /(token|secret|_key)["']?\s*[=:][ \t]*["']?[^\s"'${[]/i;
 
+/** Secrets under any name: a key as a URL's user, a command's new name, and a random value. */
+const secretForms = [
+  /\bhttps?:\/\/[\w.~%-]+@/,
+  /\brename-command\s+\S+\s+\\?["']?\w/i,
+  /[:=]\s*["']?(?=[\w+-]*[a-z])(?=[\w+-]*[A-Z])(?=(?:[A-Za-z_+-]*\d){2})[\w+-]{20,}=*["']?\s*(#.*\s*)?$/,
+];
+
 function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
   const ranges = rootsOf(text).flatMap(secretNodes).map(rangeOf);
   const lines = text === '' ? [] : text.split(/(?<=\n)/);
@@ -96,7 +108,11 @@ function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
     const isInSecret = ranges.some(([from, to]) => from < end && to > start);
     const isAssigned = secretAssignment.test(line) && !/: (true|false)\s*$/.test(line);
     // The redaction leaves out passwords that are common words, so their place counts too.
-    const isSecret = () => isInSecret || isAssigned || isRedacted(lines, index, redact);
+    const isSecret = () =>
+      isInSecret ||
+      isAssigned ||
+      secretForms.some((form) => form.test(line)) ||
+      isRedacted(lines, index, redact);
     return { sign, text: line, isSecret };
   });
 }

@@ -172,6 +172,9 @@ async function meet(
   const origins = source.objects.flatMap((object) => chartOriginOf(object) ?? []);
   if (origins.some((one) => one.templateFile === null && one.valuesFile(null) === null))
     return 'Give --values FILE, which may be empty, for the patch to go into';
+  const { set = [], setString = [], setFile = [] } = draft.plan.setup;
+  if (source.chart && [set, setString, setFile].flat().length > 0)
+    return 'No value was found that makes this change; one that --set, --set-string or --set-file gives wins over every file';
   if (source.chart) return 'No value was found that makes this change';
   return edits
     ? 'No file that may be edited was found for this change'

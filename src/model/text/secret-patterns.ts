@@ -11,8 +11,8 @@ const value = String.raw`("(?:[^"\\\n]|\\.)+"|'[^'\n]+'|[^\s"',;)}\]]+)`;
 /** Excludes prose after a directive's name, as in `requirepass is not set`. */
 const prose =
   '(?!(?:is|are|was|were|and|or|set|not|does|in|from|of|to|has|but|directive|without|missing|differs|failed|error|called|with|for|command|mismatch)(?=[\\s.,;:]|$))';
-/** A reference to a variable reveals nothing, and an empty value is no password. */
-const notReference = String.raw`(?!["']?(?:\$|<|\{|\[|\||\*{3})|""|'')`;
+/** A reference to a variable, also printf's, reveals nothing, and an empty value is no password. */
+const notReference = String.raw`(?!["']?(?:\$|<|\{|\[|\||\*{3})|\\"\$|(?:\\?["'])?%s(?:["'\s]|\\["n]|$)|""|'')`;
 /** `automountServiceAccountToken: false`. */
 const notSwitch = String.raw`(?!(?:true|false|null)\b)`;
 

@@ -18,6 +18,32 @@ test.each([
   expect(diffAfter(entry)).not.toContain('value: redis');
 });
 
+const diffBefore = (line: string) =>
+  unifiedDiff('a', [`a: 1\n${line}\n`, `a: 2\n${line}\n`], redact);
+
+test.each([
+  'pay: made_up_A1b2C3d4E5f6G7h8',
+  'dsn: https://madeup@errors.example/1',
+  'conf: rename-command FLUSHALL madeup',
+])('a secret without a telling name is never shown: %s', (line) => {
+  expect(diffAfter(line)).not.toContain(line);
+  expect(diffBefore(line)).toBeNull();
+});
+
+test('a digest is shown only where git needs its line', () => {
+  const line = 'id: 0123456789abcdef0123456789abcdef';
+  expect(diffAfter(line)).not.toContain(line);
+  expect(diffBefore(line)).toContain(line);
+});
+
+test.each([
+  'conf: rename-command FLUSHALL ""',
+  String.raw`probe: "REDISCLI_AUTH=\"$PW\" redis-cli ping"`,
+  `start: printf 'sentinel auth-pass main "%s"' "$PW"`,
+])('%s is no secret', (line) => {
+  expect(diffBefore(line)).toContain(line);
+});
+
 test('the context keeps the same word in another variable', () => {
   expect(diffAfter('  - name: HOST\n    value: redis')).toContain('value: redis');
 });
