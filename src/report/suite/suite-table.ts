@@ -68,7 +68,11 @@ function lostText({ lost, lostExact, otherKeysLost }: RowFigures): string {
 /** `6 passed, 1 failed (not claimed), 3 skipped`. */
 export function countsText({ rows, suite }: SuiteReport): string {
   const counts = [...Map.groupBy(rows, outcomeText)].map(([name, all]) => `${all.length} ${name}`);
-  return `${suite.interrupted ? 'Interrupted: ' : ''}${counts.join(', ')}`;
+  // The verdict leaves these rows out, and the set-up would stay broken until somebody repairs it.
+  const down = rows.flatMap((row) =>
+    isExcused(row) && row.outcome === 'fail' && row.figures?.recovered === false ? row.id : [],
+  );
+  return `${suite.interrupted ? 'Interrupted: ' : ''}${counts.join(', ')}${down.length > 0 ? `; never recovered from ${down.join(', ')}` : ''}`;
 }
 
 /** What a passed suite lost, and where: `170 writes lost in partition`. Null for any other suite. */

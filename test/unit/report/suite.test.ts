@@ -142,9 +142,16 @@ describe('the table', () => {
       'c      skipped               –                   –                               –',
       'd      failed (not claimed)  at least 7.2s       not measured                    not recovered',
       '',
-      'FAIL  1 passed, 1 failed, 1 skipped, 1 failed (not claimed)',
+      'FAIL  1 passed, 1 failed, 1 skipped, 1 failed (not claimed); never recovered from d',
       '  - b: counter-continuity: 12 <b>lost</b> | gone',
     ]);
+  });
+
+  test('a pass names an unclaimed fault only if the set-up never recovered from it', () => {
+    const textWith = (report: Partial<Report>) =>
+      suiteText(suiteOf([ran('a'), ran('b', report, false)]), 'out');
+    expect(textWith(excused)).toMatch(/^PASS.*never recovered from b$/m);
+    expect(textWith({ checks: excused.checks ?? [] })).toMatch(/^PASS.*\(not claimed\)$/m);
   });
 
   test('has a line for each row as it ends', () => {
