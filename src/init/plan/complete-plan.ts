@@ -8,6 +8,7 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, SetupStep } from '../../model/plan.ts';
 import { quantity } from '../../model/text/quantity.ts';
+import { parsePlan } from '../../plan/parse.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { pathKind } from '../../platform/files.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
@@ -22,8 +23,9 @@ import { objectsOf, type Source } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
 import { isOperatorResource } from '../search/signs.ts';
 import { cacheReason, lossWarning } from './cache.ts';
+import { acceptedClients, type LeftOutClient, leftOutClients } from './clients.ts';
 import { findPlaceholders, placeholder, type Render } from './placeholders.ts';
-import type { Comments } from './plan-file.ts';
+import { type Comments, planPath, planText } from './plan-file.ts';
 
 export interface CompletedPlan {
   readonly values: PlanValues;
@@ -39,6 +41,8 @@ export interface CompletedPlan {
   readonly needsOtherSource?: boolean;
   /** Whether the embedded provider is known not to run it. */
   readonly needsKind?: boolean;
+  /** The plan file has them as comments. */
+  readonly clients?: readonly LeftOutClient[];
   /** Where the source has several set-ups and the plan selects none. */
   readonly setups?: readonly DeclaredSetup[];
 }
@@ -88,6 +92,14 @@ export async function completePlan(
     const { redis } = serverWorkloads(layered.objects, source.selector ?? null);
     return cacheReason(layered.objects, redis) !== null;
   };
+  const checkWith = async (clients: readonly LeftOutClient[]): Promise<null> => {
+    const { values } = parsePlan(
+      planText(planPath, { onlyRedis: true }, {}, clients, ''),
+      planPath,
+    );
+    await checkPlan(await planOf({ ...draft.values, ...values }), signal);
+    return null;
+  };
   try {
     let rendered = await read();
     if (rendered instanceof UsageError && source.chart !== undefined) {
@@ -133,7 +145,17 @@ export async function completePlan(
     }
     const warnings = checked.warnings.map((warning) => `warning: ${warning}`);
     const needsKind = checked.needsKind !== null;
-    return { ...withNotes(draft, warnings), status: 'accepted', problem: null, needsKind };
+    const { clients, notes } = await acceptedClients(
+      leftOutClients(rendered, source.selector ?? null),
+      (some) => checkWith(some).catch((error: unknown) => usageError(error).message),
+    );
+    return {
+      ...withNotes(draft, [...notes, ...warnings]),
+      status: 'accepted',
+      problem: null,
+      needsKind,
+      clients,
+    };
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof UsageError || error instanceof InfrastructureError)) throw error;

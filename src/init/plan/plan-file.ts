@@ -3,6 +3,7 @@ import { Document, isMap, isScalar } from 'yaml';
 import { apiVersion, planField, planFieldIds } from '../../plan/fields.ts';
 import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
 import { shellWord } from '../../report/replay.ts';
+import { clientLines, type LeftOutClient } from './clients.ts';
 
 /** Not in the root, which may be the folder of the manifests or the chart. */
 export const planPath = '.github/redis-chaos.yaml';
@@ -28,7 +29,13 @@ export function unusedPlansNote(root: string, command: string, flags: PlanValues
 export type Comments = Readonly<Partial<Record<PlanFieldId, string>>>;
 
 /** A plan with only these settings, so that the others keep their defaults. */
-export function planText(path: string, values: PlanValues, comments: Comments): string {
+export function planText(
+  path: string,
+  values: PlanValues,
+  comments: Comments,
+  clients: readonly LeftOutClient[] = [],
+  commentSign = '# ',
+): string {
   const document = new Document({ apiVersion });
   // Only a flag may allow Helmfile to run.
   const ids = planFieldIds.filter((id) => values[id] !== undefined && `${id}` !== 'runHelmfile');
@@ -49,5 +56,12 @@ export function planText(path: string, values: PlanValues, comments: Comments): 
     ` Run it from the repository's root: redis-k8s-chaos run ${path}`,
     ' `redis-k8s-chaos plan` prints the other settings with their defaults.',
   ].join('\n');
-  return document.toString({ lineWidth: 0 });
+  const { include, probes } = clientLines(clients);
+  const block = (indent: string, lines: readonly string[]): string =>
+    lines.map((line) => `${indent}${commentSign}${line}\n`).join('');
+  const text = document.toString({ lineWidth: 0 });
+  return (
+    text.replace(/^ {2}onlyRedis: true\n/m, (line) => line + block('  ', include)) +
+    block('', probes)
+  );
 }

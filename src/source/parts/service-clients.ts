@@ -62,7 +62,7 @@ export function serviceClients({ objects, leftOut = [], redis }: ClientSource): 
 }
 
 /** Jobs and whatever forms, repairs or watches Redis do not take the app's path. */
-function mayBeClient(index: SourceIndex, workload: KubeObject): boolean {
+export function mayBeClient(index: SourceIndex, workload: KubeObject): boolean {
   if ((markedPart(workload) ?? 'other') !== 'other') return false;
   if (isBatch(workload) || asMap(workload.spec).replicas === 0) return false;
   if (administration.test(podTexts(index, workload).script)) return false;

@@ -1,0 +1,156 @@
+/** The clients that a plan leaves out, and the settings that bring them along. */
+import { stringify } from 'yaml';
+import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
+import { type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
+import { redactByPattern } from '../../model/text/secret-patterns.ts';
+import { isHeadless, portsOf, selects } from '../../source/parts/redis-service.ts';
+import { mayBeClient, serviceClients } from '../../source/parts/service-clients.ts';
+import { serverWorkloads } from '../../source/parts/workloads.ts';
+import { indexWhole, type SplitSource } from '../../source/select/left-out.ts';
+import { namesHost, podTexts } from '../../source/select/pod-texts.ts';
+import { podSpecOf, type SourceIndex } from '../../source/select/source-index.ts';
+import { hostsOf } from '../../source/select/supporting-workloads.ts';
+
+export interface LeftOutClient {
+  /** `Deployment/web` */
+  readonly workload: string;
+  /** As a plan file has it; null where the manifests show none. */
+  readonly probe: JsonMap | null;
+}
+
+/** The workloads that name the servers or their Sentinels, and are not deployed. */
+export function leftOutClients(
+  source: SplitSource,
+  selector: string | null,
+): readonly LeftOutClient[] {
+  const index = indexWhole(source);
+  const { redis, sentinels } = serverWorkloads(source.objects, selector);
+  const ofServers = serviceClients({ ...source, redis }).map(({ workload }) => workload);
+  const sentinelHosts = hostsOf(index, sentinels);
+  return sortedByName(index.workloads).flatMap((one) => {
+    if (source.objects.includes(one) || !mayBeClient(index, one)) return [];
+    const workload = `${one.kind}/${one.metadata.name}`;
+    const isClient =
+      ofServers.includes(workload) ||
+      sentinelHosts.some((host) => namesHost(podTexts(index, one).configuration, host));
+    return isClient ? { workload, probe: probeOf(index, one) } : [];
+  });
+}
+
+const httpPorts: readonly unknown[] = [80, 3000, 5000, 8000, 8080];
+
+/** The readiness probe knows a path that works. Without one, only a port that is meant for HTTP serves. */
+function probeOf(index: SourceIndex, workload: KubeObject): JsonMap | null {
+  const containers = asList(podSpecOf(workload).containers).map(asMap);
+  const declared = containers.flatMap(({ ports }) => asList(ports).map(asMap));
+  const numberOf = (port: unknown): unknown =>
+    declared.find(({ name }) => name !== undefined && name === port)?.containerPort ?? port;
+  const routes = index
+    .ofKind(workload, 'Service')
+    .filter((service) => index.objects.includes(service) && selects(service, workload))
+    .flatMap((service) =>
+      portsOf(service)
+        .map(asMap)
+        .map(({ name, appProtocol, port, targetPort = port }) => {
+          const target = numberOf(targetPort);
+          const protocol = asText(appProtocol ?? name);
+          const isHttp =
+            /^(http|web)($|-)/.test(protocol ?? '') ||
+            (httpPorts.includes(port) && !/grpc|https|tls/.test(protocol ?? ''));
+          return {
+            target,
+            isHttp,
+            url: `http://${service.metadata.name}:${isHeadless(service) ? target : port}`,
+          };
+        }),
+    );
+  const ofReadiness = containers.flatMap(({ name, readinessProbe }): JsonMap[] => {
+    const { httpGet, exec } = asMap(readinessProbe);
+    const command = asList(asMap(exec).command).map(String);
+    if (command.length > 0) {
+      const hasSecret = redactByPattern(command.join(' ')) !== command.join(' ');
+      return hasSecret
+        ? []
+        : [
+            {
+              workload: `${workload.kind.toLowerCase()}/${workload.metadata.name}/${name}`,
+              command,
+            },
+          ];
+    }
+    const { port, path = '/', scheme, httpHeaders } = asMap(httpGet);
+    const route = routes.find(({ target }) => target === numberOf(port));
+    if (!route || scheme === 'HTTPS') return [];
+    // Other headers, and a query, may hold a secret.
+    const host = asList(httpHeaders)
+      .map(asMap)
+      .find((one) => /^host$/i.test(String(one.name)));
+    return [
+      {
+        url: `${route.url}/${String(path).replaceAll(/^\/|\?.*/g, '')}`,
+        ...(host && { headers: { Host: host.value } }),
+      },
+    ];
+  });
+  const plain = routes.find(({ isHttp }) => isHttp);
+  return ofReadiness[0] ?? (plain ? { url: `${plain.url}/` } : null);
+}
+
+/** The lines for the plan's `setup`, and those for its end. */
+export function clientLines(
+  clients: readonly LeftOutClient[],
+): Record<'include' | 'probes', readonly string[]> {
+  const list = (head: string, items: readonly unknown[]): readonly string[] =>
+    items.length === 0
+      ? []
+      : [
+          head,
+          ...stringify(items, { lineWidth: 0, blockQuote: false, doubleQuotedAsJSON: true })
+            .trimEnd()
+            .split('\n')
+            .map((line) => `  ${line}`),
+        ];
+  return {
+    include: list(
+      'include: # These clients use Redis. Add what they need, such as a database.',
+      clients.map(({ workload }) => workload),
+    ),
+    probes: list(
+      'probes: # A probe tells most if its request needs Redis.',
+      clients.flatMap(({ probe }) => probe ?? []),
+    ),
+  };
+}
+
+/**
+ * Keeps the clients with which the plan is still accepted, if need be without their probe.
+ * @param refusalOf why `plan` refuses the plan with these clients; null if it does not
+ */
+export async function acceptedClients(
+  all: readonly LeftOutClient[],
+  refusalOf: (clients: readonly LeftOutClient[]) => Promise<string | null>,
+): Promise<{ readonly clients: readonly LeftOutClient[]; readonly notes: readonly string[] }> {
+  const areAccepted = all.length === 0 || (await refusalOf(all)) === null;
+  const clients = areAccepted ? [...all] : [];
+  const notes: string[] = [];
+  for (const client of areAccepted ? [] : all) {
+    const bare = { ...client, probe: null };
+    const refusal = await refusalOf([...clients, bare]);
+    if (refusal !== null)
+      notes.push(
+        `the client ${client.workload} is left out, and cannot be included yet: ${refusal}`,
+      );
+    else
+      clients.push(
+        client.probe && (await refusalOf([...clients, client])) === null ? client : bare,
+      );
+  }
+  const names = clients.map(
+    ({ workload, probe }) => `${workload}${probe ? '' : ' (no probe found)'}`,
+  );
+  if (names.length > 0)
+    notes.unshift(
+      `clients that are left out: ${names.join(', ')}; to test them too, uncomment their lines in the plan`,
+    );
+  return { clients, notes };
+}
