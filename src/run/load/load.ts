@@ -70,7 +70,7 @@ export async function startLoad(
 ): Promise<RunLoad> {
   const { plan, recorder } = context;
   const pulse = startPulse(context.progress, () => recorder.world);
-  const announceOutage = announceOutages(context.progress, outageBudgetMs);
+  const announceOutage = announceOutages(context.progress, outageBudgetMs, () => recorder.events);
   const tally = tallyAcknowledged();
   const options: RecordedLoadOptions = {
     origin: session.origin,

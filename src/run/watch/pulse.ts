@@ -1,4 +1,6 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
+import type { RunEvent } from '../../model/event.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { Progress } from './progress.ts';
@@ -32,7 +34,11 @@ export function startPulse(progress: Progress, world: () => WorldState): Pulse {
  * Returns a listener that announces, once per outage, a key without an acknowledged write for
  * longer than the budget. The checker may still excuse it, so the check is only at risk.
  */
-export function announceOutages(progress: Pick<Progress, 'say'>, budgetMs: number | null) {
+export function announceOutages(
+  progress: Pick<Progress, 'say'>,
+  budgetMs: number | null,
+  events: () => readonly RunEvent[] = () => [],
+) {
   const lastAckUs = new Map<string, number>();
   const overBudget = new Set<string>();
   return ({ key, outcome, endUs }: Pick<Operation, 'key' | 'outcome' | 'endUs'>): void => {
@@ -41,6 +47,7 @@ export function announceOutages(progress: Pick<Progress, 'say'>, budgetMs: numbe
       lastAckUs.set(key, Math.max(endUs, lastAckUs.get(key) ?? endUs));
       overBudget.delete(key);
     } else if (budgetMs !== null && endUs - (lastAckUs.get(key) ?? endUs) > budgetMs * 1000) {
+      if (endUs - refusedUntilUs(events()) <= budgetMs * 1000) return;
       if (overBudget.size === 0) {
         const text = `no write to ${key} acknowledged for over ${formatMs(budgetMs)}`;
         progress.say(`outage-within-budget is at risk: ${text}`, 'open');
@@ -48,6 +55,14 @@ export function announceOutages(progress: Pick<Progress, 'say'>, budgetMs: numbe
       overBudget.add(key);
     }
   };
+}
+
+/** Until when the latest fault refused writes by design, which the budget does not count. */
+function refusedUntilUs(events: readonly RunEvent[]): number {
+  const begin = events.findLast((event) => event.kind === 'fault' && event.stage === 'inject');
+  if (begin?.kind !== 'fault' || !traitsOf(begin).refusesWrites) return -Infinity;
+  const last = events.findLast((event) => event.kind === 'fault');
+  return last?.stage === 'released' ? last.atUs : Infinity;
 }
 
 /** `197 ok/s, 3 failed/s; p50 4 ms; masters redis-1, redis-2`. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { RunEvent } from '../../../src/model/event.ts';
 import { announceOutages, pulseText } from '../../../src/run/watch/pulse.ts';
 
 test('shows rate, p50 latency and masters, and omits the latency without a success', () => {
@@ -23,4 +24,19 @@ test('announces each outage once, when it exceeds the budget', () => {
   expect(lines[0]).toBe(
     'outage-within-budget is at risk: no write to a acknowledged for over 5.0s',
   );
+});
+
+test('counts the outage of a fault that refuses writes from its healing', () => {
+  const lines: string[] = [];
+  const fault = (stage: string, atUs: number) =>
+    ({ kind: 'fault', name: 'busy-script', stage, atUs }) as RunEvent;
+  const events = [fault('inject', 1e6)];
+  const add = announceOutages({ say: (text) => lines.push(text) }, 5000, () => events);
+  add({ key: 'a', outcome: 'ok', endUs: 1e6 });
+  add({ key: 'a', outcome: 'rejected', endUs: 15e6 });
+  events.push(fault('released', 16e6));
+  add({ key: 'a', outcome: 'rejected', endUs: 20e6 });
+  expect(lines).toEqual([]);
+  add({ key: 'a', outcome: 'rejected', endUs: 22e6 });
+  expect(lines).toHaveLength(1);
 });
