@@ -5,6 +5,7 @@ import type { Fault, FaultTraits } from './fault.ts';
 import { blackhole } from './node/blackhole.ts';
 import { busPartition } from './node/bus-partition.ts';
 import { containerRestart } from './node/container-restart.ts';
+import { delay } from './node/delay.ts';
 import { diskFull } from './node/disk-full.ts';
 import { diskStall } from './node/disk-stall.ts';
 import { dns } from './node/dns.ts';
@@ -62,6 +63,7 @@ const catalogue: Readonly<Record<FaultName, Fault>> = {
   'zone-outage': zoneOutage,
   loss,
   dns,
+  delay,
   maxmemory,
   'busy-script': busyScript,
   'disk-full': diskFull,

@@ -37,9 +37,18 @@ export const faultLimits: LimitsById<FaultName> = {
   'node-drain': [
     'Only the pods of Redis servers are evicted. Your app, and a Sentinel in a pod of its own, stay on the node.',
   ],
-  loss: ["No check judges latency. The fault passes if the write outage fits a failover's budget."],
+  loss: [
+    "No check judges latency. Up to 10 %, the write outage must fit a failover's budget. Above that, budgets count from the healing.",
+    'Packets are dropped at random, so a very short failure timeout may fail one run and pass the next.',
+  ],
+  delay: [
+    'No check judges latency. Above 200 ms, budgets count from the healing, so an app may fail for as long as the delay lasts.',
+    'Only IPv4 packets that leave the pod are delayed. The relay needs Perl and `/dev/net/tun`, and its clock ticks every 10 ms.',
+  ],
   dns: [
-    'No pod restarts and no failover is forced during this fault, so a set-up that needs host names for those can pass. The shipped Sentinels do.',
+    'Alone, `dns` forces no failover. To test one, follow it with a `master-delete` step that has `overlap: true`.',
+    'Your app keeps its DNS, and so does a pod that is created during the fault.',
+    'A liveness probe that needs DNS is found only if it gives up within the `duration` of the step.',
   ],
   'busy-script': [
     'Sentinels kill the script once they take the master for down, so the fault may end early. They could not kill a script that has written.',

@@ -7,8 +7,13 @@ import { majorityRefusal } from './majority.ts';
 
 /** A fault with its victims. */
 interface ActiveFault {
-  readonly fault: Pick<FaultTraits, 'name' | 'takeover'>;
+  readonly fault: Pick<FaultTraits, 'name' | 'takeover' | 'blocksSentinels'>;
   readonly targets: readonly FaultTarget[];
+}
+
+/** A loss of DNS hits every pod, so another fault must be free to hit one of them too. */
+export function keepsVictimsToItself({ fault }: ActiveFault): boolean {
+  return !fault.blocksSentinels;
 }
 
 /**
@@ -22,7 +27,7 @@ export function overlapRefusal(
   active: readonly ActiveFault[],
   joining: ActiveFault,
 ): string | null {
-  for (const { fault, targets } of active) {
+  for (const { fault, targets } of active.filter(keepsVictimsToItself)) {
     const shared = targets.find(({ uid }) => joining.targets.some((target) => target.uid === uid));
     if (shared) return `${fault.name} has hit ${shared.pod} already`;
   }

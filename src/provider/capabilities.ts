@@ -4,6 +4,7 @@ import type { Capability } from './provider.ts';
 /** What each provider can do beyond the basic calls; known before one is opened. */
 export const capabilitiesOf: Readonly<Record<ProviderName, ReadonlySet<Capability>>> = {
   embedded: new Set<Capability>([
+    'packet-delay',
     'hold',
     'claim-delete',
     'own-data',
@@ -15,6 +16,7 @@ export const capabilitiesOf: Readonly<Record<ProviderName, ReadonlySet<Capabilit
     'workload-scale',
   ]),
   kind: new Set<Capability>([
+    'packet-delay',
     'hold',
     'claim-delete',
     'own-data',

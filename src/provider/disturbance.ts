@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import type { Delay } from './delay.ts';
 
 export interface PodRef {
   readonly name: string;
@@ -7,6 +8,7 @@ export interface PodRef {
 
 /** Something that is done to a running pod from its node, without changing the pod itself. */
 export type Disturbance =
+  | Delay
   | {
       /**
        * SIGSTOP for every process of the container: it answers nobody, although its port still
@@ -35,6 +37,8 @@ export type Disturbance =
        * Drops this many of a hundred packets at random, as on a bad line; left out for all of them.
        */
       readonly percent?: number;
+      /** Spares what the pod sends. A UDP sender would otherwise get EPERM instead of a timeout. */
+      readonly inboundOnly?: true;
       /** What TCP connections get instead of a dropped packet; left out for nothing. */
       readonly answer?: 'reset';
       /**
@@ -90,7 +94,7 @@ export function tableOf(name: string): string {
  */
 export function cutTable(
   name: string,
-  { from, ports, answer, percent }: Pick<Cut, 'from' | 'ports' | 'answer' | 'percent'>,
+  { from, ports, answer, percent, inboundOnly }: Omit<Cut, 'how' | 'witness'>,
 ): string {
   const table = tableOf(name);
   // Our own reset would pass the other chain and be dropped there, so resets are let through.
@@ -132,7 +136,7 @@ ${spared('iifname')}${matches('saddr')}
   }
   chain out {
     type filter hook output priority -300; policy accept;
-${spared('oifname')}${matches('daddr')}
+${spared('oifname')}${inboundOnly ? '' : matches('daddr')}
   }
 }
 `;
@@ -158,11 +162,13 @@ function packetsOf(listing: string, counter: 'hit' | 'seen'): number | null {
   return found === undefined ? null : Number(found);
 }
 
-/** Packet loss is proven by dropped packets. */
-export function lossProof(listing: string): DisturbanceProof {
+/** Packet loss is proven by dropped packets, at most five standard deviations fewer than planned. */
+export function lossProof(listing: string, percent: number): DisturbanceProof {
   const [dropped, seen] = [packetsOf(listing, 'hit'), packetsOf(listing, 'seen')];
   if (dropped === null || seen === null) return { hit: false, detail: 'its rules are not there' };
-  return { hit: dropped > 0, detail: `${dropped} of ${seen} packets dropped` };
+  const expected = (seen * percent) / 100;
+  const hit = dropped > 0 && dropped >= expected - 5 * Math.sqrt(expected);
+  return { hit, detail: `${dropped} of ${seen} packets dropped` };
 }
 
 /**

@@ -16,6 +16,7 @@ export type Capability =
   | 'own-data'
   | 'process-signal'
   | 'node-access'
+  | 'packet-delay'
   | 'node-power'
   | 'disk-space'
   | 'disk-power'

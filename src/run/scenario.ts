@@ -48,7 +48,7 @@ import { recordPlacement } from './setup/start/placement.ts';
 import { awaitRedisPods } from './setup/start/ready.ts';
 import { awaitHealthy, awaitSettled, awaitSteadyPods } from './setup/start/settle.ts';
 import { dialAnnounced } from './watch/announced.ts';
-import { recoveryTimeoutMs } from './watch/fault-timing.ts';
+import { possibleTiltMs, recoveryTimeoutMs } from './watch/fault-timing.ts';
 import { endingOnUnpullableImage } from './watch/unpullable-images.ts';
 
 /**
@@ -215,7 +215,7 @@ async function failover(
   const targets = faults.flatMap((fault) => fault.targets);
   const [{ timing, injectedUs }] = faults;
   const healedUs = context.recorder.nowUs();
-  const deadlineMs = recoveryTimeoutMs(context, { timing, targets });
+  const deadlineMs = recoveryTimeoutMs(context, { timing, targets }) + possibleTiltMs(faults);
   const expected = currentExpectation(context, expectation);
   const healed = { faultId, injectedUs, healedUs, deadlineMs };
   let recovered = false;

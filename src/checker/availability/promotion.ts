@@ -5,11 +5,18 @@ import { masteredShard } from '../../model/fault.ts';
 import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { NodeView } from '../../model/view.ts';
 import { tiltsOf } from '../../rules/host-stall.ts';
+import { tiltAfterHealingMs } from '../../rules/tilt-allowance.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { shortened } from '../evidence.ts';
 import { doubtOfMissing } from '../guards/doubt.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
-import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import {
+  concurrentFaults,
+  during,
+  type IndexedFault,
+  ofKind,
+  type RunIndex,
+} from '../run-index.ts';
 import { failedElections } from './elections.ts';
 import { restartedAtUs } from './restarted.ts';
 import { isHandedOver, isHandoverOf, isMissed, type Moments } from './timeline.ts';
@@ -163,7 +170,9 @@ function heldResult(
     return { verdict: 'inconclusive', observed: 'the fault was not injected', doubt: 'unobserved' };
   const downMs = (downUntilUs - fromUs) / 1000;
   const isHopeless = isFailoverImpossible(fault);
-  const neededMs = (isHopeless ? prediction?.highMs : null) ?? run.timing.leastHoldMs;
+  const neededMs =
+    blockedMs(run, fault, fromUs) +
+    ((isHopeless ? prediction?.highMs : null) ?? run.timing.leastHoldMs);
   const observed = `nothing was promoted in the ${formatMs(downMs)} that the master was down`;
   const down = { fromUs, toUs: downUntilUs };
   if (downMs < neededMs) return tooShort(observed, neededMs, doubtOfShort(run, fault, down));
@@ -179,6 +188,14 @@ function heldResult(
         }
       : {}),
   };
+}
+
+/** For how long after `fromUs` an overlapping fault may have kept the Sentinels from voting, ms. */
+function blockedMs(run: RunIndex, fault: IndexedFault, fromUs: number): number {
+  const times = concurrentFaults(run, fault)
+    .filter((one) => traitsOf(one).blocksSentinels)
+    .map(({ releasedUs, endUs }) => ((releasedUs ?? endUs) - fromUs) / 1000 + tiltAfterHealingMs);
+  return Math.max(0, ...times);
 }
 
 function doubtOfShort(run: RunIndex, fault: IndexedFault, period: Span): Doubt {
@@ -235,8 +252,10 @@ function startedAgainResult(
 ): Result {
   const silentMs = (againUs - (fault.injectedUs ?? fault.beginUs)) / 1000;
   const observed = `nothing was promoted: the container of ${target.pod} was started again ${formatMs(silentMs)} after the fault`;
-  const hadMs = silentMs - stalledMs(run, fault.beginUs, againUs);
-  const { promotion, leastHoldMs } = run.timing;
+  const excusedMs = blockedMs(run, fault, fault.beginUs);
+  const hadMs = silentMs - excusedMs - stalledMs(run, fault.beginUs, againUs);
+  const { promotion } = run.timing;
+  const leastHoldMs = excusedMs + run.timing.leastHoldMs;
   if (promotion === null || hadMs <= promotion.highMs) return { verdict: 'pass', observed };
   const period = { fromUs: fault.beginUs, toUs: againUs };
   if (silentMs < leastHoldMs) {

@@ -3,6 +3,7 @@ import type { Finding } from '../../model/verdict/finding.ts';
 import { recoveredWithinMs } from '../../rules/green-within.ts';
 import { shortenedToMs } from '../../rules/handover.ts';
 import { deadlineAfterStallsUs } from '../../rules/host-stall.ts';
+import { tiltAllowanceMs } from '../../rules/tilt-allowance.ts';
 import { transferMs } from '../../rules/transfer.ts';
 import { shortened } from '../evidence.ts';
 import { unpolledBefore } from '../guards/unpolled.ts';
@@ -69,7 +70,13 @@ export function recoveryMs(
 ): number {
   const { plan, timing, allowance } = run;
   const victims = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
-  const withinMs = recoveredWithinMs(plan.assert, timing, allowance, victims.length);
+  const withinMs =
+    recoveredWithinMs(plan.assert, timing, allowance, victims.length) +
+    tiltAllowanceMs(
+      run.events,
+      lastEndUs(concurrentFaults(run, fault)) ?? fault.endUs,
+      fault.endUs,
+    );
   // The default deadline does not count the progress of a sync or a load; the plan's own does.
   if (plan.assert.greenWithinMs != null) return withinMs;
   // While the run follows a rollout, they move the deadline's start instead.

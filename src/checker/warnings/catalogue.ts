@@ -38,6 +38,7 @@ import {
   readySooner,
 } from './services.ts';
 import { failedHooks, hooksOverGrace } from './stop-hooks.ts';
+import { tiltWithoutDns } from './tilt.ts';
 import type { WarningEntry } from './warning.ts';
 
 const entries = {
@@ -192,6 +193,7 @@ const entries = {
     },
   },
   'restarted-by-liveness': restartedByLiveness,
+  'sentinel-tilt-without-dns': tiltWithoutDns,
   'liveness-probe-failing': {
     summary:
       "a server's liveness probe was still failing at the end of a fault, without a restart so far",

@@ -48,6 +48,11 @@ export async function disturbAll(
   }
 }
 
+/** For a hold whose proof counts from its start, so that at its end it proves the whole dose. */
+export function provenAgain(hold: Hold): Hold {
+  return { ...hold, ...(hold.proof && { measureDose: hold.proof }) };
+}
+
 /** Proof of a cut: the data port of every target is tried from one of the other servers. */
 export function cutFromPeers(
   injection: Injection,

@@ -1,6 +1,8 @@
 import { InfrastructureError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
-import type { Fault, Injection } from '../fault.ts';
+import { tolerated } from '../dose.ts';
+import type { Fault, Hold, Injection } from '../fault.ts';
+import { sentinelTargets } from '../sentinel-targets.ts';
 import { everyServer } from '../targets.ts';
 import { disturbAll, halfTimeoutMs } from './disturb.ts';
 
@@ -9,34 +11,64 @@ const witnessName = 'its connection to the DNS server';
 const readTimeoutMs = 10_000;
 
 /**
- * Names can no longer be resolved in the Redis pods, as when the cluster's DNS is down. Running
+ * Lookups time out in the pods of servers and Sentinels, as when the cluster's DNS hangs. Running
  * servers know each other by address and need no names; Sentinels that use host names do, and so do
  * probes that look one up.
  */
 export const dns: Fault = {
   name: 'dns',
   victimWas: 'left without DNS',
-  summary: 'Blocks DNS in the Redis pods; established connections are not affected',
+  summary:
+    'Makes DNS lookups time out in the pods of servers and Sentinels; established connections are not affected',
   class: 'one-pod',
   ends: 'never',
   losses: 'none',
   takeover: 'none',
   refusesWrites: false,
   shownBy: 'cut-off',
+  overlaps: 'held',
   needs: () => ['node-access'],
   aims: 'itself',
-  choose: (choice) => everyServer(choice, 'dns'),
+  choose: (choice) =>
+    [...everyServer(choice, 'dns'), ...sentinelTargets(choice.world)].filter(
+      ({ uid }, index, all) => all.findIndex((one) => one.uid === uid) === index,
+    ),
+  dosing: { traits: () => ({ ...tolerated, blocksSentinels: true }) },
   async inject(injection) {
     const [first] = injection.targets;
     if (!first) return [];
     const ip = await nameserver(injection, first); // all pods share the cluster's DNS server
-    return disturbAll(injection, (target) => {
+    const holds = await disturbAll(injection, (target) => {
       const witness = { pod: { name: target.pod, uid: target.uid }, ip, port };
-      return { how: 'cut', from: null, ports: [port], witness, witnessName };
+      return { how: 'cut', from: null, ports: [port], inboundOnly: true, witness, witnessName };
     });
+    return holds.map((hold, index) =>
+      whilePodLasts(injection, injection.targets[index] ?? first, hold),
+    );
+  },
+  // An overlapping fault waits for a promotion, which may need DNS.
+  async whileHeld(run) {
+    await run.awaitDuration();
+    await run.release();
   },
   lastsMs: halfTimeoutMs,
 };
+
+/** Proves the dose, which ends early in a pod that an overlapping fault deletes. */
+function whilePodLasts({ servers }: Injection, { pod, uid }: FaultTarget, hold: Hold): Hold {
+  const isDeleted = (): boolean => servers().world.pods.get(uid)?.pod.terminating ?? true;
+  return {
+    ...hold,
+    async measureDose(signal) {
+      const proof = await hold.proof?.(signal).catch((error: unknown) => {
+        if (!isDeleted()) throw error;
+      });
+      return proof && !isDeleted()
+        ? { hit: proof.hit, detail: `${pod} at the end: ${proof.detail}` }
+        : { hit: isDeleted(), detail: `${pod} was deleted meanwhile` };
+    },
+  };
+}
 
 /**
  * The DNS server that the pod asks first.

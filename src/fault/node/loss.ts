@@ -1,9 +1,10 @@
+import { doseOf, eitherOutcome, untilHealed } from '../dose.ts';
 import type { Fault } from '../fault.ts';
 import { aimedServer } from '../targets.ts';
-import { disturbAll, halfTimeoutMs } from './disturb.ts';
+import { disturbAll, halfTimeoutMs, provenAgain } from './disturb.ts';
 
 /** Packet loss in each direction: noticeable, but too little for a failure to be detected. */
-const percent = 10;
+const defaultPercent = 10;
 
 /**
  * Drops a share of all packets to and from the slot's master, like a bad cable or a full switch.
@@ -13,7 +14,7 @@ const percent = 10;
 export const loss: Fault = {
   name: 'loss',
   victimWas: 'exposed to packet loss',
-  summary: `Drops ${percent} % of the packets to and from the master: TCP retransmits them, so latency rises`,
+  summary: `Drops ${defaultPercent} % of the packets to and from the master: TCP retransmits them, so latency rises`,
   class: 'one-pod',
   ends: 'never',
   losses: 'paused',
@@ -24,11 +25,24 @@ export const loss: Fault = {
   needs: () => ['node-access'],
   aims: 'either',
   choose: (choice) => [aimedServer(choice, 'loss')],
-  inject: (injection) =>
-    disturbAll(injection, (target) => {
+  dosing: {
+    strength: { unit: '%', min: 1, max: 50, byDefault: () => defaultPercent },
+    // A few retransmissions in a row take seconds, so even a tolerated loss has a failover's budget.
+    traits: ({ strength = 0 }) =>
+      strength <= defaultPercent ? { tolerated: true } : { ...eitherOutcome, ...untilHealed },
+  },
+  async inject(injection) {
+    const percent = doseOf(injection).strength;
+    const holds = await disturbAll(injection, (target) => {
       const pod = injection.peersOf(target)[0]?.pod ?? injection.observerPod();
       const witness = { pod, ip: target.ip, port: injection.portOf(target) };
       return { how: 'cut', from: null, ports: null, percent, witness };
-    }),
+    });
+    return holds.map(provenAgain);
+  },
+  async whileHeld(run) {
+    await run.awaitDuration();
+    await run.awaitClientsOfNewMaster();
+  },
   lastsMs: halfTimeoutMs,
 };

@@ -44,6 +44,7 @@ export const faultNames = [
   'zone-outage',
   'loss',
   'dns',
+  'delay',
   'maxmemory',
   'busy-script',
   'disk-full',

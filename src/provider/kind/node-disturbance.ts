@@ -1,5 +1,6 @@
 import { InfrastructureError } from '../../model/errors.ts';
 import { type ProcessResult, runProcess } from '../../platform/process.ts';
+import { delayCountsScript, delayProof } from '../delay.ts';
 import { fillProof } from '../disk.ts';
 import {
   cutProof,
@@ -85,6 +86,8 @@ export function createNodeDisturbances(
     const proof = async (during: AbortSignal): Promise<DisturbanceProof> => {
       if (disturbance.how === 'fill')
         return fillProof(saidBy(await on(node, spaceScript(name), during)));
+      if (disturbance.how === 'delay')
+        return delayProof(saidBy(await on(node, delayCountsScript(name), during)), disturbance);
       if (disturbance.how !== 'cut') {
         const script = disturbance.how === 'pause' ? pausedScript(name) : cordonedScript(pod.node);
         const shown = await on(node, script, during);
@@ -97,7 +100,7 @@ export function createNodeDisturbances(
       const listing = listed.stdout.toString('utf8');
       return disturbance.percent === undefined
         ? cutProof(droppedPackets(listing), peer, disturbance.answer, disturbance.witnessName)
-        : lossProof(listing);
+        : lossProof(listing, disturbance.percent);
     };
     return { proof, heal };
   };

@@ -1,3 +1,4 @@
+import { type Delay, delayArguments, endDelayScript } from '../delay.ts';
 import { type Cut, cutTable, type Disturbance, tableOf, witnessTimeoutMs } from '../disturbance.ts';
 import { kubectl } from './container-runtime.ts';
 import { fillParts } from './disk-scripts.ts';
@@ -65,6 +66,7 @@ function partsOf(name: string, target: string, disturbance: Disturbance): [strin
   if (disturbance.how === 'pause') return pauseParts(fileOf(name), target);
   if (disturbance.how === 'fill') return fillParts(name, disturbance.claim);
   if (disturbance.how === 'cut') return cutParts(name, target, disturbance);
+  if (disturbance.how === 'delay') return delayParts(name, target, disturbance);
   return [
     `${kubectl} get node ${target} >/dev/null`,
     `${kubectl} uncordon ${target} >/dev/null || exit 1`,
@@ -95,6 +97,17 @@ function cutParts(name: string, uid: string, disturbance: Cut): [string, string,
     `[ ! -e /proc/$pid/ns/net ] || ! ${inside} list table inet ${tableOf(name)} >/dev/null 2>&1 || ${inside} delete table inet ${tableOf(name)} || exit 1`,
     `${inside} -f - <<'RULES'
 ${cutTable(name, disturbance)}RULES`,
+  ];
+}
+
+function delayParts(name: string, uid: string, delay: Delay): [string, string, string] {
+  return [
+    `${sandboxOf}pid=$(sandbox_of ${uid})
+[ ! /proc/$pid/ns/net -ef /proc/self/ns/net ] || { echo "it uses the network of its node" >&2; exit 1; }`,
+    endDelayScript(name),
+    `nsenter --net=/proc/$pid/ns/net perl ${delayArguments(name, 'ip', delay)
+      .map((word) => `'${word.replaceAll("'", "'\\''")}'`)
+      .join(' ')}`,
   ];
 }
 

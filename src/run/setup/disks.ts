@@ -21,12 +21,17 @@ export function disksOf(plan: Plan): DiskOptions | null {
   return { sizeBytes: (1 + dataGibibytes) * gibibyte, losesPower: needs.includes('disk-power') };
 }
 
-/** Why this machine cannot make the disks for a fault with these needs; null when it can. */
+/** Why this machine cannot make the disks or devices for a fault with these needs; null when it can. */
 async function diskObstacle(
   needs: readonly Capability[],
   provider: ProviderName,
   signal: AbortSignal,
 ): Promise<string | null> {
+  if (provider === 'embedded' && needs.includes('packet-delay')) {
+    const { probeDelay } = await import('../../provider/embedded/delay-probe.ts');
+    const lack = await probeDelay(signal);
+    return lack && `the embedded provider cannot delay packets here: ${lack}; try --provider kind`;
+  }
   if (!needsDisks(needs) || provider !== 'embedded') return null;
   const { probeDisks } = await import('../../provider/embedded/disk-probe.ts');
   const lack = await probeDisks(needs.includes('disk-power'), signal);

@@ -7,6 +7,7 @@ import { recoveredWithinMs } from '../../rules/green-within.ts';
 import { holdAfterPromotionMs } from '../../rules/hold-after-promotion.ts';
 import { minimumDowntimeMs } from '../../rules/outage-budget.ts';
 import { startAllowance } from '../../rules/start-allowance.ts';
+import { tiltAfterHealingMs } from '../../rules/tilt-allowance.ts';
 import { recoveringWorkloads } from '../../source/parts/wanted-pods.ts';
 import type { Timing } from '../../topology/topology.ts';
 import type { TopologyContext } from '../context.ts';
@@ -21,6 +22,14 @@ const shutdownTimeoutMs = 10_000;
  */
 export function promotionTimeoutMs({ leastHoldMs }: Timing): number {
   return shutdownTimeoutMs + leastHoldMs + 5000;
+}
+
+/** The timing of a fault whose promotion may have to wait until those in force free the Sentinels. */
+export function afterBlockedSentinels(timing: Timing, inForce: readonly InjectedFault[]): Timing {
+  const blockedMs = inForce.map(({ fault, dose }) =>
+    fault.blocksSentinels && dose ? dose.durationMs + tiltAfterHealingMs : 0,
+  );
+  return { ...timing, leastHoldMs: timing.leastHoldMs + Math.max(0, ...blockedMs) };
 }
 
 /** The longest that a hold can last. Host stalls may double its deadlines (stall-aware-wait.ts). */
@@ -68,6 +77,13 @@ export function timingOf(
   return topology.timing(
     reported ?? (planned === null ? topology.defaults : { silenceMs: planned, known: true }),
   );
+}
+
+/** The most that TILT can add to the recovery from these faults; the checker grants it if it saw one. */
+export function possibleTiltMs(faults: readonly InjectedFault[]): number {
+  const mayTilt = ({ fault, targets }: InjectedFault): boolean =>
+    fault.blocksSentinels ?? targets.some(({ role }) => role === 'sentinel');
+  return faults.some(mayTilt) ? tiltAfterHealingMs : 0;
 }
 
 /** The deadline for recovery after the release, not counting host stalls. */

@@ -20,9 +20,19 @@ export function budgetOf(
   moments: VictimDowntime,
 ): number | null {
   const faults = concurrentFaults(run, fault);
+  // Nothing predicts how long a failover takes without DNS.
+  if (
+    faults.some((one) => traitsOf(one).blocksSentinels) &&
+    !faults.every((one) => mastersStay(run, one))
+  ) {
+    return run.plan.assert.outageBudgetMs;
+  }
   const isOne = faults.length === 1 && fault.targets.length === 1;
   const predicted = faults.map((one) => {
     const prediction = predictionOf(run, one) ?? run.timing.promotion;
+    const { tolerated, refusesWrites } = traitsOf(one);
+    // A single server has no failover to predict, but must serve through a mild fault too.
+    if (tolerated && !refusesWrites && mastersStay(run, one)) return budgetSlackMs;
     if (prediction === null) return null;
     if (mastersStay(run, one)) return budgetSlackMs;
     const sooner = isOne ? skippedWaitMs(run.timing, fault, moments, prediction) : 0;

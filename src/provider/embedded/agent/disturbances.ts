@@ -1,5 +1,12 @@
 import { describeError, InfrastructureError } from '../../../model/errors.ts';
 import { processState } from '../../../platform/process-identity.ts';
+import {
+  type Delay,
+  delayArguments,
+  delayCountsScript,
+  delayProof,
+  endDelayScript,
+} from '../../delay.ts';
 import { type DiskAction, fillProof } from '../../disk.ts';
 import {
   type Cut,
@@ -66,7 +73,9 @@ export class Disturbances {
     const action =
       disturbance.how === 'cut'
         ? await this.#cut(name, disturbance, place)
-        : { pause: pauseOf, cordon: cordonOf, fill: fillOf }[disturbance.how](place);
+        : disturbance.how === 'delay'
+          ? delayOf(this.#tools, name, disturbance, place)
+          : { pause: pauseOf, cordon: cordonOf, fill: fillOf }[disturbance.how](place);
     const timer = setTimeout(() => {
       this.heal(name).catch((error: unknown) => this.#log(`${name}: ${describeError(error)}`));
     }, healAfterMs);
@@ -116,7 +125,7 @@ export class Disturbances {
       proof: async () => {
         const dialled = disturbance.percent === undefined ? await dial() : 'silent';
         const listing = await inside(['list', 'counters', 'table', 'inet', table]).catch(() => '');
-        if (disturbance.percent !== undefined) return lossProof(listing);
+        if (disturbance.percent !== undefined) return lossProof(listing, disturbance.percent);
         const { answer, witnessName } = disturbance;
         return cutProof(droppedPackets(listing), dialled, answer, witnessName);
       },
@@ -134,6 +143,19 @@ export class Disturbances {
 
 interface Action extends Omit<InForce, 'timer'> {
   act(): Promise<void>;
+}
+
+function delayOf({ nsenter, ip, sh }: Tools, name: string, delay: Delay, place: Place): Action {
+  return {
+    act: async () => {
+      const relay = [findProgram('perl') ?? 'perl', ...delayArguments(name, ip, delay)];
+      await runCommand(nsenter, [`--net=${place.network}`, ...relay]);
+    },
+    proof: async () => delayProof(await runCommand(sh, ['-c', delayCountsScript(name)]), delay),
+    undo: async () => {
+      await runCommand(sh, ['-c', endDelayScript(name)]);
+    },
+  };
 }
 
 function cordonOf({ node }: Place): Action {

@@ -1,6 +1,6 @@
 import type { Choice, Fault } from '../../../fault/fault.ts';
 import { majorityRefusal } from '../../../fault/majority.ts';
-import { overlapRefusal } from '../../../fault/together.ts';
+import { keepsVictimsToItself, overlapRefusal } from '../../../fault/together.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../../model/fault-step.ts';
@@ -52,7 +52,9 @@ export function chooseTargets(
   let targets: readonly FaultTarget[];
   try {
     const proxy = proxyOf(setup.objects)?.name ?? null;
-    const alreadyHit = new Set(inForce.flatMap((one) => one.targets.map(({ uid }) => uid)));
+    const alreadyHit = new Set(
+      inForce.filter(keepsVictimsToItself).flatMap((one) => one.targets.map(({ uid }) => uid)),
+    );
     targets = fault.choose({ topology, world, proxy, alreadyHit, ...choice });
   } catch (error) {
     if (choice.number === 1 || !(error instanceof InfrastructureError)) throw error;

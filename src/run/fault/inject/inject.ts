@@ -13,7 +13,12 @@ import type { Expectation } from '../../../topology/topology.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import { type InjectedFault, recordFault } from '../../injected-fault.ts';
 import type { RunKeys } from '../../keys.ts';
-import { faultDeadlineMs, recoveryTimeoutMs, timingOf } from '../../watch/fault-timing.ts';
+import {
+  afterBlockedSentinels,
+  faultDeadlineMs,
+  recoveryTimeoutMs,
+  timingOf,
+} from '../../watch/fault-timing.ts';
 import { recordDurability, requireWrittenDisks } from '../disk/durability.ts';
 import { longestProbeHoldMs } from '../disk/full-disk.ts';
 import { longestApplicationHoldMs } from '../recovery/await-applications.ts';
@@ -46,7 +51,7 @@ export async function injectFault(
   if (isPlain) {
     progress.say('plain delete (like `kubectl delete pod`): the pod may return before a failover');
   }
-  const timing = faultTiming(context, step.fault, targets);
+  const timing = afterBlockedSentinels(faultTiming(context, step.fault, targets), inForce);
   const dosage = dosed(findFault(step.fault), step, timing);
   const fault = { ...findFault(step.fault), ...dosage.traits };
   const predicted = promotionAfter({ name: fault.name, ...dosage }, targets, timing);

@@ -144,7 +144,9 @@ async function disturbed(
   const until = AbortSignal.any([context.signal, AbortSignal.timeout(20_000)]);
   const { hit, detail } = await hold.proof(until);
   if (!hit) return { done: false, seen: detail };
-  if (!reachable) return { done: true, value: { landed: true, detail } };
+  // A Sentinel that waits for a lookup answers nobody.
+  if (!reachable || target.role === 'sentinel')
+    return { done: true, value: { landed: true, detail } };
   const server = serverIn(context, target);
   const answer =
     server && (await context.observer.ask(server.address, ['PING'], {}).catch(() => null));
