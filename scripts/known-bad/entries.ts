@@ -4,6 +4,7 @@ import type { BaseName } from './bases.ts';
 import * as auth from './cluster-auth-edits.ts';
 import * as cluster from './cluster-edits.ts';
 import * as app from './hit-counter-edits.ts';
+import { livenessNeedsDns, manyRoundTrips } from './network-edits.ts';
 import * as sentinel from './sentinel-edits.ts';
 import {
   impatientLiveness,
@@ -20,6 +21,8 @@ export type ControlName =
   | 'shard'
   | 'all pods'
   | 'own app'
+  | 'own app, delay'
+  | 'no DNS'
   | 'password'
   | 'own password'
   | 'single'
@@ -98,6 +101,8 @@ export const controls: Readonly<Record<ControlName, Control>> = {
   },
   'all pods': { file: { shipped: 'cluster-dns' }, flags: ['--fault', 'all-delete'] },
   'own app': { file: 'healthy-hit-counter', flags: held },
+  'own app, delay': { file: 'healthy-hit-counter', flags: ['--fault', 'delay'] },
+  'no DNS': { file: { shipped: 'standalone' }, flags: ['--fault', 'dns'] },
   password: { file: 'healthy-password', flags: [...held, ...withSecret] },
   'own password': { file: { shipped: 'cluster-auth' }, flags: held },
   single: { file: { shipped: 'standalone' }, flags: held },
@@ -382,6 +387,19 @@ export const entries: readonly Entry[] = [
     app: app.cached,
   },
   {
+    name: 'hit-counter-many-round-trips',
+    mistake:
+      'The page makes 26 round trips to Redis, one after another, and gives up after 800 ms.',
+    origin: 'A GET in a loop, where one MGET would do.',
+    hiddenBy: 'On one machine a round trip takes a fraction of a millisecond.',
+    fault: ['--fault', 'delay'],
+    failingCheck: 'outage-within-budget',
+    cause: 'app-needs-fast-network',
+    control: 'own app, delay',
+    edits: cluster.unchanged,
+    app: manyRoundTrips,
+  },
+  {
     name: 'hit-counter-reads-replica',
     mistake:
       'The app writes to the master and reads from a lagging replica: numbers repeat or go back.',
@@ -430,6 +448,18 @@ export const entries: readonly Entry[] = [
     control: 'busy script',
     base: 'standalone',
     edits: impatientLiveness,
+  },
+  {
+    name: 'standalone-liveness-needs-dns',
+    mistake: 'The liveness probe dials the server by the name of its Service.',
+    origin: 'A client’s redis-cli -h line, copied into the probe.',
+    hiddenBy: 'The probe passes for as long as DNS answers.',
+    fault: ['--fault', 'dns'],
+    failingCheck: 'topology-converged',
+    cause: 'stopped-without-dns',
+    control: 'no DNS',
+    base: 'standalone',
+    edits: livenessNeedsDns,
   },
   {
     name: 'standalone-liveness-wants-pong',

@@ -226,6 +226,10 @@ export interface FaultTraits extends DoseTraits {
   readonly fillsMemory?: true;
   /** The victim goes on answering, with this error, so no client's timeout helps. */
   readonly answersWith?: 'MISCONF' | 'BUSY';
+  /** Every packet arrives, only later. */
+  readonly delaysPackets?: true;
+  /** Lookups time out in every server's and Sentinel's pod, which may hold up any failover. */
+  readonly silencesDns?: true;
   /** It evicts pods, which a disruption budget may refuse. */
   readonly evictsPods?: true;
 }

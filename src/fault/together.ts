@@ -7,13 +7,13 @@ import { majorityRefusal } from './majority.ts';
 
 /** A fault with its victims. */
 interface ActiveFault {
-  readonly fault: Pick<FaultTraits, 'name' | 'takeover' | 'blocksSentinels'>;
+  readonly fault: Pick<FaultTraits, 'name' | 'takeover' | 'silencesDns'>;
   readonly targets: readonly FaultTarget[];
 }
 
 /** A loss of DNS hits every pod, so another fault must be free to hit one of them too. */
 export function keepsVictimsToItself({ fault }: ActiveFault): boolean {
-  return !fault.blocksSentinels;
+  return !fault.silencesDns;
 }
 
 /**

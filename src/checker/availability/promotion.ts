@@ -193,7 +193,7 @@ function heldResult(
 /** For how long after `fromUs` an overlapping fault may have kept the Sentinels from voting, ms. */
 function blockedMs(run: RunIndex, fault: IndexedFault, fromUs: number): number {
   const times = concurrentFaults(run, fault)
-    .filter((one) => traitsOf(one).blocksSentinels)
+    .filter((one) => traitsOf(one).silencesDns)
     .map(({ releasedUs, endUs }) => ((releasedUs ?? endUs) - fromUs) / 1000 + tiltAfterHealingMs);
   return Math.max(0, ...times);
 }

@@ -16,6 +16,7 @@ import { startCauses } from './lifecycle/start.ts';
 import { upgradeCauses } from './lifecycle/upgrade.ts';
 import { consumerCauses } from './service/consumers.ts';
 import { eventLineCauses } from './service/event-lines.ts';
+import { appNeedsFastNetwork, stoppedWithoutDns } from './service/network.ts';
 import { outageCauses } from './service/outage.ts';
 import { probeCauses } from './service/probes.ts';
 import { workloadCauses } from './service/workloads.ts';
@@ -30,6 +31,7 @@ import { sentinelCauses } from './topology/sentinels.ts';
 
 /** The first match wins, so a root cause comes before its consequences. */
 const entries = [
+  stoppedWithoutDns,
   ...startCauses,
   ...orderedStartCauses,
   ...scaleInCauses,
@@ -46,6 +48,7 @@ const entries = [
   ...eventLineCauses,
   ...upgradeCauses,
   ...outageCauses,
+  appNeedsFastNetwork,
   ...probeCauses,
   ...diskCauses,
   ...dataLossCauses,

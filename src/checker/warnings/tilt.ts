@@ -7,7 +7,7 @@ export const tiltWithoutDns: WarningEntry = {
   summary: 'Sentinels entered TILT mode when their DNS lookups timed out',
   detect({ events, faults }) {
     return faults
-      .filter((fault) => traitsOf(fault).blocksSentinels)
+      .filter((fault) => traitsOf(fault).silencesDns)
       .flatMap(({ id, beginUs, endUs }) =>
         tiltsOf(events, 'fault')
           .filter(({ fromUs }) => fromUs >= beginUs && fromUs < endUs)

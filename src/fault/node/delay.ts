@@ -23,6 +23,7 @@ export const delay: Fault = {
   ends: 'never',
   ...eitherOutcome,
   refusesWrites: false,
+  delaysPackets: true,
   shownBy: 'its-volume',
   overlaps: 'held',
   needs: () => ['node-access', 'packet-delay'],
@@ -39,6 +40,7 @@ export const delay: Fault = {
     traits: ({ strength = 0 }, { silenceMs }) => ({
       ...(strength <= silenceMs / 10 && tolerated),
       ...(strength > servedUpToMs && untilHealed),
+      blocksSentinels: true, // Their DNS queries are late too.
     }),
   },
   async before(_, { targets }) {

@@ -25,6 +25,7 @@ export const dns: Fault = {
   losses: 'none',
   takeover: 'none',
   refusesWrites: false,
+  silencesDns: true,
   shownBy: 'cut-off',
   overlaps: 'held',
   needs: () => ['node-access'],

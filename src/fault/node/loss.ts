@@ -28,8 +28,10 @@ export const loss: Fault = {
   dosing: {
     strength: { unit: '%', min: 1, max: 50, byDefault: () => defaultPercent },
     // A few retransmissions in a row take seconds, so even a tolerated loss has a failover's budget.
-    traits: ({ strength = 0 }) =>
-      strength <= defaultPercent ? { tolerated: true } : { ...eitherOutcome, ...untilHealed },
+    traits: ({ strength = 0 }) => ({
+      ...(strength <= defaultPercent ? { tolerated: true } : { ...eitherOutcome, ...untilHealed }),
+      blocksSentinels: true, // Their DNS queries are lost too.
+    }),
   },
   async inject(injection) {
     const percent = doseOf(injection).strength;

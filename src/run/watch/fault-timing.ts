@@ -27,7 +27,7 @@ export function promotionTimeoutMs({ leastHoldMs }: Timing): number {
 /** The timing of a fault whose promotion may have to wait until those in force free the Sentinels. */
 export function afterBlockedSentinels(timing: Timing, inForce: readonly InjectedFault[]): Timing {
   const blockedMs = inForce.map(({ fault, dose }) =>
-    fault.blocksSentinels && dose ? dose.durationMs + tiltAfterHealingMs : 0,
+    fault.silencesDns && dose ? dose.durationMs + tiltAfterHealingMs : 0,
   );
   return { ...timing, leastHoldMs: timing.leastHoldMs + Math.max(0, ...blockedMs) };
 }

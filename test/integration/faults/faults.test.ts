@@ -310,11 +310,11 @@ test.concurrent('faults around running servers pass without data loss', {
   tags: 'nightly',
 }, async () => {
   const proofs = {
-    loss: /^redis-cluster-0: [1-9]\d* of \d+ packets dropped, a client does$/,
+    loss: /^redis-cluster-0: [1-9]\d* of \d+ packets dropped, a client does; \d+ of \d+/,
     maxmemory: /^redis-cluster-0: it refuses writes with OOM, a client does$/,
     reshard: /redis-cluster-0 sends clients of hits on to redis-cluster-1/,
     scale: /^redis-cluster-0: 7 of 7 pods are ready/,
-    dns: /^(redis-cluster-\d: [1-9]\d* packets dropped, its connection to the DNS server gets no answer, a client does(; |$)){6}$/,
+    dns: /^(redis-cluster-\d: [1-9]\d* packets dropped, its connection to the DNS server gets no answer, a client does; ){6}redis-cluster-\d at the end/,
   } as const;
   const run = await strikeInTurn(Object.keys(proofs).map((fault) => ({ fault, hold: 'none' })));
   expect(redChecks(run.report), run.output).toEqual([]);

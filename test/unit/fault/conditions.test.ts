@@ -41,6 +41,7 @@ async function strike(name: FaultName, provider: object) {
     ],
     containerOf: () => 'redis',
     portOf: () => 6379,
+    dose: { durationMs: 1000, strength: 30 },
     peersOf: () => [{ pod: { name: 'c', uid: 'uid-c' }, ip: '10.0.0.3' }],
     signal,
   } as unknown as Injection;
@@ -60,6 +61,7 @@ describe('dns', () => {
       how: 'cut',
       from: null,
       ports: [53],
+      inboundOnly: true,
       witness,
     });
   });
@@ -72,7 +74,7 @@ describe('dns', () => {
 
 test('loss: drops a share of the packets from any sender', async () => {
   const { done } = await strike('loss', {});
-  expect(done[0]).toMatchObject({ how: 'cut', from: null, ports: null, percent: 10 });
+  expect(done[0]).toMatchObject({ how: 'cut', from: null, ports: null, percent: 30 });
 });
 
 describe('node-drain', () => {

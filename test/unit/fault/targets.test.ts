@@ -4,6 +4,7 @@ import { promotionAfter } from '../../../src/fault/catalogue.ts';
 import { randomOfFault } from '../../../src/fault/draw.ts';
 import type { Choice, Fault } from '../../../src/fault/fault.ts';
 import { majorityRefusal } from '../../../src/fault/majority.ts';
+import { dns } from '../../../src/fault/node/dns.ts';
 import { loss } from '../../../src/fault/node/loss.ts';
 import { partition } from '../../../src/fault/node/partition.ts';
 import { processKill } from '../../../src/fault/node/process-kill.ts';
@@ -162,6 +163,11 @@ describe('a fault that overlaps another one', () => {
   const joins = (first: ReturnType<typeof of>, second: ReturnType<typeof of>) =>
     overlapRefusal(cluster, whole, ranges, [first], second);
 
+  test('may hit a master that is without DNS', () => {
+    const master = of(masterDelete, 'master-of-slot:0');
+    expect(joins({ ...master, fault: dns }, master)).toBeNull();
+    expect(joins({ ...master, fault: loss }, master)).toContain('has hit redis-0 already');
+  });
   test('never draws a current victim', () => {
     const alreadyHit = new Set(['uid-0', 'uid-1']);
     for (const seed of [1, 2, 3, 4, 5]) {

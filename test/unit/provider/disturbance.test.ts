@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { delayProof } from '../../../src/provider/delay.ts';
 import {
   cutProof,
   cutTable,
@@ -52,6 +53,25 @@ describe('the rules of a cut', () => {
 const counters = (hit: number, seen = 0) =>
   `table inet x {\n\tcounter hit {\n\t\tpackets ${hit} bytes 240\n\t}\n\tcounter seen {\n\t\tpackets ${seen} bytes 9\n\t}\n}\n`;
 
+test('an inbound cut lets the queries out, so that their sender waits', () => {
+  const rules = cutTable(name, { from: null, ports: [53], inboundOnly: true });
+  const [input, output] = rules.split('chain out');
+  expect(input).toContain('sport { 53 } counter name hit drop');
+  expect(output).not.toContain('drop');
+});
+
+test.each([
+  ['100 100 5500', true],
+  ['', false],
+  ['0 0 0', false],
+  ['100 0 5500', false],
+  ['100 100 1000', false],
+  ['100 100 50000', false],
+])('the relay’s counts "%s" prove a delay of 50 ms: %s', (counts, hit) => {
+  const delay = { how: 'delay', ip: '10.0.0.1', delayMs: 50, jitterMs: 12 } as const;
+  expect(delayProof(counts, delay).hit).toBe(hit);
+});
+
 describe('a bad line', () => {
   test('drops a share of what comes by, and nothing of what a pod says to itself', () => {
     const rules = cutTable(name, { from: null, ports: null, percent: 10 });
@@ -62,9 +82,13 @@ describe('a bad line', () => {
     expect(rules.split('counter name seen')).toHaveLength(3);
   });
   test('is proven by packets that it dropped', () => {
-    expect(lossProof(counters(3, 40))).toEqual({ hit: true, detail: '3 of 40 packets dropped' });
-    expect(lossProof(counters(0, 4))).toEqual({ hit: false, detail: '0 of 4 packets dropped' });
-    expect(lossProof('')).toEqual({ hit: false, detail: 'its rules are not there' });
+    expect(lossProof(counters(3, 40), 10)).toEqual({
+      hit: true,
+      detail: '3 of 40 packets dropped',
+    });
+    expect(lossProof(counters(0, 4), 10)).toEqual({ hit: false, detail: '0 of 4 packets dropped' });
+    expect(lossProof(counters(100, 1000), 30).hit).toBe(false);
+    expect(lossProof('', 10)).toEqual({ hit: false, detail: 'its rules are not there' });
   });
 });
 

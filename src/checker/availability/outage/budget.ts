@@ -22,7 +22,7 @@ export function budgetOf(
   const faults = concurrentFaults(run, fault);
   // Nothing predicts how long a failover takes without DNS.
   if (
-    faults.some((one) => traitsOf(one).blocksSentinels) &&
+    faults.some((one) => traitsOf(one).silencesDns) &&
     !faults.every((one) => mastersStay(run, one))
   ) {
     return run.plan.assert.outageBudgetMs;

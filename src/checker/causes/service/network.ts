@@ -1,0 +1,39 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
+import { inWorkload } from '../../fixes/advice.ts';
+import { inAppCode } from '../../fixes/shared-advice.ts';
+import * as snippets from '../../fixes/snippets.ts';
+import { type Cause, has, relatedSymptoms } from '../cause.ts';
+import { findWhatStops, ofServers, without } from '../declared.ts';
+
+export const stoppedWithoutDns = {
+  id: 'stopped-without-dns',
+  checks: ['topology-converged', 'promotion', 'outage-within-budget'],
+  evidence: 'While DNS lookups timed out, a server exited with code 0, 137 or 143',
+  explanation: 'A healthy server was stopped from outside while its DNS lookups timed out',
+  matches: (symptoms, context) =>
+    context.fault !== null &&
+    traitsOf(context.fault).silencesDns === true &&
+    has([...symptoms, ...relatedSymptoms(context)], 'others-killed'),
+  fix: {
+    summary: 'Check its liveness probe: it must dial 127.0.0.1, and look up no name',
+    snippet: snippets.tolerantLiveness,
+    at: ['server-liveness-probe', ...inWorkload],
+  },
+  narrow: without('livenessProbe', ofServers, findWhatStops),
+} as const satisfies Cause;
+
+export const appNeedsFastNetwork = {
+  id: 'app-needs-fast-network',
+  checks: ['outage-within-budget'],
+  evidence: 'Requests failed under a mild network delay, and the servers stayed as they were',
+  explanation: 'The app served no request while the replies of Redis were only late',
+  matches: (_, { fault, promoted, findings }) =>
+    fault !== null &&
+    traitsOf(fault).delaysPackets === true &&
+    !traitsOf(fault).refusesWrites &&
+    !promoted &&
+    findings.some(({ id, verdict }) => id === 'topology-converged' && verdict === 'pass'),
+  fix: inAppCode(
+    "Raise the app's timeouts, or make fewer round trips for a request, with a pipeline or MGET",
+  ),
+} as const satisfies Cause;
