@@ -1,14 +1,4 @@
-import type { DisturbanceProof } from './disturbance.ts';
-
-/** Every IPv4 packet that leaves the pod is held back, also those of open connections. */
-export interface Delay {
-  readonly how: 'delay';
-  /** The pod's address. */
-  readonly ip: string;
-  readonly delayMs: number;
-  /** A packet's delay differs from `delayMs` by up to this much. Packets keep their order. */
-  readonly jitterMs: number;
-}
+import type { Delay, DisturbanceProof } from './disturbance.ts';
 
 /**
  * Routes a network namespace's own packets into a tun device, and leaves a relay behind that writes

@@ -1,5 +1,4 @@
 import { isIPv6 } from 'node:net';
-import type { Delay } from './delay.ts';
 
 export interface PodRef {
   readonly name: string;
@@ -49,6 +48,16 @@ export type Disturbance =
       /** What the proof calls that connection; left out for "a peer". */
       readonly witnessName?: string;
     };
+
+/** Every IPv4 packet that leaves the pod is held back, also those of open connections. */
+export interface Delay {
+  readonly how: 'slow';
+  /** The pod's address. */
+  readonly ip: string;
+  readonly delayMs: number;
+  /** A packet's delay differs from `delayMs` by up to this much. Packets keep their order. */
+  readonly jitterMs: number;
+}
 
 export type Cut = Extract<Disturbance, { how: 'cut' }>;
 

@@ -53,7 +53,7 @@ export const delay: Fault = {
     const delayMs = doseOf(injection).strength;
     const jitterMs = delayMs * jitterShare;
     const holds = await disturbAll(injection, ({ ip }) => ({
-      how: 'delay',
+      how: 'slow',
       ip,
       delayMs,
       jitterMs,

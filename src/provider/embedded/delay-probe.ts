@@ -18,7 +18,7 @@ export async function probeDelay(signal: AbortSignal): Promise<string | null> {
   const perl = findProgram('perl');
   if (perl === null) return 'perl is not on PATH (Debian, Ubuntu: package perl-base)';
   const { tools } = findTools();
-  const delay = { how: 'delay', ip: '127.0.0.1', delayMs: 0, jitterMs: 0 } as const;
+  const delay = { how: 'slow', ip: '127.0.0.1', delayMs: 0, jitterMs: 0 } as const;
   const relay = [perl, ...delayArguments('probe', tools.ip, delay)];
   const [command, args] = inNewNode(tools, script, [tools.ip, ...relay]);
   const env = { PATH: process.env.PATH ?? '' };

@@ -86,7 +86,7 @@ export function createNodeDisturbances(
     const proof = async (during: AbortSignal): Promise<DisturbanceProof> => {
       if (disturbance.how === 'fill')
         return fillProof(saidBy(await on(node, spaceScript(name), during)));
-      if (disturbance.how === 'delay')
+      if (disturbance.how === 'slow')
         return delayProof(saidBy(await on(node, delayCountsScript(name), during)), disturbance);
       if (disturbance.how !== 'cut') {
         const script = disturbance.how === 'pause' ? pausedScript(name) : cordonedScript(pod.node);

@@ -1,5 +1,12 @@
-import { type Delay, delayArguments, endDelayScript } from '../delay.ts';
-import { type Cut, cutTable, type Disturbance, tableOf, witnessTimeoutMs } from '../disturbance.ts';
+import { delayArguments, endDelayScript } from '../delay.ts';
+import {
+  type Cut,
+  cutTable,
+  type Delay,
+  type Disturbance,
+  tableOf,
+  witnessTimeoutMs,
+} from '../disturbance.ts';
 import { kubectl } from './container-runtime.ts';
 import { fillParts } from './disk-scripts.ts';
 import type { PodOnNode } from './pod-on-node.ts';
@@ -66,7 +73,7 @@ function partsOf(name: string, target: string, disturbance: Disturbance): [strin
   if (disturbance.how === 'pause') return pauseParts(fileOf(name), target);
   if (disturbance.how === 'fill') return fillParts(name, disturbance.claim);
   if (disturbance.how === 'cut') return cutParts(name, target, disturbance);
-  if (disturbance.how === 'delay') return delayParts(name, target, disturbance);
+  if (disturbance.how === 'slow') return delayParts(name, target, disturbance);
   return [
     `${kubectl} get node ${target} >/dev/null`,
     `${kubectl} uncordon ${target} >/dev/null || exit 1`,

@@ -68,7 +68,7 @@ test.each([
   ['100 100 1000', false],
   ['100 100 50000', false],
 ])('the relay’s counts "%s" prove a delay of 50 ms: %s', (counts, hit) => {
-  const delay = { how: 'delay', ip: '10.0.0.1', delayMs: 50, jitterMs: 12 } as const;
+  const delay = { how: 'slow', ip: '10.0.0.1', delayMs: 50, jitterMs: 12 } as const;
   expect(delayProof(counts, delay).hit).toBe(hit);
 });
 

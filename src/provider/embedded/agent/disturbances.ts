@@ -1,17 +1,12 @@
 import { describeError, InfrastructureError } from '../../../model/errors.ts';
 import { processState } from '../../../platform/process-identity.ts';
-import {
-  type Delay,
-  delayArguments,
-  delayCountsScript,
-  delayProof,
-  endDelayScript,
-} from '../../delay.ts';
+import { delayArguments, delayCountsScript, delayProof, endDelayScript } from '../../delay.ts';
 import { type DiskAction, fillProof } from '../../disk.ts';
 import {
   type Cut,
   cutProof,
   cutTable,
+  type Delay,
   type Disturbance,
   type DisturbanceProof,
   droppedPackets,
@@ -73,7 +68,7 @@ export class Disturbances {
     const action =
       disturbance.how === 'cut'
         ? await this.#cut(name, disturbance, place)
-        : disturbance.how === 'delay'
+        : disturbance.how === 'slow'
           ? delayOf(this.#tools, name, disturbance, place)
           : { pause: pauseOf, cordon: cordonOf, fill: fillOf }[disturbance.how](place);
     const timer = setTimeout(() => {
