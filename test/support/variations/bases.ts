@@ -78,6 +78,8 @@ const podRows = [
   'process-kill',
   'container-restart',
   'stall',
+  'delay',
+  'dns',
   'busy-script',
 ] as const;
 /** Their disks are loop devices. */

@@ -32,6 +32,7 @@ const added: Readonly<Record<string, string | null>> = {
   'literal-announced-address': announce,
   'standalone-no-persistence': '    appendonly yes',
   'standalone-impatient-liveness': 'timeoutSeconds: 5',
+  'standalone-liveness-needs-dns': 'PONG|LOADING',
   'standalone-liveness-wants-pong': 'PONG|LOADING',
   'standalone-killed-on-slow-disk': 'timeoutSeconds: 5',
   'standalone-no-sync-on-rewrite': '    no-appendfsync-on-rewrite no',
