@@ -144,7 +144,9 @@ const afterPromotionMs = 2000;
 
 /** For how much of a gap the run kept a fault in force whose release ended it; null when none did. */
 function heldMsOf(run: RunIndex, records: readonly FaultRecord[], gap: Gap): number | null {
-  const spans = run.faults.flatMap(({ id, name, held, beginUs, releaseUs }) => {
+  const spans = run.faults.flatMap(({ id, name, traits, held, beginUs, releaseUs }) => {
+    // A mild fault keeps nobody from writing, so its outage is not the run's doing.
+    if (traits?.tolerated && !traits.refusesWrites) return [];
     if (!held && findFault(name).lastsMs === null) return [];
     if (releaseUs === null || releaseUs > gap.toUs) return [];
     const releaseMs = releaseUs / 1000;
