@@ -34,7 +34,8 @@ END {
   eval { ip("rule del iif lo lookup $table") } if $has_rule;
   syswrite($tun, $_->[2]) for @queue;
   eval { put("$conf/$_/rp_filter", $filters{$_}) } for keys %filters;
-  close $tun if $tun;
+  # Perl would free a handle that this block does not name before it runs, and the lock with it.
+  close $_ for grep { $_ } $tun, $state;
 }
 put("$conf/$_/rp_filter", 0) for keys %filters;
 put("$conf/$device/$_", 1) for "accept_local", "forwarding";
