@@ -66,7 +66,7 @@ test('an id that is both a cause and a warning gets both', () => {
 
 test.each([
   ['nodes-conf-lots', 'did you mean nodes-conf-lost?'],
-  ['TILT', 'did you mean sentinel-tilt, sentinel-tilt-stale-replica?'],
+  ['TILT', 'did you mean sentinel-tilt, sentinel-tilt-stale-replica,'],
   ['zzzzzz', 'a report has the ids'],
   ['', 'a report has the ids'],
   ['constructor', 'is no fault, check, cause, warning or lint rule'],

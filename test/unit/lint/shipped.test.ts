@@ -89,6 +89,8 @@ const missed: Readonly<Record<string, readonly string[]>> = {
   // The defect is in JavaScript.
   'sentinel-labels-by-role': ['no-write-fence'],
   'sentinel-naive-proxy': ['no-write-fence'],
+  // Only a loss of DNS shows the defect.
+  'standalone-liveness-needs-dns': [],
   // Only a disk fault shows the defect.
   'standalone-liveness-wants-pong': [],
   'standalone-no-sync-on-rewrite': [],
