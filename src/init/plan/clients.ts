@@ -7,9 +7,10 @@ import { isHeadless, portsOf, selects } from '../../source/parts/redis-service.t
 import { mayBeClient, serviceClients } from '../../source/parts/service-clients.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { indexWhole, type SplitSource } from '../../source/select/left-out.ts';
-import { namesHost, podTexts } from '../../source/select/pod-texts.ts';
+import { namesHost, podTexts, variablesOf } from '../../source/select/pod-texts.ts';
 import { podSpecOf, type SourceIndex } from '../../source/select/source-index.ts';
 import { hostsOf } from '../../source/select/supporting-workloads.ts';
+import { containersIn } from '../../source/server/pod.ts';
 
 export interface LeftOutClient {
   /** `Deployment/web` */
@@ -35,6 +36,29 @@ export function leftOutClients(
       sentinelHosts.some((host) => namesHost(podTexts(index, one).configuration, host));
     return isClient ? { workload, probe: probeOf(index, one) } : [];
   });
+}
+
+/** Names the other workloads with a variable for Redis. In a run they would not find the servers. */
+export function possibleClientNotes(
+  source: SplitSource,
+  known: readonly LeftOutClient[],
+): readonly string[] {
+  const index = indexWhole(source);
+  const names = sortedByName(index.workloads).flatMap((one) => {
+    const name = `${one.kind}/${one.metadata.name}`;
+    if (source.objects.includes(one) || !mayBeClient(index, one)) return [];
+    const variables = containersIn(one, (kind, named) =>
+      index.named(one, kind, named).at(-1),
+    ).flatMap((container) => [...variablesOf(index, container).keys()]);
+    const variable = variables.find((key) => /(redis|valkey)\w*(host|ur[il]|addr)/i.test(key));
+    return variable && !known.some(({ workload }) => workload === name)
+      ? `${name} (${variable})`
+      : [];
+  });
+  if (names.length === 0) return [];
+  return [
+    `possible clients that are left out, whose address the files do not show to be this Redis: ${names.join(', ')}`,
+  ];
 }
 
 const httpPorts: readonly unknown[] = [80, 3000, 5000, 8000, 8080];

@@ -23,7 +23,12 @@ import { objectsOf, type Source } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
 import { isOperatorResource } from '../search/signs.ts';
 import { cacheReason, lossWarning } from './cache.ts';
-import { acceptedClients, type LeftOutClient, leftOutClients } from './clients.ts';
+import {
+  acceptedClients,
+  type LeftOutClient,
+  leftOutClients,
+  possibleClientNotes,
+} from './clients.ts';
 import { findPlaceholders, placeholder, type Render } from './placeholders.ts';
 import { type Comments, planPath, planText } from './plan-file.ts';
 
@@ -145,12 +150,12 @@ export async function completePlan(
     }
     const warnings = checked.warnings.map((warning) => `warning: ${warning}`);
     const needsKind = checked.needsKind !== null;
-    const { clients, notes } = await acceptedClients(
-      leftOutClients(rendered, source.selector ?? null),
-      (some) => checkWith(some).catch((error: unknown) => usageError(error).message),
+    const found = leftOutClients(rendered, source.selector ?? null);
+    const { clients, notes } = await acceptedClients(found, (some) =>
+      checkWith(some).catch((error: unknown) => usageError(error).message),
     );
     return {
-      ...withNotes(draft, [...notes, ...warnings]),
+      ...withNotes(draft, [...notes, ...possibleClientNotes(rendered, found), ...warnings]),
       status: 'accepted',
       problem: null,
       needsKind,

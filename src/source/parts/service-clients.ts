@@ -26,7 +26,7 @@ interface NamedService extends ServiceClient {
 }
 
 /** These programs ask each server for its role, or need no master. */
-const infrastructure = /^(\w*(exporter|insight|commander)|haproxy|predixy|operator)$/;
+const infrastructure = /^(\w*(exporter|insight|commander)|haproxy|predixy|operator|prometheus)$/;
 /** The host name of a single pod, such as `kv-0.kv-pods` or `kv-$i.kv-pods`. */
 const podHost = /(?<![\w-])[\w-]+-(?:\d+|\$[({]?\w+[)}]?)\.([a-z][\w.-]*)/g;
 /** A value that may be the name of a driver, as in `CACHE_STORE=redis`. */

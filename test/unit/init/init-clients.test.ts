@@ -73,3 +73,13 @@ test('a workload that does not name Redis is no client', async () => {
   expect(output).not.toContain('clients');
   expect(output).toContain('redis-k8s-chaos fix ');
 });
+
+test('a client whose address is in an absent Secret is named, but not included', async () => {
+  const web = workload(
+    'web',
+    'image: shop:1; env: [{name: REDIS_URL, valueFrom: {secretKeyRef: {name: a, key: b}}}]',
+  );
+  const { planText, output } = await repository({ 'k8s/all.yaml': redis + web }).written();
+  expect(planText).not.toContain('include:');
+  expect(output).toMatch(/possible clients .*Deployment\/web \(REDIS_URL\)/);
+});
