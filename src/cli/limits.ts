@@ -85,6 +85,17 @@ export const warningLimits: LimitsById<keyof typeof warningCatalogue> = {
   'restarted-by-liveness': [
     "The warning needs the kubelet's Events, so it is missing if the run may not list them.",
   ],
+  'keys-command': [
+    "The count begins at the server's start and names no client, so it includes a `KEYS` that a person or a Job sent.",
+  ],
+  'slow-command': [
+    "The warning needs `SLOWLOG`, and knows only Redis's own commands whose work grows with the data.",
+    'A few slow calls among many quick ones give no warning, because a starved host causes the same.',
+  ],
+  'snapshot-not-loaded': [
+    "The warning needs `CONFIG GET`, `head` in the container, and the server's log from its start. `--existing --assert-only` does not look for it.",
+    'It misses a snapshot under another name or folder, one that a save has overwritten, and one beside an append-only file that was loaded.',
+  ],
   'replacement-before-save': [
     "The run does not see a claim's access modes, so it also warns for `ReadWriteOncePod`, which is safe.",
   ],

@@ -20,6 +20,7 @@ const sentences = [
   'refusal',
   'text',
   'undecided',
+  'unloadedSnapshot',
 ] as const;
 
 /** The keys of these maps are not field names, and their values are judged. */

@@ -31,6 +31,7 @@ import { restartedByLiveness } from './liveness-restarts.ts';
 import { oldValueWarnings } from './old-values.ts';
 import { notSpread } from './placement.ts';
 import { projectionWarnings } from './projection.ts';
+import { serverWarnings } from './servers.ts';
 import {
   clientsOfAllRoles,
   clientsOfEmptyServices,
@@ -297,6 +298,7 @@ const entries = {
   ...oldValueWarnings,
   ...projectionWarnings,
   ...capacityWarnings,
+  ...serverWarnings,
   'generator-lost': {
     summary: 'a generator pod stopped reporting, so its remaining requests are indeterminate',
     detect: generatorLosses,

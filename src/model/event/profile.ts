@@ -24,6 +24,10 @@ export interface ServerProfileEvent {
   readonly oomErrors: number;
   /** INFO errorstats by error prefix. Left out when it has none, and by old versions. */
   readonly errorCounts?: Readonly<Record<string, number>>;
+  /** KEYS and the commands in the slow log. Left out when there are none, and by old versions. */
+  readonly commandTimes?: readonly CommandTimes[];
+  /** The path of a snapshot with keys that this master neither loaded nor wrote. */
+  readonly unloadedSnapshot?: string;
   readonly memory: ServerMemory;
   /** Null when the pod could not be read. */
   readonly container: ContainerLimits | null;
@@ -50,6 +54,16 @@ export const settingNames = [
 ] as const;
 
 export type SettingName = (typeof settingNames)[number];
+
+/** The calls of one command since the server's start. It never has their arguments. */
+export interface CommandTimes {
+  readonly command: string;
+  readonly calls: number;
+  readonly totalUs: number;
+  /** Its entries in the slow log, without the run's own. */
+  readonly slowCalls: number;
+  readonly slowestUs: number;
+}
 
 export interface AclUser {
   readonly name: string;

@@ -8,13 +8,18 @@ import {
 } from '../../model/event/profile.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { parseInfo, serverInfo } from '../../redis/info.ts';
+import { commandTimes } from '../../redis/slow-commands.ts';
 import type { ObserverQuestions } from '../watch/observer-questions.ts';
+import { suspectSnapshot } from './unloaded-snapshot.ts';
 
 /** The part of a profile that the server itself tells. */
 export type ServerAnswers = Omit<
   ServerProfileEvent,
   'kind' | 'stage' | 'faultId' | 'shard' | 'pod' | 'master' | 'container'
->;
+> & {
+  /** The path of a snapshot that the server may have passed over. It is not stored. */
+  readonly suspectPath: string | null;
+};
 
 /**
  * Reads a server's profile with read-only commands; null when it does not answer INFO.
@@ -24,33 +29,39 @@ export async function readProfile(
   observer: Pick<ObserverQuestions, 'askAll'>,
   address: string,
 ): Promise<ServerAnswers | null> {
-  const [infoReply, users, aclLog, modules, libraries, ...configs] = await observer.askAll(
-    address,
-    [
+  const [infoReply, users, aclLog, modules, libraries, stats, slowLog, file, ...configs] =
+    await observer.askAll(address, [
       ['INFO'],
       ['ACL', 'LIST'],
       ['ACL', 'LOG', '128'],
       ['MODULE', 'LIST'],
       ['FUNCTION', 'LIST'],
+      ['INFO', 'commandstats'],
+      ['SLOWLOG', 'GET', '128'],
+      ['CONFIG', 'GET', 'dbfilename'],
       ...settingNames.map((name) => ['CONFIG', 'GET', name]),
-    ],
-  );
+    ]);
   if (!infoReply?.ok) return null;
   const info = parseInfo(String(infoReply.reply));
   const fields = new Map([...info.values()].flatMap((section) => [...section]));
   const { runId, version } = serverInfo(info);
   const errorCounts = errorCountsOf(fields);
+  const settings = settingsOf(configs, fields);
+  const calls = stats?.ok ? parseInfo(String(stats.reply)).get('commandstats') : undefined;
+  const times = calls ? commandTimes(calls, listIn(slowLog) ?? []) : [];
   return {
     runId,
     version,
-    settings: settingsOf(configs, fields),
+    settings,
     users: listIn(users)?.map((line) => aclUser(String(line))) ?? null,
     modules: namesIn(modules, 'name'),
     functionLibraries: namesIn(libraries, 'library_name'),
     rejectedUsers: namesIn(aclLog, 'username') ?? [],
     oomErrors: errorCounts.OOM ?? 0,
     ...(Object.keys(errorCounts).length > 0 && { errorCounts }),
+    ...(times.length > 0 && { commandTimes: times }),
     memory: memoryOf(fields),
+    suspectPath: suspectSnapshot(fields, settings.dir, listIn(file)?.[1]),
   };
 }
 

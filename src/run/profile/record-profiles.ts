@@ -1,4 +1,4 @@
-import { ofKind } from '../../checker/run-index.ts';
+import { isExisting, ofKind } from '../../checker/run-index.ts';
 import { describeError } from '../../model/errors.ts';
 import type { ContainerLimits, ServerProfileEvent } from '../../model/event/profile.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -6,7 +6,8 @@ import { mountedFiles } from '../../source/server/texts.ts';
 import type { TopologyContext } from '../context.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
 import { claimBytes, containerLimits } from './container-limits.ts';
-import { readProfile } from './read-profile.ts';
+import { readProfile, type ServerAnswers } from './read-profile.ts';
+import { isUnloaded } from './unloaded-snapshot.ts';
 
 /** The fault is due, so a slow API server is not waited for. */
 const listTimeoutMs = 5000;
@@ -17,7 +18,7 @@ export async function recordProfiles(
   stage: ServerProfileEvent['stage'],
   faultId: string | null,
 ): Promise<void> {
-  const { topology, recorder, observer, provider, redact, signal } = context;
+  const { topology, recorder, provider, redact, signal } = context;
   const shards = topology.shards(recorder.world);
   const members = redisServers(context).flatMap((server) => {
     const view = recorder.world.views.get(server.uid);
@@ -40,8 +41,8 @@ export async function recordProfiles(
       ? provider.list('PersistentVolumeClaim', null, deadline).catch(unread('sizes of the claims'))
       : null,
     Promise.all(
-      members.map(({ server }) =>
-        readProfile(observer, server.address).catch(unread(`profile of ${server.pod}`)),
+      members.map(({ server, master }) =>
+        readServer(context, server, master).catch(unread(`profile of ${server.pod}`)),
       ),
     ),
   ]);
@@ -66,6 +67,24 @@ export async function recordProfiles(
       container: limitsOf(context, pods ?? [], claims ?? [], server, answer.settings.dir),
     });
   }
+}
+
+/** A master's snapshot is read once for each start. A run that only looks starts nothing in a pod. */
+async function readServer(
+  context: TopologyContext,
+  server: RedisServer,
+  master: boolean,
+): Promise<Omit<ServerAnswers, 'suspectPath'> | null> {
+  const { observer, provider, recorder, signal } = context;
+  const read = await readProfile(observer, server.address);
+  if (read === null) return null;
+  const { suspectPath, ...answers } = read;
+  const isKnown = ofKind(recorder.events, 'server-profile').some(
+    ({ runId }) => runId === read.runId,
+  );
+  if (suspectPath === null || !master || isKnown || isExisting(context)) return answers;
+  const isFound = await isUnloaded(provider, server, suspectPath, signal);
+  return isFound ? { ...answers, unloadedSnapshot: suspectPath } : answers;
 }
 
 function limitsOf(

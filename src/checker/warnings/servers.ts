@@ -1,0 +1,117 @@
+import { formatMs } from '../../model/duration.ts';
+import type { CommandTimes } from '../../model/event/profile.ts';
+import { quantity } from '../../model/text/quantity.ts';
+import { shell } from '../../model/verdict/fix.ts';
+import { isSlowByItself } from '../../redis/slow-commands.ts';
+import { atSetting } from '../fixes/advice.ts';
+import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import type { Occurrence, WarningEntry } from './warning.ts';
+
+type Run = Pick<RunIndex, 'events' | 'endUs'>;
+
+/** The latest matching figures for each command in each pod. */
+function commandsSeen({ events }: Run, matches: (times: CommandTimes) => boolean) {
+  const seen = ofKind(events, 'server-profile').flatMap(({ pod, commandTimes = [] }) =>
+    commandTimes.filter(matches).map((times) => ({ pod, ...times })),
+  );
+  return [...new Map(seen.map((one) => [`${one.pod} ${one.command}`, one])).values()];
+}
+
+function callsText(times: CommandTimes & { readonly pod: string }): string {
+  const { pod, command, calls, slowCalls, slowestUs } = times;
+  const ran = `${pod} ran ${command} ${quantity(calls, 'time')} since its start`;
+  if (slowCalls === 0) return ran;
+  return `${ran}; its slow log has ${quantity(slowCalls, 'call')} of up to ${formatMs(slowestUs / 1000)}`;
+}
+
+/** KEYS is quick on a run's few keys, so its time does not matter. */
+function keysCalls(run: Run): readonly Occurrence[] {
+  return commandsSeen(run, ({ command }) => command === 'KEYS').map((one) => ({
+    message:
+      'A client sent the command KEYS, which goes through every key while all other clients wait. With millions of keys, that takes seconds',
+    evidence: [callsText(one)],
+  }));
+}
+
+function slowCommands(run: Run): readonly Occurrence[] {
+  const seen = commandsSeen(run, (one) => one.command !== 'KEYS' && isSlowByItself(one));
+  if (seen.length === 0) return [];
+  const names = [...new Set(seen.map(({ command }) => command))].join(', ');
+  const message = `Calls of ${names} were repeatedly slow. A server answers no other client during a slow command`;
+  return [{ message, evidence: seen.map(callsText) }];
+}
+
+/** Only the end counts, because every new member is a master without slots at first. */
+function mastersWithoutSlots({ events, endUs }: Run): readonly Occurrence[] {
+  const { views, pods } = worldAt(events, endUs);
+  const empty = [...views.values()].flatMap(({ pod, uid, server }) => {
+    const own = server?.nodes.find(({ flags }) => flags.includes('myself'));
+    const isEmpty = own?.flags.includes('master') && own.slots.length === 0;
+    const hasJoined = server?.nodes.some(({ slots }) => slots.length > 0);
+    return isEmpty && hasJoined && !pods.get(uid)?.pod.terminating ? pod : [];
+  });
+  if (empty.length === 0) return [];
+  return [
+    {
+      message: `The cluster ended with ${quantity(empty.length, 'master')} without slots (${empty.sort().join(', ')}). Such a master adds no capacity until the cluster is rebalanced`,
+      evidence: empty.map((pod) => `CLUSTER NODES of ${pod} shows it as a master with no slot`),
+    },
+  ];
+}
+
+function unloadedSnapshots({ events }: Run): readonly Occurrence[] {
+  return ofKind(events, 'server-profile').flatMap(({ pod, unloadedSnapshot }) => {
+    if (unloadedSnapshot === undefined) return [];
+    return {
+      message:
+        'A master started empty beside a snapshot that has keys. With appendonly on, it loads only its append-only file, and its next save overwrites the snapshot',
+      evidence: [
+        `${unloadedSnapshot} in ${pod} has keys, and the server logged no load and no save`,
+      ],
+    };
+  });
+}
+
+/** What the servers show without any fault. */
+export const serverWarnings = {
+  'keys-command': {
+    summary: 'a client sent KEYS, whose time grows with the number of keys',
+    detect: keysCalls,
+    fix: {
+      summary:
+        'In the app, use SCAN in place of KEYS, or keep the names that it looks for in a set',
+      snippet: null,
+      at: [],
+    },
+  },
+  'slow-command': {
+    summary: "many calls of a client's command took 10 ms or more",
+    detect: slowCommands,
+    fix: {
+      summary:
+        'Find the calls in the slow log; read large values in parts with HSCAN, SSCAN or short ranges, delete them with UNLINK, and keep scripts short',
+      snippet: shell('redis-cli slowlog get 128'),
+      at: [],
+    },
+  },
+  'master-without-slots': {
+    summary: 'a master of the cluster had no slots when the run ended',
+    detect: mastersWithoutSlots,
+    fix: {
+      summary:
+        'Rebalance the cluster after a new master has joined; if the pod should be a replica, send it CLUSTER REPLICATE',
+      snippet: shell('redis-cli --cluster rebalance "$HOST:$PORT" --cluster-use-empty-masters'),
+      at: [],
+    },
+  },
+  'snapshot-not-loaded': {
+    summary: 'a master with appendonly started empty, although its folder has a snapshot with keys',
+    detect: unloadedSnapshots,
+    fix: {
+      summary:
+        'Keep a copy of the snapshot, start from it with appendonly no, run CONFIG SET appendonly yes, and turn appendonly on in the configuration once that rewrite has ended',
+      snippet: null,
+      at: atSetting('appendonly'),
+    },
+  },
+} satisfies Record<string, WarningEntry>;

@@ -1,0 +1,93 @@
+import { describe, expect, test } from 'vitest';
+import { serverWarnings } from '../../../../src/checker/warnings/servers.ts';
+import type { EventBody } from '../../../../src/model/event.ts';
+import type { NodeView } from '../../../../src/model/view.ts';
+import { parseClusterNodes } from '../../../../src/redis/cluster-nodes.ts';
+import { commandTimes } from '../../../../src/redis/slow-commands.ts';
+import { profile } from '../profile/build-profile.ts';
+import { at } from '../small-index.ts';
+
+/** Each line of evidence, after the id of its warning. */
+function said(...bodies: EventBody[]): string[] {
+  const run = { events: bodies.map((body, ms) => at(ms, body)), endUs: 1e6 };
+  return Object.entries(serverWarnings).flatMap(([id, { detect }]) =>
+    detect(run).flatMap(({ evidence }) => evidence.map((line) => `${id}: ${line}`)),
+  );
+}
+
+describe('commands', () => {
+  function served(
+    argv: string[],
+    calls: number,
+    logged: number,
+    us = 50_000,
+    totalUs = logged * us,
+  ) {
+    const stats = new Map([[`cmdstat_${argv[0]}`, `calls=${calls},usec=${totalUs}`]]);
+    const log = Array(logged).fill([1, 1, us, argv, '10.0.0.1:5', 'ann']);
+    return profile('kv-0', { commandTimes: commandTimes(stats, log) });
+  }
+
+  test('KEYS counts however quick it was, also on a server that restarted since', () => {
+    expect(said(served(['keys'], 2, 0), served(['keys'], 4, 0), profile('kv-0'))).toEqual([
+      'keys-command: kv-0 ran KEYS 4 times since its start',
+    ]);
+  });
+
+  test('a slow command is named, and neither its arguments nor its client are stored', () => {
+    const event = served(['hgetall', 'ann@example.com'], 6, 5);
+    expect(said(event).join()).toMatch(
+      /^slow-command: kv-0 ran HGETALL 6 times .* 5 calls of up to 50/,
+    );
+    expect(JSON.stringify(event)).not.toMatch(/ann|10\.0\.0\.1/);
+  });
+
+  test('the mean decides once the slow log has overflowed', () => {
+    expect(said(served(['sort', 'a'], 9000, 128, 50_000, 9000 * 50_000))).toHaveLength(1);
+    expect(said(served(['sort', 'a'], 9000, 128))).toEqual([]);
+  });
+
+  test.each([
+    ['a KEYS that was only rejected', served(['keys'], 0, 0)],
+    ['our script', served(['eval', '-- redis-k8s-chaos busy-script\n'], 3, 3)],
+    ['our keys', served(['smembers', '{rkc:a:0}:1'], 3, 3)],
+    ["our reads of an app's ledger", served(['lrange', '{visits}:ledger'], 3, 3)],
+    ['a cheap command', served(['incr', 'a'], 3, 3)],
+    ['a few calls on a starved host', served(['smembers', 'a'], 200, 4)],
+    ['one call in a long pause', served(['smembers', 'a'], 1, 1, 15e6)],
+    ['a slow log that takes every call', served(['smembers', 'a'], 50, 50, 8)],
+  ])('nothing is said of %s', (_, event) => {
+    expect(said(event)).toEqual([]);
+  });
+});
+
+describe('master-without-slots', () => {
+  function view(role: string, slots: string, peerSlots = ' 9-16383'): EventBody {
+    const nodes = parseClusterNodes(
+      `${'a'.repeat(40)} 10.0.0.1:6379@16379 myself,${role} - 0 0 1 connected${slots}\n` +
+        `${'b'.repeat(40)} 10.0.0.2:6379@16379 master - 0 0 2 connected${peerSlots}\n`,
+    );
+    return {
+      kind: 'view',
+      view: { pod: 'kv-6', uid: 'u', server: { nodes } } as unknown as NodeView,
+    };
+  }
+  const pod = { kind: 'pod', part: 'redis', pod: { name: 'kv-6', uid: 'u' } } as EventBody;
+
+  test('names a member that stays empty', () => {
+    expect(said(pod, view('master', '')).join()).toMatch(/^master-without-slots: .* kv-6 /);
+  });
+
+  test.each([
+    ['gets slots', view('master', ' 0-8')],
+    ['becomes a replica', view('slave', '')],
+    ['is in a cluster that never formed', view('master', '', '')],
+  ])('says nothing of one that %s', (_, last) => {
+    expect(said(pod, view('master', ''), last)).toEqual([]);
+  });
+});
+
+test('a snapshot that was not loaded is named', () => {
+  const event = profile('kv-0', { unloadedSnapshot: '/data/dump.rdb' });
+  expect(said(event).join()).toMatch(/^snapshot-not-loaded: \/data\/dump.rdb in kv-0/);
+});
