@@ -12,7 +12,7 @@ import { Patching } from './patching.ts';
 import type { FixResult } from './result.ts';
 import type { FixContext } from './runs.ts';
 import { objecting } from './trial.ts';
-import { writeChanges } from './user-files.ts';
+import { generatedNotes, writeChanges } from './user-files.ts';
 import type { Verification } from './verify.ts';
 
 const patchFile = 'fix.patch';
@@ -56,7 +56,11 @@ async function fixDraft(
   if (diff) {
     folder.write(patchFile, diff);
     const notes = restartNotes(changes, input.source.read.objects, patching.source.objects);
-    reviews.push(patching.reviewMigrations(), { notes });
+    reviews.push(
+      patching.reviewMigrations(),
+      { notes },
+      { notes: generatedNotes(draft.changes()) },
+    );
     if (!lintOnly) reviews.push(await patching.reviewOriginals(context.signal));
   }
   const files = draft.changes().map(({ path }) => path);

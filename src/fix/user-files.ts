@@ -73,3 +73,12 @@ function writeLike(model: string, path: string, text: string): void {
   chownSync(path, uid, gid);
   chmodSync(path, mode);
 }
+
+/** A generator would overwrite the change. Its mark is a comment at the top of the file. */
+export function generatedNotes(changes: readonly FileChange[]): readonly string[] {
+  return changes.flatMap(({ path, before }) =>
+    before?.split('\n', 5).some((line) => /^\s*#.*(do not edit|@generated)/i.test(line))
+      ? `${path} is marked as generated, so make the same change in its source`
+      : [],
+  );
+}

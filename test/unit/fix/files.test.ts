@@ -90,6 +90,13 @@ test.each([
   expect((await lintOnly()).notes.join().includes('restart the pods')).toBe(isNeeded);
 });
 
+test('a note names a patched file that is generated', async () => {
+  const { manifests, lintOnly } = repository(...neverSynced);
+  expect((await lintOnly()).notes.join()).not.toContain('generated');
+  writeFileSync(manifests, `# DO NOT EDIT.\n${readFileSync(manifests, 'utf8')}`);
+  expect((await lintOnly()).notes.join()).toContain('redis.yaml is marked as generated');
+});
+
 test('a harmful patch comes without the command that applies it', async () => {
   const { patch, ...rest } = await repository(...neverSynced).lintOnly();
   const screen = (isHarmful: boolean) =>
