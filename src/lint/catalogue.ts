@@ -10,11 +10,13 @@ import { clientAddressRules } from './rules/client-address.ts';
 import { clientLoginRules } from './rules/client-login.ts';
 import { clusterRules } from './rules/cluster.ts';
 import { handoverRules } from './rules/handover.ts';
+import { imageRules } from './rules/images.ts';
 import { lifecycleRules } from './rules/lifecycle.ts';
-import { livenessRules } from './rules/liveness.ts';
+import { impatientLivenessRule, livenessRules } from './rules/liveness.ts';
 import { refusedConfigRules } from './rules/refused-config.ts';
 import { releaseRules } from './rules/release.ts';
 import { resourceRules } from './rules/resources.ts';
+import { routingRules } from './rules/routing.ts';
 import { sentinelRules } from './rules/sentinel.ts';
 import { startRules } from './rules/start.ts';
 import { storageRules } from './rules/storage.ts';
@@ -36,6 +38,9 @@ export const serverRules: readonly LintRule[] = [
   ...resourceRules,
   ...handoverRules,
   ...changedFileRules,
+  impatientLivenessRule,
+  ...imageRules,
+  ...routingRules,
   ...upgradeRules,
 ];
 

@@ -2,6 +2,7 @@
 import { placeOf } from '../kube/place.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import {
+  isRunRule,
   isSettingRule,
   type ReportedSettings,
   type SettingFinding,
@@ -17,7 +18,7 @@ import { type Subject, subjectsOf } from './subject.ts';
 /** CONFIG GET does not tell these from snapshots that somebody asked for. */
 const defaultSaves = ['3600 1 300 100 60 10000', '900 1 300 10 60 10000'];
 
-/** The findings that lint does not give for these objects, and that no annotation suppresses. */
+/** The findings that lint does not give or a run does not show, and that no annotation suppresses. */
 export function lintSettings(
   objects: readonly KubeObject[],
   reports: readonly ReportedSettings[],
@@ -36,7 +37,7 @@ export function lintSettings(
     return serverRules.flatMap((rule): SettingFinding[] => {
       const { id, of, check } = rule;
       const applies = of === 'both' || of === declared.kind;
-      if (!isSettingRule(id) || !applies || check(declared) !== null) return [];
+      if (!isRunRule(id) || !applies || (isSettingRule(id) && check(declared) !== null)) return [];
       const asked = new Set<string>();
       const problem = check({
         ...running,

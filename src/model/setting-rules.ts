@@ -15,8 +15,22 @@ export const settingRuleIds = [
 
 export type SettingRuleId = (typeof settingRuleIds)[number];
 
+/** The lint rules whose findings a run repeats, because it would pass in spite of them. */
+export const unseenRuleIds = [
+  'entrypoint-skips-chown',
+  'image-withdrawn',
+  'proxy-cuts-idle',
+] as const;
+
+export type RunRuleId = SettingRuleId | (typeof unseenRuleIds)[number];
+export const runRuleIds: readonly RunRuleId[] = [...settingRuleIds, ...unseenRuleIds];
+
+export function isRunRule(id: string): id is RunRuleId {
+  return runRuleIds.some((one) => one === id);
+}
+
 /** The rules that do not apply with `--loss any`, because the data may go. */
-export const lossRuleIds: readonly SettingRuleId[] = [
+export const lossRuleIds: readonly RunRuleId[] = [
   'persistence-off',
   'data-not-persistent',
   'aof-never-synced',
@@ -37,9 +51,9 @@ export interface ReportedSettings {
   readonly settings: Readonly<Record<string, readonly string[]>>;
 }
 
-/** A finding that the manifests alone do not give. */
+/** A finding that the manifests alone do not give, or whose effect a run does not show. */
 export interface SettingFinding {
-  readonly id: SettingRuleId;
+  readonly id: RunRuleId;
   readonly message: string;
   readonly evidence: readonly string[];
   readonly fix: Fix;

@@ -83,8 +83,30 @@ export const patientLiveness = probeRemedy(
   'Let the liveness probe outlast a stall',
   {
     ...liveness,
-    script: (cli) => `${cli} ping | grep -qE "PONG|LOADING|MASTERDOWN|MISCONF|BUSY"`,
+    script: (cli, server) =>
+      `${cli} ping | grep -qE "PONG|LOADING|MASTERDOWN|MISCONF|BUSY${orNoAuth(server)}"`,
     isThere: () => false,
+  },
+);
+
+/** Leaves the command as it is, so it needs no login, and most charts have values for it. */
+export const slowerLiveness = remedy(
+  { id: 'slower-liveness', title: 'Let the liveness probe wait 30 s for a stalled server' },
+  inContainer(
+    'livenessProbe: # add to the existing one',
+    '  timeoutSeconds: 5',
+    '  failureThreshold: 6',
+  ),
+  ({ server }) => {
+    const own = server.probes.timing?.livenessProbe ?? {};
+    const raised = Object.entries(liveness.timing()).filter(
+      ([key, least]) => (own[key] ?? 0) < least,
+    );
+    return fields(
+      server,
+      { of: 'container' },
+      ...raised.map(([key, value]) => ({ path: [liveness.field, key], value })),
+    );
   },
 );
 

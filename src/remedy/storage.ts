@@ -82,7 +82,7 @@ function newClaim(server: ServerFacts, { folder, volume }: DataFacts): Correctio
   );
   const checkSize = ownSize
     ? []
-    : [`Check that ${size} holds three such copies: the manifests give no size to go by`];
+    : ['Check that the claim holds three such copies: the manifests give no size to go by'];
   const claim = {
     title: `Keep ${folder} on a claim`,
     goals: [{ kind: 'claim', server, folder, name, size }],
@@ -194,6 +194,28 @@ export const waitForOldPod = remedy(
       ...(Number(server.replicas) > 1 && { question }),
       ...(ownValue(server, 'appendonly') !== 'yes' && { otherwise: turnOnAppendOnly(server) }),
     };
+  },
+);
+
+/** The official images' user. Their entry point clears groups, so fsGroup alone would not do. */
+const imageUserId = 999;
+
+export const runAsImageUser = remedy(
+  { id: 'run-as-image-user', title: "Start the server as the image's user, with an fsGroup" },
+  inPodSpec('securityContext:', `  runAsUser: ${imageUserId}`, `  fsGroup: ${imageUserId}`),
+  (setup) => {
+    // On the container, because others in the pod may need root.
+    const ids = ['runAsUser', ...(setup.server.runAs.group === null ? ['runAsGroup'] : [])];
+    const user = fields(
+      setup.server,
+      { of: 'container' },
+      ...ids.map((id) => ({ path: ['securityContext', id], value: imageUserId })),
+    );
+    return together(
+      user,
+      ownVolume.write(setup) ?? nothingToPaste,
+      `set fsGroup: ${setup.server.runAs.group || imageUserId} in the pod's securityContext too`,
+    );
   },
 );
 

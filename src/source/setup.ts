@@ -25,6 +25,8 @@ export interface Setup {
   readonly namespace: string;
   /** All objects of the set-up, including the observer, with run labels and images already set. */
   readonly objects: readonly KubeObject[];
+  /** The same with the images that the user's files name; left out where --image changes none. */
+  readonly unmapped?: readonly KubeObject[];
   /** The objects to apply; for an existing set-up only our own. */
   readonly applied: readonly KubeObject[];
   /**

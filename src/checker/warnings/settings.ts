@@ -1,4 +1,4 @@
-import { lossRuleIds, type SettingRuleId, settingRuleIds } from '../../model/setting-rules.ts';
+import { lossRuleIds, type RunRuleId, runRuleIds } from '../../model/setting-rules.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
 import { shortened } from '../evidence.ts';
@@ -14,7 +14,7 @@ const ofLostData = [
 const ofMemory = ['memory-limit-exceeded', 'projected-memory', 'container-oom-killed'];
 
 /** The warnings and causes that already say what a rule would. */
-export const saidBy: Readonly<Record<SettingRuleId, readonly string[]>> = {
+export const saidBy: Readonly<Partial<Record<RunRuleId, readonly string[]>>> = {
   'persistence-off': ofLostData,
   'data-not-persistent': [...ofLostData, 'nodes-conf-lost'],
   'aof-never-synced': ['unsaved-writes-lost'],
@@ -37,11 +37,11 @@ export function withSettingWarnings(
     ...findings.map(({ cause }) => cause?.id),
   ]);
   const found = ofKind(events, 'setting-finding').map(({ finding }) => finding);
-  const added = settingRuleIds.flatMap((id): Warning[] => {
+  const added = runRuleIds.flatMap((id): Warning[] => {
     const all = found.filter((one) => one.id === id);
     const [first] = all;
     const isAllowed = plan.assert.loss === 'any' && lossRuleIds.includes(id);
-    if (!first || isAllowed || saidBy[id].some((other) => said.has(other))) return [];
+    if (!first || isAllowed || saidBy[id]?.some((other) => said.has(other))) return [];
     return [{ ...first, evidence: shortened(all.flatMap(({ evidence }) => evidence)) }];
   });
   return [...warnings, ...added];

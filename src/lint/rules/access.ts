@@ -66,7 +66,7 @@ function followsPassword(server: Subject): boolean {
 }
 
 /** The Services that lead to the server's own port. */
-function servicesOf(server: Subject): readonly KubeObject[] {
+export function servicesOf(server: Subject): readonly KubeObject[] {
   const port = Number(
     settingValue(server, 'port', server.kind === 'data' ? '6379' : '26379') ?? 6379,
   );

@@ -1,15 +1,19 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { asMap } from '../../model/json-value.ts';
+import { fatalSilenceMs } from '../../rules/liveness.ts';
 import { below } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
+import { withoutComments, withVariables } from '../../source/server/texts.ts';
 import { type Step, traceHandler } from '../../source/server/trace.ts';
 import { hasRelease } from '../../source/server/version.ts';
-import type { LintRule } from '../rule.ts';
+import { type LintRule, wordsOf } from '../rule.ts';
 import { isReplicated, type Subject } from '../subject.ts';
 import { dataFlag } from './capacity.ts';
 
 /** A probe that waits this long is taken for a deliberate last resort. */
 const lastResortSeconds = 300;
+
+const pingsMaster = 'the liveness probe pings the master';
 
 /** Programs after which the outcome of a probe is still that of its greps. */
 const plainPrograms =
@@ -54,9 +58,36 @@ function needsReply(steps: readonly Step[], reply: string): boolean {
   });
 }
 
+/** Kubernetes' defaults allow 21 s. A fork, a slow disk or one slow command can take several. */
+const minStallMs = 10_000;
+
+/** The probe's commands with the mounted scripts that they name, also by a computed path. */
+function probeText({ container }: Subject): string {
+  const texts = new Set([traceHandler(container, 'livenessProbe')?.text ?? '']);
+  for (const text of texts) {
+    for (const file of container.files.values())
+      if (text.includes(`/${file.key}`)) texts.add(withoutComments(file.text));
+  }
+  return [...texts].join('\n').replaceAll('\\\n', ' ');
+}
+
+function dialsMaster(server: Subject): boolean {
+  const text = probeText(server);
+  if (/\|\|\s*(true|:|exit 0)/.test(text)) return false;
+  const [master] = wordsOf(server, 'replicaof');
+  return [...text.matchAll(/-cli\b[^\n|;&]* -h +"?([^\s"]+)[^\n|;&]* ping\b/gi)].some(
+    ([, word = '']) => {
+      const host = withVariables(word, server.container.spec.env);
+      const isNamedSo = /^\$\{?\w*(MASTER|PRIMARY)_HOST\b/.test(word);
+      return host === master || (isNamedSo && !/^(localhost|127\.)/.test(host));
+    },
+  );
+}
+
 /** Why the probe fails on a replica without its link; null when it does not, or may not. */
 function reasonOf(server: Subject): string | null {
   const probe = traceHandler(server.container, 'livenessProbe');
+  if (dialsMaster(server)) return pingsMaster;
   if (!probe?.isComplete) return null;
   if (needsReply(probe.steps, 'master_link_status:up'))
     return 'the liveness probe requires master_link_status:up';
@@ -95,8 +126,30 @@ export const livenessRules: readonly LintRule[] = [
       return {
         origin: below(server.container.origin, 'livenessProbe'),
         confirm: `--fault master-delete ${dataFlag(1024, server)}`,
-        message: `${reason}: a healthy replica is killed when its master is down, or its full sync lasts, for about ${seconds} s`,
+        message: `${reason}: a healthy replica is killed when its master is down${reason === pingsMaster ? '' : ', or its full sync lasts,'} for about ${seconds} s`,
       };
     },
   },
 ];
+
+export const impatientLivenessRule: LintRule = {
+  id: 'liveness-kills-slow',
+  description: `the liveness probe kills a server that stalls for less than ${minStallMs / 1000} s`,
+  severity: 'warning',
+  fix: {
+    summary: 'Raise the timeoutSeconds and failureThreshold of the liveness probe',
+    snippet: snippets.slowerLiveness,
+  },
+  confirm: '--fault stall',
+  of: 'data',
+  check(server) {
+    const { spec, origin } = server.container;
+    const silenceMs = fatalSilenceMs(asMap(spec.livenessProbe));
+    // The kernel answers a TCP probe for a stalled server.
+    if (silenceMs >= minStallMs || !/-cli\b/.test(probeText(server))) return null;
+    return {
+      origin: below(origin, 'livenessProbe'),
+      message: `a server that is silent for ${silenceMs / 1000} s can be killed, so one slow command or disk write may restart it`,
+    };
+  },
+};

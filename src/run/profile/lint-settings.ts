@@ -23,7 +23,7 @@ export function recordSettingFindings(
 ): void {
   try {
     const reports = reportedSettings(recorder.events, setup);
-    const findings = reports.length === 0 ? [] : lint(setup.objects, reports);
+    const findings = reports.length === 0 ? [] : lint(setup.unmapped ?? setup.objects, reports);
     for (const finding of findings) {
       recorder.record({ kind: 'setting-finding', finding: redacted(finding, redact) });
     }

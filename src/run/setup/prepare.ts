@@ -270,6 +270,7 @@ async function prepareOne(
       shipped,
       namespace,
       objects: existing ? [...labelled, ...applied] : applied,
+      ...(!existing && !shipped && used.length > 0 && { unmapped }),
       applied,
       existing: existing ? partsByName(userObjects, partIn) : null,
       app: {

@@ -7,6 +7,7 @@ import { planFrom } from '../../../src/source/plan-from.ts';
 import { mounts, objectsWith, type Parts, shell } from './build.ts';
 import { defectCases } from './defect-cases.ts';
 import { operatingCases } from './operating-cases.ts';
+import { productionCases } from './production-cases.ts';
 
 /** Goal: each rule fires on a wrong input, and is silent on a right one and where a script decides. */
 
@@ -384,6 +385,7 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
   },
   ...defectCases,
   ...operatingCases,
+  ...productionCases,
 };
 
 const found = (parts: Parts, id: string) =>

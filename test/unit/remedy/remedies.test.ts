@@ -89,7 +89,11 @@ test.each(
   mistakes,
 )('the edits for %s remove that finding and bring none', (rule, parts, only = forms) => {
   for (const form of only) {
-    const objects = ownSetup(form, parts);
+    // With Redis 8, a claim that comes into use calls for a second remedy.
+    const objects = ownSetup(form, {
+      ...parts,
+      container: { image: 'redis:7.4', ...parts.container },
+    });
     expect(correctionFor(objects, rule)).not.toHaveProperty('question');
     const edited = after(objects, rule);
     validateManifests(edited);

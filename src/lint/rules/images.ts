@@ -1,0 +1,103 @@
+/** Images that work in a test, and fail on a new node or disk. */
+import { parseImageName } from '../../kube/image-name.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { inNamedContainer } from '../../remedy/forms.ts';
+import { runAsImageUser } from '../../remedy/storage.ts';
+import { below } from '../../source/server/pod.ts';
+import { plainImage } from '../../source/server/recognise.ts';
+import { dataFolderOf, type Server } from '../../source/server/server.ts';
+import { plainWord } from '../../source/server/start-facts.ts';
+import { environmentOf } from '../../source/server/trace.ts';
+import { hasRelease } from '../../source/server/version.ts';
+import type { LintRule } from '../rule.ts';
+import { isReplicated } from '../subject.ts';
+import { claimMounts } from './claims.ts';
+import { persists } from './storage.ts';
+
+/** Whether the entry point of Redis 8 starts as root, and then becomes the user redis. */
+function dropsRoot(server: Server): boolean {
+  const { container, launch, start } = server;
+  const { image, command, securityContext } = container.spec;
+  if (!plainImage.test(String(image)) || !hasRelease(server, [8, 0]) || launch === null)
+    return false;
+  const isEntered =
+    (asList(command).length === 0 && launch === start.steps[0]) ||
+    start.text.includes('docker-entrypoint.sh');
+  const capabilities = (list: string) => asList(valueAt(securityContext, ['capabilities', list]));
+  const lacks = (name: string) =>
+    capabilities('drop').some((one) => one === 'ALL' || one === name) &&
+    !capabilities('add').includes(name);
+  const { runAsUser, runAsNonRoot } = {
+    ...asMap(container.pod.securityContext),
+    ...asMap(securityContext),
+  };
+  const staysRoot =
+    lacks('SETUID') || lacks('SETGID') || environmentOf(container).get('SKIP_DROP_PRIVS');
+  return isEntered && !runAsUser && !runAsNonRoot && !staysRoot;
+}
+
+export const imageRules: readonly LintRule[] = [
+  {
+    id: 'entrypoint-skips-chown',
+    severity: 'warning',
+    description: 'the entry point of Redis 8 leaves a new disk to root, and then drops root',
+    fix: { summary: 'Set runAsUser together with fsGroup', snippet: runAsImageUser },
+    confirm: '--provider kubeconfig --allow-context CONTEXT --fault noop',
+    of: 'data',
+    check(server) {
+      const { container, beforeStart } = server;
+      if (!dropsRoot(server) || (persists(server) === false && !isReplicated(server))) return null;
+      const folder = dataFolderOf(server);
+      // Only the root of a file system has lost+found.
+      const isWholeDisk = claimMounts(server).some(
+        ({ path, spec }) => path === folder && !spec.subPath && !spec.subPathExpr,
+      );
+      const ownGroup = String(container.spec.image).includes('alpine') ? 1000 : 999;
+      if (!isWholeDisk || asMap(container.pod.securityContext).fsGroup === ownGroup) return null;
+      if (
+        !beforeStart.isComplete ||
+        /\bch(own|mod)\b|\brm(dir)? .*lost\+found/.test(beforeStart.text)
+      )
+        return null;
+      return {
+        origin: below(container.origin, 'image'),
+        message: `a new ext4 disk has lost+found, so the entry point of Redis 8 leaves ${folder} to root, and the server cannot write there`,
+      };
+    },
+  },
+  {
+    id: 'image-withdrawn',
+    severity: 'warning',
+    description: "a server's pod has a version tag of Bitnami's on Docker Hub",
+    fix: {
+      summary:
+        'Move to a maintained image, or for now to bitnamilegacy, which gets no security updates',
+    },
+    confirm: '--provider kind --fault noop',
+    of: 'both',
+    check({ containers }) {
+      const withdrawn = containers.flatMap((container) => {
+        const { name, tag, digest } = parseImageName(String(container.spec.image));
+        const product = /^(?:registry-1\.docker\.io\/)?bitnami\/([\w-]+)$/.exec(name)?.[1];
+        // A digest is pulled whatever its tag says.
+        return product && digest === null && /^\d[\w.-]*$/.test(tag ?? '')
+          ? { container, image: `${product}:${tag}` }
+          : [];
+      });
+      const first = withdrawn.find(({ container }) => !container.isInit) ?? withdrawn[0];
+      if (!first) return null;
+      const images = [...new Set(withdrawn.map(({ image }) => `bitnami/${image}`))].join(', ');
+      return {
+        origin: below(first.container.origin, 'image'),
+        message: `Bitnami has withdrawn its version tags from Docker Hub, so a pod on a new node cannot pull ${images}`,
+        correction: {
+          snippet: inNamedContainer(
+            plainWord(first.container.name) ?? 'with this image',
+            `image: bitnamilegacy/${first.image}`,
+          ),
+          question: 'Which maintained image or mirror should replace it?',
+        },
+      };
+    },
+  },
+];

@@ -1,0 +1,87 @@
+/** Inputs for the rules about what a short run on a test cluster does not meet. */
+import { mounts, type Parts, shell } from './build.ts';
+
+const entered = (more: object = {}): Parts => ({
+  container: { command: [], args: ['/conf/redis.conf'], ...more },
+});
+const probed = (probe: object): Parts => ({ container: { livenessProbe: probe } });
+const ping = shell('redis-cli ping');
+const withImage = (image: string): Parts => ({ container: { image } });
+
+const service = (spec: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name: 'redis' },
+  spec: { selector: { app: 'redis' }, ports: [{ port: 6379 }], ...spec },
+});
+
+function proxied(defaults: string, own = '', port = 6379): Parts {
+  const text = `defaults\n  ${defaults}\nfrontend in\n  default_backend kv\nbackend kv\n  ${own}\n  server a redis:${port} check on-marked-down shutdown-sessions\n`;
+  const metadata = { name: 'proxy' };
+  const spec = {
+    containers: [{ name: 'proxy', image: 'haproxy:3.0' }],
+    volumes: [{ name: 'conf', configMap: metadata }],
+  };
+  return {
+    others: [
+      { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'haproxy.cfg': text } },
+      { apiVersion: 'v1', kind: 'Pod', metadata, spec },
+    ],
+  };
+}
+
+export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }> = {
+  'liveness-kills-slow': {
+    wrong: [probed({ ...ping, failureThreshold: 1 }), probed({ ...ping, periodSeconds: 2 })],
+    right: [{}, probed(ping), probed({ tcpSocket: { port: 6379 }, failureThreshold: 1 })],
+  },
+  'entrypoint-skips-chown': {
+    wrong: [
+      entered(),
+      { ...entered({ image: 'redis:8-alpine' }), pod: { securityContext: { fsGroup: 999 } } },
+    ],
+    right: [
+      {},
+      entered({ image: 'redis:7.4' }),
+      entered({ image: 'valkey/valkey:8' }),
+      entered({ securityContext: { capabilities: { drop: ['ALL'] } } }),
+      entered({ volumeMounts: [mounts[0], { ...mounts[1], subPath: 'redis' }] }),
+      { ...entered(), pod: { securityContext: { fsGroup: 999 } } },
+    ],
+  },
+  'image-withdrawn': {
+    wrong: ['bitnami/redis:7.0', 'registry-1.docker.io/bitnami/valkey:8.1.3-debian-12-r3'].map(
+      withImage,
+    ),
+    right: [
+      'bitnami/redis:latest',
+      'bitnamilegacy/redis:7.0',
+      'mirror.example/bitnami/redis:7.0',
+    ].map(withImage),
+  },
+  'proxy-cuts-idle': {
+    wrong: [
+      proxied('timeout client 30s'),
+      proxied('timeout server 50000'),
+      proxied('timeout server 1d', 'timeout tunnel 5m'),
+    ],
+    right: [
+      proxied('timeout client 30s', 'timeout tunnel 1h'),
+      proxied('timeout server 30s', 'timeout server 0'),
+      proxied('timeout client 30s', '', 8080),
+      proxied('timeout connect 2s'),
+    ],
+  },
+  'independent-servers': {
+    wrong: [{ replicas: 2, others: [service()] }],
+    right: [
+      { others: [service()] },
+      { replicas: 2, others: [service({ clusterIP: 'None' })] },
+      ...['replicaof main 6379', 'cluster-enabled yes', 'include /opt/more.conf'].map((line) => ({
+        conf: [line],
+        replicas: 2,
+        others: [service()],
+      })),
+    ],
+  },
+};
