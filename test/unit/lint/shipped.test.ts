@@ -71,6 +71,8 @@ const detected: Readonly<Record<string, readonly string[]>> = {
   'sentinel-service-over-all': ['master-service-selects-replicas'],
   'sentinel-slow-hook': ['pause-without-handover'],
   'sentinel-without-password': ['sentinel-without-password'],
+  'standalone-impatient-liveness': ['liveness-kills-slow'],
+  'standalone-killed-on-slow-disk': ['liveness-kills-slow'],
   'standalone-no-persistence': ['persistence-off'],
   'three-octets': ['address-rewrite-wrong'],
   'unknown-directive': ['misspelt-directive', 'full-coverage-required'],
@@ -94,9 +96,6 @@ const missed: Readonly<Record<string, readonly string[]>> = {
   // Only a disk fault shows the defect.
   'standalone-liveness-wants-pong': [],
   'standalone-no-sync-on-rewrite': [],
-  // Only a stall shows the defect.
-  'standalone-impatient-liveness': [],
-  'standalone-killed-on-slow-disk': [],
 };
 
 test.each(Object.entries({ ...detected, ...missed }))('known-bad/%s has %j', (name, ids) => {
@@ -115,6 +114,8 @@ const onlyWarned = [
   'no-persistence',
   'sentinel-no-fence',
   'sentinel-plain-start',
+  'standalone-impatient-liveness',
+  'standalone-killed-on-slow-disk',
 ];
 
 test('a detected defect is an error if it surely fails a default run', () => {

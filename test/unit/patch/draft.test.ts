@@ -77,7 +77,7 @@ describe('the engine', () => {
     ['drops another directive', '--maxclients, "99", ', ''],
     ['changes another directive', '"99"', '"9"'],
     ['changes another object', 'one', 'two'],
-    ['changes the image', '8.0', '7.4'],
+    ['changes the image', '7.4', '7.2'],
   ])('refuses a candidate that %s', async (_, from, to) => {
     expect(await given().patch([alsoReplacing(from, to)])).toMatchObject({ diff: '', left: [{}] });
   });

@@ -21,7 +21,7 @@ spec:
     spec:
       containers:
         - name: redis
-          image: redis:8.0
+          image: redis:7.4
           args: [--maxclients, "99", --save, "", --appendonly, "no"]
 `;
 

@@ -31,7 +31,7 @@ spec:
     volumes: [{ name: conf, configMap: { name: cache } }]
     containers:
     - name: redis
-      image: redis:8.0
+      image: redis:7.4
       volumeMounts: [{ name: conf, mountPath: /conf }, { name: data, mountPath: /data }]
 ${container}`;
 
@@ -118,7 +118,7 @@ spec:
   const volumes = '      volumes:\n        - name: state\n          emptyDir: { sizeLimit: 5Gi }\n';
   const containers = `      containers:
         - name: redis
-          image: redis:8.0
+          image: redis:7.4
           args: [--cluster-enabled, 'yes', --cluster-announce-ip, $(IP)]
           env: [{ name: IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }]
           volumeMounts: [{ name: state, mountPath: /data }]
