@@ -23,6 +23,8 @@ export type ControlName =
   | 'own app'
   | 'own app, delay'
   | 'no DNS'
+  | 'long outage'
+  | 'lone Sentinels'
   | 'password'
   | 'own password'
   | 'single'
@@ -81,6 +83,8 @@ const withSecret = ['--auth', 'secret:redis-cluster-auth/password'] as const;
 const withSentinelSecret = ['--auth', 'secret:redis-sentinel-auth/password'] as const;
 /** Three in a row are the default, and one is enough to show it. */
 const once = ['--failovers', '1'] as const;
+const longOutage = ['--fault', 'long-outage'] as const;
+const sentinelDeleted = ['--fault', 'sentinel-delete', ...once, ...withSentinelSecret] as const;
 const anyFault = 'any fault: it is seen before one is injected';
 
 /** A file of manifests/known-bad or a shipped topology, and its fault. */
@@ -100,6 +104,8 @@ export const controls: Readonly<Record<ControlName, Control>> = {
     flags: ['--fault', 'shard-delete', '--outage-budget', '3s', '--green-within', '30s'],
   },
   'all pods': { file: { shipped: 'cluster-dns' }, flags: ['--fault', 'all-delete'] },
+  'long outage': { file: 'healthy-hit-counter', flags: longOutage },
+  'lone Sentinels': { file: 'healthy-lone-sentinels', flags: sentinelDeleted },
   'own app': { file: 'healthy-hit-counter', flags: held },
   'own app, delay': { file: 'healthy-hit-counter', flags: ['--fault', 'delay'] },
   'no DNS': { file: { shipped: 'standalone' }, flags: ['--fault', 'dns'] },
@@ -363,6 +369,18 @@ export const entries: readonly Entry[] = [
     app: app.retries,
   },
   {
+    name: 'hit-counter-gives-up',
+    mistake: 'The app stops reconnecting after a minute without Redis, and stays ready.',
+    origin: 'A retry strategy with a limit on the total time or the number of attempts.',
+    hiddenBy: 'A failover takes seconds, so the limit is never reached.',
+    fault: longOutage,
+    failingCheck: 'outage-within-budget',
+    cause: 'client-gave-up',
+    control: 'long outage',
+    edits: cluster.unchanged,
+    app: app.givesUp,
+  },
+  {
     name: 'hit-counter-hides-errors',
     mistake: 'The app answers 200 with the last number it knows when Redis fails.',
     origin: 'A catch that logs and goes on, "the page must never show an error".',
@@ -522,6 +540,19 @@ export const entries: readonly Entry[] = [
     control: 'Sentinels',
     base: 'sentinel',
     edits: sentinel.addressesAndRandomIds,
+  },
+  {
+    name: 'sentinel-deployment',
+    mistake: 'Sentinels in a Deployment: each new pod has a new id and leaves a stale entry.',
+    origin: 'Sentinels hold no data, so they were taken for stateless.',
+    hiddenBy: 'The loss of a master restarts none of these Sentinels.',
+    fault: sentinelDeleted,
+    failingCheck: 'no-ghosts',
+    cause: 'stale-sentinel-entries',
+    control: 'lone Sentinels',
+    base: 'sentinel',
+    edits: cluster.unchanged,
+    beside: 'lone-sentinels.yaml',
   },
   {
     name: 'sentinel-quorum-of-all',

@@ -22,6 +22,22 @@ const comment: TextEdit = {
 
 export const healthy: AppEdit = [];
 
+export const givesUp: AppEdit = hitting(
+  'let failingSince = null;',
+  'let hasWorked = false;',
+  '',
+  'async function hit() {',
+  "  if (failingSince && Date.now() - failingSince > 60_000) throw new Error('retry time exhausted');",
+  "  const reply = await send('INCR hits').catch((error) => {",
+  '    if (hasWorked) failingSince ??= Date.now();',
+  '    throw error;',
+  '  });',
+  '  failingSince = null;',
+  '  hasWorked = true;',
+  '  return Number(reply.slice(1));',
+  '}',
+);
+
 export const retries: AppEdit = [
   comment,
   ...hitting(

@@ -11,6 +11,11 @@ export const knownBadFolder = join(root, 'manifests', 'known-bad');
 /** The control of the apps: the same app without a mistake, on the shipped cluster. */
 const ownAppName = 'healthy-hit-counter';
 const passwordName = 'healthy-password';
+const loneName = 'healthy-lone-sentinels';
+const asStatefulSet: readonly TextEdit[] = [
+  { from: 'kind: Deployment', to: 'kind: StatefulSet' },
+  { from: '  replicas: 2', to: '  serviceName: arbiter\n  replicas: 2' },
+];
 
 /** Every file of manifests/known-bad by its name, made of the shipped ones and the table of edits. */
 export function knownBadFiles(): ReadonlyMap<string, string> {
@@ -25,6 +30,11 @@ export function knownBadFiles(): ReadonlyMap<string, string> {
   files.set(`${ownAppName}.yaml`, `${soundHeader}${sound.join('---\n')}`);
   const guarded = setUpText('cluster', withPassword, passwordName);
   files.set(`${passwordName}.yaml`, `${guardedHeader}${guarded}`);
+  const stable = [
+    setUpText('sentinel', unchanged, loneName),
+    edited(besideText('lone-sentinels.yaml'), asStatefulSet, loneName),
+  ];
+  files.set(`${loneName}.yaml`, `${loneHeader}${stable.join('---\n')}`);
   files.set('README.md', readme());
   return files;
 }
@@ -72,6 +82,11 @@ const guardedHeader = comment(
   madeOf('cluster'),
 );
 
+const loneHeader = comment(
+  'Healthy: two more Sentinels in a StatefulSet, the control of sentinel-deployment.yaml.',
+  madeOf('sentinel'),
+);
+
 function controlText({ control }: Entry): string {
   const { file } = controls[control];
   return typeof file === 'string' ? `${file}.yaml` : `../${file.shipped}.yaml`;
@@ -110,7 +125,7 @@ is 2 s to keep runs short. \`npm run test:known-bad\` runs each one with its con
 ${rows.join('\n')}
 
 The controls are \`../cluster.yaml\`, \`../cluster-auth.yaml\`, \`../cluster-dns.yaml\`, \`../standalone.yaml\`, \`../sentinel.yaml\` and \`../sentinel-proxy.yaml\`;
-[${ownAppName}](${ownAppName}.yaml) for the apps; and [${passwordName}](${passwordName}.yaml) for a cluster with a password.
+[${ownAppName}](${ownAppName}.yaml) for the apps; [${loneName}](${loneName}.yaml) for Sentinels in their own pods; and [${passwordName}](${passwordName}.yaml) for a cluster with a password.
 
 Generated from the shipped manifests by \`npm run known-bad\` (scripts/known-bad); do not edit.
 `;

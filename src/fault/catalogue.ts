@@ -9,6 +9,7 @@ import { delay } from './node/delay.ts';
 import { diskFull } from './node/disk-full.ts';
 import { diskStall } from './node/disk-stall.ts';
 import { dns } from './node/dns.ts';
+import { longOutage } from './node/long-outage.ts';
 import { loss } from './node/loss.ts';
 import { nodeDrain } from './node/node-drain.ts';
 import { nodeStop } from './node/node-stop.ts';
@@ -29,6 +30,7 @@ import { proxyDelete } from './pods/proxy-delete.ts';
 import { replicaDelete } from './pods/replica-delete.ts';
 import { rollingRestart } from './pods/rolling-restart.ts';
 import { scale } from './pods/scale.ts';
+import { sentinelDelete } from './pods/sentinel-delete.ts';
 import { shardDelete } from './pods/shard-delete.ts';
 import { twoMasters } from './pods/two-masters.ts';
 import { upgrade } from './pods/upgrade.ts';
@@ -42,6 +44,7 @@ const catalogue: Readonly<Record<FaultName, Fault>> = {
   'master-delete': masterDelete,
   'replica-delete': replicaDelete,
   'proxy-delete': proxyDelete,
+  'sentinel-delete': sentinelDelete,
   'shard-delete': shardDelete,
   'all-delete': allDelete,
   'pod-zero': podZero,
@@ -58,6 +61,7 @@ const catalogue: Readonly<Record<FaultName, Fault>> = {
   partition,
   'partition-reset': partitionReset,
   'bus-partition': busPartition,
+  'long-outage': longOutage,
   'node-stop': nodeStop,
   'node-drain': nodeDrain,
   'zone-outage': zoneOutage,

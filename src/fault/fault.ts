@@ -30,6 +30,8 @@ export interface Choice {
   readonly world: WorldState;
   /** The Service of the proxy in front of the servers; null when there is none. */
   readonly proxy: string | null;
+  /** The workloads of the proxies, and of Sentinels in pods of their own. */
+  readonly companions?: readonly KubeObject[];
   /** The key whose master the fault targets: `hits`, or the key of the user's app. */
   readonly key: string;
   /**
@@ -102,6 +104,9 @@ export interface Injection {
   observerPod(): PodRef;
   /** The workloads that create the servers' pods, as the faults before this one left them. */
   readonly workloads: readonly KubeObject[];
+  /** The same for the proxies, and for Sentinels in pods of their own. */
+  readonly companions?: readonly KubeObject[];
+  findClients(): Promise<RefusedClients>;
   /** Deployments that may be the operator of the set-up; only the plan's where it names one. */
   readonly operators: readonly KubeObject[];
   /**
@@ -120,6 +125,16 @@ export interface Injection {
    */
   readonly healAfterMs: number;
   readonly signal: AbortSignal;
+}
+
+/** The servers' clients, for a fault that refuses them. */
+export interface RefusedClients {
+  /** The addresses that are no clients. */
+  readonly spared: readonly string[];
+  /** A client that can reach the target. */
+  witnessOf(target: FaultTarget): PodRef;
+  /** Starts a new pod of each client. The hold's release waits until their back-offs are over. */
+  startPods(): Promise<Hold>;
 }
 
 /** A server that talks to the target. */
@@ -232,6 +247,8 @@ export interface FaultTraits extends DoseTraits {
   readonly silencesDns?: true;
   /** It evicts pods, which a disruption budget may refuse. */
   readonly evictsPods?: true;
+  /** The servers refuse their clients but not the observer, and the clients get a new pod. */
+  readonly refusesClients?: true;
 }
 
 /** A fault type. Each has a file of its own and is registered in catalogue.ts. */
@@ -283,7 +300,7 @@ export interface Fault extends FaultTraits {
    * What the set-up must have for this fault: Redis Cluster, a proxy in front of the servers,
    * a replica that can be promoted, or a server or Sentinel in another pod.
    */
-  readonly only?: 'cluster' | 'proxy' | 'failover-capable' | 'peers';
+  readonly only?: 'cluster' | 'sentinel-pods' | 'proxy' | 'failover-capable' | 'peers';
   /**
    * Why the workloads or the plan do not suit this fault, as the rest of a sentence that starts
    * with its name; null when they do.

@@ -14,7 +14,17 @@ export const faultLimits: LimitsById<FaultName> = {
     'A hold hides a master that restarts empty before the failover and wipes its replicas. Also run with `--hold none`, as the suite does.',
     'A deleted master closes its connections, which hides a client that lacks timeouts. Use `blackhole` for that.',
   ],
-  'rolling-restart': ['Sentinels that run in pods of their own are not restarted.'],
+  'rolling-restart': [
+    'Proxies and Sentinels in pods of their own are not restarted if an operator owns their workload, or if it does not roll by itself.',
+  ],
+  'sentinel-delete': ['The Sentinel is not held, and no failover is forced while it is away.'],
+  'long-outage': [
+    "Sentinels stay reachable. Operators, containers in the servers' pods and pods on the host's network are not refused.",
+    'Only a Deployment whose rollout may surge gets a new pod, which stays until the run ends.',
+    'A new pod that is ready but does no work passes, unless the load or a probe reaches it.',
+    'The budgets of all clients count from the end of the longest back-off among them. The report shows that wait as time in which the run held the fault.',
+    'Where `CLIENT` is denied, a connection that sends nothing stays open.',
+  ],
   upgrade: [
     'An upgrade cannot be undone, so it is refused with `--existing`.',
     'The servers must be in a StatefulSet or Deployment that updates all its pods. Plans with `setup.steps`, as for operators, are refused.',
@@ -35,7 +45,7 @@ export const faultLimits: LimitsById<FaultName> = {
     "The host's kernel keeps running, so data that Redis wrote but had not yet synced survives. `power-loss` drops that data too.",
   ],
   'node-drain': [
-    'Only the pods of Redis servers are evicted. Your app, and a Sentinel in a pod of its own, stay on the node.',
+    'Only the pods of Redis servers, Sentinels and proxies are evicted. Your app stays on the node.',
   ],
   loss: [
     "No check judges latency. Up to 10 %, the write outage must fit a failover's budget. Above that, budgets count from the healing.",

@@ -22,6 +22,8 @@ export interface BatteryEntry {
   readonly optInWhenExisting?: true;
   /** Shows nothing where no replica can take over. */
   readonly needsFailover?: true;
+  /** Tests only clients, so without one of the user's it runs only by name. */
+  readonly needsClient?: true;
   /**
    * Comes after a failover where the set-up has one. On a fresh install the first pod is the master,
    * which hides every start script that assumes so.
@@ -36,6 +38,7 @@ export const battery: readonly BatteryEntry[] = [
   { ...row('master-delete', 1), id: 'held-delete', repeated: true },
   { ...row('master-delete', 0.7), id: 'plain-delete', hold: 'none', risksData: true },
   { ...row('rolling-restart', 1.2), afterFailover: true },
+  { ...row('sentinel-delete', 0.7), optInWhenExisting: true },
   row('partition', 1),
   { ...row('process-kill', 0.7), risksData: true },
   row('node-drain', 1),
@@ -48,6 +51,7 @@ export const battery: readonly BatteryEntry[] = [
   row('power-loss', 1),
   row('disk-full', 1.5),
   { ...row('busy-script', 1), optInWhenExisting: true },
+  { ...row('long-outage', 3), needsClient: true, optInWhenExisting: true },
   { ...row('all-delete', 3), risksData: true, afterFailover: true },
 ];
 

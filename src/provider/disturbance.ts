@@ -30,6 +30,8 @@ export type Disturbance =
       readonly how: 'cut';
       /** Only to and from these addresses; null for all. */
       readonly from: readonly string[] | null;
+      /** Packets from these addresses pass, and so do the replies to the pod's own connections. */
+      readonly except?: readonly string[];
       /** Only for these ports, at either end; null for all. */
       readonly ports: readonly number[] | null;
       /**
@@ -103,7 +105,7 @@ export function tableOf(name: string): string {
  */
 export function cutTable(
   name: string,
-  { from, ports, answer, percent, inboundOnly }: Omit<Cut, 'how' | 'witness'>,
+  { from, except, ports, answer, percent, inboundOnly }: Omit<Cut, 'how' | 'witness'>,
 ): string {
   const table = tableOf(name);
   // Our own reset would pass the other chain and be dropped there, so resets are let through.
@@ -135,13 +137,17 @@ export function cutTable(
     isTotal
       ? `    ${device} "lo" accept\n    icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept\n`
       : '';
+  const exceptions = [
+    ...familiesOf(except ?? []).map(([family, ips]) => `    ${family} saddr ${ips} accept\n`),
+    except && ports ? `    tcp sport { ${ports.join(', ')} } accept\n` : '',
+  ].join('');
   return `create table inet ${table}
 table inet ${table} {
   counter hit { }
   counter seen { }
   chain in {
     type filter hook input priority -300; policy accept;
-${spared('iifname')}${matches('saddr')}
+${spared('iifname')}${exceptions}${matches('saddr')}
   }
   chain out {
     type filter hook output priority -300; policy accept;

@@ -77,6 +77,8 @@ interface RunState {
    * begins or the audit ends, so several waits draw on this. It is 0 for one that did not recover.
    */
   extensionLeftMs: number;
+  /** The clients' Deployments to which a fault has added a pod. */
+  enlarged?: Set<string>;
   /** The sampled keys by fault and shard. Key names are sensitive, so they stay in memory. */
   readonly keySamples: Map<string, ShardSample>;
   /** The patterns of sampled keys that went without a fault. */

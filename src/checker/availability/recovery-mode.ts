@@ -1,7 +1,7 @@
 import type { FaultTarget, RecoveryMode } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { WorldState } from '../../topology/state.ts';
-import { successorOf } from '../../topology/successor.ts';
+import { ownerText, successorOf } from '../../topology/successor.ts';
 import type { Shard } from '../../topology/topology.ts';
 import type { DataEffects } from '../load-analysis.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
@@ -28,7 +28,13 @@ export function modeOf(
   effects: Pick<DataEffects, 'wasWiped'>,
   tookCanaries: boolean,
 ): RecoveryMode {
-  if (target.role === 'proxy') return proxiesAsBefore(fault, target) ? 'restarted' : 'unrecovered';
+  // A Deployment's next Sentinel has another name.
+  const isRenamed =
+    target.role === 'sentinel' &&
+    fault.before.pods.get(target.uid)?.pod.owner?.kind === 'ReplicaSet' &&
+    !fault.after.pods.has(target.uid);
+  if (target.role === 'proxy' || isRenamed)
+    return readyAsBefore(fault, target) ? 'restarted' : 'unrecovered';
   const { topology } = run;
   const shard = masteredShard(target);
   const names = [target.pod, successorOf(topology, fault.after, target, fault.expectation)?.name];
@@ -72,12 +78,13 @@ function isReplaced(
   );
 }
 
-/** Whether the controller has as many ready proxies as before. */
-function proxiesAsBefore({ before, after }: IndexedFault, { uid }: FaultTarget): boolean {
-  const owner = before.pods.get(uid)?.pod.owner ?? null;
+/** Whether the controller has as many ready pods as before. */
+function readyAsBefore({ before, after }: IndexedFault, { uid }: FaultTarget): boolean {
+  const victim = before.pods.get(uid)?.pod;
+  const owner = victim ? ownerText(victim) : null;
   const ready = ({ pods }: WorldState) =>
     [...pods.values()].filter(
-      ({ pod }) => pod.ready && !pod.terminating && pod.owner?.name === owner?.name,
+      ({ pod }) => pod.ready && !pod.terminating && ownerText(pod) === owner,
     ).length;
   return ready(after) >= ready(before);
 }

@@ -2,6 +2,7 @@ import { describeError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { waitFor } from '../../platform/wait.ts';
 import type { DisturbanceProof } from '../../provider/disturbance.ts';
+import { companionTargets } from '../companions.ts';
 import type { Fault, Hold, Injection } from '../fault.ts';
 import { aimedMaster } from '../targets.ts';
 import { disturbAll } from './disturb.ts';
@@ -15,7 +16,7 @@ const retryMs = 500;
  * Drains the node of the slot's master as for maintenance. The node takes no new pods and every
  * Redis pod on it is evicted, as its disruption budget allows. A pod whose volume is on the node
  * returns only when the node takes pods again, so its replica takes over; any other pod starts
- * elsewhere at once.
+ * elsewhere at once. Proxies and Sentinels count as Redis pods.
  */
 export const nodeDrain: Fault = {
   name: 'node-drain',
@@ -31,7 +32,15 @@ export const nodeDrain: Fault = {
   needs: () => ['node-access'],
   takesNode: true,
   evictsPods: true,
-  choose: (choice) => onNodeOf(choice, aimedMaster(choice, 'node-drain'), 'node-drain'),
+  choose(choice) {
+    const { world, companions } = choice;
+    const master = aimedMaster(choice, 'node-drain');
+    const nodeOf = ({ uid }: FaultTarget) => world.pods.get(uid)?.pod.nodeName;
+    return [
+      ...onNodeOf(choice, master, 'node-drain'),
+      ...companionTargets(world, companions).filter((one) => nodeOf(one) === nodeOf(master)),
+    ];
+  },
   async inject(injection) {
     const [first] = injection.targets;
     if (!first) return [];

@@ -1,5 +1,6 @@
 import { mapImages } from '../../kube/images.ts';
 import type { Fault } from '../fault.ts';
+import { everyServer } from '../targets.ts';
 import { rollingRestart, withRestartAnnotation } from './rolling-restart.ts';
 
 /**
@@ -24,6 +25,7 @@ export const imageUpgrade: Fault = {
     mapImages(workloads, toImages); // throws when no image matches
     return rollingRestart.unmetRequirement?.(given) ?? null;
   },
+  choose: (choice) => everyServer(choice, 'image-upgrade'),
   async inject({ provider, workloads, toImages, faultId, signal }) {
     const upgraded = mapImages(workloads, toImages).objects;
     await provider.apply(

@@ -1,7 +1,9 @@
 import { InfrastructureError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
+import { proxyTarget } from '../companions.ts';
 import { drawTarget } from '../draw.ts';
 import type { Choice, Fault } from '../fault.ts';
+import { deletePods } from './delete-pods.ts';
 
 /**
  * Deletes one of the proxies in front of the servers, and no server. It is not held: its controller
@@ -23,12 +25,7 @@ export const proxyDelete: Fault = {
   only: 'proxy',
   aims: 'itself',
   choose: (choice) => [aimedProxy(choice)],
-  async inject({ provider, targets, graceSeconds, signal }) {
-    for (const { pod: name, uid } of targets) {
-      await provider.deletePod({ name, uid }, { graceSeconds, hold: false }, signal);
-    }
-    return [];
-  },
+  inject: (injection) => deletePods({ ...injection, hold: 'none' }),
   lastsMs: null,
 };
 
@@ -37,17 +34,7 @@ function aimedProxy({ world, proxy, random, recordDraw: tell }: Choice): FaultTa
   const addresses = proxy === null ? [] : (world.endpoints.get(proxy) ?? []);
   const [first, ...others] = [...world.pods.values()]
     .filter(({ pod }) => !pod.terminating && pod.ips.some((ip) => addresses.includes(ip)))
-    .map(
-      ({ pod: { name, uid, ips } }): FaultTarget => ({
-        pod: name,
-        uid,
-        ip: ips[0] ?? '',
-        role: 'proxy',
-        shard: null,
-        nodeId: null,
-        slots: null,
-      }),
-    )
+    .map(({ pod }) => proxyTarget(pod))
     .sort((a, b) => (a.pod < b.pod ? -1 : 1));
   if (!first) {
     throw new InfrastructureError(

@@ -1,4 +1,5 @@
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { companionTargets } from '../companions.ts';
 import type { Fault } from '../fault.ts';
 import { everyServer } from '../targets.ts';
 
@@ -24,7 +25,7 @@ interface WorkloadSpec {
  * highest ordinal first, and waits until each is ready again. Every master shuts down gracefully
  * once, and the server that took over may be the next. A Deployment follows its strategy, which by
  * default starts a new pod before it stops the old one. Nothing is held or undone, because the
- * rollout ends by itself.
+ * rollout ends by itself. Proxies and Sentinels in pods of their own roll at the same time.
  */
 export const rollingRestart: Fault = {
   name: 'rolling-restart',
@@ -42,16 +43,25 @@ export const rollingRestart: Fault = {
   needs: () => [],
   unmetRequirement: ({ workloads }) =>
     workloads.map(rolloutObstacle).find((why) => why !== null) ?? null,
-  choose: (choice) => everyServer(choice, 'rolling-restart'),
-  async inject({ provider, workloads, faultId, signal }) {
+  choose: (choice) => [
+    ...everyServer(choice, 'rolling-restart'),
+    ...companionTargets(choice.world, choice.companions?.filter(isRestartable)),
+  ],
+  async inject({ provider, workloads, companions = [], faultId, signal }) {
+    const rolled = [...workloads, ...companions.filter(isRestartable)];
     await provider.apply(
-      workloads.map((workload) => withRestartAnnotation(workload, faultId)),
+      rolled.map((workload) => withRestartAnnotation(workload, faultId)),
       signal,
     );
     return [];
   },
   lastsMs: null,
 };
+
+/** Whether a restart takes this workload of Sentinels or proxies. An operator would undo it. */
+export function isRestartable(workload: KubeObject): boolean {
+  return rolloutObstacle(workload) === null && !workload.metadata.ownerReferences?.length;
+}
 
 /** Why a new pod template would not replace all pods; null when it would. */
 export function rolloutObstacle({ kind, metadata: { name }, spec }: KubeObject): string | null {

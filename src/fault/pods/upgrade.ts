@@ -7,7 +7,7 @@ import { workloadOf } from '../../model/kube/pod.ts';
 import type { Choice, Fault, Rollout } from '../fault.ts';
 import { sentinelTargets } from '../sentinel-targets.ts';
 import { everyServer } from '../targets.ts';
-import { rollingRestart, withRestartAnnotation } from './rolling-restart.ts';
+import { isRestartable, rollingRestart, withRestartAnnotation } from './rolling-restart.ts';
 
 /** The API server refused the new set-up. This is a finding, and the message is the server's. */
 export class UpgradeRefused extends Error {
@@ -29,8 +29,9 @@ export const upgrade: Fault = {
     'Rolls out another set-up (--to-manifests, --to-chart, --to-values, --to-set) over the running one',
   unmetRequirement: () => null, // what rolls is checked when both set-ups are compared
   choose: replacedServers,
-  async inject({ provider, rollout, workloads, faultId, signal }) {
-    const objects = rolledOut(required(rollout), workloads, faultId);
+  async inject({ provider, rollout, workloads, companions = [], faultId, signal }) {
+    const running = [...workloads, ...companions.filter(isRestartable)];
+    const objects = rolledOut(required(rollout), running, faultId);
     await (rollout?.rollOut?.(objects) ?? provider.apply(objects, signal)).catch(throwAsRefusal);
     return [];
   },

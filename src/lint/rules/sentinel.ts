@@ -57,6 +57,7 @@ export const sentinelRules: readonly LintRule[] = [
         origin: originOf(server, 'sentinel monitor'),
         message:
           'each restart leaves a stale entry in the other Sentinels, and those count towards the majority of later elections',
+        ...(!whenBesideServer.isError(server) && { confirm: '--fault sentinel-delete' }),
       };
     },
   },

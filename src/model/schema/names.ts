@@ -23,6 +23,8 @@ export const faultNames = [
   'master-delete',
   'replica-delete',
   'proxy-delete',
+  'sentinel-delete',
+  'long-outage',
   'shard-delete',
   'all-delete',
   'pod-zero',

@@ -1,3 +1,4 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError, describeError } from '../../model/errors.ts';
 import type { RunContext } from '../context.ts';
@@ -135,7 +136,10 @@ export function startClients(
     },
     afterFault: ({ injectedUs, healedUs }) =>
       each('be watched', async (member) => {
-        const leftMs = watchMs - (recorder.nowUs() - injectedUs) / 1000;
+        // No client can recover while the servers refuse it.
+        const last = recorder.events.findLast((event) => event.kind === 'fault');
+        const fromUs = last && traitsOf(last.name).refusesClients ? healedUs : injectedUs;
+        const leftMs = watchMs - (recorder.nowUs() - fromUs) / 1000;
         const timeoutMs = Math.max(leastWatchMs, member.client.informational ? 0 : leftMs);
         member.stuckSinceUs = (await awaitSteady(member, healedUs, timeoutMs)) ? null : healedUs;
       }),

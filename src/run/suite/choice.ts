@@ -8,6 +8,7 @@ import { type BatteryEntry, battery } from '../../model/suite.ts';
 import type { RowResult } from '../../report/suite/suite.ts';
 import { type DeclaredFacts, faultObstacle } from '../../source/target/fault-fit.ts';
 import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
+import { declareWorkloads } from '../applications/workloads/declare.ts';
 
 export interface SetupFacts extends DeclaredFacts {
   /** How many faults in a row its topology needs. */
@@ -47,6 +48,7 @@ export function chooseRows(
       const obstacle =
         obstacleOf(plan, facts) ??
         missingFailover(entry, facts) ??
+        (named ? null : missingClient(entry, plan, facts)) ??
         (base.setup.existing && !named ? whyOnlyByName(entry, claimed) : null);
       const cost = entry.cost * (plan.faults.failovers ?? 1) + (isAfterFailover ? failoverCost : 0);
       return { ...entry, cost, claimed, named, plan, obstacle };
@@ -116,6 +118,23 @@ function missingFailover({ needsFailover }: BatteryEntry, facts: SetupFacts): st
   return needsFailover && facts.canFailOver === false
     ? 'no replica can take over: the set-up has none'
     : null;
+}
+
+function missingClient(
+  { needsClient }: BatteryEntry,
+  plan: Plan,
+  { objects }: SetupFacts,
+): string | null {
+  if (!needsClient || plan.load.clients?.length) return null;
+  const workloads = declareWorkloads({ objects, serverPods: [], ports: [] });
+  // The manifests lack the Service that an operator creates, so any workload may name it.
+  const hasClient = workloads.some(
+    ({ object, workload: { supportsRedis, names } }) =>
+      !supportsRedis && !object.kind.endsWith('Job') && (names !== null || plan.setup.steps),
+  );
+  return hasClient
+    ? null
+    : 'it tests your clients, and no deployed workload names this Redis; include your app, or name the row in --only';
 }
 
 /** Why an existing set-up gets this row only when `--only` names it; null when it gets it anyway. */

@@ -1,8 +1,18 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Setup } from '../setup.ts';
 import { neighboursOf, servesNeighbours } from './neighbours.ts';
-import { markedPart, podOf, portsOf, type ServicePort, serviceOf } from './redis-service.ts';
+import { partOf } from './part.ts';
+import {
+  markedPart,
+  podOf,
+  portsOf,
+  type ServicePort,
+  selects,
+  serviceOf,
+} from './redis-service.ts';
 import { redisPort } from './server-container.ts';
+import { workloadsOf } from './wanted-pods.ts';
 
 /** The first Service on Redis's port that selects a workload without a server: a proxy. */
 export function proxyService(
@@ -25,6 +35,16 @@ export function proxyService(
 export function proxyOf(objects: readonly KubeObject[]): ServicePort | null {
   const marked = objects.filter((object) => markedPart(object) !== null);
   return proxyService(objects, marked);
+}
+
+/** The workloads of the proxy, and of Sentinels in pods of their own. */
+export function companionsOf(setup: Pick<Setup, 'objects' | 'selector'>): readonly KubeObject[] {
+  const name = proxyOf(setup.objects)?.name;
+  const service = setup.objects.find((one) => one.kind === 'Service' && one.metadata.name === name);
+  return workloadsOf(setup, 'others').filter(
+    (one) =>
+      partOf(podOf(one), setup.selector) === 'sentinel' || (service && selects(service, one)),
+  );
 }
 
 /** A proxy listens on Redis's port if it declares that, or else on the first that it declares. */

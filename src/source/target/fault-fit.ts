@@ -90,6 +90,9 @@ function missingPart({ fault, hold, target }: FaultStep, facts: DeclaredFacts): 
   if ((only === 'cluster' || hasSlot) && allSay(facts, 'cluster-enabled', 'no')) {
     return `${hasSlot ? 'of a slot ' : ''}needs a Redis Cluster, and no server has cluster-enabled yes`;
   }
+  if (only === 'sentinel-pods' && !objects.some((object) => markedPart(object) === 'sentinel')) {
+    return 'needs a Sentinel in a pod of its own, and the set-up has none';
+  }
   if (only === 'proxy' && proxyOf(objects) === null) {
     return 'needs a proxy, and no Service on port 6379 leads to anything but the servers';
   }

@@ -75,6 +75,7 @@ export const plainDesign: Design = {
 const podRows = [
   'plain-delete',
   'rolling-restart',
+  'long-outage',
   'process-kill',
   'container-restart',
   'stall',
@@ -137,7 +138,7 @@ export const bases: readonly Base[] = [
     name: 'sentinel',
     weight: 6,
     design: { topology: 'sentinel' },
-    otherRows: [...failoverRows, 'node-drain', 'node-stop', 'zone-outage'],
+    otherRows: [...failoverRows, 'sentinel-delete', 'node-drain', 'node-stop', 'zone-outage'],
   },
   {
     name: 'sentinel-waits-too-long',

@@ -84,7 +84,7 @@ export const changes: Readonly<Record<string, Change>> = {
   },
   'sidecar-sentinels': {
     chance: 0.5,
-    fits: ({ topology }) => topology === 'sentinel',
+    fits: ({ topology, row }) => topology === 'sentinel' && row !== 'sentinel-delete',
     make: () => ({ hasSidecarSentinels: true }),
   },
   source: {

@@ -1,8 +1,10 @@
 /** Replays what the pods of each workload did from a fault on. The run waits by it, and the checker judges by it. */
 
+import { traitsOf } from '../../../fault/catalogue.ts';
 import { type JobEvent, workloadNameOf } from '../../../model/application/workload.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { RunEvent } from '../../../model/event.ts';
+import type { FaultName } from '../../../model/fault.ts';
 import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
 import { isRecycling, recycledRuns, runKey } from './recycling.ts';
 
@@ -48,6 +50,8 @@ interface Replay {
   readonly name: string;
   readonly pods: Map<string, PodState>;
   podsBefore: readonly PodState[];
+  /** A fault may have given it a new pod, which must serve like the old ones. */
+  mayHaveGrown?: true;
   exitBefore: Exit | null;
   readonly exits: Exit[];
   readonly recycles: Exit[];
@@ -74,7 +78,10 @@ export function timelinesOf(
   const recycled = recycledRuns(events);
   let injectedUs = Number.NEGATIVE_INFINITY;
   const apply = (event: RunEvent): Replay | undefined => {
-    if (event.kind === 'fault' && event.stage === 'inject') injectedUs = event.atUs;
+    if (event.kind === 'fault' && event.stage === 'inject') {
+      injectedUs = event.atUs;
+      trackGrowth(replays, event.name);
+    }
     if (event.kind === 'connections-before') {
       for (const { workload } of event.servers.flatMap(({ workloads }) => workloads)) {
         trackConnected(replays.get(workload), event.atUs);
@@ -162,6 +169,11 @@ function trackStarts({ pods, startedUs }: Replay, pod: PodState, atUs: number): 
   }
 }
 
+function trackGrowth(replays: ReadonlyMap<string, Replay>, fault: FaultName): void {
+  if (!traitsOf(fault).refusesClients) return;
+  for (const replay of replays.values()) replay.mayHaveGrown = true;
+}
+
 function trackConnected(replay: Replay | undefined, atUs: number): void {
   if (replay === undefined || replay.startedUs.size === 0) return;
   replay.bootUs = Math.min(replay.bootUs, atUs - Math.min(...replay.startedUs.values()));
@@ -200,7 +212,11 @@ function isDownNow(replay: Replay, wasDown: boolean): boolean {
   // Without a pod in trouble, it was scaled in or its work is done.
   const hasTrouble = pods.some((pod) => !serves(pod) && !isFinished(pod));
   const isNew = replay.podsBefore.length === 0;
-  return hasTrouble && (isNew || serving < Math.max(1, replay.podsBefore.filter(serves).length));
+  const mustGrow = replay.mayHaveGrown && replay.podsBefore.every(serves);
+  const placed = pods.filter(({ nodeName }) => nodeName !== null);
+  const added = mustGrow && placed.length > replay.podsBefore.length ? 1 : 0;
+  const wanted = Math.max(1, replay.podsBefore.filter(serves).length + added);
+  return hasTrouble && (isNew || serving < wanted);
 }
 
 /** A bare pod's containers end a moment before its phase says so. */

@@ -5,6 +5,7 @@ import { rolesBefore } from '../../guards/landed.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../run-index.ts';
 import { predictionOf } from '../promotion.ts';
 import { readinessDelay } from './readiness-delay.ts';
+import { servedAgainMs } from './served-again.ts';
 import { skippedWaitMs } from './skipped-wait.ts';
 import type { VictimDowntime } from './victim-downtime.ts';
 
@@ -29,6 +30,7 @@ export function budgetOf(
   }
   const isOne = faults.length === 1 && fault.targets.length === 1;
   const predicted = faults.map((one) => {
+    if (traitsOf(one).refusesClients) return servedAgainMs;
     const prediction = predictionOf(run, one) ?? run.timing.promotion;
     const { tolerated, refusesWrites } = traitsOf(one);
     // A single server has no failover to predict, but must serve through a mild fault too.

@@ -5,7 +5,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../../model/fault-step.ts';
 import type { TargetSpec } from '../../../model/target.ts';
-import { proxyOf } from '../../../source/parts/proxy.ts';
+import { companionsOf, proxyOf } from '../../../source/parts/proxy.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import type { AimedFault } from '../../injected-fault.ts';
 import { serverIn } from '../../watch/world.ts';
@@ -55,7 +55,8 @@ export function chooseTargets(
     const alreadyHit = new Set(
       inForce.filter(keepsVictimsToItself).flatMap((one) => one.targets.map(({ uid }) => uid)),
     );
-    targets = fault.choose({ topology, world, proxy, alreadyHit, ...choice });
+    const companions = companionsOf(setup);
+    targets = fault.choose({ topology, world, proxy, companions, alreadyHit, ...choice });
   } catch (error) {
     if (choice.number === 1 || !(error instanceof InfrastructureError)) throw error;
     throw new NoFaultTarget(error.message, { cause: error });

@@ -3,6 +3,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
 import { keySlot } from '../../../redis/slot.ts';
 import { operatorsIn } from '../../../source/parts/operators.ts';
+import { companionsOf } from '../../../source/parts/proxy.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
@@ -11,7 +12,8 @@ import type { RunKeys } from '../../keys.ts';
 import { type RedisServer, redisServers, sentinelServers, serverIn } from '../../watch/world.ts';
 import { dataClaimOf } from '../disk/durability.ts';
 import { currentPassword } from '../rollout/upgrade.ts';
-import { workloadsBeforeFault } from '../rollout/workloads-before.ts';
+import { companionsBeforeFault, workloadsBeforeFault } from '../rollout/workloads-before.ts';
+import { findClients } from './client-outage.ts';
 import { runningContainers } from './container-restarts.ts';
 
 /** What a fault needs to act: the provider, Redis commands, and the servers' locations. */
@@ -27,6 +29,10 @@ export function injectionOf(
   const earlierIds = context.recorder.events.flatMap((event) =>
     event.kind === 'fault' && event.stage === 'inject' && event.faultId !== id ? event.faultId : [],
   );
+  const operators = [
+    ...operatorsIn(setup.objects, plan.faults.operator ?? null),
+    ...(setup.operators ?? []),
+  ];
   const armed = new Map<string, readonly (readonly string[])[]>();
   const keyOf = (target: FaultTarget) =>
     topology.keyFor(`rkc:${runId}:none:`, masteredShard(target) ?? '');
@@ -48,11 +54,10 @@ export function injectionOf(
     peersOf: (target) => peersOf(context, target),
     observerPod: () => observerPodOf(context),
     ...workloadsBeforeFault(earlierIds, plan.faults, workloadsOf(setup), setup.upgrade),
+    companions: companionsBeforeFault(earlierIds, plan.faults, companionsOf(setup), setup.upgrade),
     rollout: setup.upgrade,
-    operators: [
-      ...operatorsIn(setup.objects, plan.faults.operator ?? null),
-      ...(setup.operators ?? []),
-    ],
+    operators,
+    findClients: () => findClients(context, operators),
     faultId: id,
     healAfterMs,
     signal,

@@ -1,11 +1,12 @@
 import { findFault } from '../../../fault/catalogue.ts';
 import type { Injection, Rollout } from '../../../fault/fault.ts';
-import { withRestartAnnotation } from '../../../fault/pods/rolling-restart.ts';
+import { isRestartable, withRestartAnnotation } from '../../../fault/pods/rolling-restart.ts';
 import { rolledOut } from '../../../fault/pods/upgrade.ts';
 import { mapImages } from '../../../kube/images.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { companionsOf } from '../../../source/parts/proxy.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 
 /**
@@ -35,4 +36,21 @@ export function workloadsBeforeFault(
     };
   }
   return left;
+}
+
+/** The same for the workloads of the proxies, and of Sentinels in pods of their own. */
+export function companionsBeforeFault(
+  earlierIds: readonly string[],
+  faults: Plan['faults'],
+  companions: readonly KubeObject[],
+  rollout?: Rollout,
+): readonly KubeObject[] {
+  return earlierIds.reduce((left, earlier) => {
+    const { rollsTo } = findFault(stepOfFault(faults, earlier)?.fault ?? 'none');
+    if (rollsTo === 'to-setup' && rollout) {
+      return companionsOf({ objects: rolledOut(rollout, left, earlier), selector: 'named' });
+    }
+    if (rollsTo !== 'same-images') return left;
+    return left.map((one) => (isRestartable(one) ? withRestartAnnotation(one, earlier) : one));
+  }, companions);
 }
