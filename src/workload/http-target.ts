@@ -35,6 +35,19 @@ export type ProtocolSpec = { readonly headers: HttpRequest['headers'] } & (
     }
 );
 
+/** The same protocol with a connection for each request, so that every pod of a Service gets some. */
+export function withoutKeepAlive(protocol: HttpProtocol): HttpProtocol {
+  const closing = <T extends Pick<HttpRequest, 'headers'>>(one: T): T => ({
+    ...one,
+    headers: { ...one.headers, connection: 'close' },
+  });
+  return {
+    ...protocol,
+    spec: closing(protocol.spec),
+    request: (key) => closing(protocol.request(key)),
+  };
+}
+
 export interface HttpTargetOptions {
   readonly origin: string;
   readonly timeoutMs: number;

@@ -16,7 +16,14 @@ function ofParts(...parts: readonly string[]): (context: CauseContext) => readon
 }
 
 export const ofServers = ofParts('redis', 'sentinel');
-export const ofApp = ofParts('app');
+/** Only the built-in app has the part `app`; the user's is known by its restarted pod. */
+export const ofApp: Owners = (context) => {
+  const { app, world } = context;
+  const restarted = [...world.pods.values()].find(
+    ({ pod }) => app?.kind === 'restarted' && pod.name === app.pod,
+  );
+  return restarted ? [workloadOf(restarted.pod)] : ofParts('app')(context);
+};
 export const ofDownWorkload: Owners = (_, symptoms) =>
   symptomsOfKind(symptoms, 'workload-down')
     .slice(0, 1)

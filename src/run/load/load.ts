@@ -1,8 +1,11 @@
 import { loadNeeds } from '../../checker/guards/load.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
 import { DeadlineError } from '../../model/errors.ts';
+import { stepsOf } from '../../model/fault-step.ts';
 import { historyFile } from '../../model/operation.ts';
 import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import type { Session } from '../../workload/driver.ts';
+import { withoutKeepAlive } from '../../workload/http-target.ts';
 import { InsufficientLoad, type RunContext, type TopologyContext } from '../context.ts';
 import { writeCanaries } from '../evidence/audit.ts';
 import { awaitWarmUp } from '../fault/recovery/extend-observation.ts';
@@ -72,10 +75,14 @@ export async function startLoad(
   const pulse = startPulse(context.progress, () => recorder.world);
   const announceOutage = announceOutages(context.progress, outageBudgetMs, () => recorder.events);
   const tally = tallyAcknowledged();
+  // An open connection stays with its pod, and would never reach one that a fault adds.
+  const addsPod =
+    stepsOf(plan.faults).some(({ fault }) => traitsOf(fault).refusesClients) &&
+    !context.setup.app.own;
   const options: RecordedLoadOptions = {
     origin: session.origin,
     load: plan.load,
-    protocol: session.protocol,
+    protocol: addsPod ? withoutKeepAlive(session.protocol) : session.protocol,
     keys: session.keys,
     idPrefix: `${context.runId.slice(-5)}:`,
     historyPath: `${context.folder.path}/${historyFile(plan)}`,

@@ -38,6 +38,7 @@ const added: Readonly<Record<string, string | null>> = {
   'standalone-no-sync-on-rewrite': '    no-appendfsync-on-rewrite no',
   'sentinel-plain-start': null,
   'sentinel-ghosts': 'sentinel myid %s',
+  'sentinel-deployment': null,
   'sentinel-quorum-of-all': '"$master" 2\n',
   'sentinel-waits-too-long': 'down-after-milliseconds mymaster 3000\n',
   'sentinel-without-password': null,

@@ -23,13 +23,27 @@ const workload = (kind: string, spec: object = {}): KubeObject => ({
   spec: { volumeClaimTemplates: [{}], replicas: 6, ...spec },
 });
 
+const withPods = (name: string, labels: object, env: object[] = []): KubeObject => ({
+  ...workload('Deployment', {
+    template: { metadata: { labels }, spec: { containers: [{ name, image: name, env }] } },
+  }),
+  metadata: { name },
+});
+const selector = { 'redis-k8s-chaos/part': 'sentinel' };
+/** Sentinels in their own pods, and a client that names them. */
+const objects: KubeObject[] = [
+  withPods('watch', selector),
+  { apiVersion: 'v1', kind: 'Service', metadata: { name: 'watch' }, spec: { selector } },
+  withPods('web', {}, [{ name: 'SENTINEL', value: 'watch:26379' }]),
+];
+
 function rowsOf(values: PlanValues = {}, facts: Partial<SetupFacts> = {}, only?: string[]) {
   const defaults = { seed: 7, provider: 'embedded', traits: {} } as const;
   const plan = resolvePlan(null, { values, origins: {} }, defaults);
   const servers = [workload('StatefulSet')];
   return chooseRows(
     plan,
-    { provider: 'embedded', servers, objects: [], failovers: 1, ...facts },
+    { provider: 'embedded', servers, objects, failovers: 1, ...facts },
     only ?? null,
   );
 }
@@ -55,6 +69,14 @@ describe('the choice of rows', () => {
     });
   });
 
+  test('skips the rows for clients and for Sentinel pods where there are none', () => {
+    expect(obstacles(rowsOf({ zones: 3 }, { objects: [] }))).toEqual({
+      'sentinel-delete': expect.stringContaining('a pod of its own'),
+      'long-outage': expect.stringContaining('include your app'),
+    });
+    expect(obstacles(rowsOf({}, { objects: [] }, ['long-outage']))).toEqual({});
+  });
+
   test('a provider skips what it cannot inject', () => {
     const rows = rowsOf({ provider: 'kubeconfig', allowContext: 'c' }, { provider: 'kubeconfig' });
     expect(rows.filter(({ obstacle }) => obstacle === null).map(({ id }) => id)).toEqual([
@@ -62,6 +84,7 @@ describe('the choice of rows', () => {
         'held-delete',
         'plain-delete',
         'rolling-restart',
+        'sentinel-delete',
         'failover',
         'busy-script',
         'all-delete',
