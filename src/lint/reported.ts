@@ -52,7 +52,8 @@ export function lintSettings(
       // The master that a Sentinel reports is an address of this run.
       const setting = (name: string) =>
         (name === 'sentinel monitor' ? declared : running).setting(name);
-      propose?.(rule, problem, { ...running, setting });
+      // Lint proposes for the other rules itself, and no run proves those corrections.
+      if (isSettingRule(id)) propose?.(rule, problem, { ...running, setting });
       const evidence = [...asked].flatMap((name) => {
         const words = report.settings[name];
         return words ? `${report.pod} reports ${name} ${words.join(' ') || '""'}` : [];

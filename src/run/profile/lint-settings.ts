@@ -2,7 +2,11 @@ import { describeError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type PodState, workloadOf } from '../../model/kube/pod.ts';
-import type { ReportedSettings, SettingFinding } from '../../model/setting-rules.ts';
+import {
+  isSettingRule,
+  type ReportedSettings,
+  type SettingFinding,
+} from '../../model/setting-rules.ts';
 import type { NodeView } from '../../model/view.ts';
 import type { Redact } from '../../redact/redact.ts';
 import type { Setup } from '../../source/setup.ts';
@@ -24,7 +28,8 @@ export function recordSettingFindings(
   try {
     const reports = reportedSettings(recorder.events, setup);
     const findings = reports.length === 0 ? [] : lint(setup.unmapped ?? setup.objects, reports);
-    for (const finding of findings) {
+    // These objects are an upgrade's old files, and the new ones may correct them.
+    for (const finding of findings.filter(({ id }) => !setup.upgrade || isSettingRule(id))) {
       recorder.record({ kind: 'setting-finding', finding: redacted(finding, redact) });
     }
   } catch (error) {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findingKeys } from '../../../src/lint/proposals.ts';
+import { findingKeys, settingProposals } from '../../../src/lint/proposals.ts';
 import { lintSettings } from '../../../src/lint/reported.ts';
 import { unseenRuleIds } from '../../../src/model/setting-rules.ts';
 import { corrected, correctionFor } from '../../support/remedied.ts';
@@ -16,7 +16,7 @@ test.each([
     expect([...findingKeys(corrected(objects, correctionFor(objects, id)))]).toEqual([]);
 });
 
-test.each(unseenRuleIds)('a run repeats %s', (id) => {
+test.each(unseenRuleIds)('a run repeats %s, and leaves its correction to lint', (id) => {
   const report = {
     pod: 'redis-0',
     workload: 'redis',
@@ -27,6 +27,7 @@ test.each(unseenRuleIds)('a run repeats %s', (id) => {
   const idsIn = (side: 'wrong' | 'right') =>
     lintSettings(objectsWith(productionCases[id]?.[side][0] ?? {}), [report]).map((one) => one.id);
   expect([idsIn('wrong'), idsIn('right')]).toEqual([[id], []]);
+  expect(settingProposals(objectsWith(productionCases[id]?.wrong[0] ?? {}), [report])).toEqual([]);
 });
 
 test.each([
