@@ -267,7 +267,7 @@ export interface Fault extends FaultTraits {
    * - `cut-off`: its node dropped packets, and a peer gets no answer while we do.
    * - `silent`: its node dropped packets, and neither a peer nor we get an answer.
    * - `its-hold`: the hold's own proof, while we reach the server.
-   * - `its-volume`: the hold's own proof, whether or not the server runs.
+   * - `its-proof`: the hold's own proof, whether or not the server runs.
    */
   readonly shownBy:
     | 'uid-gone'
@@ -279,7 +279,7 @@ export interface Fault extends FaultTraits {
     | 'cut-off'
     | 'silent'
     | 'its-hold'
-    | 'its-volume';
+    | 'its-proof';
   /** The roles that a plan may aim it at; left out: masters only. */
   readonly aims?: Aims;
   /** The provider capabilities that it needs, by hold mode. */

@@ -24,7 +24,7 @@ export const delay: Fault = {
   ...eitherOutcome,
   refusesWrites: false,
   delaysPackets: true,
-  shownBy: 'its-volume',
+  shownBy: 'its-proof',
   overlaps: 'held',
   needs: () => ['node-access', 'packet-delay'],
   aims: 'either',

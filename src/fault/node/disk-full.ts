@@ -21,7 +21,7 @@ export const diskFull: Fault = {
   takeover: 'free',
   ...untilHealed,
   answersWith: 'MISCONF',
-  shownBy: 'its-volume',
+  shownBy: 'its-proof',
   needs: () => ['node-access', 'disk-space'],
   unmetRequirement: missingClaim,
   choose: (choice) => [aimedMaster(choice, 'disk-full')],

@@ -20,7 +20,7 @@ export const diskStall: Fault = {
   ends: 'never',
   ...eitherOutcome,
   ...untilHealed,
-  shownBy: 'its-volume',
+  shownBy: 'its-proof',
   needs: () => ['node-access', 'disk-power'],
   unmetRequirement: missingClaim,
   // A Sentinel beside the server may keep its configuration on the same volume.

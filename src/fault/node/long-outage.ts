@@ -23,7 +23,7 @@ export const longOutage: Fault = {
   ...tolerated,
   ...untilHealed,
   refusesClients: true,
-  shownBy: 'its-volume',
+  shownBy: 'its-proof',
   aims: 'itself',
   needs: () => ['node-access', 'workload-scale'],
   dosing: { durationMs: () => outageMs },

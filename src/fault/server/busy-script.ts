@@ -41,7 +41,7 @@ export const busyScript: Fault = {
   ...untilHealed,
   answersWith: 'BUSY',
   endsByItself: true,
-  shownBy: 'its-volume',
+  shownBy: 'its-proof',
   needs: () => [],
   dosing: {
     durationMs: () => defaultDurationMs,

@@ -123,7 +123,7 @@ function landingChecks(
       const toEverybody = () => silent(context, target, hold);
       return { held: toEverybody, plain: toEverybody };
     }
-    case 'its-volume':
+    case 'its-proof':
     case 'its-hold': {
       const inForce = () => disturbed(context, target, hold, fault.shownBy === 'its-hold');
       return { held: inForce, plain: inForce };
