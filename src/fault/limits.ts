@@ -22,7 +22,7 @@ export const faultLimits: LimitsById<FaultName> = {
     "Sentinels stay reachable. Operators, containers in the servers' pods and pods on the host's network are not refused.",
     'Only a Deployment whose rollout may surge gets a new pod, which stays until the run ends.',
     'A new pod that is ready but does no work passes, unless the load or a probe reaches it.',
-    'The budgets of all clients count from the end of the longest back-off among them. The report shows that wait as time in which the run held the fault.',
+    'The budgets of all clients count from the end of the longest back-off among them.',
     'Where `CLIENT` is denied, a connection that sends nothing stays open.',
   ],
   upgrade: [

@@ -41,7 +41,10 @@ export async function findClients(
     witnessOf(target) {
       // A NetworkPolicy may keep any other pod from this server.
       const own = byServer.get(target.uid) ?? [];
-      const { name, uid } = connected.find((pod) => isAmong(pod, own)) ?? first;
+      const client = connected.find((pod) => isAmong(pod, own)) ?? first;
+      // The oldest of its workload, because a repeated fault replaces the newest.
+      const { name, uid } =
+        pods.find((pod) => workloadNameOf(pod) === workloadNameOf(client)) ?? client;
       return { name, uid };
     },
     startPods: () => startPods(context, { declared, clients, connected }),
