@@ -93,7 +93,8 @@ export const patientLiveness = probeRemedy(
 export const slowerLiveness = remedy(
   { id: 'slower-liveness', title: 'Let the liveness probe wait 30 s for a stalled server' },
   inContainer(
-    'livenessProbe: # add to the existing one',
+    'livenessProbe:',
+    '  exec: { command: [redis-cli, ping] } # keep your own command',
     '  timeoutSeconds: 5',
     '  failureThreshold: 6',
   ),

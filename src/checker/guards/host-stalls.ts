@@ -1,13 +1,16 @@
 import { formatMs, type Span } from '../../model/duration.ts';
-import { hostStalls, longestStallUs, stalledUs } from '../../rules/host-stall.ts';
+import { hostStalls, longestStallUs, stalledUs, tiltsOf } from '../../rules/host-stall.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 /** The part of the evidence that records stalls. */
 export type StallEvidence = Pick<RunIndex, 'stalls'>;
 
-/** The stalls that can have slowed a server or its probe. */
-export function processStalls({ events }: Pick<RunIndex, 'events'>): StallEvidence {
-  return { stalls: hostStalls(events, 'processes') };
+/** The stalls that can have slowed a server or its probe: all but the TILT that follows one. */
+export function processStalls({
+  events,
+  stalls,
+}: Pick<RunIndex, 'events' | 'stalls'>): StallEvidence {
+  return { stalls: tiltsOf(events, 'host').length > 0 ? hostStalls(events, 'processes') : stalls };
 }
 
 /** How long the host stalled within a period, ms. */

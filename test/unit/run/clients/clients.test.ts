@@ -43,7 +43,7 @@ function runOf(behaviours: Readonly<Record<string, Behaviour>>) {
   const context = {
     clock,
     signal: new AbortController().signal,
-    recorder: { nowUs: clock.nowUs },
+    recorder: { nowUs: clock.nowUs, events: [] },
     progress: { say: () => {}, status: () => {} },
   } as unknown as RunContext;
   const clients = startClients(
