@@ -7,7 +7,7 @@ import { redactError } from '../redact/redact.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
 import { conclude } from './conclude.ts';
 import { type FixInput, type FixRequest, readInput } from './input.ts';
-import { restartNotes } from './migrations.ts';
+import { restartNotes, strategyNotes } from './migrations.ts';
 import { Patching } from './patching.ts';
 import type { FixResult } from './result.ts';
 import type { FixContext } from './runs.ts';
@@ -59,6 +59,7 @@ async function fixDraft(
     reviews.push(
       patching.reviewMigrations(),
       { notes },
+      { notes: strategyNotes(input.source.read.objects, patching.source.objects) },
       { notes: generatedNotes(draft.changes()) },
     );
     if (!lintOnly) reviews.push(await patching.reviewOriginals(context.signal));

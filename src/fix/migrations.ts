@@ -8,6 +8,7 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { MadeChange } from '../patch/ports.ts';
 import type { Goal } from '../remedy/goal.ts';
 import type { Correction, Migration } from '../remedy/remedy.ts';
+import { beforeRecreate } from '../remedy/workload.ts';
 import { nameOf, rolloutBetween } from '../source/upgrade/rollout.ts';
 import { harm, type Review } from './trial.ts';
 
@@ -109,6 +110,21 @@ export function reviewMigrations(
     objections: others('error').map(harm),
     notes: others('warning'),
   };
+}
+
+/** The runs accept a change to the strategy Recreate, as `kubectl apply` does, but not every tool does. */
+export function strategyNotes(
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+): readonly string[] {
+  const recreates = (one: KubeObject): boolean =>
+    valueAt(one, ['spec', 'strategy', 'type']) === 'Recreate';
+  return after
+    .filter(
+      (one) =>
+        recreates(one) && before.some((old) => nameOf(old) === nameOf(one) && !recreates(old)),
+    )
+    .map(({ metadata }) => beforeRecreate(metadata.name));
 }
 
 /** A server reads its configuration only when it starts. */

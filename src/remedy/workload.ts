@@ -32,8 +32,14 @@ export function asStatefulSet(server: ServerFacts): Correction {
 const recreateStrategy: Field = {
   path: ['strategy'],
   value: { type: 'Recreate', rollingUpdate: null },
-  note: 'null removes the defaults from a Deployment that exists',
+  note: 'null removes the old settings, except in a server-side apply',
 };
+
+/** Server-side apply keeps the defaults of the old strategy, which Recreate forbids. */
+export function beforeRecreate(deployment: string): string {
+  const patch = JSON.stringify({ spec: { strategy: recreateStrategy.value } });
+  return `if you deploy with server-side apply (Flux, Helm 4), first run this, which restarts nothing: kubectl patch deployment ${deployment} -p '${patch}'`;
+}
 
 export const recreate = remedy(
   { id: 'recreate', title: 'Stop the old pod first, with the strategy Recreate' },
@@ -41,7 +47,10 @@ export const recreate = remedy(
   // It would stop several pods all at once.
   ({ server }) =>
     server.workload.kind === 'Deployment' && server.replicas === 1
-      ? fields(server, { of: 'workload' }, recreateStrategy)
+      ? {
+          ...fields(server, { of: 'workload' }, recreateStrategy),
+          caveat: beforeRecreate(server.workload.name),
+        }
       : null,
 );
 

@@ -1,4 +1,5 @@
 import { ChaosError, InfrastructureError } from '../../model/errors.ts';
+import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { withoutRepeatedVariables } from '../repeated-variables.ts';
 import type { KubeConnection } from './connection.ts';
@@ -107,11 +108,12 @@ async function applyOne(
   const target = object.metadata.namespace ?? namespace;
   const { managedFields: _, ...metadata } = object.metadata; // the API refuses it in an apply
   const what = `apply ${object.kind} ${metadata.name}`;
-  try {
-    await connection.sendPersistently(
+  const path = resourcePath(resource, target, metadata.name);
+  const send = (body: KubeObject) =>
+    connection.sendPersistently(
       {
         method: 'PATCH',
-        path: resourcePath(resource, target, object.metadata.name),
+        path,
         query: {
           fieldManager,
           force: 'true',
@@ -119,7 +121,7 @@ async function applyOne(
           ...(dry ? { dryRun: 'All' } : {}),
         },
         body: {
-          ...withoutRepeatedVariables(object),
+          ...withoutRepeatedVariables(body),
           metadata: resource.namespaced ? { ...metadata, namespace: target } : metadata,
         },
         contentType: 'application/apply-patch+yaml', // JSON is YAML
@@ -127,6 +129,16 @@ async function applyOne(
       },
       signal,
     );
+  try {
+    await send(object).catch(async (error: unknown) => {
+      if (!keepsRollingUpdate(error, object)) throw error;
+      const { strategy: _strategy, ...spec } = asMap(object.spec);
+      if (dry) return send({ ...object, spec });
+      const body = { spec: { strategy: { type: 'Recreate', rollingUpdate: null } } };
+      const contentType = 'application/merge-patch+json';
+      await connection.sendPersistently({ method: 'PATCH', path, body, contentType, what }, signal);
+      return send(object);
+    });
   } catch (error) {
     if (!(error instanceof KubeApiError)) throw error;
     const { status, reason, detail } = error;
@@ -135,6 +147,19 @@ async function applyOne(
       objectRefusal(error, object) ?? new KubeApiError(what, status, reason, detail, { subjects })
     );
   }
+}
+
+/**
+ * Whether a change to the strategy Recreate was refused only for the defaults of the old strategy.
+ * Plain `kubectl apply` removes them. Server-side apply does not, even for a null (seen on 1.34).
+ */
+function keepsRollingUpdate(error: unknown, object: KubeObject): boolean {
+  return (
+    object.kind === 'Deployment' &&
+    valueAt(object, ['spec', 'strategy', 'rollingUpdate']) == null &&
+    error instanceof KubeApiError &&
+    error.detail.includes('spec.strategy.rollingUpdate: Forbidden')
+  );
 }
 
 /**

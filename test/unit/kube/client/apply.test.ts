@@ -35,6 +35,42 @@ test('a ServiceMonitor is applied only where its API is served', async () => {
   ]);
 });
 
+test.each([
+  ['is applied', { strategy: { type: 'Recreate' } }, null],
+  ['is applied with a null', { strategy: { type: 'Recreate', rollingUpdate: null } }, null],
+  [
+    'is refused with its own rollingUpdate',
+    { strategy: { type: 'Recreate', rollingUpdate: {} } },
+    'Forbidden',
+  ],
+  [
+    'touches nothing if another field is invalid',
+    { strategy: { type: 'Recreate' }, replicas: -1 },
+    'negative',
+  ],
+])('a change to the strategy Recreate %s', async (_, spec, refusal) => {
+  const written: unknown[] = [];
+  api = await scriptedApi({
+    answer: ({ headers, url = '' }, response, body) => {
+      const sent = JSON.parse(body).spec;
+      const hasDefaults = written.length === 0 && !headers['content-type']?.includes('merge-patch');
+      const message =
+        (hasDefaults && sent.strategy && 'spec.strategy.rollingUpdate: Forbidden') ||
+        (sent.replicas < 0 && 'spec.replicas: negative');
+      if (!message && !url.includes('dryRun')) written.push(sent);
+      response.writeHead(message ? 422 : 200, { 'content-type': 'application/json' });
+      response.end(message ? JSON.stringify({ reason: 'Invalid', message }) : body);
+    },
+  });
+  connection = await connectKube({ kubeconfig: api.kubeconfig, context: 'scripted' });
+  const object = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'redis' }, spec };
+  const applied = applyObjects(connection, 'ns', [object], AbortSignal.timeout(10_000));
+  await (refusal ? expect(applied).rejects.toThrow(refusal) : applied);
+  expect(written).toEqual(
+    refusal ? [] : [{ strategy: { type: 'Recreate', rollingUpdate: null } }, spec],
+  );
+});
+
 test('any other kind that the API does not serve is refused, and nothing is touched', async () => {
   await expect(apply('databases.example.com/v1', 'Redis')).rejects.toThrow(
     'this cluster knows no kind Redis in databases.example.com/v1',
