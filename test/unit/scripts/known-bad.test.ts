@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { bases } from '../../../scripts/known-bad/bases.ts';
-import { entries } from '../../../scripts/known-bad/entries.ts';
+import { controls, entries } from '../../../scripts/known-bad/entries.ts';
 import { knownBadFiles, knownBadFolder } from '../../../scripts/known-bad/manifests.ts';
 import { edited } from '../../../scripts/known-bad/text-edits.ts';
 import { loadManifests } from '../../../src/source/render/manifests.ts';
@@ -25,7 +25,9 @@ describe.each([...files])('%s', (name, text) => {
   test.runIf(name.endsWith('.yaml'))('is valid, and has its Redis and its Service', async () => {
     const objects = await loadManifests(join(knownBadFolder, name));
     const names = objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
-    const base = entries.find((entry) => name === `${entry.name}.yaml`)?.base ?? 'cluster';
+    const stem = name.replace('.yaml', '');
+    const entry = entries.find((one) => one.name === stem || controls[one.control].file === stem);
+    const base = entry?.base ?? 'cluster';
     const { set } = bases[base];
     expect(names).toContain(`StatefulSet/${set}`);
     expect(names.some((one) => one.startsWith(`Service/${set}`))).toBe(true);
