@@ -26,6 +26,8 @@ const hasError = (name: string) => findingsIn(name).some(({ severity }) => sever
 const regroup = 'cluster-cannot-regroup';
 /** The readiness probe is PING, which a replica answers while it waits for its full sync. */
 const ready = 'ready-before-sync';
+/** The two Sentinels in pods of their own may share a node, and be drained together. */
+const unprotected = ['no-disruption-budget', 'pods-not-spread'];
 
 const healthy: Readonly<Record<string, readonly string[]>> = {
   cluster: [regroup, ready],
@@ -33,6 +35,7 @@ const healthy: Readonly<Record<string, readonly string[]>> = {
   'cluster-tls': [regroup, ready],
   'cluster-dns': [ready],
   'known-bad/healthy-hit-counter': [regroup, ready],
+  'known-bad/healthy-lone-sentinels': unprotected,
   'known-bad/healthy-password': [regroup, ready],
 };
 
@@ -86,13 +89,15 @@ const missed: Readonly<Record<string, readonly string[]>> = {
   'sentinel-masterauth-on-replicas': [],
   // The script is right at its first start.
   'sentinel-appends-config': [],
+  // A script derives the id from the pod's name.
+  'sentinel-deployment': unprotected,
   // awk changes the setting on its way into the file.
   'sentinel-waits-too-long': [],
   // The defect is in JavaScript.
   'sentinel-labels-by-role': ['no-write-fence'],
   'sentinel-naive-proxy': ['no-write-fence'],
   // Only a loss of DNS shows the defect.
-  'standalone-liveness-needs-dns': [],
+  'standalone-liveness-needs-dns': ['liveness-kills-slow'],
   // Only a disk fault shows the defect.
   'standalone-liveness-wants-pong': [],
   'standalone-no-sync-on-rewrite': [],
