@@ -266,7 +266,7 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
 
   test('a replica that goes while the line to another master is bad: it is over first', () => {
     const [line, replica] = [faultOf(run, 6), faultOf(run, 7)];
-    expect(line.proof).toMatch(/[1-9]\d* of \d+ packets dropped, a client does$/);
+    expect(line.proof).toMatch(/[1-9]\d* of \d+ packets dropped, a client does; \d+ of \d+/);
     expect(replica.pods).toEqual([expect.stringMatching(/ slave$/)]);
     expect([line.landed, replica.landed]).toEqual([1, 1]);
     const stages = run.events.flatMap((event) =>
