@@ -110,11 +110,10 @@ test.concurrent('a failed Job, a page that hangs and a worker on a dead socket e
     needsRoom: true,
   });
 
-  expect(redChecks(report).filter((id) => id !== 'jobs-done')).toEqual([
-    'app-survives',
-    'probe-recovers',
-    'work-resumes',
-  ]);
+  expect(
+    redChecks(report).filter((id) => id !== 'jobs-done'),
+    report.reasons.join('\n'),
+  ).toEqual(['app-survives', 'probe-recovers', 'work-resumes']);
   expect(finding(report, 'app-survives').observed).toMatch(/^Job\/tests failed .* code 1/);
   expect(verdicts(report.workloads)).toMatchObject({
     'Job/tests': 'fail',
