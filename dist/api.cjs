@@ -5,5 +5,6 @@ exports.InfrastructureError = api.InfrastructureError;
 exports.InterruptedError = api.InterruptedError;
 exports.UsageError = api.UsageError;
 exports.check = api.check;
+exports.fix = api.fix;
 exports.lint = api.lint;
 exports.run = api.run;

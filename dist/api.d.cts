@@ -21,7 +21,7 @@ export declare class ChaosError extends Error {
   }>;
 }
 
-export type CheckId = "app-consumers-resume" | "app-survives" | "auth-enforced" | "client-survives" | "consumers-resume" | "counter-continuity" | "data-kept" | "endpoint-follows-master" | "expected-failure" | "fault-landed" | "identity-kept" | "ip-rewrite" | "jobs-done" | "jobs-processed" | "linearizable" | "load-sufficient" | "locks-exclusive" | "metrics" | "no-duplicates" | "no-ghosts" | "one-owner" | "outage-within-budget" | "probe-recovers" | "promotion" | "replication-restored" | "sentinels-agree" | "single-master" | "slots-covered" | "subscribers-resume" | "topology-converged" | "topology-formed" | "upgrade-accepted" | "work-resumes";
+export type CheckId = "app-consumers-resume" | "app-survives" | "auth-enforced" | "client-survives" | "consumers-resume" | "counter-continuity" | "data-kept" | "endpoint-follows-master" | "expected-failure" | "fault-landed" | "identity-kept" | "ip-rewrite" | "jobs-done" | "jobs-processed" | "linearizable" | "load-sufficient" | "locks-exclusive" | "metrics" | "no-duplicates" | "no-ghosts" | "one-owner" | "outage-within-budget" | "probe-recovers" | "promotion" | "replication-restored" | "sentinels-agree" | "service-keeps-master" | "settings-applied" | "single-master" | "slots-covered" | "subscribers-resume" | "topology-converged" | "topology-formed" | "upgrade-accepted" | "work-resumes";
 
 /** The result of one check. */
 export type CheckResult = {
@@ -62,6 +62,13 @@ export type CheckResult = {
       readonly template?: string | undefined;
       readonly value?: string | undefined;
     };
+    readonly remedy?: undefined | {
+      readonly id: string;
+      readonly servers: ReadonlyArray<{
+        readonly workload: string;
+        readonly container: string;
+      }>;
+    };
   };
   readonly note?: string | undefined;
   readonly adjustments?: ReadonlyArray<{
@@ -78,7 +85,138 @@ export type CheckResult = {
   readonly asPlanned?: boolean | undefined;
 };
 
-export type FaultName = "all-delete" | "blackhole" | "bus-partition" | "container-restart" | "delete-with-claim" | "disk-full" | "dns" | "failover" | "image-upgrade" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
+export type FaultName = "all-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
+
+export type FixOptions = {
+  /** Edits the files, if the patch is verified and needs no migration. */
+  readonly write?: boolean | undefined;
+  /** Patches only lint's findings, and runs nothing. */
+  readonly lintOnly?: boolean | undefined;
+  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
+  readonly signal?: AbortSignal | undefined;
+  /** The path of a plan file, which the other options override. */
+  readonly plan?: string | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly manifests?: ReadonlyArray<string> | string | undefined;
+  readonly chart?: string | undefined;
+  readonly repo?: string | undefined;
+  readonly chartVersion?: string | undefined;
+  readonly values?: ReadonlyArray<string> | string | undefined;
+  readonly set?: ReadonlyArray<string> | string | undefined;
+  /** Any other flag of the plan, without its dashes: `{ 'node-timeout': '2s' }`. */
+  readonly flags?: undefined | {
+    readonly [key: string]: ReadonlyArray<string> | boolean | number | string | undefined;
+  };
+  readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
+  readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly failovers?: number | undefined;
+  /** Requests per second. */
+  readonly rate?: number | undefined;
+  readonly loss?: "any" | "strict" | "window" | undefined;
+  /** A duration with its unit, such as `10s`. */
+  readonly outageBudget?: string | undefined;
+  readonly seed?: number | undefined;
+  /** By default `report`. Runs at the same time need a folder each. */
+  readonly reportDir?: string | undefined;
+  /** Gets each line of progress. If it throws, the run is stopped. */
+  readonly onProgress?: ((line: string) => void) | undefined;
+};
+
+/** What `fix --json` prints. */
+export type FixResult = {
+  /** Of the set-up with the patch. It decides the exit code. */
+  readonly verdict: Verdict;
+  /** Why the patch is not verified, or why a run did not decide. */
+  readonly reasons: ReadonlyArray<string>;
+  readonly patch: null | {
+    readonly path: string;
+    /** Where `git apply` takes it. */
+    readonly root: string;
+    /** From that root. */
+    readonly files: ReadonlyArray<string>;
+    readonly diff: string;
+    /** With migrations, this holds for a fresh install only. */
+    readonly isVerified: boolean;
+    /** It was seen to break something that works without it. */
+    readonly isHarmful: boolean;
+    readonly isWritten: boolean;
+    /** Why `--write` changed no file. */
+    readonly whyNotWritten?: string | undefined;
+  };
+  readonly migrations: ReadonlyArray<{
+    readonly reason: string;
+    readonly steps: ReadonlyArray<string>;
+  }>;
+  readonly changes: ReadonlyArray<{
+    readonly title: string;
+    readonly workload: string;
+    /** Its reasons. */
+    readonly findings: ReadonlyArray<{
+      readonly source: "cause" | "lint" | "warning";
+      readonly id: string;
+      readonly message: string;
+    }>;
+    readonly places: ReadonlyArray<{
+      readonly object: string;
+      readonly file?: string | undefined;
+      readonly line?: number | undefined;
+      readonly template?: string | undefined;
+      readonly value?: string | undefined;
+    }>;
+    /** What else it changes in the servers' pods. */
+    readonly sideEffects: ReadonlyArray<string>;
+    /** What had the finding without the patch, and does not have it with the patch. */
+    readonly provedBy: "lint" | "nothing" | "run";
+    /** Empty without a run. */
+    readonly settings: ReadonlyArray<{
+      readonly name: string;
+      readonly state: "confirmed" | "different" | "unconfirmed";
+      /** What the servers said. */
+      readonly evidence: string;
+    }>;
+  }>;
+  /** Errors and failures first. */
+  readonly left: ReadonlyArray<{
+    readonly severity: Severity;
+    /** The owner's question, or why there is no change. */
+    readonly whyLeft?: string | undefined;
+    /** Its lines are those of the patched files. */
+    readonly fix?: undefined | {
+      readonly summary: string;
+      readonly snippet?: undefined | {
+        readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+        readonly text: string;
+      };
+      readonly place?: undefined | {
+        readonly object: string;
+        readonly file?: string | undefined;
+        readonly line?: number | undefined;
+        readonly template?: string | undefined;
+        readonly value?: string | undefined;
+      };
+      readonly remedy?: undefined | {
+        readonly id: string;
+        readonly servers: ReadonlyArray<{
+          readonly workload: string;
+          readonly container: string;
+        }>;
+      };
+    };
+    readonly source: "cause" | "lint" | "warning";
+    readonly id: string;
+    readonly message: string;
+  }>;
+  readonly runs: ReadonlyArray<{
+    /** `before`, `round-1` to `round-3`, `upgrade`, or the name of a control run. */
+    readonly name: string;
+    readonly reportDir: string;
+    readonly verdict: Verdict;
+    /** As the run's own result words them. Its report has the numbers. */
+    readonly rto: string;
+    readonly rpo: string;
+  }>;
+  readonly notes: ReadonlyArray<string>;
+};
 
 /** A flag's value. A list stands for a repeated flag. */
 export type FlagValue = ReadonlyArray<string> | boolean | number | string;
@@ -123,9 +261,18 @@ export type LintFinding = {
       readonly template?: string | undefined;
       readonly value?: string | undefined;
     };
+    readonly remedy?: undefined | {
+      readonly id: string;
+      readonly servers: ReadonlyArray<{
+        readonly workload: string;
+        readonly container: string;
+      }>;
+    };
   };
   /** The command that would show the effect in a running set-up. */
   readonly confirm: string;
+  /** For a finding about a client, when two releases are compared: whether the first one lacks it. */
+  readonly isNew?: boolean | undefined;
 };
 
 /** What `lint --json` prints. */
@@ -209,7 +356,7 @@ export type Report = {
   readonly checks: ReadonlyArray<CheckResult>;
   readonly superseded?: ReadonlyArray<CheckResult> | undefined;
   readonly notJudged?: ReadonlyArray<{
-    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "no-baseline" | "other-shard" | "redis-down" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded";
+    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded";
     readonly check: CheckId;
     readonly subject: {
       readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
@@ -263,6 +410,22 @@ export type Report = {
       readonly ms: number;
       readonly lost: number;
       readonly ended: boolean;
+    };
+    readonly dose?: undefined | {
+      readonly durationMs: number;
+      readonly strength?: string | undefined;
+      readonly baseline: {
+        readonly requests: number;
+        readonly acknowledged: number;
+        readonly p50Us: null | number;
+        readonly p99Us: null | number;
+      };
+      readonly during: {
+        readonly requests: number;
+        readonly acknowledged: number;
+        readonly p50Us: null | number;
+        readonly p99Us: null | number;
+      };
     };
     readonly rpo?: undefined | {
       readonly lost: null | number;
@@ -387,6 +550,17 @@ export type Report = {
         readonly name: string;
         readonly key: string;
       };
+      readonly foundLogin?: undefined | {
+        readonly user: null | string;
+        readonly servers: null | {
+          readonly place: string;
+          readonly index: number;
+        };
+        readonly sentinels: null | {
+          readonly place: string;
+          readonly index: number;
+        };
+      };
       readonly tls?: null | undefined | {
         readonly kind: "auto";
       } | {
@@ -495,6 +669,8 @@ export type Report = {
         readonly hold: "auto" | "none";
         readonly awayMs: null | number;
         readonly graceSeconds: null | number;
+        readonly strength?: string | undefined;
+        readonly durationMs?: number | undefined;
         readonly pauseMs: number;
         readonly mustFail: ReadonlyArray<CheckId>;
         readonly overlap?: boolean | undefined;
@@ -511,6 +687,37 @@ export type Report = {
       readonly toChartVersion?: string | undefined;
       readonly toValues?: ReadonlyArray<string> | undefined;
       readonly toSet?: ReadonlyArray<string> | undefined;
+      readonly fromBase?: boolean | undefined;
+      readonly toLogin?: undefined | {
+        readonly auth?: undefined | {
+          readonly kind: "env";
+          readonly variable: string;
+        } | {
+          readonly kind: "secret";
+          readonly name: string;
+          readonly key: string;
+        };
+        readonly authUser?: string | undefined;
+        readonly sentinelAuth?: undefined | {
+          readonly kind: "env";
+          readonly variable: string;
+        } | {
+          readonly kind: "secret";
+          readonly name: string;
+          readonly key: string;
+        };
+        readonly foundLogin?: undefined | {
+          readonly user: null | string;
+          readonly servers: null | {
+            readonly place: string;
+            readonly index: number;
+          };
+          readonly sentinels: null | {
+            readonly place: string;
+            readonly index: number;
+          };
+        };
+      };
       readonly operator?: null | string | undefined;
       readonly named?: boolean | undefined;
       readonly attempts?: number | undefined;
@@ -841,6 +1048,17 @@ export type Report = {
     readonly changes: ReadonlyArray<{
       readonly cause: string;
       readonly summary: string;
+      readonly place?: undefined | {
+        readonly object: string;
+        readonly file?: string | undefined;
+        readonly line?: number | undefined;
+        readonly template?: string | undefined;
+        readonly value?: string | undefined;
+      };
+      readonly snippet?: undefined | {
+        readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+        readonly text: string;
+      };
     }>;
     readonly notAddressed?: ReadonlyArray<{
       readonly check: string;
@@ -875,7 +1093,7 @@ export type Report = {
 
 export type RunOptions = {
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "container-restart" | "delete-with-claim" | "disk-full" | "dns" | "failover" | "image-upgrade" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -960,11 +1178,21 @@ export type Warning = {
       readonly template?: string | undefined;
       readonly value?: string | undefined;
     };
+    readonly remedy?: undefined | {
+      readonly id: string;
+      readonly servers: ReadonlyArray<{
+        readonly workload: string;
+        readonly container: string;
+      }>;
+    };
   };
 };
 
 /** Judges the evidence in a report folder again, offline. Rejects with a UsageError when the folder holds no report. */
 export declare function check(reportDir: string, options?: AbortOptions): Promise<Report>;
+
+/** Patches what lint and a run find, verifies the patch and writes it to the report folder. Resolves whatever the verdict, and rejects with a UsageError for bad input. */
+export declare function fix(options: FixOptions): Promise<FixResult>;
 
 /** Finds Redis mistakes in manifests or a chart, without a cluster. Rejects with a UsageError for bad input, and when no workload runs a Redis server. */
 export declare function lint(options?: SetupOptions): Promise<LintResult>;
