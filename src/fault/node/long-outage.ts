@@ -2,9 +2,9 @@ import type { FaultTarget } from '../../model/fault.ts';
 import { parseAddress } from '../../redis/address.ts';
 import { longestReturnMs } from '../../rules/client-return.ts';
 import { tolerated, untilHealed } from '../dose.ts';
-import type { Fault, Hold, Injection } from '../fault.ts';
+import type { Fault, Injection } from '../fault.ts';
 import { everyServer } from '../targets.ts';
-import { disturbAll } from './disturb.ts';
+import { disturbAll, provenAgain } from './disturb.ts';
 
 /** Longer than the 30 s or 60 s after which many clients stop reconnecting. */
 const outageMs = 90_000;
@@ -45,10 +45,7 @@ export const longOutage: Fault = {
       };
     });
     await Promise.all(injection.targets.map((one) => closeConnections(injection, one, spared)));
-    const measured = cuts.map(
-      (cut): Hold => ({ ...cut, ...(cut.proof && { measureDose: cut.proof }) }),
-    );
-    return [...measured, await startPods()];
+    return [...cuts.map(provenAgain), await startPods()];
   },
   releasesWithinMs: longestReturnMs,
   lastsMs: () => outageMs,

@@ -68,7 +68,7 @@ function lostText({ lost, lostExact, otherKeysLost }: RowFigures): string {
 /** `6 passed, 1 failed (not claimed), 3 skipped`. */
 export function countsText({ rows, suite }: SuiteReport): string {
   const counts = [...Map.groupBy(rows, outcomeText)].map(([name, all]) => `${all.length} ${name}`);
-  // The verdict leaves these rows out, and the set-up would stay broken until somebody repairs it.
+  // The verdict leaves these rows out, and the set-up would need a manual repair.
   const down = rows.flatMap((row) =>
     isExcused(row) && row.outcome === 'fail' && row.figures?.recovered === false ? row.id : [],
   );
