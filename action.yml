@@ -309,6 +309,9 @@ inputs:
   budget:
     description: 'with suite, run only the most telling faults that fit into this time'
     required: false
+  jobs:
+    description: 'with suite, run this many rows side by side; by default, what the machine carries on embedded, and otherwise 1'
+    required: false
   only:
     description: 'with suite, run only these rows (a list)'
     required: false

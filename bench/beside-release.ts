@@ -1,4 +1,4 @@
-/** The same embedded run with this checkout's bundle and with the last release. */
+/** The same run with this checkout's bundle and with the last release. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,14 +19,18 @@ export interface TimedRun extends Disposable {
   readonly reportDir: string;
 }
 
-/** Runs `cli run` on embedded to its end. */
-export async function timedRun(cli: string, flags: readonly string[]): Promise<TimedRun> {
+/** Runs `cli run` to its end. */
+export async function timedRun(
+  cli: string,
+  flags: readonly string[],
+  provider = 'embedded',
+): Promise<TimedRun> {
   const dir = mkdtempSync(join(tmpdir(), 'rkc-bench-'));
   const reportDir = join(dir, 'report');
   const env = { ...process.env, XDG_STATE_HOME: join(dir, 'state') };
   const startMs = performance.now();
   const { child, result } = startTool({ program: cli, dir, env, withDefaultClient: true }, [
-    ...['run', '--provider', 'embedded', '--report-dir', reportDir],
+    ...['run', '--provider', provider, '--report-dir', reportDir],
     ...flags,
   ]);
   const limit = setTimeout(() => child.kill('SIGTERM'), runTimeoutMs);

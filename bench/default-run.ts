@@ -5,13 +5,15 @@
 import { median } from '../test/support/performance/figure.ts';
 import { lastRelease, ownCli, timedRun } from './beside-release.ts';
 import { unpackRelease } from './release.ts';
+import { timeShares } from './time-shares.ts';
 
 const maxRatio = 1.05;
 const seeds = ['1', '2', '3', '4', '5'];
 
-async function secondsOf(cli: string, seed: string): Promise<number> {
-  using run = await timedRun(cli, ['--seed', seed]);
+async function secondsOf(name: string, cli: string, seed: string): Promise<number> {
+  using run = await timedRun(cli, ['--seed', seed, ...process.argv.slice(2)]);
   if (run.outcome !== 'pass') throw new Error(`${cli}: ${run.outcome}: ${run.reasons.join('; ')}`);
+  console.log(`seed ${seed}, ${name}: ${run.seconds.toFixed(1)} s: ${timeShares(run)}`);
   return run.seconds;
 }
 
@@ -20,12 +22,11 @@ const ours: number[] = [];
 const theirs: number[] = [];
 for (const seed of seeds) {
   const [own, released] = await Promise.all([
-    secondsOf(ownCli, seed),
-    secondsOf(release.cli, seed),
+    secondsOf('this checkout', ownCli, seed),
+    secondsOf(lastRelease, release.cli, seed),
   ]);
   ours.push(own);
   theirs.push(released);
-  console.log(`seed ${seed}: ${own.toFixed(1)} s, ${lastRelease} ${released.toFixed(1)} s`);
 }
 const ratio = median(ours) / median(theirs);
 console.log(`median ${median(ours).toFixed(1)} s, ${ratio.toFixed(2)} times ${lastRelease}`);

@@ -60,7 +60,7 @@ function usageOf(pid: number): Usage | null {
   return { cpuMs: ticks * tickMs, peakMib: Number(peakKib) / 1024 };
 }
 
-function procFile(pid: number, name: string): string {
+export function procFile(pid: number, name: string): string {
   try {
     return readFileSync(`/proc/${pid}/${name}`, 'utf8');
   } catch {

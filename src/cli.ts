@@ -9,10 +9,14 @@ import { exitCodes } from './model/verdict/verdict.ts';
 import { exitProcess, flushOutput } from './platform/exit.ts';
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
 import { agentArgument } from './provider/embedded/agent-command.ts';
+import { jobArgument } from './run/jobs/job-command.ts';
 
 const abort = new AbortController();
 
 async function main(argv: readonly string[]): Promise<number> {
+  if (argv[0] === jobArgument && process.send) {
+    return (await import('./cli/serve-as-job.ts')).serveAsJob(abort.signal);
+  }
   const invocation = parseArguments(argv);
   if ('planPath' in invocation && invocation.planPath === null && invocation.command !== 'fix') {
     const { unusedPlansNote } = await import('./init/plan/plan-file.ts');

@@ -70,6 +70,10 @@ export const actionInputs: readonly ActionInput[] = [
   ),
   own('suite', 'run the standard faults, each on a new deployment, and report one table', 'false'),
   own('budget', 'with suite, run only the most telling faults that fit into this time'),
+  own(
+    'jobs',
+    'with suite, run this many rows side by side; by default, what the machine carries on embedded, and otherwise 1',
+  ),
   own('only', 'with suite, run only these rows (a list)'),
   own('part', 'with suite, run one of N shares of the rows, as I/N; `merge` joins them'),
   own('lint', 'only lint the manifests or the chart, and deploy nothing', 'false'),

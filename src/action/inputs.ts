@@ -89,7 +89,7 @@ function suiteInputs(
 ): ActionInputs['suite'] {
   const [only, budget, part] = [given('only'), given('budget'), given('part')];
   if (!isSuite) {
-    const stray = ['only', 'budget', 'part'].find(given);
+    const stray = ['only', 'budget', 'part', 'jobs'].find(given);
     if (stray === undefined) return null;
     throw new UsageError(`input ${stray}: it needs suite: true`);
   }
@@ -98,7 +98,7 @@ function suiteInputs(
     (given('baseline') === null ? null : 'input baseline');
   if (ignored !== null) throw new UsageError(`${ignored}: it is for a single run, not a suite`);
   return {
-    ...parseSelection('input ', { only, budget }),
+    ...parseSelection('input ', { only, budget, jobs: given('jobs') }),
     ...(part !== null && { part: parsePart('input ', part) }),
   };
 }

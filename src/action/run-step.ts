@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
 import * as core from '@actions/core';
+import { freshInstall } from '../checker/structure/fresh-install.ts';
 import * as patchLint from '../lint/proposals.ts';
 import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
@@ -13,6 +14,7 @@ import { summaryText } from '../report/summary-text.ts';
 import { launch, newRunId } from '../run/launch.ts';
 import { isInterrupted } from '../run/run.ts';
 import { journalDir } from '../run/undo/journal.ts';
+import { readEvents } from '../stored/stored-evidence.ts';
 import { annotate, annotationsOf, runAnnotations } from './annotations.ts';
 import { heldAgainst } from './baseline.ts';
 import { commentReport, commentVerdict } from './comment.ts';
@@ -84,7 +86,7 @@ export async function runStep(
       baseline,
       verifyFix,
       patchLint,
-      freshRun: followUp?.freshRun,
+      freshInstall: followUp && freshInstall(readEvents(followUp.freshRun)),
       lintSettings,
       // The first run has cleaned up by then, so `post` looks after the second.
       onSecondRun: (id) => saveRun({ runId: id, journalDir: journalDir(keptIn), keep: 'never' }),

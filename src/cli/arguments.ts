@@ -231,7 +231,11 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       };
     case 'suite': {
       const given = (name: string) => (flags.has(name) ? onceOf(flags, name, '') : null);
-      const selection = parseSelection('--', { only: given('only'), budget: given('budget') });
+      const selection = parseSelection('--', {
+        only: given('only'),
+        budget: given('budget'),
+        jobs: given('jobs'),
+      });
       const part = given('part');
       const planPath = operands[0] ?? null;
       return {

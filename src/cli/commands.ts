@@ -154,6 +154,11 @@ const suiteFlags: readonly FlagSpec[] = [
     ...own('budget', 'run only the most telling faults that fit into this time'),
     placeholder: 'DURATION',
   },
+  {
+    ...own('jobs', 'run this many rows side by side'),
+    placeholder: 'N',
+    defaultText: 'on embedded, what the machine carries; otherwise 1',
+  },
   { ...own('only', 'run only these rows (a list)'), placeholder: 'ROWS', choices: batteryIds },
   { ...own('part', 'run one of N shares of the rows; `merge` joins them'), placeholder: 'I/N' },
 ];

@@ -21,7 +21,7 @@ export async function suiteCommand(
     SuiteSelection & { readonly part?: Part },
   signal: AbortSignal,
 ): Promise<number> {
-  const { json, quiet, verbose, failOn, only, budgetMs, part } = invocation;
+  const { json, quiet, verbose, failOn, only, budgetMs, jobs, part } = invocation;
   const startUs = systemClock.nowUs();
   const elapsedMs = () => (systemClock.nowUs() - startUs) / 1000;
   const progress = openProgress({ stream: process.stderr, quiet, verbose, elapsedMs });
@@ -30,6 +30,7 @@ export async function suiteCommand(
     stateDir: stateDir(),
     only,
     budgetMs,
+    jobs,
     ...(part && { part }),
     progress,
     signal,

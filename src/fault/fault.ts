@@ -294,6 +294,8 @@ export interface Fault extends FaultTraits {
   readonly changesWorkloads?: true;
   /** It rolls the servers' pods and leaves their template changed: in what, besides an annotation. */
   readonly rollsTo?: 'same-images' | 'to-images' | 'to-setup';
+  /** It keeps a core busy, which would starve runs beside it. */
+  readonly takesCore?: true;
   /** It takes down a whole node, so there must be several. */
   readonly takesNode?: true;
   /**

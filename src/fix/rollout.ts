@@ -1,4 +1,5 @@
 /** Whether the patch can be rolled out on the old set-up. */
+import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Finding } from '../model/verdict/finding.ts';
@@ -8,6 +9,7 @@ import {
   harm,
   objecting,
   type Review,
+  type RunHead,
   type RunPlan,
   requirePass,
   type Trial,
@@ -26,14 +28,17 @@ export function hasStarted(trial: Trial): boolean {
   );
 }
 
-/** @param freshRun the report folder of the fresh install, which is all that this needs of that run */
+/** @param freshInstall is all that the upgrade needs of the run of the patched files */
+export function upgradeHead(freshInstall: FreshInstallEvent): RunHead {
+  return { name: upgradeFault, purpose: 'from your files to the patched ones', freshInstall };
+}
+
 export async function reviewRollout(
   plans: RolloutPlans,
-  freshRun: string,
+  freshInstall: FreshInstallEvent,
   run: RunPlan,
 ): Promise<Review> {
-  const purpose = 'from your files to the patched ones';
-  const upgrade = await run({ name: upgradeFault, purpose, freshRun }, plans.upgrade);
+  const upgrade = await run(upgradeHead(freshInstall), plans.upgrade);
   const { verdict, checks, notJudged = [] } = upgrade.report;
   if (!hasStarted(upgrade))
     return objecting(

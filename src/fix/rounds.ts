@@ -37,8 +37,16 @@ export interface Plans {
 
 type GrowingPatch = Pick<Patching, 'extend' | 'changes'>;
 
-/** @throws UsageError when a run refuses the user's own files */
-export async function runRounds(plans: Plans, patch: GrowingPatch, run: RunPlan): Promise<Rounds> {
+/**
+ * @param runPatched makes the run of each round
+ * @throws UsageError when a run refuses the user's own files
+ */
+export async function runRounds(
+  plans: Plans,
+  patch: GrowingPatch,
+  run: RunPlan,
+  runPatched: RunPlan = run,
+): Promise<Rounds> {
   const earlier: Trial[] = [];
   let last = await run({ name: 'before', purpose: 'your files as they are' }, plans.original);
   while (earlier.length < maxRounds && (await patch.extend(proposerOf(last)))) {
@@ -46,7 +54,7 @@ export async function runRounds(plans: Plans, patch: GrowingPatch, run: RunPlan)
     if (last.report.verdict === 'error')
       return { earlier, last: null, reviews: [requirePass(last)] };
     try {
-      last = await run(
+      last = await runPatched(
         { name: `round-${earlier.length}`, purpose: 'a patched copy' },
         plans.patched,
       );

@@ -1,15 +1,21 @@
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { lintSettings } from '../lint/reported.ts';
-import { describeError } from '../model/errors.ts';
+import { InterruptedError } from '../model/errors.ts';
 import type { ServerSettings } from '../model/event/settings.ts';
 import type { Plan } from '../model/plan.ts';
-import type { ReportedSettings } from '../model/setting-rules.ts';
-import { launch, newRunId } from '../run/launch.ts';
-import { shareProvider } from '../run/suite/shared-provider.ts';
-import { journalDir, openJournal } from '../run/undo/journal.ts';
+import { allowingHelmfile } from '../model/release-file.ts';
+import { ranAgainText } from '../model/suite.ts';
+import { checkPlan } from '../run/check-plan.ts';
+import { defaultJobs, takesCore } from '../run/jobs/capacity.ts';
+import { needsSecondRun, runAgainAlone } from '../run/jobs/run-again.ts';
+import { openRunner, type Runner, type Task, type TaskResult } from '../run/jobs/runner.ts';
+import { newRunId } from '../run/launch.ts';
+import type { Installed } from '../run/run-options.ts';
 import type { Progress } from '../run/watch/progress.ts';
+import { chooseProvider } from '../source/target/choose-provider.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
-import type { RunPlan, Trial } from './trial.ts';
+import type { RunHead, RunPlan, Trial } from './trial.ts';
 
 export interface FixContext {
   readonly stateDir: string;
@@ -19,50 +25,141 @@ export interface FixContext {
   readonly keepsV8Flags?: boolean;
 }
 
+/** The run that would follow if the present one passes; null when none would. */
+export type NextRun = (
+  installed: Installed,
+) => Promise<{ readonly head: RunHead; readonly plan: Plan } | null>;
+
 export interface Runs {
   readonly run: RunPlan;
+  /**
+   * Like `run`, but where the machine has room, the next run begins beside it. If `run` is asked for
+   * that one before another call of this, it answers with that result.
+   */
+  runAhead(head: RunHead, plan: Plan, next: NextRun): Promise<Trial>;
   readonly trials: readonly Trial[];
+  /** Says which runs had to be made again. */
+  readonly notes: readonly string[];
   /** @returns what could not be cleaned up */
   close(): Promise<readonly string[]>;
 }
 
-/** Each run gets a new deployment and a folder below `folder`. On kind they share one cluster. */
-export function openRuns(folder: string, context: FixContext): Runs {
-  const { stateDir, progress, signal } = context;
-  const id = newRunId();
-  const journal = openJournal(journalDir(stateDir), id);
-  const shared = shareProvider(id, journal, (line) => progress.say(line));
+interface Ended {
+  readonly task: Task;
+  readonly result: TaskResult;
+}
+
+/** Each run gets a new deployment and a folder below the plan's. On kind they share one cluster. */
+export async function openRuns(plan: Plan, context: FixContext): Promise<Runs> {
+  const jobs = await jobsFor(plan, context.signal);
+  const runner = openRunner({ ...context, id: newRunId(), jobs, lintSettings });
+  return runsOn(runner, plan.reportDir, context);
+}
+
+/** One for a fresh install, and one for its upgrade. A plan that is refused is left to the first run. */
+async function jobsFor(plan: Plan, signal: AbortSignal): Promise<number> {
+  if (plan.provider.name === 'kind' || takesCore(plan)) return 1;
+  try {
+    const { setup } = await checkPlan(allowingHelmfile(plan), signal);
+    const provider = await chooseProvider(plan, signal, setup);
+    return Math.min(2, defaultJobs(plan, { provider, setup }));
+  } catch {
+    return 1;
+  }
+}
+
+export function runsOn(
+  runner: Runner,
+  folder: string,
+  { progress, signal }: Pick<FixContext, 'progress' | 'signal'>,
+): Runs {
   const trials: Trial[] = [];
+  const notes: string[] = [];
+  let ahead: Ended | null = null;
+
+  function start(head: RunHead, plan: Plan, beside?: Partial<Task>): Promise<Ended> {
+    const { name, purpose, freshInstall } = head;
+    const own = { ...plan, reportDir: join(folder, name) };
+    const task = { name, plan: own, freshInstall, writesPatch: false };
+    return runner.inTurn(
+      () => beside === undefined,
+      async (run) => {
+        progress.say(`fix: ${name}: ${purpose}`);
+        return { task, result: await run({ ...task, ...beside }) };
+      },
+    );
+  }
+
+  async function decide({ task, result }: Ended): Promise<TaskResult> {
+    if (!needsSecondRun(result)) return result;
+    const { ranAgain, ...decided } = await runAgainAlone(runner, task, result, () => {
+      if (!signal.aborted) progress.say(`fix: ${task.name} again, alone`);
+      return !signal.aborted;
+    });
+    if (ranAgain) notes.push(ranAgainText(task.name, ranAgain));
+    return decided;
+  }
+
+  async function trialOf(ended: Ended): Promise<Trial> {
+    const { report, reported } = await decide(ended);
+    const { name, plan } = ended.task;
+    signal.throwIfAborted();
+    progress.say(`fix: ${name}: ${report.verdict}`);
+    const { reportDir } = plan;
+    const trial = { name, reportDir, report, reported, servers: installedServers(reportDir) };
+    trials.push(trial);
+    return trial;
+  }
+
+  function dropAhead(): void {
+    if (ahead) rmSync(ahead.task.plan.reportDir, { recursive: true, force: true });
+    ahead = null;
+  }
+
+  async function run(head: RunHead, plan: Plan): Promise<Trial> {
+    const made = ahead?.task.name === head.name ? ahead : null;
+    if (made) ahead = null;
+    return trialOf(made ?? (await start(head, plan)));
+  }
+
   return {
     trials,
-    async run({ name, purpose, freshRun }, plan: Plan) {
-      progress.say(`fix: ${name}: ${purpose}`);
-      const reportDir = join(folder, name);
-      let reported: readonly ReportedSettings[] = [];
-      const { report } = await launch(
-        { ...plan, reportDir },
-        {
-          ...context,
-          runId: newRunId(),
-          freshRun,
-          openProvider: shared.open,
-          lintSettings(objects, reports) {
-            reported = reports;
-            return lintSettings(objects, reports);
-          },
-        },
-      ).finally(() => progress.end());
-      signal.throwIfAborted();
-      progress.say(`fix: ${name}: ${report.verdict}`);
-      const trial = { name, reportDir, report, reported, servers: installedServers(reportDir) };
-      trials.push(trial);
-      return trial;
+    notes,
+    run,
+    async runAhead(head, plan, next) {
+      dropAhead();
+      if (runner.jobs === 1) return run(head, plan);
+      const stop = new AbortController();
+      let second: Promise<Ended | null> = Promise.resolve(null);
+      const startNext = async (installed: Installed): Promise<Ended | null> => {
+        const planned = await next(installed);
+        if (planned === null || stop.signal.aborted) return null;
+        // An error comes again, and is reported, when the run is asked for.
+        const ended = await start(planned.head, planned.plan, { signal: stop.signal }).catch(
+          () => null,
+        );
+        if (ended?.result.failure === null) return ended;
+        rmSync(join(folder, planned.head.name), { recursive: true, force: true });
+        return null;
+      };
+      const onFirstFault = (installed: Installed): void => {
+        second = startNext(installed).catch(() => null);
+      };
+      let first: Ended | null = null;
+      try {
+        first = await start(head, plan, { onFirstFault });
+      } finally {
+        const mayPass =
+          first?.result.report.verdict === 'pass' || (first && needsSecondRun(first.result));
+        if (!mayPass) stop.abort(new InterruptedError(`${head.name} did not pass`));
+        // It reads the draft, which the caller may change next.
+        ahead = await second;
+      }
+      return trialOf(first);
     },
     async close() {
-      const errors: string[] = [];
-      await shared.dispose().catch((error: unknown) => errors.push(describeError(error)));
-      if (journal.pending().length > 0) errors.push('cannot clean up; run `redis-k8s-chaos clean`');
-      journal.close();
+      dropAhead();
+      const errors = await runner.close();
       for (const error of errors) progress.say(error);
       return errors;
     },

@@ -1,4 +1,4 @@
-import type { ServerSettings } from '../model/event/settings.ts';
+import type { FreshInstallEvent, ServerSettings } from '../model/event/settings.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
@@ -17,10 +17,14 @@ export interface Trial {
   readonly servers: readonly ServerSettings[];
 }
 
-export type RunPlan = (
-  run: { readonly name: string; readonly purpose: string; readonly freshRun?: string },
-  plan: Plan,
-) => Promise<Trial>;
+export interface RunHead {
+  readonly name: string;
+  readonly purpose: string;
+  /** For an upgrade: what a fresh install of its new set-up showed. */
+  readonly freshInstall?: FreshInstallEvent;
+}
+
+export type RunPlan = (head: RunHead, plan: Plan) => Promise<Trial>;
 
 /** Keeps a patch from being verified. */
 export interface Objection {

@@ -1,14 +1,16 @@
-/** All the runs of `fix`: first the fresh installs, then the rollout. */
+/** All the runs of `fix`: the fresh installs, and the rollout of the last one's patch. */
+import { freshInstall } from '../checker/structure/fresh-install.ts';
 import { UsageError } from '../model/errors.ts';
 import { restartFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import { planOf } from '../run/suite/choice.ts';
-import { upgradeFromBase } from '../run/upgrade-from-base.ts';
+import { type PlannedUpgrade, upgradeFromBase } from '../run/upgrade-from-base.ts';
+import { readEvents } from '../stored/stored-evidence.ts';
 import type { FixInput } from './input.ts';
 import type { Patching } from './patching.ts';
-import { hasStarted, reviewRollout } from './rollout.ts';
+import { hasStarted, reviewRollout, upgradeHead } from './rollout.ts';
 import { type Plans, type Rounds, runRounds } from './rounds.ts';
-import { type FixContext, openRuns } from './runs.ts';
+import { type FixContext, type NextRun, openRuns } from './runs.ts';
 import { reviewOtherSettings } from './settings.ts';
 import { objecting, type Review, type RunPlan, type Trial } from './trial.ts';
 
@@ -24,12 +26,26 @@ export async function patchAndVerify(
   context: FixContext,
 ): Promise<Verification> {
   const plans = { original: input.plan, patched: patching.draft.plan };
-  const { run, trials, close } = openRuns(input.plan.reportDir, context);
+  const { run, runAhead, trials, notes, close } = await openRuns(input.plan, context);
+  const needsMigration = (): boolean => Boolean(patching.reviewMigrations().migrations?.length);
+  // Any round may be the last, so its upgrade begins as soon as its fresh install stands.
+  const upgradeOfRound: NextRun = async ({ freshInstall: installed, foundLogin }) => {
+    const [before] = trials;
+    if (!before || !hasStarted(before) || needsMigration()) return null;
+    const setup = { ...plans.patched.setup, ...(foundLogin && { foundLogin }) };
+    const patched = { ...plans.patched, setup };
+    const upgrade = await planUpgrade(input, { ...plans, patched }, context.signal);
+    return typeof upgrade === 'string'
+      ? null
+      : { head: upgradeHead(installed), plan: upgrade.plan };
+  };
   const reviews: Review[] = [];
   let rounds: Rounds;
   let hasPassed: boolean;
   try {
-    rounds = await runRounds(plans, patching, run);
+    rounds = await runRounds(plans, patching, run, (head, plan) =>
+      runAhead(head, plan, upgradeOfRound),
+    );
     hasPassed = rounds.reviews.every(({ objections = [] }) => objections.length === 0);
     const {
       earlier: [before],
@@ -37,7 +53,7 @@ export async function patchAndVerify(
     } = rounds;
     if (before && last)
       reviews.push(reviewOtherSettings(patching.changes, before.servers, last.servers));
-    if (before && last && hasPassed && !patching.reviewMigrations().migrations?.length) {
+    if (before && last && hasPassed && !needsMigration()) {
       reviews.push(
         hasStarted(before)
           ? await tryRollout(input, plans, last.reportDir, run, context.signal)
@@ -51,11 +67,23 @@ export async function patchAndVerify(
   } finally {
     for (const error of await close()) reviews.push(objecting('error', error));
   }
-  return { ...rounds, hasPassed, trials, reviews: [...rounds.reviews, ...reviews] };
+  return { ...rounds, hasPassed, trials, reviews: [...rounds.reviews, ...reviews, { notes }] };
+}
+
+/** @returns why the upgrade is refused, instead */
+function planUpgrade(
+  { settings }: FixInput,
+  { original, patched }: Plans,
+  signal: AbortSignal,
+): Promise<PlannedUpgrade | string> {
+  // The draft spells out the release's default name.
+  const { releaseName } = patched.setup;
+  const from = { ...original, setup: { ...original.setup, ...(releaseName && { releaseName }) } };
+  return upgradeFromBase({ base: '', from, to: patched, settings }, signal);
 }
 
 async function tryRollout(
-  { settings }: FixInput,
+  input: FixInput,
   { original, patched }: Plans,
   freshRun: string,
   run: RunPlan,
@@ -63,11 +91,11 @@ async function tryRollout(
 ): Promise<Review> {
   const untested = (why: string): Review =>
     objecting('pass', `the upgrade cannot be tested: ${why}`);
-  // The draft spells out the release's default name.
-  const { releaseName } = patched.setup;
-  const from = { ...original, setup: { ...original.setup, ...(releaseName && { releaseName }) } };
-  const to = { ...patched, reportDir: freshRun };
-  const upgrade = await upgradeFromBase({ base: '', from, to, settings }, signal);
+  const upgrade = await planUpgrade(
+    input,
+    { original, patched: { ...patched, reportDir: freshRun } },
+    signal,
+  );
   if (typeof upgrade === 'string') return untested(upgrade);
   const restart = (plan: Plan): Plan =>
     planOf(plan, { id: restartFault, fault: restartFault, hold: 'auto' }, { failovers: 1 });
@@ -77,7 +105,7 @@ async function tryRollout(
       restartOld: restart(original),
       restartNew: restart(patched),
     };
-    const review = await reviewRollout(plans, freshRun, run);
+    const review = await reviewRollout(plans, freshInstall(readEvents(freshRun)), run);
     return {
       ...review,
       notes: [review.notes, upgrade.note, upgrade.hidden?.assumed].flatMap((one) => one ?? []),

@@ -57,20 +57,22 @@ export const battery: readonly BatteryEntry[] = [
 
 export const batteryIds = battery.map(({ id }) => id);
 
-/** Which rows to run. */
+/** Which rows to run, and how many at a time. */
 export interface SuiteSelection {
   /** Null for the whole battery. */
   readonly only: readonly string[] | null;
   readonly budgetMs: number | null;
+  /** Null leaves it to the provider and the machine. */
+  readonly jobs: number | null;
 }
 
 /**
  * @param prefix stands before an option's name in messages: `--` or `input `
- * @throws UsageError for an unknown row or a budget that is no duration
+ * @throws UsageError for an unknown row, a budget that is no duration, or jobs that are no count
  */
 export function parseSelection(
   prefix: string,
-  { only, budget }: { readonly only: string | null; readonly budget: string | null },
+  { only, budget, jobs }: Readonly<Record<'only' | 'budget' | 'jobs', string | null>>,
 ): SuiteSelection {
   const ids = only?.trim().split(/[\s,]+/) ?? null;
   const unknown = ids?.find((id) => !batteryIds.includes(id));
@@ -85,7 +87,12 @@ export function parseSelection(
       `${prefix}budget: expected a duration above 0 with its unit, e.g. 10m, got ${JSON.stringify(budget)}`,
     );
   }
-  return { only: ids, budgetMs };
+  if (jobs !== null && !/^[1-9]\d{0,5}$/.test(jobs.trim())) {
+    throw new UsageError(
+      `${prefix}jobs: expected a whole number from 1, e.g. 4, got ${JSON.stringify(jobs)}`,
+    );
+  }
+  return { only: ids, budgetMs, jobs: jobs === null ? null : Number(jobs) };
 }
 
 /**
@@ -116,6 +123,21 @@ export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
   readonly notJudged?: readonly NotJudged[];
   /** What its run could not remove; left out when there is nothing. */
   readonly leftovers?: readonly string[];
+  /** Set when a stall left it undecided beside other rows, and it ran again alone. */
+  readonly ranAgain?: RanAgain;
+}
+
+export interface RanAgain {
+  /** The run whose result counts. The other is in a folder of its name, inside the report folder. */
+  readonly decidedBy: 'first-run' | 'second-run';
+}
+
+/** @param name of the row or run, and of its report folder */
+export function ranAgainText(name: string, { decidedBy }: RanAgain): string {
+  const why = `${name} ran again alone, because a stall left it undecided beside others.`;
+  return decidedBy === 'second-run'
+    ? `${why} The first run is in ${name}/first-run.`
+    : `${why} The first run still counts, because it may have seen more than a delay. The second is in ${name}/second-run.`;
 }
 
 /** Each number is null when it was not measured. */
@@ -150,6 +172,8 @@ export interface SuiteReport {
     readonly wallMs: number;
     readonly budgetMs: number | null;
     readonly interrupted: boolean;
+    /** How many rows could run at a time; left out for one. */
+    readonly jobs?: number;
   };
   /** The charts or manifests that were tested; left out without a report, and by earlier releases. */
   readonly setup?: string;

@@ -1,5 +1,6 @@
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { LogReader } from '../model/kube/log-read.ts';
+import type { LivenessCount } from '../model/kube/pod.ts';
 import type { ProviderName } from '../model/plan.ts';
 import type { ProviderTraits } from '../model/provider-traits.ts';
 import type { ProcessResult } from '../platform/process.ts';
@@ -291,6 +292,8 @@ export interface Provider extends LogReader {
     labels: Readonly<Record<string, string>>,
     signal: AbortSignal,
   ): Promise<void>;
+  /** The counters of our namespace's liveness probes on a node; left out where no Event is dropped. */
+  livenessCounts?(node: string, signal: AbortSignal): Promise<readonly LivenessCount[]>;
   /** The latest lines of the kubelet's own log on a node; left out without access to nodes. */
   kubeletLog?(node: string, signal: AbortSignal): Promise<string>;
   /** Brings the node back. Idempotent. */

@@ -1,5 +1,6 @@
 import { asList, asMap, asText, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { LivenessCount } from '../model/kube/pod.ts';
 import { isAtLeast } from '../model/kube/version.ts';
 
 /** A liveness probe that has not yet given a result for the current state. */
@@ -14,6 +15,29 @@ export interface PendingProbe {
   readonly state: 'delayed' | 'failing' | 'unreported';
   /** By when it will have a result, Unix ms. */
   readonly untilMs: number;
+  /** For `unreported`: whose counters tell its result, and from when on an attempt counts, Unix ms. */
+  readonly counted?: { readonly node: string; readonly uid: string; readonly fromMs: number };
+}
+
+/** What the readings of a probe's counters have shown. The times are Unix ms. */
+export interface ProbeTally extends Pick<LivenessCount, 'passed' | 'other'> {
+  readonly askedMs: number;
+  /** Its latest attempt passed, and ended after this. Null when that is not known. */
+  readonly passedAfterMs: number | null;
+}
+
+/** Counters do not tell the order of two attempts, so only a reading with nothing but passes proves one. */
+export function tallied(
+  before: ProbeTally | undefined,
+  { passed, other }: LivenessCount,
+  askedMs: number,
+): ProbeTally {
+  const now = { passed, other, askedMs };
+  // A kubelet that has restarted counts from zero.
+  if (!before || other !== before.other || passed < before.passed) {
+    return { ...now, passedAfterMs: null };
+  }
+  return { ...now, passedAfterMs: passed > before.passed ? before.askedMs : before.passedAfterMs };
 }
 
 /** API defaults (core/v1 Probe), s. */
@@ -92,7 +116,11 @@ export function unreportedLiveness(
         const fromMs = Math.max(sinceMs, beginsMs, failed?.atMs ?? sinceMs);
         const stopMs = onFullDisk.includes(uid) ? graceMs(pod.spec, probe) : 0;
         const untilMs = fromMs + giveUpMs(probe) + stopMs;
-        return nowMs < untilMs ? [{ pod: name, container, state: 'unreported', untilMs }] : [];
+        const node = asText(asMap(pod.spec).nodeName);
+        const counted = node ? { counted: { node, uid, fromMs: Math.max(fromMs, startedMs) } } : {};
+        return nowMs < untilMs
+          ? [{ pod: name, container, state: 'unreported', untilMs, ...counted }]
+          : [];
       },
     );
   });
@@ -187,8 +215,7 @@ function giveUpMs(probe: JsonMap): number {
   return attemptsMs(probe, Number(probe.failureThreshold ?? defaultFailureThreshold));
 }
 
-/** A probe's own grace period overrides the pod's. */
-/** How long the kubelet waits for a container that this probe has failed to stop by itself. */
+/** How long the kubelet lets a container stop that this probe has failed. The probe's value overrides the pod's. */
 export function graceMs(podSpec: unknown, probe: JsonMap): number {
   const fields = { ...asMap(podSpec), ...probe };
   return secondsFieldMs(fields, 'terminationGracePeriodSeconds', defaultGraceSeconds);

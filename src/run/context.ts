@@ -9,6 +9,7 @@ import type { Violation } from '../model/verdict/violation.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider, Undo } from '../provider/provider.ts';
 import type { Redact } from '../redact/redact.ts';
+import type { ProbeTally } from '../rules/liveness.ts';
 import type { Setup } from '../source/setup.ts';
 import type { ReportFolder } from '../stored/report-folder.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -81,6 +82,11 @@ interface RunState {
   enlarged?: Set<string>;
   /** The sampled keys by fault and shard. Key names are sensitive, so they stay in memory. */
   readonly keySamples: Map<string, ShardSample>;
+  /** The kubelets' counters by `PODUID/CONTAINER`, and how often in a row each node did not tell. */
+  probeCounters?: {
+    readonly tallies: Map<string, ProbeTally>;
+    readonly failures: Map<string, number>;
+  };
   /** The patterns of sampled keys that went without a fault. */
   transientKeys?: ReadonlySet<string>;
   /** What the servers ran with between the steps of an upgrade. It may be secret too. */

@@ -22,7 +22,8 @@ export function newRunId(): string {
     .padStart(8, '0')}`;
 }
 
-interface LaunchOptions extends Pick<RunOptions, 'lintSettings' | 'patchLint' | 'freshRun'> {
+interface LaunchOptions
+  extends Pick<RunOptions, 'lintSettings' | 'patchLint' | 'freshInstall' | 'onFirstFault'> {
   readonly runId: string;
   /** Holds the journal and the kubeconfigs of created clusters; it must outlive the run. */
   readonly stateDir: string;
@@ -67,7 +68,8 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     baseline: options.baseline ?? null,
     lintSettings: options.lintSettings,
     patchLint: options.patchLint,
-    freshRun: options.freshRun,
+    freshInstall: options.freshInstall,
+    onFirstFault: options.onFirstFault,
     where: { ...(await whereOf(plan, runId, signal)), ...(read && { read }) },
     ...(verifyFix && { runPatched }),
     // The provider is chosen only now, so that mistakes in the plan or the manifests are reported

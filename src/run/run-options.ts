@@ -1,4 +1,5 @@
-import type { Plan, ProviderName } from '../model/plan.ts';
+import type { FreshInstallEvent } from '../model/event/settings.ts';
+import type { Plan, ProviderName, SetupPlan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import type { PatchLint } from '../patch/patch.ts';
 import type { RunPatched } from '../patch/verify.ts';
@@ -26,12 +27,21 @@ export interface RunOptions {
   readonly baseline?: string | null;
   /** Given when a patch is to be verified by a second run. */
   readonly runPatched?: RunPatched;
-  /** For an upgrade: the report folder of a run that installed the new set-up, to compare with. */
-  readonly freshRun?: string | undefined;
+  /** For an upgrade: what another run saw of a fresh install of the new set-up, to compare with. */
+  readonly freshInstall?: FreshInstallEvent | undefined;
+  /** Called right before the first fault is injected. */
+  readonly onFirstFault?: ((installed: Installed) => void) | undefined;
   /** Lint's rules for the settings that the servers report; left out: they are not linted. */
   readonly lintSettings?: LintSettings | undefined;
   /** Left out: a failed run writes no fix.patch. */
   readonly patchLint?: PatchLint | undefined;
+}
+
+/** What a run has learnt by its first fault, and other runs of the same set-up can use. */
+export interface Installed extends Pick<SetupPlan, 'foundLogin'> {
+  /** Whether this tool had to form the cluster. */
+  readonly formedByTool: boolean;
+  readonly freshInstall: FreshInstallEvent;
 }
 
 export interface ProviderContext extends ProviderOptions {
@@ -49,8 +59,6 @@ export interface RunResult {
   readonly reportDir: string;
   /** The comparison with the baseline or the previous run; null when there is no comparable one. */
   readonly lastTime: Comparison | null;
-  /** Whether this tool had to form the cluster, and did. */
-  readonly formedByTool?: boolean;
   /** The error that ended the run early; null when it ran to its end or ended with a result. */
   readonly failure: unknown;
 }

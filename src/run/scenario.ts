@@ -25,7 +25,7 @@ import { refuseDataLoss } from './fault/inject/only-copy.ts';
 import { awaitStable } from './fault/recovery/after-handover.ts';
 import { awaitApplications } from './fault/recovery/await-applications.ts';
 import { extendObservation } from './fault/recovery/extend-observation.ts';
-import { awaitLivenessProbes } from './fault/recovery/liveness-probes.ts';
+import { awaitLivenessProbes, beginProbeCounting } from './fault/recovery/liveness-probes.ts';
 import { repeatUndecided, undecidedSoFar } from './fault/repeat.ts';
 import { awaitRecovery } from './fault/rollout/await-rollout.ts';
 import { currentExpectation } from './fault/rollout/upgrade.ts';
@@ -225,6 +225,7 @@ async function failover(
         awaitStable(context, faults[0], expected, deadlineMs),
         awaitAcknowledgedLoad(context, load),
         awaitApplications(context, applications, faults[0], healed),
+        beginProbeCounting(context),
       ]);
       // Their time counts from the injection, so it has run during the waits above.
       await Promise.all([clients.afterFault(healed), applications.afterFault(healed)]);

@@ -56,7 +56,9 @@ export function judgeSuiteAgain(folder: string, judge: (reportDir: string) => Re
     if (!hasResult(row)) return { row, report: null };
     const report = judge(join(folder, row.report));
     const isUntested = row.decides && report.verdict !== 'pass' && report.faults.length === 0;
-    return { row: { ...rowOf(row, report), ...(isUntested && { decides: true }) }, report };
+    const { ranAgain } = row;
+    const kept = { ...(isUntested && { decides: true as const }), ...(ranAgain && { ranAgain }) };
+    return { row: { ...rowOf(row, report), ...kept }, report };
   });
   const { errors = [] } = stored;
   const suite = buildSuite({ tool: stored.tool, suite: stored.suite, results, errors });

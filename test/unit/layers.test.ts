@@ -117,6 +117,7 @@ const subfolders: Readonly<Record<string, readonly string[]>> = {
   run: [
     'stages',
     'suite',
+    'jobs',
     'clients',
     'consumers',
     'fault',

@@ -4,6 +4,7 @@ import { acknowledgesAs } from '../../model/fault.ts';
 import { notHeard } from '../../model/operation.ts';
 import type { ClientFaultResult, ClientResult } from '../../model/report.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { CheckVerdict } from '../../model/verdict/verdict.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
@@ -185,8 +186,17 @@ function findingOf(run: RunIndex, result: ClientResult, parts: readonly Finding[
     evidence: shortened((open.length > 0 ? open : parts).map(({ observed }) => observed)),
     ...(verdict === 'fail' && { headline, ...explainedFailure(headline, result) }),
     ...(isSure && { contradiction: 'sure' }),
+    ...(verdict === 'inconclusive' && stallOf(deciding)),
     ...(open.length > 0 && deciding.length === 0 && { expectedRed: true }),
   };
+}
+
+/** The client's doubt is the stall only if that left nothing but timing open. */
+function stallOf(undecided: readonly Finding[]): Pick<Finding, 'starved' | 'doubt'> {
+  const stalled = undecided.filter(({ doubt }) => doubt === 'stall');
+  if (stalled.length === 0) return {};
+  const timing = stalled.filter(({ id }) => checkTraits[id].breaks !== 'data');
+  return { starved: true, doubt: timing.length === undecided.length ? 'stall' : 'ambiguous' };
 }
 
 /** How a client failed, in a few words. */

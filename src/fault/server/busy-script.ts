@@ -41,6 +41,7 @@ export const busyScript: Fault = {
   ...untilHealed,
   answersWith: 'BUSY',
   endsByItself: true,
+  takesCore: true,
   shownBy: 'its-proof',
   needs: () => [],
   dosing: {

@@ -75,3 +75,13 @@ export function restartedContainer(
       restarts > (before?.containers.find((one) => one.name === name)?.restarts ?? 0),
   );
 }
+
+/** How often the kubelet has run a container's liveness probe, over all its restarts. */
+export interface LivenessCount {
+  /** Of the pod. */
+  readonly uid: string;
+  readonly container: string;
+  readonly passed: number;
+  /** The attempts that failed or had no result. */
+  readonly other: number;
+}

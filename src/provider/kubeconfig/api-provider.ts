@@ -7,6 +7,7 @@ import { execInPod } from '../../kube/client/exec.ts';
 import { type Forward, forwardPort } from '../../kube/client/forward.ts';
 import { podLogs, readPodLog } from '../../kube/client/logs.ts';
 import { applyNodeLabels } from '../../kube/client/node-labels.ts';
+import { livenessCounts } from '../../kube/client/probe-counts.ts';
 import { knownResource, listObjects } from '../../kube/client/read.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -186,6 +187,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
       podLogs(connection, { namespace, pod, container }, how, signal),
     readLog: ({ name, uid }, container, how, signal) =>
       readPodLog(connection, { namespace, pod: name, uid, container }, how, signal),
+    livenessCounts: (node, signal) => livenessCounts(connection, { node, namespace }, signal),
     deletePod,
     async evictPod(pod, signal) {
       await pods.refuseOthers(pod, 'evict', signal);

@@ -1,7 +1,13 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { faultClasses } from '../../model/schema/names.ts';
-import type { RowFigures, RowOutcome, SuiteReport, SuiteRow } from '../../model/suite.ts';
+import {
+  type RowFigures,
+  type RowOutcome,
+  ranAgainText,
+  type SuiteReport,
+  type SuiteRow,
+} from '../../model/suite.ts';
 import { partText, type SuiteHead } from '../../model/suite-part.ts';
 import { answerLabels } from '../answers/answers.ts';
 import { lostWritesText, verdictText } from '../answers/losses.ts';
@@ -100,7 +106,8 @@ function partLines({ part, merged }: SuiteHead): readonly string[] {
 
 export function contextLines({ environment, suite, rows }: SuiteReport): readonly string[] {
   const budget = suite.budgetMs === null ? '' : ` of a budget of ${formatMs(suite.budgetMs)}`;
-  const took = `${seedText(suite)}; took ${formatMs(suite.wallMs)}${budget}`;
+  const jobs = suite.jobs === undefined ? '' : ` with ${suite.jobs} jobs`;
+  const took = `${seedText(suite)}; took ${formatMs(suite.wallMs)}${budget}${jobs}`;
   const unclaimed = [...new Set(rows.filter(isExcused).map(({ fault }) => traitsOf(fault).class))];
   const classes = faultClasses.filter(
     (one) =>
@@ -111,6 +118,7 @@ export function contextLines({ environment, suite, rows }: SuiteReport): readonl
   return [
     environment === null ? took : `${environment}; ${took}`,
     ...partLines(suite),
+    ...rows.flatMap(({ id, ranAgain }) => (ranAgain ? ranAgainText(id, ranAgain) : [])),
     ...(unclaimed.length > 0
       ? [
           `Faults of class ${unclaimed.join(' or ')} are not claimed; to make them count, pass --claims ${classes.join()}.`,

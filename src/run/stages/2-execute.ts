@@ -4,7 +4,6 @@ import type { Plan, ProviderName } from '../../model/plan.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { partOfPod } from '../../source/parts/part.ts';
 import type { Setup } from '../../source/setup.ts';
-import { readEvents } from '../../stored/stored-evidence.ts';
 import { clientObjects, type PackedClient } from '../clients/client-objects.ts';
 import { builtImages } from '../clients/prepare-clients.ts';
 import { InsufficientLoad, type KeyCleanup, type RunContext } from '../context.ts';
@@ -62,7 +61,8 @@ export async function executeRun(
     failure: null,
   };
   try {
-    if (options.freshRun) recorder.record(freshInstall(readEvents(options.freshRun)));
+    if (options.freshInstall) recorder.record(options.freshInstall);
+    announceFirstFault(options, recorder, execution);
     const undo = openJournal(options.journalDir, runId, onWriteFailure);
     execution.journal = undo;
     const keyCleanup = openKeyCleanup(undo, runId);
@@ -127,6 +127,25 @@ export async function executeRun(
     if (!records.disk.aborted || error instanceof InsufficientLoad) recordEnd(error, records);
   }
   return execution;
+}
+
+function announceFirstFault(
+  { onFirstFault }: RunOptions,
+  recorder: Records['recorder'],
+  execution: Execution,
+): void {
+  if (!onFirstFault) return;
+  const unsubscribe = recorder.subscribe((event) => {
+    if (event.kind !== 'phase' || event.name !== 'inject') return;
+    unsubscribe();
+    const { events } = recorder;
+    const { foundLogin } = execution.plan.setup;
+    onFirstFault({
+      formedByTool: events.some((one) => one.kind === 'formed' && one.ok && one.by === 'tool'),
+      freshInstall: freshInstall(events),
+      ...(foundLogin && { foundLogin }),
+    });
+  });
 }
 
 /** What a provider must know of the set-up before it is opened. */

@@ -68,9 +68,6 @@ export async function reportRun(
     report,
     reportDir: folder.path,
     lastTime: compareWithPrevious(earlier, report),
-    formedByTool: recorder.events.some(
-      (event) => event.kind === 'formed' && event.ok && event.by === 'tool',
-    ),
     failure: failure ?? records.disk.reason ?? (patch && options.signal.reason) ?? null,
   };
 }

@@ -29,7 +29,7 @@ export interface PlannedRow extends BatteryEntry {
   readonly obstacle: string | null;
 }
 
-/** The rows in the order in which they run: claimed faults first, because they tell most. */
+/** The rows in the order of the table: claimed faults first, because they tell most. */
 export function chooseRows(
   base: Plan,
   facts: SetupFacts,
@@ -158,17 +158,19 @@ export interface Timed {
   readonly tookMs: number;
 }
 
-/**
- * Why a row does not fit into what is left of the budget; null when it does. Its time is estimated
- * from the rows so far, so the first always runs.
- */
+/** How long a row will take, by the rows so far, of which there must be one. */
+export function estimateMs(cost: number, timed: readonly Timed[]): number {
+  const sum = (of: keyof Timed) => timed.reduce((total, one) => total + one[of], 0);
+  return (cost * sum('tookMs')) / sum('cost');
+}
+
+/** Why a row does not fit into what is left of the budget; null when it does. The first always does. */
 export function overBudget(cost: number, timed: readonly Timed[], leftMs: number): string | null {
   if (timed.length === 0) return null;
-  const sum = (of: keyof Timed) => timed.reduce((total, one) => total + one[of], 0);
-  const estimateMs = (cost * sum('tookMs')) / sum('cost');
-  return estimateMs <= leftMs
+  const neededMs = estimateMs(cost, timed);
+  return neededMs <= leftMs
     ? null
-    : `it needs about ${formatMs(estimateMs)}, and ${formatMs(Math.max(0, leftMs))} of the budget was left`;
+    : `it needs about ${formatMs(neededMs)}, and ${formatMs(Math.max(0, leftMs))} of the budget was left`;
 }
 
 /** Why no row may follow these; null when one may. */

@@ -9,7 +9,6 @@ import type { Part, StoredPart } from '../../model/suite-part.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import { buildSuite, emptyRow, type RowResult } from '../../report/suite/suite.ts';
-import { rowResult } from '../../report/suite/suite-table.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
 import type { Setup } from '../../source/setup.ts';
 import { chooseProvider } from '../../source/target/choose-provider.ts';
@@ -17,9 +16,9 @@ import { writeSuite } from '../../stored/part-folders.ts';
 import { checkReportFolder, openReportFolder } from '../../stored/report-folder.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { checkPlan } from '../check-plan.ts';
-import { launch, newRunId } from '../launch.ts';
-import type { RunOptions } from '../run-options.ts';
-import { journalDir, openJournal } from '../undo/journal.ts';
+import { defaultJobs, refuseSharedCluster, whyAllAlone } from '../jobs/capacity.ts';
+import type { RunLint } from '../jobs/job.ts';
+import { openRunner } from '../jobs/runner.ts';
 import type { Progress } from '../watch/progress.ts';
 import {
   chooseRows,
@@ -32,10 +31,9 @@ import { renderingsOf, suiteDigests } from './digests.ts';
 import { canFailOver } from './failover-ability.ts';
 import { assignRows, rowsOfPart } from './parts.ts';
 import { runRows } from './rows.ts';
-import { shareProvider } from './shared-provider.ts';
 
-interface SuiteOptions extends SuiteSelection, Pick<RunOptions, 'lintSettings' | 'patchLint'> {
-  /** Names the journal of all rows, and the kind cluster. */
+interface SuiteOptions extends SuiteSelection, RunLint {
+  /** Names the journal of all rows, and the first job's kind cluster. */
   readonly suiteId: string;
   /** Left out for the whole suite. */
   readonly part?: Part;
@@ -55,7 +53,7 @@ export interface SuiteResult {
  * @throws UsageError for a plan or a set-up that cannot be used
  */
 export async function runSuite(plan: Plan, options: SuiteOptions): Promise<SuiteResult> {
-  const { suiteId, stateDir, progress, signal, budgetMs, lintSettings } = options;
+  const { suiteId, progress, signal, budgetMs } = options;
   const startedAt = new Date().toISOString();
   const startUs = systemClock.nowUs();
   const elapsedMs = () => (systemClock.nowUs() - startUs) / 1000;
@@ -67,6 +65,7 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
       '--part cannot be used with --existing: the parts would inject their faults into one set-up at the same time; run the whole suite',
     );
   }
+  refuseSharedCluster(plan, options.jobs);
   checkReportFolder(plan.reportDir);
   const facts = await readFacts(plan, suiteId, signal);
   const allRows = chooseRows(plan, facts, options.only);
@@ -90,46 +89,20 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
     const suite = { ...head, wallMs: 0, interrupted: true };
     writeSuite(folder, buildSuite({ tool, suite, results: rows.map(unfinished), errors: [] }));
   }
-  const journal = openJournal(journalDir(stateDir), suiteId);
-  const shared = shareProvider(suiteId, journal, (line) => progress.say(line));
-  const run = (row: PlannedRow) => {
-    progress.say(`suite: ${row.id} (${rows.indexOf(row) + 1} of ${rows.length})`);
-    const runId = newRunId();
-    return launch(row.plan, {
-      runId,
-      stateDir,
-      progress,
-      signal,
-      lintSettings,
-      patchLint: options.patchLint,
-      openProvider: shared.open,
-    });
-  };
+  const jobs = jobsFor(plan, facts, rows, options);
+  const runner = openRunner({ ...options, id: suiteId, jobs });
   const errors: string[] = [];
   let results: readonly RowResult[];
   try {
-    results = await runRows(rows, budgetMs, {
-      run,
-      ended(row) {
-        const { text, tone } = rowResult(row);
-        // A run that threw has left its last phase open.
-        progress.end();
-        progress.say(`suite: ${text}`, tone);
-      },
-      elapsedMs,
-      oneOffMs: shared.creationMs,
-      signal,
-    });
+    results = await runRows(rows, { runner, budgetMs, elapsedMs, progress, signal });
   } finally {
-    await shared.dispose().catch((error: unknown) => errors.push(describeError(error)));
-    if (journal.pending().length > 0) errors.push('cannot clean up; run `redis-k8s-chaos clean`');
-    journal.close();
+    errors.push(...(await runner.close()));
     folder.useReserve();
     progress.end();
   }
   const interrupted = signal.reason instanceof InterruptedError;
   if (signal.aborted && !interrupted) errors.push(describeError(signal.reason));
-  const suite = { ...head, wallMs: elapsedMs(), interrupted };
+  const suite = { ...head, wallMs: elapsedMs(), interrupted, ...(jobs > 1 && { jobs }) };
   const report = buildSuite({ tool, suite, results, errors });
   for (const { id, outcome, decides } of report.rows) {
     // A run that found no target ends as an error, which a CI server must not count for a skipped row.
@@ -138,6 +111,19 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
   }
   writeSuite(folder, report);
   return { report, results };
+}
+
+/** No more than there are rows to run. */
+function jobsFor(
+  plan: Plan,
+  facts: SetupFacts & { readonly setup: Setup },
+  rows: readonly PlannedRow[],
+  { jobs, progress }: SuiteOptions,
+): number {
+  const why = whyAllAlone(plan, facts.setup);
+  if (why !== null && (jobs ?? 1) > 1) progress.say(`suite: every row runs alone, because ${why}`);
+  const runnable = rows.filter(({ obstacle }) => obstacle === null).length;
+  return why === null ? Math.max(1, Math.min(jobs ?? defaultJobs(plan, facts), runnable)) : 1;
 }
 
 function unfinished(row: PlannedRow): RowResult {

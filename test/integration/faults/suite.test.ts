@@ -1,10 +1,17 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { SuiteReport } from '../../../src/model/suite.ts';
 import { findJournals } from '../../../src/run/undo/journal.ts';
 import { takeRunSlot } from '../../support/machine/run-slot.ts';
-import { openWorkspace, readReport, runTool } from '../../support/run-tool.ts';
+import { familyOf, stillAlive } from '../../support/process-family.ts';
+import {
+  openWorkspace,
+  readReport,
+  runTool,
+  startTool,
+  type Workspace,
+} from '../../support/run-tool.ts';
 
 /**
  * Goal: a row that destroys the data does not affect the next, and each row agrees with its report.
@@ -16,16 +23,20 @@ const manifests = join(
   '../../manifests/known-bad/standalone-no-persistence.yaml',
 );
 
-test.concurrent('a failed row is followed by a passed one on a new deployment', async () => {
+test.concurrent.for([
+  '1',
+  '2',
+])('a failed row does not affect the next, with %s jobs', async (jobs) => {
   using workspace = openWorkspace();
   using _slot = await takeRunSlot('many');
   const { exitCode, stdout, stderr } = await runTool(workspace, [
     ...['suite', '--provider', 'embedded', '--manifests', manifests, '--rate', '40'],
-    ...['--only', 'plain-delete,stall'],
+    ...['--only', 'plain-delete,stall', '--jobs', jobs],
   ]);
   expect(exitCode, stderr + stdout).toBe(1);
   const file = (name: string) => readFileSync(join(workspace.reportDir, name), 'utf8');
-  const { rows } = JSON.parse(file('suite.json')) as SuiteReport;
+  const { rows, suite } = JSON.parse(file('suite.json')) as SuiteReport;
+  expect(String(suite.jobs ?? 1)).toBe(jobs);
   expect(
     rows.map(({ id, outcome }) => `${id} ${outcome}`),
     stdout,
@@ -37,6 +48,48 @@ test.concurrent('a failed row is followed by a passed one on a new deployment', 
     expect(file('report.html')).toContain(`href="${id}/report.html"`);
   }
   expect(findJournals(join(workspace.dir, 'state/redis-k8s-chaos/journal'))).toEqual([]);
+});
+
+describe('two rows side by side', () => {
+  /** Starts them, and waits until both have deployed their pods. */
+  async function started(workspace: Workspace) {
+    const { child, result } = startTool(workspace, [
+      ...['suite', '--provider', 'embedded', '--topology', 'standalone', '--rate', '40'],
+      ...['--only', 'held-delete,stall', '--jobs', '2'],
+    ]);
+    onTestFinished(() => void child.kill('SIGTERM'));
+    const family = () => familyOf(child.pid ?? 0);
+    const servers = () => family().filter(({ name }) => /^(redis|valkey)-/.test(name));
+    const journals = () => findJournals(join(workspace.dir, 'state/redis-k8s-chaos/journal'));
+    const undos = () => journals().flatMap(({ pending }) => pending);
+    await vi.waitUntil(() => undos().length >= 2 && servers().length > 0, { timeout: 120_000 });
+    return { child, result, family: family(), journals };
+  }
+
+  test('are healed by Ctrl-C', async () => {
+    using workspace = openWorkspace();
+    using _slot = await takeRunSlot('many');
+    const { child, result, family, journals } = await started(workspace);
+    process.kill(-(child.pid ?? 0), 'SIGINT');
+    const { exitCode, stdout, stderr } = await result;
+    expect(exitCode, stderr + stdout).toBe(130);
+    const { rows } = JSON.parse(readFileSync(join(workspace.reportDir, 'suite.json'), 'utf8'));
+    expect(rows.map(({ detail }) => detail)).toEqual(Array(2).fill('stopped by SIGINT'));
+    expect(journals()).toEqual([]);
+    await expect.poll(() => stillAlive(family)).toEqual([]);
+  });
+
+  test('end with a killed command, and `clean` empties its journal', async () => {
+    using workspace = openWorkspace();
+    using _slot = await takeRunSlot('many');
+    const { child, result, family, journals } = await started(workspace);
+    child.kill('SIGKILL');
+    await result;
+    await expect.poll(() => stillAlive(family)).toEqual([]);
+    expect(journals()).not.toEqual([]);
+    expect(await runTool(workspace, ['clean'])).toMatchObject({ exitCode: 0 });
+    expect(journals()).toEqual([]);
+  });
 });
 
 describe('where an operator promotes the replica', { tags: 'nightly' }, () => {

@@ -175,7 +175,7 @@ test.each<[string, Outcomes, string]>([
 ])('an upgrade that %s', async (_, outcomes, expected) => {
   const plans = { upgrade: plan, restartOld: plan, restartNew: plan };
   const { objections = [], migrations = [] } = await withRuns(outcomes, (run) =>
-    reviewRollout(plans, '', run),
+    reviewRollout(plans, { kind: 'fresh-install', servers: [], routes: [] }, run),
   );
   expect(
     [

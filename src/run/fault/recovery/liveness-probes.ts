@@ -7,6 +7,7 @@ import {
 } from '../../../rules/liveness.ts';
 import type { RunContext } from '../../context.ts';
 import { showWait } from '../../watch/shown-wait.ts';
+import { withoutPassed } from './probe-counters.ts';
 
 /** The longest wait for a liveness probe to begin, ms. */
 export const maxDelayMs = 60_000;
@@ -14,7 +15,10 @@ export const maxDelayMs = 60_000;
 const maxWaitMs = 90_000;
 const pollIntervalMs = 500;
 
-type ProbeContext = Pick<RunContext, 'provider' | 'clock' | 'signal' | 'recorder' | 'progress'>;
+type ProbeContext = Pick<
+  RunContext,
+  'provider' | 'clock' | 'signal' | 'recorder' | 'progress' | 'state'
+>;
 
 interface FullDisk {
   readonly uids: readonly string[];
@@ -75,11 +79,22 @@ export async function awaitLivenessProbes(
   recorder.record({ kind: 'unprobed', faultId, probes });
 }
 
+/** Takes a first reading of the counters that the next wait will need, so that it need not start one. */
+export async function beginProbeCounting(context: ProbeContext): Promise<void> {
+  if (!context.provider.livenessCounts) return;
+  const nowMs = context.clock.wallMs();
+  // The wait that follows reports an API server that does not answer.
+  await pendingNow(context, [], { sinceMs: nowMs, waitedFromMs: nowMs, onFullDisk: [] }).catch(
+    () => {},
+  );
+}
+
 async function pendingNow(
-  { provider, clock, signal }: ProbeContext,
+  context: ProbeContext,
   victims: readonly string[],
   period: ProbedPeriod,
 ): Promise<readonly PendingProbe[]> {
+  const { provider, clock, signal } = context;
   const [pods, events] = await Promise.all([
     provider.list('Pod', null, signal),
     // The user's cluster may deny listing Events.
@@ -93,6 +108,6 @@ async function pendingNow(
   const nowMs = clock.wallMs();
   return [
     ...pendingLiveness(pods, relevant, nowMs),
-    ...unreportedLiveness(others, events, period, nowMs),
+    ...(await withoutPassed(context, unreportedLiveness(others, events, period, nowMs))),
   ];
 }

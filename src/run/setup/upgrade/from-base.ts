@@ -13,7 +13,8 @@ export function asUpgradeFromBase(
 ): Plan {
   const { auth, authUser, sentinelAuth } = to.setup;
   const hasReport = existsSync(join(to.reportDir, 'report.json'));
-  const foundLogin = hasReport && readStoredReport(to.reportDir).plan.setup.foundLogin;
+  const foundLogin =
+    to.setup.foundLogin ?? (hasReport && readStoredReport(to.reportDir).plan.setup.foundLogin);
   const toLogin = {
     ...(auth && !old.auth && { auth }),
     ...(authUser && !old.auth && !old.authUser && { authUser }),

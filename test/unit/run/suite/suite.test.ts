@@ -15,6 +15,7 @@ import {
 } from '../../../../src/run/suite/choice.ts';
 import { runRows } from '../../../../src/run/suite/rows.ts';
 import { faultOf, reportOf } from '../../action/report.ts';
+import { calmContext, installed, runnerWith } from '../jobs/scripted-jobs.ts';
 
 const workload = (kind: string, spec: object = {}): KubeObject => ({
   apiVersion: 'apps/v1',
@@ -194,14 +195,23 @@ describe('the choice of rows', () => {
   });
 
   test('parses a selection, and refuses an unknown row or a budget without a unit', () => {
-    expect(parseSelection('--', { only: 'stall, partition', budget: '10m' })).toEqual({
+    expect(parseSelection('--', { only: 'stall, partition', budget: '10m', jobs: '3' })).toEqual({
+      jobs: 3,
       only: ['stall', 'partition'],
       budgetMs: 600_000,
     });
-    expect(() => parseSelection('--', { only: 'stal', budget: null })).toThrow(
+    expect(() => parseSelection('--', { only: 'stal', budget: null, jobs: null })).toThrow(
       /did you mean stall/,
     );
-    expect(() => parseSelection('--', { only: null, budget: '10' })).toThrow(/--budget: expected/);
+    expect(() => parseSelection('--', { only: null, budget: '10', jobs: null })).toThrow(
+      /--budget: expected/,
+    );
+  });
+
+  test.each(['0', '-1', '1.5', 'many', '', '1e3'])('refuses %j jobs', (jobs) => {
+    expect(() => parseSelection('--', { only: null, budget: null, jobs })).toThrow(
+      /--jobs: expected a whole number/,
+    );
   });
 });
 
@@ -218,19 +228,24 @@ describe('running the rows', () => {
   ) {
     const abort = new AbortController();
     let nowMs = 0;
-    return await runRows(rows, budgetMs, {
-      async run({ id, cost }) {
-        nowMs = (nowMs || creationMs) + cost * 60_000;
-        const end = ends[id] ?? passed;
-        if (end instanceof InterruptedError) abort.abort(end);
-        if (end instanceof UsageError) throw end;
-        return end instanceof Error
-          ? { report: reportOf({ verdict: 'error' }), failure: end }
-          : { report: end, failure: null };
-      },
+    const runner = runnerWith(1, async ({ plan }) => {
+      const { id, cost } = rows.find((row) => row.plan === plan) as PlannedRow;
+      const oneOffMs = nowMs === 0 ? creationMs : 0;
+      nowMs += oneOffMs + cost * 60_000;
+      const end = ends[id] ?? passed;
+      if (end instanceof InterruptedError) abort.abort(end);
+      if (end instanceof UsageError) throw end;
+      return end instanceof Error
+        ? { report: reportOf({ verdict: 'error' }), failure: end, oneOffMs }
+        : { report: end, oneOffMs };
+    });
+    const { signal } = abort;
+    return await runRows(rows, {
+      ...calmContext,
+      runner,
+      budgetMs,
       elapsedMs: () => nowMs,
-      oneOffMs: () => (nowMs === 0 ? 0 : creationMs),
-      signal: abort.signal,
+      signal,
     });
   }
   const outcomes = async (...args: Parameters<typeof resultsOf>) =>
@@ -366,29 +381,22 @@ test.for([
         setup: { ...row.plan.setup, manifests: 'redis.yaml', form: 'auto' as const },
       },
     }));
-  await runRows(rows, null, {
-    async run({ plan }) {
-      forms.push(plan.setup.form);
-      return { report: reportOf({ verdict: 'pass' }), failure: null, formedByTool };
-    },
-    elapsedMs: () => 0,
-    oneOffMs: () => 0,
-    signal: new AbortController().signal,
+  const runner = runnerWith(1, async ({ plan }, { onFirstFault }) => {
+    forms.push(plan.setup.form);
+    onFirstFault?.({ ...installed, formedByTool });
+    return {};
   });
+  await runRows(rows, { ...calmContext, runner });
   expect(forms).toEqual(expected);
 });
 
 test('a row is reported before the next one starts', async () => {
   const steps: string[] = [];
-  await runRows(rowsOf().slice(0, 2), null, {
-    async run({ id }) {
-      steps.push(id);
-      return { report: reportOf({ verdict: 'pass' }), failure: null };
-    },
-    ended: ({ outcome }) => steps.push(outcome),
-    elapsedMs: () => 0,
-    oneOffMs: () => 0,
-    signal: new AbortController().signal,
-  });
-  expect(steps).toEqual(['held-delete', 'pass', 'plain-delete', 'pass']);
+  const runner = runnerWith(1, async () => ({}));
+  const progress = { say: (text: string) => steps.push(text.split(';')[0] ?? '') };
+  await runRows(rowsOf().slice(0, 2), { ...calmContext, runner, progress });
+  expect(steps).toEqual([
+    ...['suite: held-delete (1 of 2)', 'suite: held-delete: passed'],
+    ...['suite: plain-delete (2 of 2)', 'suite: plain-delete: passed'],
+  ]);
 });

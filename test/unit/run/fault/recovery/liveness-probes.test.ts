@@ -2,7 +2,10 @@ import { describe, expect, test } from 'vitest';
 import type { EventBody } from '../../../../../src/model/event.ts';
 import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import { outlastLivenessProbes } from '../../../../../src/run/fault/disk/full-disk.ts';
-import { awaitLivenessProbes } from '../../../../../src/run/fault/recovery/liveness-probes.ts';
+import {
+  awaitLivenessProbes,
+  beginProbeCounting,
+} from '../../../../../src/run/fault/recovery/liveness-probes.ts';
 
 /** Faults wait for delayed liveness probes to start; a delay that is too long is recorded. */
 async function waited(livenessProbe: object | null, failsAt?: string, victims: string[] = []) {
@@ -87,18 +90,24 @@ describe('a probe that fails without an Event', () => {
     readonly event: object | null;
     readonly probe?: object;
     readonly killedAtS?: number;
+    /** The kubelet's counters at a second. Left out: it refuses to tell. */
+    readonly counts?: (seconds: number) => { passed: number; other: number };
   }
 
   /** The fault lands, or Redis recovers, at second 0. The probe gives up after six times 10 s. */
-  function cluster({ event, probe, killedAtS = Infinity }: Script, hasRecovered = true) {
+  function cluster({ event, probe, killedAtS = Infinity, counts }: Script, hasRecovered = true) {
     const seen = { seconds: 0, states: [] as string[] };
+    const asked: number[] = [];
     const pod = () => {
       const startedAt = new Date(
         1000 * (seen.seconds < killedAtS ? -600 : killedAtS),
       ).toISOString();
       return {
         metadata: { name: 'redis-0', uid: 'a' },
-        spec: { containers: [{ name: 'redis', livenessProbe: { failureThreshold: 6, ...probe } }] },
+        spec: {
+          nodeName: 'n',
+          containers: [{ name: 'redis', livenessProbe: { failureThreshold: 6, ...probe } }],
+        },
         status: { containerStatuses: [{ name: 'redis', state: { running: { startedAt } } }] },
       };
     };
@@ -114,7 +123,15 @@ describe('a probe that fails without an Event', () => {
           seen.seconds += ms / 1000;
         },
       },
-      provider: { list },
+      provider: {
+        list,
+        async livenessCounts() {
+          asked.push(seen.seconds);
+          if (!counts) throw new Error('forbidden');
+          return [{ uid: 'a', container: 'redis', ...counts(seen.seconds) }];
+        },
+      },
+      state: {},
       recorder: {
         events: hasRecovered ? [{ kind: 'phase', name: 'window', edge: 'begin', atUs: 0 }] : [],
         nowUs: () => seen.seconds * 1e6,
@@ -124,7 +141,7 @@ describe('a probe that fails without an Event', () => {
       progress: { status() {} },
       signal: new AbortController().signal,
     } as never;
-    return { context, seen };
+    return { context, seen, asked };
   }
   const event = { count: 25 };
 
@@ -171,5 +188,68 @@ describe('a probe that fails without an Event', () => {
     const { context, seen } = cluster(script, hasRecovered);
     await awaitLivenessProbes(context, 'f1');
     expect(seen).toEqual({ seconds, states });
+  });
+
+  /** An attempt ends at seconds 4, 14, 24 and so on. */
+  const attempts = (seconds: number) => Math.floor((seconds + 6) / 10);
+  const passing = (seconds: number) => ({ passed: 50 + attempts(seconds), other: 7 });
+
+  test.each<[string, Omit<Script, 'event'>, number]>([
+    ['has passed with its next attempt', { counts: passing }, 4],
+    [
+      'is watched until the kill while it fails',
+      { counts: (seconds) => ({ passed: 50, other: attempts(seconds) }), killedAtS: 54 },
+      54,
+    ],
+    [
+      'is watched until it passes again',
+      {
+        counts: (seconds) => ({
+          passed: seconds < 24 ? 0 : 1,
+          other: Math.min(2, attempts(seconds)),
+        }),
+      },
+      24,
+    ],
+    [
+      'has not passed when one reading shows a pass and a failure',
+      { counts: (seconds) => ({ passed: attempts(seconds), other: attempts(seconds) }) },
+      63,
+    ],
+    ['is outlasted while the counters stand still', { counts: () => passing(0) }, 63],
+  ])('by the kubelet’s counters, %s', async (_, script, seconds) => {
+    const { context, seen } = cluster({ event, ...script });
+    await awaitLivenessProbes(context, 'f1');
+    expect(seen).toEqual({ seconds, states: [] });
+  });
+
+  test.each([
+    ['needs no wait if it has passed during the stability window', passing, 10],
+    [
+      'needs another attempt if it has also failed in that window',
+      (s) => ({ passed: attempts(s), other: +(s > 9) }),
+      14,
+    ],
+  ])('%s', async (_, counts, seconds) => {
+    const { context, seen } = cluster({ event, counts });
+    await beginProbeCounting(context);
+    seen.seconds = 10;
+    await awaitLivenessProbes(context, 'f1');
+    expect(seen.seconds).toBe(seconds);
+  });
+
+  test('takes no pass from before the recovery', async () => {
+    const { context, seen } = cluster({ event, counts: (s) => ({ passed: +(s >= -5), other: 0 }) });
+    seen.seconds = -10;
+    await beginProbeCounting(context);
+    seen.seconds = 0;
+    await awaitLivenessProbes(context, 'f1');
+    expect(seen.seconds).toBe(63);
+  });
+
+  test('stops asking a kubelet that refuses, and asks none while Events arrive', async () => {
+    const [refusing, calm] = [cluster({ event }), cluster({ event: { count: 1 } })];
+    for (const { context } of [refusing, calm]) await awaitLivenessProbes(context, 'f1');
+    expect([refusing.asked, calm.asked]).toEqual([[0, 0.5, 1], []]);
   });
 });

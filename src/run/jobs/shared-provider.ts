@@ -7,9 +7,9 @@ import type { UndoLog } from '../../provider/provider.ts';
 import { openProvider } from '../setup/open-provider.ts';
 
 export interface SharedProvider {
-  /** Opens the provider of one row. */
+  /** Opens the provider of one run. */
   readonly open: typeof openProvider;
-  /** The time that creating the first cluster took, which no later row needs again. */
+  /** The time that creating the first cluster took, which no later run needs again. */
   creationMs(): number;
   dispose(): Promise<void>;
 }
@@ -24,14 +24,10 @@ const opensItsOwn = (name: ProviderName, { provider, setup }: Plan) =>
   provider.reuseCluster !== undefined;
 
 /**
- * Gives every row an empty place to deploy to. On kind that is one cluster, emptied between rows;
- * one that cannot be emptied is replaced. All undos go into `undo`, the suite's journal.
+ * Gives every run of a job an empty place to deploy to. On kind that is one cluster, emptied between
+ * runs; one that cannot be emptied is replaced. All undos go into `undo`, the command's journal.
  */
-export function shareProvider(
-  suiteId: string,
-  undo: UndoLog,
-  say: (line: string) => void,
-): SharedProvider {
+export function shareProvider(jobId: string, undo: UndoLog): SharedProvider {
   let cluster: KindProvider | null = null;
   let nodes = 0;
   let creationMs: number | null = null;
@@ -40,24 +36,24 @@ export function shareProvider(
     cluster = null;
   };
   return {
-    async open(name, plan, run, rowContext) {
-      const context = { ...rowContext, undo };
+    async open(name, plan, run, runContext) {
+      const context = { ...runContext, undo };
       const { signal } = context;
       if (opensItsOwn(name, plan)) return openProvider(name, plan, run, context);
-      // The later rows keep a worker that one row has added, which a single server does not notice.
+      // The later runs keep a worker that one has added, which a single server does not notice.
       if (plan.provider.nodes > nodes) await dispose();
       if (cluster !== null) {
         try {
           return await cluster.lend(signal);
         } catch (error) {
           signal.throwIfAborted();
-          say(`replacing the cluster, because it cannot be reused: ${describeError(error)}`);
+          run.say(`replacing the cluster, because it cannot be reused: ${describeError(error)}`);
           await dispose();
         }
       }
       const startUs = systemClock.nowUs();
-      const ofSuite = { ...run, runId: suiteId };
-      cluster = (await openProvider(name, plan, ofSuite, context)) as KindProvider;
+      const ofJob = { ...run, runId: jobId };
+      cluster = (await openProvider(name, plan, ofJob, context)) as KindProvider;
       nodes = plan.provider.nodes;
       creationMs ??= (systemClock.nowUs() - startUs) / 1000;
       return cluster.lend(signal);

@@ -1,0 +1,86 @@
+/** How many runs go side by side, and which must not. */
+import { availableParallelism } from 'node:os';
+import { findFault } from '../../fault/catalogue.ts';
+import { UsageError } from '../../model/errors.ts';
+import { stepsOf } from '../../model/fault-step.ts';
+import { asList, asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Plan, ProviderName } from '../../model/plan.ts';
+import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
+import { podOf } from '../../source/parts/redis-service.ts';
+import { wantedPods } from '../../source/parts/wanted-pods.ts';
+import type { Setup } from '../../source/setup.ts';
+
+export interface Machine {
+  readonly cores: number;
+  readonly freeBytes: number;
+}
+
+/** Both figures honour the limits of a container. */
+export function thisMachine(): Machine {
+  return { cores: availableParallelism(), freeBytes: process.availableMemory() };
+}
+
+type Deployed = Pick<Setup, 'objects' | 'selector'>;
+
+const mib = 2 ** 20;
+/** The rest is for starts, syncs and reports, which come in bursts. */
+const usableShare = 0.75;
+
+/** What a run on embedded uses on average. `npm run bench -- suite` prints what it measures. */
+function needsOf({ load }: Plan, setup: Deployed): { cores: number; bytes: number } {
+  const { rate, dataBytes = 0, clients = [] } = load;
+  const servers = wantedPods(setup, 'redis');
+  const apps = wantedPods(setup, 'others') + clients.filter((one) => !one.informational).length;
+  return {
+    cores: 0.15 + 0.001 * rate + 0.015 * servers + 0.05 * apps + dataBytes / (1024 * mib),
+    // Up to three servers hold each key, in memory, in a fork and in files that are in memory too.
+    bytes: (500 + 10 * servers + 100 * apps) * mib + 3 * Math.min(3, servers) * dataBytes,
+  };
+}
+
+/** Why no run of this set-up can share the machine; null when they can. */
+export function whyAllAlone(plan: Plan, setup: Deployed): string | null {
+  if (plan.setup.steps) return 'the plan has setup.steps';
+  if (setup.objects.some(hasHostPath)) return 'the set-up has a host path';
+  return needsOf(plan, setup).cores >= 1 ? 'its load, data and pods take a whole core' : null;
+}
+
+function hasHostPath(object: KubeObject): boolean {
+  const sources =
+    object.kind === 'PersistentVolume'
+      ? [object.spec]
+      : asList(asMap(asMap(podOf(object)).spec).volumes);
+  return sources.some((source) => 'hostPath' in asMap(source));
+}
+
+/** Whether a fault of this plan would starve the runs beside it. */
+export function takesCore({ faults }: Plan): boolean {
+  return stepsOf(faults).some(({ fault }) => findFault(fault).takesCore);
+}
+
+/** Only on embedded is it more than one, because a kind cluster needs two cores and may pull images. */
+export function defaultJobs(
+  plan: Plan,
+  { provider, setup }: { readonly provider: ProviderName; readonly setup: Deployed },
+  { cores, freeBytes }: Machine = thisMachine(),
+): number {
+  if (!providerTraits[provider].imitatesKubernetes || whyAllAlone(plan, setup) !== null) return 1;
+  const needs = needsOf(plan, setup);
+  const fitting = usableShare * Math.min(cores / needs.cores, freeBytes / needs.bytes);
+  return Math.max(1, Math.floor(fitting));
+}
+
+/** @throws UsageError for several jobs that would share one cluster */
+export function refuseSharedCluster({ provider, setup }: Plan, jobs: number | null): void {
+  if (jobs === null || jobs === 1) return;
+  const shared = setup.existing
+    ? 'the existing set-up'
+    : isUsersCluster(provider.name)
+      ? 'your cluster'
+      : provider.reuseCluster !== undefined && `the reused cluster ${provider.reuseCluster}`;
+  if (!shared) return;
+  throw new UsageError(
+    `${jobs} jobs would inject their faults into ${shared} at the same time; leave out jobs, or set it to 1`,
+  );
+}

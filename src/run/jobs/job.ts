@@ -1,0 +1,83 @@
+import type { Plan } from '../../model/plan.ts';
+import type { Report } from '../../model/report.ts';
+import type { ReportedSettings } from '../../model/setting-rules.ts';
+import type { UndoLog } from '../../provider/provider.ts';
+import { launch, newRunId } from '../launch.ts';
+import type { RunOptions } from '../run-options.ts';
+import type { Progress } from '../watch/progress.ts';
+import { shareProvider } from './shared-provider.ts';
+
+/** What a job needs to make one run. It can be sent to another process. */
+export interface Order extends Pick<RunOptions, 'freshInstall'> {
+  readonly plan: Plan;
+  /** Whether a failed run writes fix.patch. */
+  readonly writesPatch: boolean;
+}
+
+/** Who follows a run, and who may stop it. */
+export interface Watchers extends Pick<RunOptions, 'onFirstFault'> {
+  readonly progress: Progress;
+  readonly signal: AbortSignal;
+}
+
+export interface JobResult {
+  readonly report: Report;
+  /** The error that ended the run early; null when it ran to its end or ended with a result. */
+  readonly failure: unknown;
+  /** What lint's rules were applied to. */
+  readonly reported: readonly ReportedSettings[];
+  /** The time spent on creating the job's cluster, which its later runs do not need again. */
+  readonly oneOffMs: number;
+}
+
+/** Makes runs one after the other, each on a new deployment. On kind they share the job's cluster. */
+export interface Job {
+  /** @throws UsageError for a plan or a set-up that cannot be used */
+  run(order: Order, watchers: Watchers): Promise<JobResult>;
+  /** False once it can make no further run. */
+  isUsable(): boolean;
+  close(): Promise<void>;
+}
+
+export interface JobOptions {
+  /** Names the job's cluster. */
+  readonly id: string;
+  readonly stateDir: string;
+  /** The journal that all jobs of a command share. */
+  readonly undo: UndoLog;
+}
+
+/** Lint's part in a run. `run/` cannot import it, so the entry points pass it in. */
+export type RunLint = Pick<RunOptions, 'lintSettings' | 'patchLint'>;
+
+/** A job in this process. */
+export function openLocalJob(
+  { id, stateDir, undo }: JobOptions,
+  { lintSettings, patchLint, keepsV8Flags = false }: RunLint & { readonly keepsV8Flags?: boolean },
+): Job {
+  const shared = shareProvider(id, undo);
+  return {
+    async run({ plan, freshInstall, writesPatch }, watchers) {
+      const createdBeforeMs = shared.creationMs();
+      let reported: readonly ReportedSettings[] = [];
+      const { report, failure } = await launch(plan, {
+        ...watchers,
+        runId: newRunId(),
+        stateDir,
+        keepsV8Flags,
+        freshInstall,
+        openProvider: shared.open,
+        patchLint: writesPatch ? patchLint : undefined,
+        lintSettings:
+          lintSettings &&
+          ((objects, reports) => {
+            reported = reports;
+            return lintSettings(objects, reports);
+          }),
+      });
+      return { report, failure, reported, oneOffMs: shared.creationMs() - createdBeforeMs };
+    },
+    isUsable: () => true,
+    close: shared.dispose,
+  };
+}

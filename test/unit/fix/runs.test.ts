@@ -1,0 +1,89 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { upgradeHead } from '../../../src/fix/rollout.ts';
+import { type NextRun, runsOn } from '../../../src/fix/runs.ts';
+import {
+  calmContext,
+  failed,
+  installed,
+  passed,
+  stalled,
+  steeredRuns,
+} from '../run/jobs/scripted-jobs.ts';
+
+const { plan } = passed;
+const upgrade = upgradeHead(installed.freshInstall);
+const next: NextRun = async ({ freshInstall }) => ({ head: upgradeHead(freshInstall), plan });
+
+function roundOn(jobs: number) {
+  const folder = mkdtempSync(join(tmpdir(), 'rkc-fix-runs-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const steered = steeredRuns(jobs);
+  const runs = runsOn(steered.runner, folder, calmContext);
+  const round = runs.runAhead({ name: 'round-1', purpose: '' }, plan, next);
+  const verdicts = () => runs.trials.map(({ name, report }) => `${name} ${report.verdict}`);
+  return { ...steered, runs, round, verdicts, folders: () => readdirSync(folder) };
+}
+
+test('the upgrade begins at the first fault of the fresh run, with what that has seen', async () => {
+  const { runs, round, verdicts, ...jobs } = roundOn(2);
+  expect(await jobs.names()).toEqual(['round-1']);
+  await jobs.reachFault('round-1');
+  expect(await jobs.names()).toEqual(['round-1', 'upgrade']);
+  expect(jobs.of('upgrade').order.freshInstall).toBe(installed.freshInstall);
+  await jobs.end('round-1');
+  await jobs.end('upgrade', failed);
+  await round;
+  await runs.run(upgrade, plan);
+  expect(verdicts()).toEqual(['round-1 pass', 'upgrade fail']);
+});
+
+test('a fresh run that fails stops its upgrade, of which nothing stays', async () => {
+  const { round, verdicts, ...jobs } = roundOn(2);
+  await jobs.reachFault('round-1');
+  await jobs.end('round-1', failed);
+  const { reason } = jobs.of('upgrade').watchers.signal;
+  expect(reason).toMatchObject({ name: 'InterruptedError' });
+  await jobs.end('upgrade', { ...passed, verdict: 'error' }, reason);
+  await round;
+  expect(verdicts()).toEqual(['round-1 fail']);
+  expect(jobs.folders()).toEqual(['round-1']);
+});
+
+test('the upgrade of an earlier round does not stand for a later patch', async () => {
+  const { runs, round, verdicts, ...jobs } = roundOn(2);
+  await jobs.reachFault('round-1');
+  await jobs.end('upgrade');
+  await jobs.end('round-1');
+  await round;
+  const second = runs.runAhead({ name: 'round-2', purpose: '' }, plan, async () => null);
+  await jobs.reachFault('round-2');
+  await jobs.end('round-2');
+  await second;
+  const last = runs.run(upgrade, plan);
+  await jobs.end('upgrade', failed);
+  await last;
+  expect(verdicts()).toEqual(['round-1 pass', 'round-2 pass', 'upgrade fail']);
+});
+
+test('a fresh run that a stall left undecided runs again once the upgrade has ended', async () => {
+  const { runs, round, verdicts, ...jobs } = roundOn(2);
+  await jobs.reachFault('round-1');
+  await jobs.end('round-1', stalled());
+  expect(await jobs.names()).toEqual(['upgrade']);
+  await jobs.end('upgrade');
+  await jobs.end('round-1');
+  await round;
+  expect(verdicts()).toEqual(['round-1 pass']);
+  expect(runs.notes).toEqual([expect.stringContaining('round-1 ran again alone')]);
+});
+
+test('with one job, no upgrade begins before it is asked for', async () => {
+  const { round, ...jobs } = roundOn(1);
+  await jobs.reachFault('round-1');
+  await jobs.end('round-1');
+  await round;
+  expect(await jobs.names()).toEqual([]);
+});

@@ -1,0 +1,89 @@
+/** The real runner, on jobs whose runs a test writes. */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { Report } from '../../../../src/model/report.ts';
+import type { JobResult, Order, Watchers } from '../../../../src/run/jobs/job.ts';
+import { runnerOn } from '../../../../src/run/jobs/runner.ts';
+import type { Installed } from '../../../../src/run/run-options.ts';
+import type { Progress } from '../../../../src/run/watch/progress.ts';
+import { faultOf, findingOf, reportOf } from '../../action/report.ts';
+
+export const silent: Progress = { phase() {}, say() {}, status() {}, end() {} };
+export const calmContext = {
+  budgetMs: null,
+  elapsedMs: () => 0,
+  progress: silent,
+  signal: new AbortController().signal,
+};
+export const installed: Installed = {
+  formedByTool: false,
+  freshInstall: { kind: 'fresh-install', servers: [], routes: [] },
+};
+
+export const passed = reportOf({ faults: [faultOf({})] });
+export const failed: Report = { ...passed, verdict: 'fail', reasons: ['promotion: none'] };
+export function stalled(finding = {}): Report {
+  const checks = [findingOf({ verdict: 'inconclusive', doubt: 'stall', ...finding })];
+  return { ...passed, verdict: 'inconclusive', reasons: ['the host stalled'], checks };
+}
+
+export function runnerWith(
+  jobs: number,
+  run: (order: Order, watchers: Watchers) => Promise<Partial<JobResult>>,
+  surroundings: { progress: Progress; signal: AbortSignal } = calmContext,
+) {
+  const usual = { report: passed, failure: null, reported: [], oneOffMs: 0 };
+  const job = {
+    run: async (order: Order, watchers: Watchers) => ({
+      ...usual,
+      ...(await run(order, watchers)),
+    }),
+    isUsable: () => true,
+    close: async () => {},
+  };
+  return runnerOn(jobs, () => job, surroundings);
+}
+
+/** Lets everything happen that waits for no timer. */
+export const settled = () => new Promise((resolve) => setImmediate(resolve));
+
+/** Runs that go on until the test ends them. Each writes its verdict into its report folder. */
+export function steeredRuns(jobs: number, surroundings = calmContext) {
+  const running = new Map<string, { order: Order; watchers: Watchers; end(r: object): void }>();
+  const runner = runnerWith(
+    jobs,
+    (order, watchers) =>
+      new Promise((end) => {
+        const { reportDir } = order.plan;
+        rmSync(reportDir, { recursive: true, force: true });
+        mkdirSync(reportDir, { recursive: true });
+        for (const name of ['junit.xml', 'events.ndjson']) writeFileSync(join(reportDir, name), '');
+        running.set(basename(reportDir), { order, watchers, end });
+      }),
+    surroundings,
+  );
+  const of = (name: string) => {
+    const run = running.get(name);
+    if (!run) throw new Error(`${name} does not run, only ${[...running.keys()]}`);
+    return run;
+  };
+  return {
+    runner,
+    of,
+    names: async () => settled().then(() => [...running.keys()]),
+    async reachFault(...names: string[]) {
+      for (const name of names) {
+        await settled();
+        of(name).watchers.onFirstFault?.(installed);
+      }
+    },
+    async end(name: string, report: Report = passed, failure: unknown = null) {
+      await settled();
+      const run = of(name);
+      writeFileSync(join(run.order.plan.reportDir, 'verdict'), report.verdict);
+      running.delete(name);
+      run.end({ report, failure });
+      await settled();
+    },
+  };
+}
