@@ -204,6 +204,7 @@ export const runAsImageUser = remedy(
   { id: 'run-as-image-user', title: "Start the server as the image's user, with an fsGroup" },
   inPodSpec('securityContext:', `  runAsUser: ${imageUserId}`, `  fsGroup: ${imageUserId}`),
   (setup) => {
+    if (setup.server.runAs.user) return ownVolume.write(setup);
     // On the container, because others in the pod may need root.
     const ids = ['runAsUser', ...(setup.server.runAs.group === null ? ['runAsGroup'] : [])];
     const user = fields(

@@ -21,6 +21,10 @@ export const inEitherWorkload = ['server-workload', 'sentinel-workload'] as cons
 /** rdb.c; Valkey has the same words. */
 const newerFormat = /Can't handle RDB format version (\d+)/;
 
+/** aof.c, server.c and cluster.c. */
+const deniedDataFile =
+  /(?:can't open (?:or create )?(?:the )?append|Fatal error loading the DB|in order to acquire a lock).*Permission denied/i;
+
 function firstMatch(lines: readonly string[], pattern: RegExp): string | undefined {
   return lines.map((line) => pattern.exec(line)?.[1]).find((match) => match !== undefined);
 }
@@ -53,6 +57,16 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
     return {
       text: 'cannot load its append-only file, which is damaged',
       advice: { summary, snippet: null, at: inWorkload },
+    };
+  }
+  if (lines.some((line) => deniedDataFile.test(line))) {
+    return {
+      text: 'may not open the files in its data folder',
+      advice: {
+        summary: "Let the server's user own the volume, with runAsUser and fsGroup together",
+        snippet: snippets.runAsImageUser,
+        at: inWorkload,
+      },
     };
   }
   const path = firstMatch(lines, /can't open config file '([^']*)': No such file/);
