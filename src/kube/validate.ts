@@ -5,7 +5,7 @@ import { checkFields } from './field-check.ts';
 import { objectError } from './manifest-source.ts';
 import { eachOnce, throwParseError } from './manifest-text.ts';
 import { problemsOf } from './validation/kinds.ts';
-import { unknownKind } from './validation/known-kinds.ts';
+import { isServed, unknownKind } from './validation/known-kinds.ts';
 
 /**
  * Refuses, before anything is touched, what a Kubernetes API server would refuse: unknown kinds,
@@ -43,7 +43,8 @@ export function validateObject(object: KubeObject): void {
   const type = typeOfKind(object.apiVersion, object.kind);
   if (type === null) {
     const proper = properApiVersion(object.apiVersion, object.kind);
-    if (proper === null) return;
+    // A kind may be served in a version for which we have no table of fields.
+    if (proper === null || isServed(object.apiVersion, object.kind)) return;
     throw objectError(
       object,
       ['apiVersion'],

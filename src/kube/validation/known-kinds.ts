@@ -21,6 +21,10 @@ const kindsByVersion: ReadonlyMap<string, readonly string[]> = new Map(
 /** These get no new kinds. In the others, an unknown kind may belong to a newer Kubernetes. */
 const closedVersions: readonly string[] = ['v1', 'apps/v1', 'batch/v1'];
 
+export function isServed(apiVersion: string, kind: string): boolean {
+  return kindsByVersion.get(apiVersion)?.includes(kind) ?? false;
+}
+
 /** Why no API server has this kind; null when one may have it. */
 export function unknownKind(apiVersion: string, kind: string): string | null {
   const kinds = kindsByVersion.get(apiVersion);

@@ -217,6 +217,13 @@ describe('validateManifests refuses, with the line', () => {
     expect(() => check(broken)).toThrow(message);
   });
 
+  it('accepts a kind in an older version that is still served, and in no other', () => {
+    const autoscaler = (version: string) =>
+      `{apiVersion: autoscaling/${version}, kind: HorizontalPodAutoscaler, metadata: {name: web}}`;
+    expect(() => check(autoscaler('v1'))).not.toThrow();
+    expect(() => check(autoscaler('v2beta2'))).toThrow('is of apiVersion autoscaling/v2');
+  });
+
   it.each([
     [
       'ports without names',
