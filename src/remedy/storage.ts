@@ -82,7 +82,9 @@ function newClaim(server: ServerFacts, { folder, volume }: DataFacts): Correctio
   );
   const checkSize = ownSize
     ? []
-    : ['Check that the claim holds three such copies: the manifests give no size to go by'];
+    : [
+        'Check that the claim is three times as large as that copy, so that a rewrite fits beside the old files',
+      ];
   const claim = {
     title: `Keep ${folder} on a claim`,
     goals: [{ kind: 'claim', server, folder, name, size }],
