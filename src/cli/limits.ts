@@ -18,7 +18,7 @@ export const checkLimits: LimitsById<CheckId> = {
   ],
   'topology-converged': [
     "A liveness probe that kills healthy servers during a failover gives only a note if its initial delay outlasts the fault. Set the `pause` of the plan's first step to that delay.",
-    "The kubelet drops a pod's Events after 25. The run then waits as long as a failing liveness probe needs to have the container killed. It also does so if it may not list Events. Except in `disk-full`, a probe that needs over 90 seconds gives only a note.",
+    "The kubelet drops a pod's Events after 25. The run then reads the kubelet's probe counters, and so it does if it may not list Events. Without the right to those, it waits as long as a failing liveness probe needs to have the container killed. Except in `disk-full`, a probe that needs over 90 seconds gives only a note.",
   ],
   'counter-continuity': [
     'A CronJob that resets the counter is missed if it is not due during the load. Run for longer than its period with `--minutes`.',
@@ -120,7 +120,10 @@ const knownClients =
 export const ruleLimits: LimitsById<string> = {
   'claim-not-writable': [
     'Only a real storage class confirms it, because any user may write to a claim on kind and embedded.',
-    'The rule needs a `runAsUser`. It misses an image that drops root by itself, as `redis:8` does, and then cannot write to a new disk. Set `runAsUser` and `fsGroup`.',
+    'The rule needs a `runAsUser`, so it misses an image that drops root by itself. For `redis:8`, the rule `entrypoint-skips-chown` finds that.',
+  ],
+  'entrypoint-skips-chown': [
+    'The rule cannot see your storage. Suppress it where a new volume has no `lost+found`, as with XFS, EFS or local-path.',
   ],
   'claim-too-small': [
     'The rule assumes that a copy of the data on disk is as large as `maxmemory`. Data that compresses needs less.',

@@ -186,6 +186,8 @@ export interface StepsBefore {
 
 /** What the run can do for a fault that has hit. */
 export interface StepsWhileHeld {
+  /** Whether it may outlast its duration: the plan neither sets one nor overlaps it with another fault. */
+  readonly isOpenEnded: boolean;
   /** Waits until the fault's duration is over. */
   awaitDuration(): Promise<void>;
   /** Waits until the victims' liveness probes have passed, or had them killed. */

@@ -21,7 +21,7 @@ export const faultLimits: LimitsById<FaultName> = {
   'long-outage': [
     "Sentinels stay reachable. Operators, containers in the servers' pods and pods on the host's network are not refused.",
     'Only a Deployment whose rollout may surge gets a new pod, which stays until the run ends.',
-    'A new pod that is ready but does no work passes, unless the load or a probe reaches it.',
+    'A pod that is ready and connected but does no work passes, unless the load, a probe or event lines show that. So does one that is never seen connected, as behind a proxy.',
     'The budgets of all clients count from the end of the longest back-off among them.',
     'Where `CLIENT` is denied, a connection that sends nothing stays open.',
   ],
@@ -58,7 +58,7 @@ export const faultLimits: LimitsById<FaultName> = {
   dns: [
     'Alone, `dns` forces no failover. To test one, follow it with a `master-delete` step that has `overlap: true`.',
     'Your app keeps its DNS, and so does a pod that is created during the fault.',
-    'A liveness probe that needs DNS is found only if it gives up within the `duration` of the step.',
+    'A liveness probe that needs DNS fails the run only if it gives up within about 45 s, or within the `duration` that a step sets. A more patient one gets a warning, unless the step sets a duration.',
   ],
   'busy-script': [
     'Sentinels kill the script once they take the master for down, so the fault may end early. They could not kill a script that has written.',

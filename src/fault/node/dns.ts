@@ -50,6 +50,7 @@ export const dns: Fault = {
   // An overlapping fault waits for a promotion, which may need DNS.
   async whileHeld(run) {
     await run.awaitDuration();
+    if (run.isOpenEnded) await run.outlastLivenessProbes();
     await run.release();
   },
   lastsMs: halfTimeoutMs,

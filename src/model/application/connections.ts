@@ -77,6 +77,9 @@ export interface ConnectionsAfterEvent {
 }
 
 /** How many pods of a workload are connected to a server. */
-export function connectedPods(server: ServerConnections | undefined, workload: string): number {
+export function connectedPods(
+  server: Pick<ServerConnections, 'workloads'> | undefined,
+  workload: string,
+): number {
   return server?.workloads.find((one) => one.workload === workload)?.pods ?? 0;
 }

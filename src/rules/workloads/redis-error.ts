@@ -49,9 +49,9 @@ export function isLoginRefusal(code: string | null | undefined): boolean {
 export const noConnection = 'connection errors';
 
 const connectFailure = /connect|ECONN|ENOTFOUND|EHOSTUNREACH|EAI_AGAIN|dial tcp|no master found/i;
-/** The messages of redis-py name only the address or the master. */
+/** redis-py names only the address or the master, and ioredis and node-redis nothing once they have given up. */
 const unnamedConnectFailure =
-  /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server|No master found for /;
+  /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server|No master found for |Connection is closed\.|The client is closed/;
 
 /** What keeps a running client from Redis, by a line of its log. A bare text may be another service's. */
 export function troubleIn(

@@ -5,7 +5,7 @@ import { formatMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
 import { workloadLostPower } from '../powered-off.ts';
-import { countedPart } from '../probes/redis-outage.ts';
+import { countedPart, undisturbedText } from '../probes/redis-outage.ts';
 import { rescuedByRelease } from '../rescued.ts';
 import { idlePods } from './idle-pods.ts';
 import type { LineEvidence } from './line-evidence.ts';
@@ -34,7 +34,7 @@ export function findingOf(
     redis.writableUs === null
       ? 'Redis did not become writable'
       : redis.longestMs === 0
-        ? 'Redis stayed writable'
+        ? undisturbedText(redis)
         : `Redis was writable after ${formatMs(redis.longestMs)}`;
   const text = `${ofRedis}; ${still}${waitText(evidence, outcome)}`;
   const finding = {

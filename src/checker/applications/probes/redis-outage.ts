@@ -1,6 +1,6 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import type { ProbePlan } from '../../../model/application/probes/probe.ts';
-import { lengthMs, type Span } from '../../../model/duration.ts';
+import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
 import { applicationBudgetMs } from '../../../rules/application-budget.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { ownRestart, takenOverUs } from '../../availability/full-disk.ts';
@@ -28,6 +28,8 @@ export interface RedisOutage {
   readonly faultOverUs: number | null;
   /** From a promotion to the release of a master that stayed silent or full until then. */
   readonly silent: Span | null;
+  /** How long the fault refused the clients, while it let the observer write; null for any other fault. */
+  readonly refusedMs: number | null;
 }
 
 /** What a probe's outage is held against. */
@@ -96,11 +98,21 @@ export function redisOutageOf(
     replacedUs === null ? null : { fromUs: replacedUs, toUs: fault.releaseUs ?? fault.endUs };
   return {
     spans,
+    refusedMs: traitsOf(fault).refusesClients
+      ? lengthMs({ fromUs: fault.beginUs, toUs: fault.releaseUs ?? fault.endUs })
+      : null,
     longestMs: Math.min(longestMs(ofFault), loadOutageMs(run, fault)),
     writableUs,
     faultOverUs: writableUs === null || overUs === null ? null : Math.max(writableUs, overUs),
     silent: traitsOf(fault.name).ends === 'exit' ? null : (away ?? full),
   };
+}
+
+/** What a finding says of a Redis whose writes never failed. */
+export function undisturbedText({ refusedMs }: RedisOutage): string {
+  return refusedMs === null
+    ? 'Redis stayed writable'
+    : `Redis refused its clients for ${formatMs(refusedMs)}`;
 }
 
 function longestMs(spans: readonly Span[]): number {
@@ -136,7 +148,9 @@ export function allowanceOf(
   const isRedisLate =
     (isRedisLong && ofRedis !== undefined && ofRedis.verdict !== 'pass') ||
     (isOwnApp(run) && ofRedis?.verdict === 'fail');
-  const budgetMs = ownMs ?? runMs;
+  // A single server predicts no failover, but its apps must serve through a mild fault too.
+  const isMild = faults.every((one) => traitsOf(one).tolerated && !traitsOf(one).refusesWrites);
+  const budgetMs = ownMs ?? runMs ?? (isMild ? servedAgainMs : null);
   if (isRedisLate) {
     const servedUs = ofRedis?.verdict === 'fail' && !isRedisLong ? fault.endUs : backUs;
     return { kind: 'redis-late', budgetMs: budgetMs ?? servedAgainMs, fromUs: servedUs };

@@ -3,6 +3,7 @@
 import { formatMs, lengthMs } from '../../../model/duration.ts';
 import type { Measured } from './measure.ts';
 import type { ProbeOutage } from './outages.ts';
+import { undisturbedText } from './redis-outage.ts';
 import type { Relapses } from './relapses.ts';
 
 export function nameOf({ probe, pod }: Pick<Measured, 'probe' | 'pod'>): string {
@@ -12,7 +13,7 @@ export function nameOf({ probe, pod }: Pick<Measured, 'probe' | 'pod'>): string 
 export function redisText({ redis }: Measured): string {
   if (redis.writableUs === null) return 'Redis was not writable again';
   return redis.spans.length === 0
-    ? 'Redis stayed writable'
+    ? undisturbedText(redis)
     : `Redis was writable after ${formatMs(redis.longestMs)}`;
 }
 

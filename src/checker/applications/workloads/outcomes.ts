@@ -16,6 +16,7 @@ import {
   unseenText,
 } from './doubts.ts';
 import { exempt, type Outcome, type Setting, stalledIn, stalledShare } from './outcome.ts';
+import { ofMissingConnections } from './reconnected.ts';
 import { ofRefusal } from './refusals.ts';
 import { type ScopedWorkload, workloadsInFault } from './scope.ts';
 import {
@@ -105,6 +106,8 @@ function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
   if (unproven) return unproven;
   const refusal = ofRefusal(run, timeline.name, account.fault.id);
   if (refusal) return refusal;
+  const unconnected = ofMissingConnections(run, account.fault, timeline);
+  if (unconnected) return unconnected;
   const rescue = ofRescue(timeline, setting);
   if (rescue) return unlessRedisWasLate(rescue, setting);
   const remark = isUnseen(run, timeline) ? `, but was ${unseenText(run)}` : '';

@@ -9,6 +9,13 @@ import { isOnlyCopy, writeChecks } from './data-loss.ts';
 import { acknowledgedWithin, lostBeforeMasterEnded, rolledBackAtMasterEnd } from './loss-timing.ts';
 import { missingPersistence } from './persistence.ts';
 
+const despiteFence: Advice = {
+  summary:
+    'Route clients through an address that follows the failover. The servers have min-replicas-to-write already, which shortens this window and does not close it',
+  snippet: null,
+  at: inWorkload,
+};
+
 const waitForReplica: Advice = {
   summary:
     'Where a write must survive, send WAIT after it on the same connection and treat a reply of 0 as unknown; that narrows the loss and does not rule it out',
@@ -105,7 +112,7 @@ export const writeLossCauses = [
       snippet: snippets.fence,
       at: inWorkload,
     },
-    narrow: withoutSurge,
+    narrow: (context) => withoutSurge(context) ?? (context.unfenced ? null : despiteFence),
   },
   {
     id: 'app-counts-without-redis',

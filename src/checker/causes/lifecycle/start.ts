@@ -169,7 +169,7 @@ export const startCauses = [
         'They require a password, which their probes need too'),
     fix: {
       summary:
-        'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state',
+        'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state or on the link to the master',
       snippet: snippets.tolerantLiveness,
       at: ['server-liveness-probe', ...inWorkload],
     },

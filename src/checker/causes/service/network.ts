@@ -2,7 +2,7 @@ import { traitsOf } from '../../../fault/catalogue.ts';
 import { inWorkload } from '../../fixes/advice.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
-import { type Cause, has, relatedSymptoms } from '../cause.ts';
+import { type Cause, has, hasFailed, relatedSymptoms, symptomsOfKind } from '../cause.ts';
 import { findWhatStops, ofServers, without } from '../declared.ts';
 
 export const stoppedWithoutDns = {
@@ -22,9 +22,26 @@ export const stoppedWithoutDns = {
   narrow: without('livenessProbe', ofServers, findWhatStops),
 } as const satisfies Cause;
 
+export const clientGaveUp = {
+  id: 'client-gave-up',
+  checks: ['outage-within-budget', 'probe-recovers', 'work-resumes', 'app-survives'],
+  evidence: 'The fault only refused the clients for a while, and the servers were healthy after it',
+  explanation:
+    'Redis accepted clients again after a long outage, but a pod of the app did not resume in time',
+  matches: (symptoms, context) =>
+    Boolean(context.fault && traitsOf(context.fault).refusesClients) &&
+    context.frequentErrors.length === 0 &&
+    // A pod that exits, or that Redis answers with an error, has not given up.
+    symptomsOfKind(symptoms, 'workload-down').every(({ how }) => how === 'not-ready') &&
+    !hasFailed(context, 'topology-converged'),
+  fix: inAppCode(
+    "Let the app's client reconnect without a limit and with short pauses, also when the app starts without Redis; or let the app exit, so that it is restarted",
+  ),
+} as const satisfies Cause;
+
 export const appNeedsFastNetwork = {
   id: 'app-needs-fast-network',
-  checks: ['outage-within-budget'],
+  checks: ['outage-within-budget', 'probe-recovers', 'work-resumes'],
   evidence: 'Requests failed under a mild network delay, and the servers stayed as they were',
   explanation: 'The app served no request while the replies of Redis were only late',
   matches: (_, { fault, promoted, findings }) =>

@@ -17,6 +17,7 @@ import { anySymptom, type Cause, has, hasFailed, symptomsOfKind } from '../cause
 import type { CauseContext } from '../context.ts';
 import { findWhatStops, lacksSetting, ofApp, without } from '../declared.ts';
 import { promotedReplicaCauses } from '../topology/promoted-replica.ts';
+import { clientGaveUp } from './network.ts';
 import { refusedWith, serverErrorCauses } from './server-errors.ts';
 import { standStillCauses, withDiscovery } from './stand-still.ts';
 
@@ -183,21 +184,7 @@ export const outageCauses = [
     },
     fix: readySooner,
   },
-  {
-    id: 'client-gave-up',
-    checks: [...checks, 'probe-recovers'],
-    evidence:
-      'The fault only refused the clients for a while, and the servers were healthy after it',
-    explanation:
-      'Redis accepted clients again after a long outage, but a pod of the app did not resume in time',
-    matches: (_, context) =>
-      Boolean(context.fault && traitsOf(context.fault).refusesClients) &&
-      context.frequentErrors.length === 0 &&
-      !hasFailed(context, 'topology-converged'),
-    fix: inAppCode(
-      "Let the app's client reconnect without a limit and with short pauses, also when the app starts without Redis; or let the app exit, so that it is restarted",
-    ),
-  },
+  clientGaveUp,
   {
     id: 'app-requests-hang',
     checks,

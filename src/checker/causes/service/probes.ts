@@ -69,7 +69,7 @@ export const probeCauses = [
     matches: recovered('late'),
     fix: timeoutAdvice(
       clients,
-      'check whether their pods restarted, and if this outage is acceptable, give the probe its own budget',
+      'check whether their pods restarted or waited for a readiness probe, and if this outage is acceptable, give the probe its own budget',
     ),
   },
 ] as const satisfies readonly Cause[];

@@ -95,6 +95,22 @@ export const promotionCauses = [
     },
   },
   {
+    id: 'replicas-too-stale',
+    checks,
+    evidence: 'Sentinels were in TILT mode, and then logged -failover-abort-no-good-slave',
+    explanation:
+      'The Sentinels were in TILT mode, and marked the master as down only afterwards. By then its replicas had been without it for more than ten times down-after-milliseconds, so they promote none of them',
+    matches: (symptoms, { repeats = [] }) =>
+      has(symptoms, 'tilt') &&
+      repeats.some(({ text }) => text.includes('-failover-abort-no-good-slave')),
+    fix: {
+      summary:
+        'Let the Sentinels use stable addresses instead of host names, or raise down-after-milliseconds to a tenth of the longest block that they must survive',
+      snippet: null,
+      at: atSentinelSetting('down-after-milliseconds'),
+    },
+  },
+  {
     id: 'sentinel-tilt',
     checks,
     evidence: 'Sentinels were in TILT mode during the fault, while this machine kept running',

@@ -2,7 +2,6 @@ import { isForbidden, unanswered } from '../../../fault/server/persistence.ts';
 import { DeadlineError, describeError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
 import { parseInfo } from '../../../redis/info.ts';
-import { livenessAttemptMs } from '../../../rules/liveness.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { TopologyContext } from '../../context.ts';
@@ -16,14 +15,9 @@ import { serverIn } from '../../watch/world.ts';
 import { incarnationOf } from '../inject/incarnation.ts';
 import { maxBackOffMs } from '../inject/landing.ts';
 import type { ConsumersInFault } from '../recovery/await-applications.ts';
-import { awaitLivenessProbes, maxDelayMs } from '../recovery/liveness-probes.ts';
 import { currentExpectation } from '../rollout/upgrade.ts';
 import { awaitServed } from './await-served.ts';
 
-/** A server that cannot save ignores SIGTERM, so a kill also takes the whole grace period. */
-const killTimeoutMs = 300_000;
-/** The most that `outlastLivenessProbes` adds to a hold. */
-export const longestProbeHoldMs = maxDelayMs + killTimeoutMs;
 /** A master waits for its replicas for up to ten seconds, and may then save. */
 const shutdownTimeoutMs = 30_000;
 /** A container that still runs this long after its server was stopped will not end by itself. */
@@ -38,21 +32,6 @@ interface Watched {
   readonly expectation: Expectation;
   readonly applications: Applications;
   readonly consumers: ConsumersInFault;
-}
-
-/** Waits until the targets' liveness probes have passed on the full disk, or had them killed. */
-export async function outlastLivenessProbes(
-  context: TopologyContext,
-  { id, targets }: InjectedFault,
-  landedUs: number,
-): Promise<void> {
-  const { provider, recorder, clock, signal } = context;
-  const pods = await provider.list('Pod', null, signal);
-  const own = pods.filter(({ metadata }) => targets.some(({ uid }) => uid === metadata.uid));
-  const attemptMs = Math.min(maxDelayMs, Math.max(0, ...own.map(livenessAttemptMs)));
-  await clock.sleep(Math.max(0, attemptMs - (recorder.nowUs() - landedUs) / 1000), signal);
-  const uids = targets.map(({ uid }) => uid);
-  await awaitLivenessProbes(context, id, [], { uids, landedUs, waitMs: killTimeoutMs });
 }
 
 /**

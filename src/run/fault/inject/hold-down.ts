@@ -2,6 +2,7 @@ import { usualHoldMs } from '../../../fault/dose.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
+import { numberOf, overlapping } from '../../../model/fault-step.ts';
 import { minimumDowntimeMs } from '../../../rules/outage-budget.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { TopologyContext } from '../../context.ts';
@@ -10,7 +11,6 @@ import type { Load } from '../../load/recorded-load.ts';
 import { promotionTimeoutMs } from '../../watch/fault-timing.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { awaitServed } from '../disk/await-served.ts';
-import { outlastLivenessProbes } from '../disk/full-disk.ts';
 import { holdAfterHandover, wasHandedOver } from '../recovery/after-handover.ts';
 import { probeUnauthenticated } from '../recovery/auth-probe.ts';
 import {
@@ -18,6 +18,7 @@ import {
   type ConsumersInFault,
   holdForApplications,
 } from '../recovery/await-applications.ts';
+import { outlastLivenessProbes } from '../recovery/liveness-probes.ts';
 import { isRestarted } from '../recovery/restarted.ts';
 import { holdAfterPromotion } from './hold-after-promotion.ts';
 import { confirmLanded } from './landing.ts';
@@ -182,6 +183,11 @@ export async function awaitPromotions(
   return allPromoted;
 }
 
+function isOpenEnded({ plan }: TopologyContext, { id, step }: InjectedFault): boolean {
+  const isOverlapped = step.overlap || overlapping(plan.faults, numberOf(id) ?? 0).length > 0;
+  return step.durationMs === undefined && step.hold !== 'none' && !isOverlapped;
+}
+
 /** Keeps a fault active until `endUs`, and until its own steps are done. */
 async function holdUntil(
   context: TopologyContext,
@@ -203,6 +209,7 @@ async function holdUntil(
       .sleep(leftMs(), AbortSignal.any([signal, over.signal]))
       .catch(() => signal.throwIfAborted());
   await fault.whileHeld?.({
+    isOpenEnded: isOpenEnded(context, injected),
     awaitDuration,
     outlastLivenessProbes: () => outlastLivenessProbes(context, injected, landedUs),
     awaitClientsOfNewMaster: () => holdIfReplaced(context, watched, injected),

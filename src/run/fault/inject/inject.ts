@@ -20,8 +20,8 @@ import {
   timingOf,
 } from '../../watch/fault-timing.ts';
 import { recordDurability, requireWrittenDisks } from '../disk/durability.ts';
-import { longestProbeHoldMs } from '../disk/full-disk.ts';
 import { longestApplicationHoldMs } from '../recovery/await-applications.ts';
+import { longestProbeHoldMs } from '../recovery/liveness-probes.ts';
 import { injectAndRecordUpgrade } from '../rollout/upgrade.ts';
 import { aimOf, chooseTargets, turnOf } from './choose-targets.ts';
 import { incarnationOf } from './incarnation.ts';

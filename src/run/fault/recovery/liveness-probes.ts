@@ -1,16 +1,18 @@
 import { asMap } from '../../../model/json-value.ts';
 import {
+  livenessAttemptMs,
   type PendingProbe,
   type ProbedPeriod,
   pendingLiveness,
   unreportedLiveness,
 } from '../../../rules/liveness.ts';
 import type { RunContext } from '../../context.ts';
+import type { InjectedFault } from '../../injected-fault.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { withoutPassed } from './probe-counters.ts';
 
 /** The longest wait for a liveness probe to begin, ms. */
-export const maxDelayMs = 60_000;
+const maxDelayMs = 60_000;
 /** How long a failing probe is watched: six attempts, ten seconds apart, and a restart. */
 const maxWaitMs = 90_000;
 const pollIntervalMs = 500;
@@ -20,10 +22,38 @@ type ProbeContext = Pick<
   'provider' | 'clock' | 'signal' | 'recorder' | 'progress' | 'state'
 >;
 
-interface FullDisk {
-  readonly uids: readonly string[];
+/** A fault that is in force during the wait. */
+interface Held {
+  /** The uids of the pods whose disk it has filled. */
+  readonly onFullDisk: readonly string[];
   readonly landedUs: number;
   readonly waitMs: number;
+}
+
+/** A server that cannot save ignores SIGTERM, so a kill also takes the whole grace period. */
+const killOnFullDiskMs = 300_000;
+/** With the first attempt before it, this outlasts a probe that has the defaults of Kubernetes. */
+const killMs = 30_000;
+/** The most that `outlastLivenessProbes` adds to a hold. */
+export const longestProbeHoldMs = maxDelayMs + killOnFullDiskMs;
+
+/** Waits until the targets' liveness probes have passed under the fault, or had them killed. */
+export async function outlastLivenessProbes(
+  context: ProbeContext,
+  { id, targets, fault }: Pick<InjectedFault, 'id' | 'targets' | 'fault'>,
+  landedUs: number,
+): Promise<void> {
+  const { provider, recorder, clock, signal } = context;
+  const uids = targets.map(({ uid }) => uid);
+  const pods = await provider.list('Pod', null, signal);
+  const own = pods.filter(({ metadata }) => uids.includes(String(metadata.uid)));
+  const attemptMs = Math.min(maxDelayMs, Math.max(0, ...own.map(livenessAttemptMs)));
+  await clock.sleep(Math.max(0, attemptMs - (recorder.nowUs() - landedUs) / 1000), signal);
+  const held =
+    fault.answersWith === 'MISCONF'
+      ? { onFullDisk: uids, waitMs: killOnFullDiskMs }
+      : { onFullDisk: [], waitMs: killMs };
+  await awaitLivenessProbes(context, id, [], { ...held, landedUs });
 }
 
 /**
@@ -36,15 +66,15 @@ export async function awaitLivenessProbes(
   context: ProbeContext,
   faultId: string,
   victims: readonly string[] = [],
-  fullDisk?: FullDisk,
+  held?: Held,
 ): Promise<void> {
   const { clock, signal, recorder, progress } = context;
   const startMs = clock.wallMs();
-  const { waitMs = maxWaitMs, uids: onFullDisk = [] } = fullDisk ?? {};
+  const { waitMs = maxWaitMs, onFullDisk = [] } = held ?? {};
   const recovery = recorder.events.findLast(
     (event) => event.kind === 'phase' && event.name === 'window' && event.edge === 'begin',
   );
-  const sinceUs = fullDisk?.landedUs ?? recovery?.atUs ?? Number.NEGATIVE_INFINITY;
+  const sinceUs = held?.landedUs ?? recovery?.atUs ?? Number.NEGATIVE_INFINITY;
   const sinceMs = startMs - (recorder.nowUs() - sinceUs) / 1000;
   const period = { sinceMs, waitedFromMs: startMs, onFullDisk };
   let tooLate: readonly PendingProbe[] = [];
@@ -55,7 +85,7 @@ export async function awaitLivenessProbes(
     tooLate = pending.filter(
       ({ state, untilMs }) =>
         (state === 'delayed' && untilMs - startMs > maxDelayMs) ||
-        (state === 'unreported' && !fullDisk && untilMs - startMs > waitMs) ||
+        (state === 'unreported' && !held && untilMs - startMs > waitMs) ||
         nowMs - startMs > waitMs,
     );
     const [next] = pending.filter((probe) => !tooLate.includes(probe));

@@ -37,8 +37,13 @@ const notPassing = [
   ['worker-refused-for-ever', 'fail', 'app-survives', 'READONLY'],
   ['app-dead-after-node-loss', 'fail', 'app-survives', 'it worked until fault f1'],
   ['new-channel-hides-lost-subscriber', 'inconclusive', 'app-consumers-resume', 'channel orders'],
+  ['worker-gives-up-in-outage', 'inconclusive', 'app-survives', 'none of its pods'],
+  ['only-new-pod-connects', 'inconclusive', 'app-survives', 'only 1 of its 2 pods'],
+  ['timeout-below-delay', 'fail', 'probe-recovers', 'budget 15.0s'],
 ] as const;
 const passing = [
+  'worker-gives-up-in-outage-control',
+  'timeout-below-delay-control',
   'app-crash-loop-slow-boot-control',
   'test-job-outlasts-run-control',
   'job-sidecar',

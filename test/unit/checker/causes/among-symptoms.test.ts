@@ -208,6 +208,17 @@ test('a missing promotion names TILT only with its symptom', () => {
   expect(causeFor('promotion', [])).not.toBe('sentinel-tilt');
 });
 
+test('after TILT, Sentinels that found no good replica are named as such', () => {
+  const tilt: Symptom[] = [{ kind: 'tilt', sentinel: 's' }];
+  const logging = (text: string) => ({
+    repeats: [{ text, count: 3, pod: 's', part: 'sentinel', workload: 's' }],
+  });
+  const noReplica = logging('-failover-abort-no-good-slave master mymaster redis-0 6379');
+  expect(causeFor('promotion', tilt, noReplica)).toBe('replicas-too-stale');
+  expect(causeFor('promotion', tilt, logging('Failed to resolve hostname'))).toBe('sentinel-tilt');
+  expect(causeFor('promotion', [], noReplica)).not.toBe('replicas-too-stale');
+});
+
 test('a link that is down is a failed sync only when its master answers', () => {
   const symptoms: Symptom[] = [{ kind: 'link-down', pod: 'r', link: 'down', master: 'm' }];
   const whileSilent = (server: string) =>

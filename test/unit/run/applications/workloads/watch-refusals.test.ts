@@ -89,6 +89,8 @@ test.each([
   ['job failed: Authentication required.', ['master'], [{ error: 'NOAUTH', isBare: true }]],
   ['AUTH <password> called without any password configured', [], [{ error: 'ERR AUTH' }]],
   ["No master found for 'main'", [], [{ error: 'connection errors' }]],
+  ['job loop: Connection is closed.', [], [{ error: 'connection errors' }]],
+  ['job loop: The client is closed', [], [{ error: 'connection errors' }]],
   ['Error 111 connecting to kv:6380. Connection refused.', [], [{ error: 'connection errors' }]],
   ['Error: connect ECONNREFUSED 10.0.0.4:6379', ['master'], []],
   ['Error: connect ECONNREFUSED 10.0.0.4:5432', [], []],

@@ -1,10 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { diskFull } from '../../../../../src/fault/node/disk-full.ts';
+import { dns } from '../../../../../src/fault/node/dns.ts';
 import type { EventBody } from '../../../../../src/model/event.ts';
 import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
-import { outlastLivenessProbes } from '../../../../../src/run/fault/disk/full-disk.ts';
 import {
   awaitLivenessProbes,
   beginProbeCounting,
+  outlastLivenessProbes,
 } from '../../../../../src/run/fault/recovery/liveness-probes.ts';
 
 /** Faults wait for delayed liveness probes to start; a delay that is too long is recorded. */
@@ -170,7 +172,25 @@ describe('a probe that fails without an Event', () => {
     ],
   ])('keeps the disk full %s', async (_, script, seconds, states) => {
     const { context, seen } = cluster(script);
-    await outlastLivenessProbes(context, { id: 'f1', targets: [{ uid: 'a' }] } as never, 0);
+    await outlastLivenessProbes(
+      context,
+      { id: 'f1', targets: [{ uid: 'a' }], fault: diskFull } as never,
+      0,
+    );
+    expect(seen).toEqual({ seconds, states });
+  });
+
+  test.each<[string, Script, number, string[]]>([
+    ['for one attempt if it passes', { event: { count: 1 } }, 13, []],
+    ['until the kill', { event, killedAtS: 31 }, 31, []],
+    ['for 30 s more at most', { event }, 43.5, ['unreported']],
+  ])('keeps DNS silent %s', async (_, script, seconds, states) => {
+    const { context, seen } = cluster(script);
+    await outlastLivenessProbes(
+      context,
+      { id: 'f1', targets: [{ uid: 'a' }], fault: dns } as never,
+      0,
+    );
     expect(seen).toEqual({ seconds, states });
   });
 
