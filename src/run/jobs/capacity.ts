@@ -8,7 +8,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
 import { podOf } from '../../source/parts/redis-service.ts';
-import { wantedPods } from '../../source/parts/wanted-pods.ts';
+import { wantedPods, workloadsOf } from '../../source/parts/wanted-pods.ts';
 import type { Setup } from '../../source/setup.ts';
 
 export interface Machine {
@@ -27,16 +27,28 @@ const mib = 2 ** 20;
 /** The rest is for starts, syncs and reports, which come in bursts. */
 const usableShare = 0.75;
 
-/** What a run on embedded uses on average. `npm run bench -- suite` prints what it measures. */
+/**
+ * What a run on embedded uses on average. The shipped cluster at 60 requests/s takes 0.37 cores, and
+ * a fifth such run on two cores stalls them all.
+ */
 function needsOf({ load }: Plan, setup: Deployed): { cores: number; bytes: number } {
   const { rate, dataBytes = 0, clients = [] } = load;
-  const servers = wantedPods(setup, 'redis');
-  const apps = wantedPods(setup, 'others') + clients.filter((one) => !one.informational).length;
+  const inServerPods = containersOf(workloadsOf(setup, 'redis'));
+  const libraries = clients.filter((one) => !one.informational).length;
+  const others = containersOf(workloadsOf(setup, 'others')) + libraries;
+  const copies = Math.min(3, wantedPods(setup, 'redis'));
   return {
-    cores: 0.15 + 0.001 * rate + 0.015 * servers + 0.05 * apps + dataBytes / (1024 * mib),
-    // Up to three servers hold each key, in memory, in a fork and in files that are in memory too.
-    bytes: (500 + 10 * servers + 100 * apps) * mib + 3 * Math.min(3, servers) * dataBytes,
+    cores: 0.115 + 0.0007 * rate + 0.02 * inServerPods + 0.03 * others + dataBytes / (1024 * mib),
+    // Each copy of the data is in memory, in a fork, and in files that are in memory too.
+    bytes: (300 + 20 * inServerPods + 80 * others) * mib + 3 * copies * dataBytes,
   };
+}
+
+function containersOf(workloads: readonly KubeObject[]): number {
+  return workloads.reduce((sum, workload) => {
+    const pods = Number(asMap(workload.spec).replicas ?? 1);
+    return sum + pods * asList(asMap(podOf(workload).spec).containers).length;
+  }, 0);
 }
 
 /** Why no run of this set-up can share the machine; null when they can. */

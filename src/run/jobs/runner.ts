@@ -71,7 +71,7 @@ export function openRunner(options: RunnerOptions): Runner {
 }
 
 /** A start takes most of a run's CPU time. One that lasts longer is waiting for probes or a cluster. */
-const busyStartMs = 5000;
+const busyStartMs = 4000;
 
 interface Turn {
   readonly isAlone: boolean;

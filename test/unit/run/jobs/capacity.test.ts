@@ -13,7 +13,10 @@ const planOf = (values: PlanValues) =>
   resolvePlan(null, { values, origins: {} }, { seed: 7, provider: 'embedded', traits: {} });
 
 function setupOf(volumes: object[] = [], more: object[] = []) {
-  const template = { metadata: { labels: { app: 'redis' } }, spec: { containers: [], volumes } };
+  const template = {
+    metadata: { labels: { app: 'redis' } },
+    spec: { containers: [{ name: 'redis' }], volumes },
+  };
   const servers = { kind: 'StatefulSet', metadata: { name: 'r' }, spec: { replicas: 6, template } };
   return { objects: [servers, ...more] as KubeObject[], selector: [['app', 'redis']] };
 }
@@ -28,7 +31,7 @@ describe('the default number of jobs', () => {
     expect(jobs({ rate: 60 }, 4)).toBeGreaterThan(usual);
     expect(jobs({ rate: 400 })).toBeLessThan(usual);
     expect(jobs({ rate: 60, dataBytes: gib / 4 })).toBeLessThan(usual);
-    expect(jobs({ rate: 60 }, 2, 2 * gib)).toBe(2);
+    expect(jobs({ rate: 60 }, 2, 1.5 * gib)).toBe(2);
     expect(jobs({ rate: 60 }, 2, gib / 4)).toBe(1);
   });
 

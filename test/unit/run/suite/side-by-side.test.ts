@@ -65,7 +65,7 @@ test('goes on if a later row ends before its fault while the first still runs', 
   expect(await suite.names()).toEqual(['held-delete', 'stall']);
 });
 
-test('starts a row when the one before it has its load, or has been starting for 5 s', async () => {
+test('starts a row when the one before it has its load, or has been starting for 4 s', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
   const suite = suiteOf(['held-delete', 'partition', 'plain-delete', 'stall'], 4);
@@ -73,7 +73,7 @@ test('starts a row when the one before it has its load, or has been starting for
   await suite.names();
   vi.advanceTimersByTime(60_000); // it still reads its files
   suite.of('partition').watchers.progress.phase('', 'provision');
-  vi.advanceTimersByTime(4999);
+  vi.advanceTimersByTime(3999);
   expect(await suite.names()).toEqual(['held-delete', 'partition']);
   vi.advanceTimersByTime(1);
   expect(await suite.names()).toEqual(['held-delete', 'partition', 'plain-delete']);
