@@ -116,7 +116,10 @@ function probeOf(index: SourceIndex, workload: KubeObject): JsonMap | null {
       },
     ];
   });
-  const plain = routes.find(({ isHttp }) => isHttp);
+  const tlsPorts = containers
+    .map(({ readinessProbe }) => asMap(asMap(readinessProbe).httpGet))
+    .flatMap(({ scheme, port }) => (scheme === 'HTTPS' ? [numberOf(port)] : []));
+  const plain = routes.find(({ isHttp, target }) => isHttp && !tlsPorts.includes(target));
   return ofReadiness[0] ?? (plain ? { url: `${plain.url}/` } : null);
 }
 

@@ -83,3 +83,11 @@ test('a client whose address is in an absent Secret is named, but not included',
   expect(planText).not.toContain('include:');
   expect(output).toMatch(/possible clients .*Deployment\/web \(REDIS_URL\)/);
 });
+
+test('a port that its readiness probe reaches over HTTPS gets no plain HTTP probe', async () => {
+  const secure = `${client}; readinessProbe: {httpGet: {port: 8080, scheme: HTTPS}}`;
+  const files = { 'k8s/all.yaml': redis + workload('web', secure, '{port: 8080}') };
+  const { planText } = await repository(files).written();
+  expect(planText).toContain('Deployment/web');
+  expect(planText).not.toContain('http://web');
+});
