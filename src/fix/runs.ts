@@ -58,7 +58,8 @@ export async function openRuns(plan: Plan, context: FixContext): Promise<Runs> {
 
 /** One for a fresh install, and one for its upgrade. A plan that is refused is left to the first run. */
 async function jobsFor(plan: Plan, signal: AbortSignal): Promise<number> {
-  if (plan.provider.name === 'kind' || takesCore(plan)) return 1;
+  const { name } = plan.provider;
+  if ((name !== 'auto' && name !== 'embedded') || takesCore(plan)) return 1;
   try {
     const { setup } = await checkPlan(allowingHelmfile(plan), signal);
     const provider = await chooseProvider(plan, signal, setup);

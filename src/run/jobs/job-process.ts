@@ -36,7 +36,8 @@ export function openJobProcess(
   });
   // A message to a process that has ended is lost, and its exit says why.
   const send = (message: ToJob): void => void child.send(message, () => {});
-  let stderr = '';
+  /** Why Node could not load the job. What it prints later may quote a secret, so that is dropped. */
+  let loadError: string | null = '';
   let isStopping = false;
   let death: Error | null = null;
   let watchers: Watchers | null = null;
@@ -45,7 +46,7 @@ export function openJobProcess(
   const ended = Promise.withResolvers<void>();
 
   const die = (how: string): void => {
-    const said = stderr.trim() === '' ? '' : `: ${stderr.trim()}`;
+    const said = loadError?.trim() ? `: ${loadError.trim()}` : '';
     death ??= new InfrastructureError(`the process of a job ended (${how})${said}`);
     request?.reject(death);
     ended.resolve();
@@ -53,9 +54,10 @@ export function openJobProcess(
   child.once('error', (error) => die(error.message));
   child.once('close', (code, signal) => die(signal ?? `exit code ${code}`));
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-    stderr = (stderr + text).slice(-keptErrorChars);
+    if (loadError !== null) loadError = (loadError + text).slice(-keptErrorChars);
   });
   child.on('message', (message: FromJob) => {
+    loadError = null;
     switch (message.kind) {
       case 'record':
       case 'done':
