@@ -10,8 +10,42 @@ export const standardInput = '-';
 
 export const tooLarge = `it is larger than the limit of ${mebibytes(inputLimits.fileBytes)} a file`;
 
-/** A pipe gives its content once, and a run with steps reads its manifests twice. */
-const piped = new Map<string, string>();
+/** What pipes have given, by their paths. A pipe gives its content once, and runs read their input often. */
+export type PipedInputs = ReadonlyMap<string, Uint8Array>;
+const piped = new Map<string, Promise<Buffer>>();
+
+/** In another process, these lead to something else, even if here they lead to a file. */
+const ownDescriptor = /^\/(dev\/(stdin$|fd\/)|proc\/self\/fd\/)/;
+
+function readOnce(path: string, open: () => Readable, signal?: AbortSignal): Promise<Buffer> {
+  const bytes = piped.get(path) ?? readLimited(signal ? addAbortSignal(signal, open()) : open());
+  piped.set(path, bytes);
+  return bytes.catch((error: unknown) => {
+    piped.delete(path);
+    throw error;
+  });
+}
+
+/** The content of a pipe, such as the shell's `<(…)`; null for a file that anybody can read again. */
+export async function readIfPipe(path: string, signal?: AbortSignal): Promise<Buffer | null> {
+  const isPipe = piped.has(path) || ownDescriptor.test(path) || !(await stat(path)).isFile();
+  return isPipe ? readOnce(path, () => createReadStream(path), signal) : null;
+}
+
+/** For another process that reads the same input. */
+export async function pipedInputs(): Promise<PipedInputs> {
+  const entries = [...piped].map(async ([path, bytes]) => [path, await bytes] as const);
+  return new Map(await Promise.all(entries));
+}
+
+export function adoptPipedInputs(inputs: PipedInputs): void {
+  for (const [path, bytes] of inputs) piped.set(path, Promise.resolve(Buffer.from(bytes)));
+}
+
+function openStandardInput(): Readable {
+  if (process.stdin.isTTY) throw new Error('it is a terminal; pipe the text in');
+  return process.stdin;
+}
 
 /** The name of an input in messages. */
 export function inputLabel(path: string): string {
@@ -28,16 +62,12 @@ export async function readInputText(
   what: string,
   signal?: AbortSignal,
 ): Promise<string> {
-  const known = piped.get(path);
-  if (known !== undefined) return known;
   try {
-    const isStdin = path === standardInput;
-    if (isStdin && process.stdin.isTTY) throw new Error('it is a terminal; pipe the text in');
-    const isFile = !isStdin && (await stat(path)).isFile();
-    const stream = isStdin ? process.stdin : createReadStream(path);
-    const text = decodeText(await readLimited(signal ? addAbortSignal(signal, stream) : stream));
-    if (!isFile) piped.set(path, text);
-    return text;
+    if (path === standardInput) return decodeText(await readOnce(path, openStandardInput, signal));
+    const bytes = await readIfPipe(path, signal);
+    if (bytes) return decodeText(bytes);
+    const stream = createReadStream(path);
+    return decodeText(await readLimited(signal ? addAbortSignal(signal, stream) : stream));
   } catch (cause) {
     signal?.throwIfAborted();
     throw new UsageError(`cannot read ${what} ${inputLabel(path)}: ${describeError(cause)}`, {
@@ -48,7 +78,9 @@ export async function readInputText(
 
 /** The text of a YAML file that Helm or kustomize reads too. They report one that is unreadable. */
 export async function readYamlOrEmpty(path: string): Promise<string> {
-  const bytes = await readFile(path).catch(() => Buffer.alloc(0));
+  const bytes = await readIfPipe(path)
+    .then((ofPipe) => ofPipe ?? readFile(path))
+    .catch(() => Buffer.alloc(0));
   return new TextDecoder(encodingOf(bytes)).decode(bytes);
 }
 

@@ -10,12 +10,17 @@ export interface Replay {
 
 interface Source {
   readonly manifests?: string | null | undefined;
+  readonly values?: readonly string[] | undefined;
   readonly set?: readonly string[] | undefined;
   readonly setString?: readonly string[];
 }
 
 function sourcesOf({ setup, faults }: Plan): readonly Source[] {
-  return [setup, ...(setup.steps ?? []), { manifests: faults.toManifests, set: faults.toSet }];
+  return [
+    setup,
+    ...(setup.steps ?? []),
+    { manifests: faults.toManifests, values: faults.toValues, set: faults.toSet },
+  ];
 }
 
 export const hiddenValuesComment =
@@ -31,7 +36,11 @@ export function replayConditions(plan: Plan): readonly string[] {
   const isPiped = sourcesOf(plan).some(({ manifests }) =>
     /^(-|\/dev\/stdin)$/m.test(manifests ?? ''),
   );
+  const hasPipe = sourcesOf(plan).some(({ manifests, values = [] }) =>
+    [manifests ?? '', values].flat().some((paths) => /^\/(dev|proc\/self)\/fd\//m.test(paths)),
+  );
   return [
+    ...(hasPipe ? ['after naming a file in plan.yaml for each pipe'] : []),
     ...(isPiped ? ['with the same manifests on standard input'] : []),
     ...(hasHiddenValues(plan) ? ['after putting the hidden values back into plan.yaml'] : []),
   ];

@@ -1,13 +1,13 @@
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { UsageError } from '../../model/errors.ts';
+import { describeError, UsageError } from '../../model/errors.ts';
 import { inputLimits } from '../../model/input-limits.ts';
 import type { JsonMap } from '../../model/json-value.ts';
 import { cautiousPasswordWord, surePasswordWord } from '../../model/text/password-names.ts';
 import { refusePasted } from '../../model/yaml/tokens.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
-import { readYamlOrEmpty, tooLarge } from '../../platform/input-text.ts';
+import { readIfPipe, readYamlOrEmpty, tooLarge } from '../../platform/input-text.ts';
 
 /** A chart's values, as Helm's flags of the same names take them. */
 export interface ChartValues {
@@ -99,6 +99,9 @@ export async function checkValues(chart: ChartValues): Promise<void> {
     if ((await pathKind(file)) !== 'file') throw new UsageError(`${what}: there is no such file`);
     if ((await stat(file)).size > inputLimits.fileBytes)
       throw new UsageError(`${what}: ${tooLarge}`);
+    await readIfPipe(file).catch((cause: unknown) => {
+      throw new UsageError(`${what}: ${describeError(cause)}`);
+    });
   }
   for (const file of chart.values ?? []) await checkValuesText(file);
 }
@@ -119,7 +122,17 @@ export async function valueArguments(chart: ChartValues, folder: string): Promis
     ...assignments(chart.set).map((one) => ({ ...one, typed: true })),
     ...assignments(chart.setString).map((one) => ({ ...one, typed: false })),
   ];
-  const files = [...(chart.values ?? [])];
+  let copies = 0;
+  // Helm would find a pipe empty, and silently take the chart's defaults.
+  const rereadable = async (path: string): Promise<string> => {
+    // Helm reports a file that is missing.
+    const content = await readIfPipe(path).catch(() => null);
+    if (content === null) return path;
+    const copy = join(folder, `piped-${copies++}`);
+    await writeFile(copy, content, { mode: 0o600 });
+    return copy;
+  };
+  const files = await Promise.all((chart.values ?? []).map(rereadable));
   if (chart.declared !== undefined) {
     const file = join(folder, 'declared-values.json');
     await writeFile(file, JSON.stringify(chart.declared), { mode: 0o600 });
@@ -137,7 +150,7 @@ export async function valueArguments(chart: ChartValues, folder: string): Promis
     const byFile = async (path: string, text: string) => {
       const file = join(folder, `value-${args.length}`);
       await writeFile(file, unescaped(text), { mode: 0o600 });
-      args.push('--set-file', `${path}=${file.replaceAll(/[\\,]/g, '\\$&')}`);
+      args.push('--set-file', `${path}=${escapedValue(file)}`);
     };
     const items = listItems(value);
     if (items === null) {
@@ -150,7 +163,14 @@ export async function valueArguments(chart: ChartValues, folder: string): Promis
       if (!isPlain(item)) await byFile(`${key}[${at}]`, item);
     }
   }
-  return [...args, ...(chart.setFile ?? []).flatMap((pair) => ['--set-file', pair])];
+  for (const { key, value } of assignments(chart.setFile, 'set-file')) {
+    args.push('--set-file', `${key}=${escapedValue(await rereadable(unescaped(value)))}`);
+  }
+  return args;
+}
+
+function escapedValue(text: string): string {
+  return text.replaceAll(/[\\,]/g, '\\$&');
 }
 
 /** Helm reads `--values` as CSV, where a comma in a path would start another path. */

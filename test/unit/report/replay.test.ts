@@ -43,6 +43,7 @@ test.each([
 test('says where it works, and what the stored plan lacks', async () => {
   expect(replayOf(await planOf(['run'])).where).toBe('in the folder where this run was started');
   expect(replayOf(await planOf(['run', '--manifests', '-'])).where).toContain('on standard input');
+  expect(replayOf(await planOf(['run', '--manifests', '/dev/fd/63'])).where).toContain('each pipe');
   const hidden = await planOf(['run', '--chart', 'c', '--set', 'password=***']);
   expect(replayOf(hidden).where).toContain('hidden values');
 });

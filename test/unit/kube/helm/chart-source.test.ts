@@ -2,12 +2,13 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parseArguments } from '../../../../src/cli/arguments.ts';
-import { valueArguments } from '../../../../src/kube/helm/chart-values.ts';
+import { checkValues, valueArguments } from '../../../../src/kube/helm/chart-values.ts';
 import { InfrastructureError, UsageError } from '../../../../src/model/errors.ts';
 import { asMap } from '../../../../src/model/json-value.ts';
 import { planFrom } from '../../../../src/source/plan-from.ts';
@@ -169,6 +170,31 @@ test('no text and no numeric password is in the arguments of helm', async () => 
   expect(args.join(' ')).not.toMatch(/hunter2|271828/);
   const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8'));
   expect(texts.toSorted()).toEqual(['271828', 'hunter2', 'hunter2', 'hunter2']);
+});
+
+test.skipIf(!hasHelm)('values from a pipe reach every rendering', async () => {
+  const folder = await folderOf({
+    'Chart.yaml': 'apiVersion: v2\nname: kv\nversion: 1.0.0\n',
+    'values.yaml': 'a: default\nb: default\n',
+    'templates/map.yaml':
+      'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: "{{ .Values.a }}-{{ .Values.b }}"}\n',
+  });
+  const [values, text] = [join(await folderOf({}), 'values'), join(await folderOf({}), 'text')];
+  spawnSync('mkfifo', [values, text]);
+  const written = Promise.all([writeFile(values, 'a: piped'), writeFile(text, 'too')]);
+  const rendered = async () => {
+    const args = await valueArguments(
+      { values: [values], setFile: [`b=${text}`] },
+      await folderOf({}),
+    );
+    return spawnSync('helm', ['template', folder, ...args], { encoding: 'utf8', timeout: 30_000 })
+      .stdout;
+  };
+  await checkValues({ values: [values] });
+  expect([await rendered(), await rendered()]).toEqual(
+    Array(2).fill(expect.stringContaining('piped-too')),
+  );
+  await written;
 });
 
 test('a login in a URL is refused without being repeated', async () => {
