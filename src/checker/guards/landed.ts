@@ -2,6 +2,7 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { stalledDuring } from './host-stalls.ts';
 
 /** How long a held pod must have no successor after its deletion, ms. */
 const heldForMs = 2000;
@@ -32,7 +33,10 @@ export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
   const disorder = outOfOrder(fault);
   if (disorder !== null) return result('inconclusive', disorder, stageLines(run, fault));
   if (fault.landing?.landed === false) {
-    return result('inconclusive', `the fault missed: ${fault.landing.detail}`);
+    const missed = result('inconclusive', `the fault missed: ${fault.landing.detail}`);
+    // A fault's own timer heals it while the run stands still.
+    const stalled = stalledDuring(run, fault.beginUs, fault.releaseUs ?? fault.endUs);
+    return stalled ? { ...missed, doubt: 'stall' } : missed;
   }
   const early = earlySuccessors(run, fault);
   if (early.length > 0) return result('inconclusive', `the hold did not hold: ${early[0]}`, early);

@@ -12,6 +12,7 @@ import { violationText } from '../../topology/violation-text/violation-text.ts';
 import { shortened } from '../evidence.ts';
 import { noCoverage, spansWithin } from '../guards/coverage.ts';
 import { failingBaseline } from '../guards/failing-baseline.ts';
+import { stalledDuring } from '../guards/host-stalls.ts';
 import { loadWithoutFault } from '../guards/load.ts';
 import { phaseUs } from '../phases.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
@@ -62,7 +63,9 @@ export function formedFinding(run: RunIndex): Finding | null {
   if (crashed) return crashed;
   // `load-sufficient` tells why such a run ended.
   if (loadWithoutFault(run) !== null) return null;
-  return unknownStart(start) ?? unmet(start) ?? formed(start);
+  const found = unknownStart(start) ?? unmet(start) ?? formed(start);
+  const isInStall = start.unlisted.some(({ fromUs, toUs }) => stalledDuring(run, fromUs, toUs));
+  return found.verdict === 'inconclusive' && isInStall ? { ...found, doubt: 'stall' } : found;
 }
 
 /** What `topology-formed` would object to if the first fault began now; null for nothing. */

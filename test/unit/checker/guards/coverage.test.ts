@@ -271,6 +271,20 @@ describe('a healthy run', () => {
       without((e) => e.kind === 'listed' && e.atUs > 8e6 && e.atUs < 15e6),
     );
     expect(check(evaluation, 'topology-formed').observed).toContain('the pods were not listed');
+    expect(check(evaluation, 'topology-formed').doubt).not.toBe('stall');
+  });
+  test('whose pods were not listed before the fault, because the host stalled', () => {
+    const isInGap = ({ atUs }: RunEvent) => atUs > 8e6 && atUs < 15e6;
+    const evaluation = evaluate({
+      ...healthy,
+      events: healthy.events
+        .filter((e) => e.kind !== 'listed' || !isInGap(e))
+        .map((e) => (e.kind === 'host' && isInGap(e) ? { ...e, loopLagMs: 1000 } : e)),
+    });
+    expect(check(evaluation, 'topology-formed')).toMatchObject({
+      verdict: 'inconclusive',
+      doubt: 'stall',
+    });
   });
   test('is inconclusive when its version recorded no coverage', () => {
     const old = healthy.events.flatMap((event): RunEvent[] => {

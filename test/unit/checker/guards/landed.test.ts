@@ -62,6 +62,12 @@ describe('fault-landed', () => {
     );
     expect(judged({ landing: null })).toEqual(unproven('the target never confirmed the fault'));
   });
+  test('blames a miss on a host stall only if there was one', () => {
+    const missed = { ...held, landing: { landed: false, detail: 'it was awake' } };
+    const stall = at(14_000, { kind: 'host', cpuPressure: 0, steal: 0, loopLagMs: 1000 });
+    expect(judged(missed, [stall])).toMatchObject({ verdict: 'inconclusive', doubt: 'stall' });
+    expect(judged(missed)).not.toHaveProperty('doubt');
+  });
 
   const server =
     (change: Partial<ServerView>): ViewChange =>
