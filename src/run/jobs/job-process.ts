@@ -4,6 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { InfrastructureError } from '../../model/errors.ts';
+import { pipedInputs } from '../../platform/input-text.ts';
 import type { UndoLog } from '../../provider/provider.ts';
 import type { Progress } from '../watch/progress.ts';
 import type { Job, JobOptions, Watchers } from './job.ts';
@@ -93,6 +94,7 @@ export function openJobProcess(
   return {
     async run(order, given) {
       const { signal } = given;
+      const piped = await pipedInputs();
       signal.throwIfAborted();
       let killer: NodeJS.Timeout | undefined;
       const abort = (): void => {
@@ -102,7 +104,7 @@ export function openJobProcess(
       signal.addEventListener('abort', abort);
       watchers = given;
       try {
-        const { failure, ...result } = (await ask({ kind: 'run', order })) as SentResult;
+        const { failure, ...result } = (await ask({ kind: 'run', order, piped })) as SentResult;
         return { ...result, failure: failure && receivedError(failure) };
       } finally {
         signal.removeEventListener('abort', abort);

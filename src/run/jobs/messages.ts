@@ -9,6 +9,7 @@ import {
   UsageError,
   type UsageErrorKind,
 } from '../../model/errors.ts';
+import type { PipedInputs } from '../../platform/input-text.ts';
 import type { Undo } from '../../provider/provider.ts';
 import type { Installed } from '../run-options.ts';
 import type { Awaited, Progress } from '../watch/progress.ts';
@@ -16,7 +17,7 @@ import type { JobOptions, JobResult, Order } from './job.ts';
 
 export type ToJob =
   | { readonly kind: 'open'; readonly options: Omit<JobOptions, 'undo'> }
-  | { readonly kind: 'run'; readonly order: Order }
+  | { readonly kind: 'run'; readonly order: Order; readonly piped: PipedInputs }
   | { readonly kind: 'abort'; readonly reason: SentError }
   | { readonly kind: 'close' }
   | JournalReply;

@@ -1,8 +1,9 @@
 /** The process of a job: makes the runs that its command orders, and journals through that command. */
 import { InfrastructureError } from '../../model/errors.ts';
+import { adoptPipedInputs } from '../../platform/input-text.ts';
 import type { UndoLog } from '../../provider/provider.ts';
 import type { Progress } from '../watch/progress.ts';
-import { type Job, type Order, openLocalJob, type RunLint } from './job.ts';
+import { type Job, openLocalJob, type RunLint } from './job.ts';
 import {
   type FromJob,
   type JournalCall,
@@ -30,8 +31,9 @@ export function serveJob(lint: RunLint, stop: AbortSignal): Promise<void> {
   let abort = new AbortController();
   const threw = (error: unknown): FromJob => ({ kind: 'threw', error: sentError(error) });
 
-  async function run(order: Order): Promise<FromJob> {
+  async function run({ order, piped }: Extract<ToJob, { kind: 'run' }>): Promise<FromJob> {
     if (job === null) throw new Error('the job was not opened');
+    adoptPipedInputs(piped);
     abort = new AbortController();
     const { failure, ...result } = await job.run(order, {
       progress: remoteProgress(),
@@ -51,7 +53,7 @@ export function serveJob(lint: RunLint, stop: AbortSignal): Promise<void> {
   if (!process.connected) ended.resolve();
   process.on('message', (message: ToJob) => {
     if (message.kind === 'open') job = openLocalJob({ ...message.options, undo: journal }, lint);
-    else if (message.kind === 'run') void run(message.order).catch(threw).then(send);
+    else if (message.kind === 'run') void run(message).catch(threw).then(send);
     else if (message.kind === 'abort') abort.abort(receivedError(message.reason));
     else if (message.kind === 'journalled') journal.receive(message);
     else void close().catch(threw).then(send).finally(ended.resolve);

@@ -9,7 +9,7 @@ export function shareDisplay(progress: Progress): { join(name: string): Progress
     join(name) {
       if (phases.size === 0) {
         progress.begin?.();
-        progress.phase('running side by side');
+        progress.phase('running');
       }
       phases.set(name, 'starting');
       return {

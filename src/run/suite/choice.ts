@@ -174,7 +174,10 @@ export function overBudget(cost: number, timed: readonly Timed[], leftMs: number
 }
 
 /** Why no row may follow these; null when one may. */
-export function reasonToStop(results: readonly RowResult[], isExisting: boolean): string | null {
+export function reasonToStop(
+  results: readonly RowResult[],
+  { isExisting, hasReachedFault }: Readonly<Record<'isExisting' | 'hasReachedFault', boolean>>,
+): string | null {
   const ran = results.flatMap(({ row }) =>
     ['skipped', 'over-budget', 'not-run'].includes(row.outcome) ? [] : row,
   );
@@ -183,6 +186,7 @@ export function reasonToStop(results: readonly RowResult[], isExisting: boolean)
     return `${damaging.id} did not pass, and an existing set-up cannot be deployed anew`;
   }
   const [first] = ran;
-  const cannotStart = first?.figures === null && ['fail', 'error'].includes(first.outcome);
+  const cannotStart =
+    !hasReachedFault && first?.figures === null && ['fail', 'error'].includes(first.outcome);
   return cannotStart ? `${first.id} ended before its fault, and so would this` : null;
 }

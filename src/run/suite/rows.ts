@@ -61,6 +61,7 @@ class Schedule {
   readonly #timed: Timed[] = [];
   /** The rows that will run again at the end, for which the budget keeps time. */
   readonly #undecided: PlannedRow[] = [];
+  #hasReachedFault = false;
   #needsTool = false;
   #refusal: UsageError | null = null;
 
@@ -129,7 +130,10 @@ class Schedule {
     if (this.#refusal) return false;
     const stop = signal.aborted
       ? describeError(signal.reason)
-      : reasonToStop(this.#endedInOrder(), row.plan.setup.existing ?? false);
+      : reasonToStop(this.#endedInOrder(), {
+          isExisting: row.plan.setup.existing ?? false,
+          hasReachedFault: this.#hasReachedFault,
+        });
     const keptMs = this.#undecided.reduce(
       (sum, { cost }) => sum + estimateMs(cost, this.#timed),
       0,
@@ -154,6 +158,7 @@ class Schedule {
       plan: this.#needsTool ? formedByTool(plan) : plan,
       writesPatch: true,
       onFirstFault: (installed) => {
+        this.#hasReachedFault = true;
         this.#needsTool ||= installed.formedByTool;
       },
     };

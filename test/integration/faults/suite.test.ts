@@ -1,3 +1,4 @@
+import { execFileSync, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -29,8 +30,13 @@ test.concurrent.for([
 ])('a failed row does not affect the next, with %s jobs', async (jobs) => {
   using workspace = openWorkspace();
   using _slot = await takeRunSlot('many');
+  // A pipe gives its content once, and every row needs it.
+  const pipe = join(workspace.dir, 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  const writer = spawn('cp', [manifests, pipe], { stdio: 'ignore' });
+  using _writer = { [Symbol.dispose]: () => void writer.kill() };
   const { exitCode, stdout, stderr } = await runTool(workspace, [
-    ...['suite', '--provider', 'embedded', '--manifests', manifests, '--rate', '40'],
+    ...['suite', '--provider', 'embedded', '--manifests', pipe, '--rate', '40'],
     ...['--only', 'plain-delete,stall', '--jobs', jobs],
   ]);
   expect(exitCode, stderr + stdout).toBe(1);

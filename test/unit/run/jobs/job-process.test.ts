@@ -48,10 +48,11 @@ test('a job learns that its undo could not be written', async () => {
 });
 
 test('an abort reaches the job with its reason', async () => {
-  const job = jobThat(`if (m.kind === 'abort') end(m.reason)`);
+  const job = jobThat(`if (m.kind === 'run') process.send({ kind: 'first-fault' });
+    if (m.kind === 'abort') end(m.reason)`);
   const abort = new AbortController();
-  const running = job.run(order, { ...calmContext, signal: abort.signal });
-  abort.abort(new InterruptedError('stopped by SIGINT'));
+  const onFirstFault = () => abort.abort(new InterruptedError('stopped by SIGINT'));
+  const running = job.run(order, { ...calmContext, signal: abort.signal, onFirstFault });
   const { failure } = await running.finally(() => job.close());
   expect(failure).toEqual(new InterruptedError('stopped by SIGINT'));
 });

@@ -58,6 +58,13 @@ test('starts no other row if the first ends before its fault', async () => {
   expect(await suite.outcomes()).toEqual(['held-delete fail', 'stall not-run']);
 });
 
+test('goes on if the first row ends without a report after its fault', async () => {
+  const suite = suiteOf(['held-delete', 'plain-delete', 'stall'], 2);
+  await suite.reachFault('held-delete', 'plain-delete');
+  suite.of('held-delete').end({ report: null, failure: new Error('its job was killed') });
+  expect(await suite.names()).toContain('stall');
+});
+
 test('goes on if a later row ends before its fault while the first still runs', async () => {
   const suite = suiteOf(['held-delete', 'plain-delete', 'stall'], 2);
   await suite.reachFault('held-delete');
