@@ -159,12 +159,15 @@ export function sidecarContract(bench: Workbench): void {
     expect(Number(pid)).toBeGreaterThan(1);
     expect(await bench.sh('shared', 'cat /proc/1/comm')).not.toBe('redis-server');
     await bench.sh('shared', `kill -9 ${pid}`);
-    const pod = await bench.pod('shared', 'with a restarted server', (_, status) => {
+    // The kubelet's first status of the new container can lack the end of the old one.
+    let exitCode: number | undefined;
+    const pod = await bench.pod('shared', 'with a restarted server and its exit', (_, status) => {
       const server = status.containerStatuses?.find(({ name }) => name === 'redis');
-      return server?.restartCount === 1 && server.state.running !== undefined;
+      exitCode ??= (server?.state.terminated ?? server?.lastState.terminated)?.exitCode;
+      const isRestarted = server?.restartCount === 1 && server.state.running !== undefined;
+      return isRestarted && exitCode !== undefined;
     });
-    const server = statusOf(pod).containerStatuses?.find(({ name }) => name === 'redis');
-    expect(server?.lastState.terminated?.exitCode).toBe(137);
+    expect(exitCode).toBe(137);
     expect(containerOf(statusOf(pod))?.restartCount).toBe(0);
   });
 
