@@ -34,7 +34,7 @@ export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
   if (disorder !== null) return result('inconclusive', disorder, stageLines(run, fault));
   if (fault.landing?.landed === false) {
     const missed = result('inconclusive', `the fault missed: ${fault.landing.detail}`);
-    // A fault's own timer heals it while the run stands still.
+    // A run that stands still can neither keep its fault in force nor confirm it in time.
     const stalled = stalledDuring(run, fault.beginUs, fault.releaseUs ?? fault.endUs);
     return stalled ? { ...missed, doubt: 'stall' } : missed;
   }
