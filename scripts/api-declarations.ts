@@ -6,7 +6,7 @@ import {
   SymbolFlags,
   type Type,
   type Symbol as TypeSymbol,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 
 /**
  * The declarations of a module as one file without imports, and the names of its values. The
@@ -18,7 +18,9 @@ export function apiDeclarations(root: string, source: string): { text: string; v
   const compiler = new API({ cwd: root });
   try {
     const config = join(root, 'tsconfig.json');
-    const project = compiler.updateSnapshot({ openProjects: [config] }).getProject(config);
+    const project = compiler
+      .createSnapshot({ openProjects: [config] })
+      .getConfiguredProject(config);
     const file = project?.program.getSourceFile(join(root, source));
     const { checker } = known(project);
     const exported = checker

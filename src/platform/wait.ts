@@ -3,8 +3,7 @@ import { type Clock, systemClock } from './clock.ts';
 
 /** The result of checking a condition once: done with a value, or not yet, with what was seen. */
 export type PollResult<T> =
-  | { readonly done: true; readonly value: T }
-  | { readonly done: false; readonly seen: string };
+  { readonly done: true; readonly value: T } | { readonly done: false; readonly seen: string };
 
 export interface WaitOptions {
   readonly what: string;

@@ -20,15 +20,7 @@ export const ext4MountOptions = 'loop,discard,noinit_itable';
  *   For each line of input it prints what `stallProof` reads. `thaw` is for a `freeze` that was killed.
  */
 export type DiskAction =
-  | 'fill'
-  | 'free'
-  | 'space'
-  | 'mark'
-  | 'sync'
-  | 'cut'
-  | 'canaries'
-  | 'freeze'
-  | 'thaw';
+  'fill' | 'free' | 'space' | 'mark' | 'sync' | 'cut' | 'canaries' | 'freeze' | 'thaw';
 
 /**
  * Acts on a disk: `perl -e SCRIPT ACTION FOLDER SOURCE`. SOURCE is the loop device's backing file,

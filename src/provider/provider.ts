@@ -46,8 +46,7 @@ export interface Scaled {
 
 /** Whether the API evicted the pod; `reason` is its own message about the disruption budget. */
 export type EvictionAnswer =
-  | { readonly evicted: true }
-  | { readonly evicted: false; readonly reason: string };
+  { readonly evicted: true } | { readonly evicted: false; readonly reason: string };
 
 /**
  * How to undo an action, written to the journal before it. Plain JSON, where `kind` names its

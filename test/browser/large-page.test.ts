@@ -19,23 +19,24 @@ function pageOf(dir: string, count: number, outcome: ScaledOutcome): string {
  * Goal: the page of a long run is small and opens. Method: reports of 200,000 requests, healthy
  * and with thousands of losses, in a real Chromium.
  */
-test.each<ScaledOutcome>([
-  'healthy',
-  'wiped',
-])('200,000 requests, %s: below 2 MB, and it opens', async (outcome) => {
-  const dir = mkdtempSync(join(tmpdir(), 'rkc-large-'));
-  const browser = await openBrowser();
-  try {
-    const file = pageOf(dir, 200_000, outcome);
-    expect(statSync(file).size).toBeLessThan(2_000_000);
-    const page = await browser.newPage();
-    await page.goto(pathToFileURL(file).href, { waitUntil: 'load' });
-    expect(await page.locator('.answers b').count()).toBe(4);
-  } finally {
-    await browser.close();
-    rmSync(dir, { recursive: true, force: true });
-  }
-}, 300_000);
+test.each<ScaledOutcome>(['healthy', 'wiped'])(
+  '200,000 requests, %s: below 2 MB, and it opens',
+  async (outcome) => {
+    const dir = mkdtempSync(join(tmpdir(), 'rkc-large-'));
+    const browser = await openBrowser();
+    try {
+      const file = pageOf(dir, 200_000, outcome);
+      expect(statSync(file).size).toBeLessThan(2_000_000);
+      const page = await browser.newPage();
+      await page.goto(pathToFileURL(file).href, { waitUntil: 'load' });
+      expect(await page.locator('.answers b').count()).toBe(4);
+    } finally {
+      await browser.close();
+      rmSync(dir, { recursive: true, force: true });
+    }
+  },
+  300_000,
+);
 
 /**
  * Goal: the page does not grow with the number of requests. Method: the same run with four times as many.

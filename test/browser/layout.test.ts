@@ -69,31 +69,34 @@ describe.each([
     ['failure', 'FAIL', ['nav', '.why .cause', '.why .fix']],
     ['application', 'FAIL', ['nav', '.why .cause', '.why .fix']],
     ['suite', 'FAIL', ['.setup b', '.why', '.meter .outage', '.meter .fail']],
-  ])('%s: the first screen answers, the page is short, and nothing is clipped', async (name, verdict, parts) => {
-    await open(name);
-    if (process.env.PAGE_PICTURES) {
-      const stem = join(process.env.PAGE_PICTURES, `${name}-${viewport.width}`);
-      await page.screenshot({ path: `${stem}-first.png` });
-      await page.screenshot({ path: `${stem}-full.png`, fullPage: true });
-    }
-    expect(await page.locator('.verdict').innerText()).toContain(verdict);
-    for (const part of parts) expect(await bottomOf(part), part).toBeLessThan(viewport.height);
-    expect(await bottomOf('main')).toBeLessThan(4 * viewport.height);
-    expect(await page.locator('script, .checks .pass:visible').count()).toBe(0);
-    expect(await clipped(page)).toEqual([]);
-    await unfoldAll(page);
-    expect(await clipped(page)).toEqual([]);
-  });
+  ])(
+    '%s: the first screen answers, the page is short, and nothing is clipped',
+    async (name, verdict, parts) => {
+      await open(name);
+      if (process.env.PAGE_PICTURES) {
+        const stem = join(process.env.PAGE_PICTURES, `${name}-${viewport.width}`);
+        await page.screenshot({ path: `${stem}-first.png` });
+        await page.screenshot({ path: `${stem}-full.png`, fullPage: true });
+      }
+      expect(await page.locator('.verdict').innerText()).toContain(verdict);
+      for (const part of parts) expect(await bottomOf(part), part).toBeLessThan(viewport.height);
+      expect(await bottomOf('main')).toBeLessThan(4 * viewport.height);
+      expect(await page.locator('script, .checks .pass:visible').count()).toBe(0);
+      expect(await clipped(page)).toEqual([]);
+      await unfoldAll(page);
+      expect(await clipped(page)).toEqual([]);
+    },
+  );
 
-  test.each([
-    'failure',
-    'application',
-  ])('%s: the chart ends with what still fails', async (name) => {
-    await open(name);
-    const labels = (await page.locator('.chart svg:visible text').allTextContents()).join('\n');
-    expect(labels).toContain('still fails');
-    expect(labels).not.toContain('all in sync');
-  });
+  test.each(['failure', 'application'])(
+    '%s: the chart ends with what still fails',
+    async (name) => {
+      await open(name);
+      const labels = (await page.locator('.chart svg:visible text').allTextContents()).join('\n');
+      expect(labels).toContain('still fails');
+      expect(labels).not.toContain('all in sync');
+    },
+  );
 
   test('each link to a section unfolds it', async () => {
     await open('application');

@@ -96,37 +96,37 @@ test('with scripts off all of it is there', async () => {
   await page.context().close();
 });
 
-test.each([
-  'light',
-  'dark',
-] as const)('in the %s theme there is no serious accessibility violation', async (theme) => {
-  const { page } = await open(pathToFileURL(file).href, theme);
-  await unfoldAll(page);
-  const axe = readFileSync(join(here, 'node_modules', 'axe-core', 'axe.min.js'), 'utf8');
-  await page.evaluate(axe);
-  const found = await page.evaluate(async () => {
-    const runner = (
-      globalThis as unknown as { axe: { run(): Promise<{ violations: readonly Violation[] }> } }
-    ).axe;
-    interface Violation {
-      readonly id: string;
-      readonly impact: string;
-      readonly nodes: readonly { readonly html: string }[];
-    }
-    const { violations } = await runner.run();
-    return violations
-      .filter(({ impact }) => impact === 'serious' || impact === 'critical')
-      .map(
-        ({ id, nodes }) =>
-          `${id}: ${nodes
-            .map(({ html }) => html.slice(0, 200))
-            .slice(0, 3)
-            .join(' ')}`,
-      );
-  });
-  expect(found).toEqual([]);
-  await page.context().close();
-});
+test.each(['light', 'dark'] as const)(
+  'in the %s theme there is no serious accessibility violation',
+  async (theme) => {
+    const { page } = await open(pathToFileURL(file).href, theme);
+    await unfoldAll(page);
+    const axe = readFileSync(join(here, 'node_modules', 'axe-core', 'axe.min.js'), 'utf8');
+    await page.evaluate(axe);
+    const found = await page.evaluate(async () => {
+      const runner = (
+        globalThis as unknown as { axe: { run(): Promise<{ violations: readonly Violation[] }> } }
+      ).axe;
+      interface Violation {
+        readonly id: string;
+        readonly impact: string;
+        readonly nodes: readonly { readonly html: string }[];
+      }
+      const { violations } = await runner.run();
+      return violations
+        .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+        .map(
+          ({ id, nodes }) =>
+            `${id}: ${nodes
+              .map(({ html }) => html.slice(0, 200))
+              .slice(0, 3)
+              .join(' ')}`,
+        );
+    });
+    expect(found).toEqual([]);
+    await page.context().close();
+  },
+);
 
 test.each([
   ['on a phone', 390, 'screen'],

@@ -320,14 +320,17 @@ describe.skipIf(lab.missing !== null)('kind provider', () => {
   test.each([
     ['Cluster', {}],
     ['Local', { externalTrafficPolicy: 'Local' }],
-  ])('a LoadBalancer with externalTrafficPolicy %s answers on its own port', async (policy, spec) => {
-    const name = `web-${policy.toLowerCase()}`;
-    await cluster.provider.apply(webService(name, policy, spec), signal);
-    const { host, port } = await cluster.provider.endpoint(name, signal);
-    expect(port).toBe(80);
-    expect(await (await fetch(`http://${host}:${port}/`)).text()).toBe(policy);
-    expect(await cluster.provider.endpoint(name, signal)).toEqual({ host, port });
-  });
+  ])(
+    'a LoadBalancer with externalTrafficPolicy %s answers on its own port',
+    async (policy, spec) => {
+      const name = `web-${policy.toLowerCase()}`;
+      await cluster.provider.apply(webService(name, policy, spec), signal);
+      const { host, port } = await cluster.provider.endpoint(name, signal);
+      expect(port).toBe(80);
+      expect(await (await fetch(`http://${host}:${port}/`)).text()).toBe(policy);
+      expect(await cluster.provider.endpoint(name, signal)).toEqual({ host, port });
+    },
+  );
 
   test('a Service that is no LoadBalancer is refused, not waited for', async () => {
     const [, service] = webService('inner', 'x', { type: 'ClusterIP' });

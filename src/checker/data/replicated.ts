@@ -7,8 +7,7 @@ import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-i
  * not recorded.
  */
 export type Replicated =
-  | { readonly copied: 'yes'; readonly by: string }
-  | { readonly copied: 'no' | 'unknown' };
+  { readonly copied: 'yes'; readonly by: string } | { readonly copied: 'no' | 'unknown' };
 
 /**
  * Offsets are recorded every second and when a server goes away. Older ones say nothing about the

@@ -7,10 +7,7 @@ import type { ClientMode } from '../client/library.ts';
  * `note`).
  */
 export type ClientLibraryEvents =
-  | ClientLibraryEvent
-  | ClientErrorEvent
-  | ClientAliveEvent
-  | ClientRestartedEvent;
+  ClientLibraryEvent | ClientErrorEvent | ClientAliveEvent | ClientRestartedEvent;
 
 /** A client that takes part in the run; recorded before its pod is deployed. */
 export interface ClientLibraryEvent {

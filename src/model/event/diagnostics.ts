@@ -3,10 +3,7 @@
  * fail, but can rule out that a slow host did.
  */
 export type DiagnosticEvent =
-  | LogExcerptEvent
-  | KubeWarningEvent
-  | LivenessRestartsEvent
-  | RepeatedErrorsEvent;
+  LogExcerptEvent | KubeWarningEvent | LivenessRestartsEvent | RepeatedErrorsEvent;
 
 /** How often a liveness probe has had a container restarted in this run so far. */
 interface LivenessRestartsEvent {

@@ -232,7 +232,4 @@ export type ReplicationViolation =
  * stored in events, so their spelling is fixed.
  */
 export type Violation =
-  | PresenceViolation
-  | ClusterViolation
-  | ReplicaViolation
-  | ReplicationViolation;
+  PresenceViolation | ClusterViolation | ReplicaViolation | ReplicationViolation;

@@ -5,8 +5,7 @@ import { inputLimits } from '../../model/input-limits.ts';
 
 /** The next bytes of a gzip file's content, or its end: `problem` is null when the file was whole. */
 export type Piece =
-  | { readonly bytes: Uint8Array<ArrayBuffer> }
-  | { readonly problem: string | null };
+  { readonly bytes: Uint8Array<ArrayBuffer> } | { readonly problem: string | null };
 
 const pieceBytes = 1 << 20;
 

@@ -93,7 +93,11 @@ export function compareReports(
   const regressed = [...figures, ...checks].some((change) => change.regressed);
   return {
     runs: base.length,
-    latest: base.map(({ run }) => run.startedAt).reduce((a, b) => (a > b ? a : b)),
+    latest:
+      base
+        .map(({ run }) => run.startedAt)
+        .toSorted()
+        .at(-1) ?? '',
     base: worst(base.map(({ verdict }) => verdict)),
     head: head.verdict,
     thresholdPercent,

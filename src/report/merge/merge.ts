@@ -34,14 +34,7 @@ export interface MergedReport {
 }
 
 type Summed =
-  | 'attempted'
-  | 'ok'
-  | 'rejected'
-  | 'indeterminate'
-  | 'lost'
-  | 'phantom'
-  | 'duplicate'
-  | 'stale';
+  'attempted' | 'ok' | 'rejected' | 'indeterminate' | 'lost' | 'phantom' | 'duplicate' | 'stale';
 
 /** One run, in one line. */
 interface MergedRun {

@@ -29,8 +29,7 @@ export type JournalReply = { readonly kind: 'journalled'; readonly call: number 
 );
 
 export type JournalCall =
-  | { readonly kind: 'record'; readonly undo: Undo }
-  | { readonly kind: 'done'; readonly id: string };
+  { readonly kind: 'record'; readonly undo: Undo } | { readonly kind: 'done'; readonly id: string };
 
 export type FromJob =
   | (JournalCall & { readonly call: number })

@@ -114,28 +114,27 @@ const javaChecks: Readonly<Record<'lettuce' | 'jedis', JavaCheck>> = {
   },
 };
 
-test.each([
-  'lettuce',
-  'jedis',
-] as const)('the code for %s configures the library as the app does', async (name) => {
-  const dir = copyOfClients();
-  const out = join(dir, 'out');
-  const build = { name, version: clientLibraries[name].version, arch: process.arch };
-  const context = { provider: 'embedded', env, signal, progress() {} } as const;
-  await (await javaToolchain(build, context)).build(dir, out);
-  const { imports, before, offline, pasted, ofApp, describe } = javaChecks[name];
-  const cases = clientModes.map((mode) => {
-    const code = codeOf(name, mode);
-    return `if (args[0].equals("${mode}")) {
+test.each(['lettuce', 'jedis'] as const)(
+  'the code for %s configures the library as the app does',
+  async (name) => {
+    const dir = copyOfClients();
+    const out = join(dir, 'out');
+    const build = { name, version: clientLibraries[name].version, arch: process.arch };
+    const context = { provider: 'embedded', env, signal, progress() {} } as const;
+    await (await javaToolchain(build, context)).build(dir, out);
+    const { imports, before, offline, pasted, ofApp, describe } = javaChecks[name];
+    const cases = clientModes.map((mode) => {
+      const code = codeOf(name, mode);
+      return `if (args[0].equals("${mode}")) {
         ${before}
         ${offline(code)}
         System.out.println(describe(${pasted(mode)}));
       }`;
-  });
-  const source = join(dir, 'Printed.java');
-  writeFileSync(
-    source,
-    `${['java.time', 'java.util', ...imports].map((one) => `import ${one}.*;`).join('\n')}
+    });
+    const source = join(dir, 'Printed.java');
+    writeFileSync(
+      source,
+      `${['java.time', 'java.util', ...imports].map((one) => `import ${one}.*;`).join('\n')}
       public class Printed {
         public static void main(String[] args) throws Exception {
           ${cases.join('\n')}
@@ -157,14 +156,15 @@ test.each([
         }
         ${describe}
       }`,
-  );
-  const classPath = ['-cp', `${dir}:${out}/classes:${out}/lib/*`];
-  await output('javac', [...classPath, source]);
-  for (const mode of clientModes) {
-    const CLIENT_OPTIONS = JSON.stringify(optionsOf(name, mode));
-    const printed = await output('java', [...classPath, 'Printed', mode], { CLIENT_OPTIONS });
-    const [ofCode, fromApp] = printed.split('\n').filter((line) => line.startsWith('['));
-    expect(ofCode, mode).toMatch(/PT/);
-    expect(ofCode, mode).toBe(fromApp);
-  }
-});
+    );
+    const classPath = ['-cp', `${dir}:${out}/classes:${out}/lib/*`];
+    await output('javac', [...classPath, source]);
+    for (const mode of clientModes) {
+      const CLIENT_OPTIONS = JSON.stringify(optionsOf(name, mode));
+      const printed = await output('java', [...classPath, 'Printed', mode], { CLIENT_OPTIONS });
+      const [ofCode, fromApp] = printed.split('\n').filter((line) => line.startsWith('['));
+      expect(ofCode, mode).toMatch(/PT/);
+      expect(ofCode, mode).toBe(fromApp);
+    }
+  },
+);

@@ -55,12 +55,13 @@ async function runOnce(flags: readonly string[], seed: string) {
   }
 }
 
-test.each(starvedSetUps)('$kind: $name', { tags: 'nightly', timeout: 900_000 }, async ({
-  name,
-  kind,
-}) => {
-  const run = await runs.get(name);
-  expect(acceptable(kind, run?.verdict ?? 'no run'), run?.told).toBe(true);
-  // or this would be a test of a calm machine
-  if (availableParallelism() <= 2) expect(run?.stillUs).toBeGreaterThan(0);
-});
+test.each(starvedSetUps)(
+  '$kind: $name',
+  { tags: 'nightly', timeout: 900_000 },
+  async ({ name, kind }) => {
+    const run = await runs.get(name);
+    expect(acceptable(kind, run?.verdict ?? 'no run'), run?.told).toBe(true);
+    // or this would be a test of a calm machine
+    if (availableParallelism() <= 2) expect(run?.stillUs).toBeGreaterThan(0);
+  },
+);

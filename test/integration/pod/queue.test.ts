@@ -71,18 +71,18 @@ async function open(name: string, key: string) {
 
 const streamApps = ['built-in', 'ioredis', 'node-redis'];
 
-test.each([
-  ...streamApps,
-  'bullmq',
-])('%s reports each delivery until it is confirmed', async (name) => {
-  const app = await open(name, `rkc:r1:${name}`);
-  await app.add('r1:1');
-  await app.add('r1:2');
-  expect(await app.processed(2)).toEqual(['r1:1', 'r1:2']);
-  expect(await app.report(2)).toMatchObject({ first: 2, jobs: [] });
-  expect((await app.get('/deliveries?key=theirs')).status).toBe(403);
-  expect((await app.get('/deliveries', {})).status).toBe(401);
-});
+test.each([...streamApps, 'bullmq'])(
+  '%s reports each delivery until it is confirmed',
+  async (name) => {
+    const app = await open(name, `rkc:r1:${name}`);
+    await app.add('r1:1');
+    await app.add('r1:2');
+    expect(await app.processed(2)).toEqual(['r1:1', 'r1:2']);
+    expect(await app.report(2)).toMatchObject({ first: 2, jobs: [] });
+    expect((await app.get('/deliveries?key=theirs')).status).toBe(403);
+    expect((await app.get('/deliveries', {})).status).toBe(401);
+  },
+);
 
 test.each(streamApps)('%s processes a job whose delivery was lost', async (name) => {
   const key = `rkc:r1:pending-${name}`;

@@ -53,20 +53,21 @@ test('a claim without a disk is not filled', async () => {
   await expect(fill()).rejects.toThrow('has no disk that this run made');
 });
 
-test.each(
-  isRootless() ? [false] : [false, true],
-)('a disk is full, and then has its space again (ext4: %s)', async (losesPower) => {
-  const { fill, sh, signal } = await podWithDisk(losesPower);
-  expect(await sh('ls -A; head -c 1M /dev/zero > old; sync old')).toBe('');
-  const filled = await fill();
-  expect(await filled?.proof(signal)).toMatchObject({ hit: true });
-  expect(await sh('head -c 1 /dev/zero > new')).toContain('No space left');
-  await sh('rm old; sync .');
-  expect(await filled?.proof(signal)).toMatchObject({ hit: true });
-  expect(await sh('head -c 1 /dev/zero > new')).toContain('No space left');
-  expect(await filled?.heal(signal)).toBe(true);
-  expect(await sh('fallocate -l 48M new')).toBe('');
-});
+test.each(isRootless() ? [false] : [false, true])(
+  'a disk is full, and then has its space again (ext4: %s)',
+  async (losesPower) => {
+    const { fill, sh, signal } = await podWithDisk(losesPower);
+    expect(await sh('ls -A; head -c 1M /dev/zero > old; sync old')).toBe('');
+    const filled = await fill();
+    expect(await filled?.proof(signal)).toMatchObject({ hit: true });
+    expect(await sh('head -c 1 /dev/zero > new')).toContain('No space left');
+    await sh('rm old; sync .');
+    expect(await filled?.proof(signal)).toMatchObject({ hit: true });
+    expect(await sh('head -c 1 /dev/zero > new')).toContain('No space left');
+    expect(await filled?.heal(signal)).toBe(true);
+    expect(await sh('fallocate -l 48M new')).toBe('');
+  },
+);
 
 test.skipIf(isRootless())('each power loss drops only what was not synced', async () => {
   const { bench, provider, signal, sh } = await podWithDisk(true);

@@ -45,19 +45,19 @@ describe.each(['dash', 'busybox sh'])('in %s', (shell) => {
     sentinel: [`port ${sentinel}`, monitor(master, name)],
   });
 
-  test.each([
-    'main',
-    '$NAME',
-  ])('a server follows the master that is monitored as %s', async (name) => {
-    const { port } = await startedServer();
-    const sentinel = await sentinelPort(port);
-    const output = await outputAfter('start-ignores-sentinels', asking(port, sentinel, name), [
-      port,
-      sentinel,
-    ]);
-    // A replica marks its log lines with S.
-    expect(output).toMatch(/^\d+:S /m);
-  });
+  test.each(['main', '$NAME'])(
+    'a server follows the master that is monitored as %s',
+    async (name) => {
+      const { port } = await startedServer();
+      const sentinel = await sentinelPort(port);
+      const output = await outputAfter('start-ignores-sentinels', asking(port, sentinel, name), [
+        port,
+        sentinel,
+      ]);
+      // A replica marks its log lines with S.
+      expect(output).toMatch(/^\d+:S /m);
+    },
+  );
 
   test('a server does not wait for a failover to a replica that is not there', async () => {
     const { port } = await startedServer();

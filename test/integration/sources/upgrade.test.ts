@@ -59,26 +59,30 @@ test('a new password with a checksum passes in one step', { tags: 'nightly' }, a
 test.for([
   ['stays away', 'sleep 3600', 1],
   ['subscribes again', 'sleep 1', 0],
-] as const)('a subscriber that %s is judged before the second step restarts it', {
-  tags: 'nightly',
-}, async ([, pause, expected]) => {
-  using workspace = openWorkspace();
-  const fixture = join(import.meta.dirname, '../../fixtures/upgrade/subscriber.yaml');
-  const text = readFileSync(fixture, 'utf8').replace('sleep 1', pause);
-  const [before, next] = [join(workspace.dir, 'before.yaml'), join(workspace.dir, 'next.yaml')];
-  writeFileSync(before, text);
-  writeFileSync(next, text.replaceAll('release: first', 'release: second'));
-  const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
-    ...['run', '--provider', 'embedded', '--rate', '40', '--data', '1Mi', '--fault', 'upgrade'],
-    ...['--manifests', before, '--to-manifests', next, '--subscribers', 'news'],
-    ...['--green-within', '25s'],
-  ]);
-  const output = stderr + stdout;
-  expect(exitCode, output).toBe(expected);
-  expect(output).toContain('step 2 of 2');
-  const { verdict } = finding(readReport(workspace.reportDir).report, 'app-consumers-resume');
-  expect(verdict, output).toBe(expected === 0 ? 'pass' : 'fail');
-});
+] as const)(
+  'a subscriber that %s is judged before the second step restarts it',
+  {
+    tags: 'nightly',
+  },
+  async ([, pause, expected]) => {
+    using workspace = openWorkspace();
+    const fixture = join(import.meta.dirname, '../../fixtures/upgrade/subscriber.yaml');
+    const text = readFileSync(fixture, 'utf8').replace('sleep 1', pause);
+    const [before, next] = [join(workspace.dir, 'before.yaml'), join(workspace.dir, 'next.yaml')];
+    writeFileSync(before, text);
+    writeFileSync(next, text.replaceAll('release: first', 'release: second'));
+    const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
+      ...['run', '--provider', 'embedded', '--rate', '40', '--data', '1Mi', '--fault', 'upgrade'],
+      ...['--manifests', before, '--to-manifests', next, '--subscribers', 'news'],
+      ...['--green-within', '25s'],
+    ]);
+    const output = stderr + stdout;
+    expect(exitCode, output).toBe(expected);
+    expect(output).toContain('step 2 of 2');
+    const { verdict } = finding(readReport(workspace.reportDir).report, 'app-consumers-resume');
+    expect(verdict, output).toBe(expected === 0 ? 'pass' : 'fail');
+  },
+);
 
 test('image-upgrade rolls a cluster from Redis 7 to Redis 8 without losing a write', {
   tags: 'nightly',

@@ -17,12 +17,13 @@ export function onEmbedded(signal: AbortSignal, only: readonly string[] = []): S
 
 /** Runs these known-bad set-ups and their controls, with a test for each. */
 export function testKnownBad(names: readonly string[]): void {
-  test.concurrent.for(names)('%s fails its check, and its control passes', async (name, {
-    signal,
-  }) => {
-    const row = await startSuite(onEmbedded(signal, [name])).get(name);
-    expect(row?.mismatches).toEqual([]);
-  });
+  test.concurrent.for(names)(
+    '%s fails its check, and its control passes',
+    async (name, { signal }) => {
+      const row = await startSuite(onEmbedded(signal, [name])).get(name);
+      expect(row?.mismatches).toEqual([]);
+    },
+  );
 }
 
 /** Runs these known-bad set-ups without their controls, with a test for each. */

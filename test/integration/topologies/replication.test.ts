@@ -158,16 +158,14 @@ describe.concurrent('Sentinels', () => {
     expect(victims[1]).not.toBe(victims[0]);
   });
 
-  test.each([
-    'single-master',
-    'sentinels-agree',
-    'no-ghosts',
-    'replication-restored',
-  ] as const)('%s has something to show', (id) => {
-    const { verdict, evidence } = finding(stored.report, id);
-    expect(verdict).toBe('pass');
-    expect(evidence.length).toBeGreaterThan(0);
-  });
+  test.each(['single-master', 'sentinels-agree', 'no-ghosts', 'replication-restored'] as const)(
+    '%s has something to show',
+    (id) => {
+      const { verdict, evidence } = finding(stored.report, id);
+      expect(verdict).toBe('pass');
+      expect(evidence.length).toBeGreaterThan(0);
+    },
+  );
 
   test('the Service of the master leads to each new one', () => {
     const { verdict, evidence } = finding(stored.report, 'endpoint-follows-master');

@@ -9,21 +9,24 @@ const file = 'deploy/redis.yaml';
 test.each([
   [false, 'failure'],
   [true, 'success'],
-])('a larger claim template with OnDelete, forced by Flux: %s, is a %s', async (force, expected) => {
-  const onDelete = redis.replace('replicas: 1', 'updateStrategy: {type: OnDelete}');
-  const flux = `{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: shop}, spec: {path: ./deploy, force: ${force}}}`;
-  const { outcome, log } = await pullRequest(
-    { 'plan.yaml': plan, [file]: onDelete, 'flux.yaml': flux },
-    { [file]: onDelete.replace('1Gi', '2Gi') },
-  );
-  const line = redis.split('\n').findIndex((text) => text.includes('1Gi')) + 1;
-  expect(outcome).toBe(expected);
-  expect(
-    new RegExp(`^::error title=immutable-field-changed,file=.*${file},line=${line}:`, 'm').test(
-      log,
-    ),
-  ).toBe(!force);
-});
+])(
+  'a larger claim template with OnDelete, forced by Flux: %s, is a %s',
+  async (force, expected) => {
+    const onDelete = redis.replace('replicas: 1', 'updateStrategy: {type: OnDelete}');
+    const flux = `{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: shop}, spec: {path: ./deploy, force: ${force}}}`;
+    const { outcome, log } = await pullRequest(
+      { 'plan.yaml': plan, [file]: onDelete, 'flux.yaml': flux },
+      { [file]: onDelete.replace('1Gi', '2Gi') },
+    );
+    const line = redis.split('\n').findIndex((text) => text.includes('1Gi')) + 1;
+    expect(outcome).toBe(expected);
+    expect(
+      new RegExp(`^::error title=immutable-field-changed,file=.*${file},line=${line}:`, 'm').test(
+        log,
+      ),
+    ).toBe(!force);
+  },
+);
 
 test.each([
   ['any', 'success', 'warning'],

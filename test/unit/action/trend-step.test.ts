@@ -26,15 +26,13 @@ function trendStep(inputs: Readonly<Record<string, string>> = {}) {
 }
 
 describe('the input trend', () => {
-  test.each([
-    { fault: 'stall' },
-    { plan: 'p.yaml' },
-    { suite: 'true' },
-    { lint: 'true' },
-  ])('refuses %j', (inputs) => {
-    runner.with({ trend: 'history', ...inputs });
-    expect(readInputs).toThrow(`input ${Object.keys(inputs)[0]}: trend only reads reports`);
-  });
+  test.each([{ fault: 'stall' }, { plan: 'p.yaml' }, { suite: 'true' }, { lint: 'true' }])(
+    'refuses %j',
+    (inputs) => {
+      runner.with({ trend: 'history', ...inputs });
+      expect(readInputs).toThrow(`input ${Object.keys(inputs)[0]}: trend only reads reports`);
+    },
+  );
 
   test('fails the step for a confirmed move, with summary and outputs', async () => {
     const reports = [...nightReports(1, 5), ...nightReports(6, 8, { promotionsMs: [9000] })];

@@ -112,22 +112,22 @@ test.each([
   expect(written().includes('\x1b[31mfailing')).toBe(coloured);
 });
 
-test.each([
-  true,
-  false,
-])('the short progress leaves out details and minor phases (terminal: %s)', (isTTY) => {
-  const { progress, screen } = open(isTTY, 70, { verbose: false });
-  progress.phase('deploying', 'deploy');
-  progress.phase('connecting', 'connect');
-  progress.say('found six servers', 'detail');
-  progress.say('keeping the deployment');
-  progress.end();
-  expect(screen()).toEqual([
-    expect.stringContaining('deploying'),
-    '   0.0s    keeping the deployment',
-    '',
-  ]);
-});
+test.each([true, false])(
+  'the short progress leaves out details and minor phases (terminal: %s)',
+  (isTTY) => {
+    const { progress, screen } = open(isTTY, 70, { verbose: false });
+    progress.phase('deploying', 'deploy');
+    progress.phase('connecting', 'connect');
+    progress.say('found six servers', 'detail');
+    progress.say('keeping the deployment');
+    progress.end();
+    expect(screen()).toEqual([
+      expect.stringContaining('deploying'),
+      '   0.0s    keeping the deployment',
+      '',
+    ]);
+  },
+);
 
 test('the short progress announces a long wait with its deadline, on the clock of the run', () => {
   const { progress, written } = open(false, 70, { verbose: false });

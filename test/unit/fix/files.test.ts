@@ -70,12 +70,15 @@ test('a migration comes first, and a cache gets no persistence', async () => {
 test.each([
   ['kind: ConfigMap', '$&\nimmutable: true', 'Delete the ConfigMap redis'],
   ['dir /data', '$&\n    maxmemory 1gb', 'Raise each existing claim'],
-])('an immutable field after %s gets one migration, which keeps the change', async (from, to, step) => {
-  const { manifests, lintOnly } = repository(...neverSynced);
-  writeFileSync(manifests, readFileSync(manifests, 'utf8').replace(from, to));
-  const { migrations } = await lintOnly();
-  expect(migrations.map(({ steps }) => steps[0])).toEqual([expect.stringContaining(step)]);
-});
+])(
+  'an immutable field after %s gets one migration, which keeps the change',
+  async (from, to, step) => {
+    const { manifests, lintOnly } = repository(...neverSynced);
+    writeFileSync(manifests, readFileSync(manifests, 'utf8').replace(from, to));
+    const { migrations } = await lintOnly();
+    expect(migrations.map(({ steps }) => steps[0])).toEqual([expect.stringContaining(step)]);
+  },
+);
 
 test.each([
   ['OnDelete', true],
@@ -140,18 +143,21 @@ test.each([
   [true, 0, true],
   [false, 0, false],
   [true, 1, false],
-])('--write with verified %s and %d migrations writes: %s', async (isVerified, count, isWritten) => {
-  const { root, lintOnly } = repository('save ""');
-  const { patch, migrations, ...rest } = await lintOnly();
-  const result = {
-    ...rest,
-    patch: patch && { ...patch, isVerified },
-    migrations: migrations.slice(0, count),
-  };
-  const changes = () => [{ path: 'new', before: null, after: '' }];
-  expect(written(result, { root, changes }).patch?.isWritten).toBe(isWritten);
-  expect(readdirSync(root).includes('new')).toBe(isWritten);
-});
+])(
+  '--write with verified %s and %d migrations writes: %s',
+  async (isVerified, count, isWritten) => {
+    const { root, lintOnly } = repository('save ""');
+    const { patch, migrations, ...rest } = await lintOnly();
+    const result = {
+      ...rest,
+      patch: patch && { ...patch, isVerified },
+      migrations: migrations.slice(0, count),
+    };
+    const changes = () => [{ path: 'new', before: null, after: '' }];
+    expect(written(result, { root, changes }).patch?.isWritten).toBe(isWritten);
+    expect(readdirSync(root).includes('new')).toBe(isWritten);
+  },
+);
 
 test('files are written all or none, and keep their mode', () => {
   const root = emptyFolder();

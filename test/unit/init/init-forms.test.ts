@@ -80,12 +80,12 @@ test('names a submodule that is not checked out', async () => {
   );
 });
 
-test.each([
-  '.github/redis-chaos.yaml',
-  '.github/redis-chaos/a.yaml',
-])('a bare command names %s', (path) => {
-  const root = folderWith({ [path]: '' });
-  expect(unusedPlansNote(root, 'run', {})).toContain(`redis-k8s-chaos run ${path}`);
-  expect(unusedPlansNote(root, 'run', { topology: 'sentinel' })).toBeNull();
-  expect(unusedPlansNote(folderWith({}), 'run', {})).toBeNull();
-});
+test.each(['.github/redis-chaos.yaml', '.github/redis-chaos/a.yaml'])(
+  'a bare command names %s',
+  (path) => {
+    const root = folderWith({ [path]: '' });
+    expect(unusedPlansNote(root, 'run', {})).toContain(`redis-k8s-chaos run ${path}`);
+    expect(unusedPlansNote(root, 'run', { topology: 'sentinel' })).toBeNull();
+    expect(unusedPlansNote(folderWith({}), 'run', {})).toBeNull();
+  },
+);

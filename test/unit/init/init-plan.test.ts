@@ -120,11 +120,14 @@ esac`,
       },
       'no such host',
     ],
-  ])('gets its best plan without %s, and the output says what is not checked', async (_, programs, reason) => {
-    const { setup, status, output } = await repository(files, programs).written();
-    expect([setup, status]).toEqual([best, 'unchecked']);
-    expect(output).toMatch(new RegExp(`Not checked: .*\\n.*${reason}`));
-  });
+  ])(
+    'gets its best plan without %s, and the output says what is not checked',
+    async (_, programs, reason) => {
+      const { setup, status, output } = await repository(files, programs).written();
+      expect([setup, status]).toEqual([best, 'unchecked']);
+      expect(output).toMatch(new RegExp(`Not checked: .*\\n.*${reason}`));
+    },
+  );
 
   test('gets a marked placeholder for a value that only the application requires', async () => {
     const helm = `#!/bin/sh

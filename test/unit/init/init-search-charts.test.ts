@@ -165,13 +165,16 @@ describe('releases', () => {
   test.each([
     ['true', [{ chart: 'helmfile.yaml' }]],
     ['false', [{ chart: 'shop', set: ['cache=true'] }]],
-  ])("a release with cache: %s stands for the repository's chart only with Redis", async (on, sources) => {
-    const result = await search({
-      ...shop('cache: false', `{{ if .Values.cache }}\n${redis}`),
-      'helmfile.yaml': `releases: [{name: a, chart: ./shop, values: [{cache: ${on}}]}]`,
-    });
-    expect(result.sources).toEqual(sources);
-  });
+  ])(
+    "a release with cache: %s stands for the repository's chart only with Redis",
+    async (on, sources) => {
+      const result = await search({
+        ...shop('cache: false', `{{ if .Values.cache }}\n${redis}`),
+        'helmfile.yaml': `releases: [{name: a, chart: ./shop, values: [{cache: ${on}}]}]`,
+      });
+      expect(result.sources).toEqual(sources);
+    },
+  );
 
   test('finds an Application', async () => {
     const spec =

@@ -51,12 +51,12 @@ async function startOldMaster(peers: { SENTINELS: string; SERVERS: string }) {
 }
 
 describe('sentinel-claims: a master that returns with its data and is still named', () => {
-  test.each([
-    'redis-1 redis-2',
-    'localhost redis-1',
-  ])('waits for the failover while the Sentinels %s answer', async (SENTINELS) => {
-    expect(await startOldMaster({ SENTINELS, SERVERS: 'redis-1' })).toBe('redis-1.nodes');
-  });
+  test.each(['redis-1 redis-2', 'localhost redis-1'])(
+    'waits for the failover while the Sentinels %s answer',
+    async (SENTINELS) => {
+      expect(await startOldMaster({ SENTINELS, SERVERS: 'redis-1' })).toBe('redis-1.nodes');
+    },
+  );
 
   test.each([
     ['no other server answers', 'localhost redis-1 redis-2', ''],

@@ -3,18 +3,20 @@ import { shippedManifests } from '../../../src/kube/shipped.ts';
 
 const usual = { nodeTimeoutMs: 5000 };
 
-test.each([
-  'cluster',
-  'cluster-auth',
-  'sentinel-claims',
-  'standalone',
-] as const)('the claims of %s ask for the StorageClass that is named, else for none', async (topology) => {
-  const named = await shippedManifests(topology, { ...usual, storageClass: 'fast' });
-  expect(named.find(({ kind }) => kind === 'StatefulSet')?.spec).toMatchObject({
-    volumeClaimTemplates: [{ spec: { storageClassName: 'fast', accessModes: ['ReadWriteOnce'] } }],
-  });
-  expect(JSON.stringify(await shippedManifests(topology, usual))).not.toContain('storageClassName');
-});
+test.each(['cluster', 'cluster-auth', 'sentinel-claims', 'standalone'] as const)(
+  'the claims of %s ask for the StorageClass that is named, else for none',
+  async (topology) => {
+    const named = await shippedManifests(topology, { ...usual, storageClass: 'fast' });
+    expect(named.find(({ kind }) => kind === 'StatefulSet')?.spec).toMatchObject({
+      volumeClaimTemplates: [
+        { spec: { storageClassName: 'fast', accessModes: ['ReadWriteOnce'] } },
+      ],
+    });
+    expect(JSON.stringify(await shippedManifests(topology, usual))).not.toContain(
+      'storageClassName',
+    );
+  },
+);
 
 test('an ACL user whose name looks like a number stays a text', async () => {
   const objects = await shippedManifests('cluster-auth', { ...usual, user: '1001' });

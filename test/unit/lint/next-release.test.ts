@@ -91,12 +91,13 @@ test('each rule about two releases has its cases', () => {
 describe.each(Object.entries(cases))('%s', (id, { wrong, right }) => {
   const numbered = (changes: Change[]) => changes.map((change, index) => ({ change, index }));
 
-  test.each(numbered(wrong))('fires on wrong change $index, and on neither release', ({
-    change,
-  }) => {
-    expect(found(change, id)).toHaveLength(1);
-    expect(change.flatMap((parts) => found([parts, parts], id))).toEqual([]);
-  });
+  test.each(numbered(wrong))(
+    'fires on wrong change $index, and on neither release',
+    ({ change }) => {
+      expect(found(change, id)).toHaveLength(1);
+      expect(change.flatMap((parts) => found([parts, parts], id))).toEqual([]);
+    },
+  );
 
   test.each(numbered(right))('is silent on right change $index', ({ change }) => {
     expect(found(change, id)).toEqual([]);

@@ -87,14 +87,13 @@ test.each([
   expect(snippetOf(objects, 'start-ignores-sentinels').text).toContain(`for host in ${hosts}; do`);
 });
 
-test.each([
-  'inCluster',
-  'withSentinels',
-  null,
-] as const)('only a cluster hears of nodes.conf after a split brain: %s', (topologyVariant) => {
-  const finding = explained(failed('one-owner', { kind: 'split-brain' }), { topologyVariant });
-  expect(finding.cause?.id).toBe('split-brain');
-  expect(/nodes\.conf|cluster nodes/.test(JSON.stringify(finding))).toBe(
-    topologyVariant === 'inCluster',
-  );
-});
+test.each(['inCluster', 'withSentinels', null] as const)(
+  'only a cluster hears of nodes.conf after a split brain: %s',
+  (topologyVariant) => {
+    const finding = explained(failed('one-owner', { kind: 'split-brain' }), { topologyVariant });
+    expect(finding.cause?.id).toBe('split-brain');
+    expect(/nodes\.conf|cluster nodes/.test(JSON.stringify(finding))).toBe(
+      topologyVariant === 'inCluster',
+    );
+  },
+);

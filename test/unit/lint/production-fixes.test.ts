@@ -6,15 +6,14 @@ import { corrected, correctionFor } from '../../support/remedied.ts';
 import { objectsWith, shell } from './build.ts';
 import { productionCases } from './production-cases.ts';
 
-test.each([
-  'liveness-kills-slow',
-  'entrypoint-skips-chown',
-  'proxy-cuts-idle',
-])('the edits for %s leave no finding', (id) => {
-  expect.hasAssertions();
-  for (const objects of productionCases[id]?.wrong.map(objectsWith) ?? [])
-    expect([...findingKeys(corrected(objects, correctionFor(objects, id)))]).toEqual([]);
-});
+test.each(['liveness-kills-slow', 'entrypoint-skips-chown', 'proxy-cuts-idle'])(
+  'the edits for %s leave no finding',
+  (id) => {
+    expect.hasAssertions();
+    for (const objects of productionCases[id]?.wrong.map(objectsWith) ?? [])
+      expect([...findingKeys(corrected(objects, correctionFor(objects, id)))]).toEqual([]);
+  },
+);
 
 test.each(unseenRuleIds)('a run repeats %s, and leaves its correction to lint', (id) => {
   const report = {

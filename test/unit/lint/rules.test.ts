@@ -399,24 +399,26 @@ test('there are at least 25 rules, each with its own id and its cases', () => {
 });
 
 describe.each(Object.entries(cases))('%s', (id, { wrong, right }) => {
-  test.each(
-    wrong.map((parts, index) => ({ parts, index })),
-  )('fires once on wrong input $index, and names a run that can be planned', async ({ parts }) => {
-    const findings = found(parts, id);
-    expect(findings).toHaveLength(1);
-    const [command = ''] = findings[0]?.confirm.split(' # ') ?? [];
-    const invocation = parseArguments(command.split(' ').slice(1));
-    if (invocation.command !== 'run') throw new Error('not a run');
-    await expect(planFrom(null, invocation.flags, 'auto')).resolves.toHaveProperty('seed');
-  });
+  test.each(wrong.map((parts, index) => ({ parts, index })))(
+    'fires once on wrong input $index, and names a run that can be planned',
+    async ({ parts }) => {
+      const findings = found(parts, id);
+      expect(findings).toHaveLength(1);
+      const [command = ''] = findings[0]?.confirm.split(' # ') ?? [];
+      const invocation = parseArguments(command.split(' ').slice(1));
+      if (invocation.command !== 'run') throw new Error('not a run');
+      await expect(planFrom(null, invocation.flags, 'auto')).resolves.toHaveProperty('seed');
+    },
+  );
 
-  test.each(right.map((parts, index) => ({ parts, index })))('is silent on right input $index', ({
-    parts,
-  }) => {
-    const { servers, findings } = lintObjects(objectsWith(parts));
-    expect(servers).not.toEqual([]);
-    expect(findings.filter((one) => one.id === id)).toEqual([]);
-  });
+  test.each(right.map((parts, index) => ({ parts, index })))(
+    'is silent on right input $index',
+    ({ parts }) => {
+      const { servers, findings } = lintObjects(objectsWith(parts));
+      expect(servers).not.toEqual([]);
+      expect(findings.filter((one) => one.id === id)).toEqual([]);
+    },
+  );
 });
 
 test("the fix for a misspelt directive shows no other directive's line", () => {

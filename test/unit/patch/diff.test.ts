@@ -10,13 +10,13 @@ function diffAfter(entry: string): string | null {
   return unifiedDiff('kv.yaml', [text(1), text(3)], redact);
 }
 
-test.each([
-  '  - name: WORD\n    value: redis',
-  '  - value: redis\n    name: WORD',
-])('the context leaves out a weak password that is named on another line: %j', (entry) => {
-  expect(diffAfter(entry)).toContain(' image: redis\n-replicas: 1\n+replicas: 3\n');
-  expect(diffAfter(entry)).not.toContain('value: redis');
-});
+test.each(['  - name: WORD\n    value: redis', '  - value: redis\n    name: WORD'])(
+  'the context leaves out a weak password that is named on another line: %j',
+  (entry) => {
+    expect(diffAfter(entry)).toContain(' image: redis\n-replicas: 1\n+replicas: 3\n');
+    expect(diffAfter(entry)).not.toContain('value: redis');
+  },
+);
 
 const diffBefore = (line: string) =>
   unifiedDiff('a', [`a: 1\n${line}\n`, `a: 2\n${line}\n`], redact);

@@ -47,17 +47,17 @@ describe('which files are edited', () => {
     });
   });
 
-  test.each([
-    'k8s',
-    'k8s/a.yaml',
-  ])('the target of a link in %s, unless it is outside', async (path) => {
-    const files = { 'real.yaml': server, 'k8s/README': '' };
-    const [own, other] = [drafted(files, path), drafted(files, path)];
-    for (const { root } of [own, other])
-      symlinkSync(join(own.root, 'real.yaml'), join(root, 'k8s/a.yaml'));
-    expect((await other.patch()).files).toEqual([]);
-    expect((await own.patch()).files).toEqual(['real.yaml']);
-  });
+  test.each(['k8s', 'k8s/a.yaml'])(
+    'the target of a link in %s, unless it is outside',
+    async (path) => {
+      const files = { 'real.yaml': server, 'k8s/README': '' };
+      const [own, other] = [drafted(files, path), drafted(files, path)];
+      for (const { root } of [own, other])
+        symlinkSync(join(own.root, 'real.yaml'), join(root, 'k8s/a.yaml'));
+      expect((await other.patch()).files).toEqual([]);
+      expect((await own.patch()).files).toEqual(['real.yaml']);
+    },
+  );
 });
 
 describe('the engine', () => {

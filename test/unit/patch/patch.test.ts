@@ -268,28 +268,31 @@ describe('--verify-fix', () => {
     ['pass', 'The fix works'],
     ['fail', 'The fix is not enough: the same run failed with the patch (why)'],
     ['inconclusive', 'The fix is not verified'],
-  ] as const)('runs the same plan on the patched objects, and reports %s', async (verdict, text) => {
-    const { plan, patch } = await failedRun();
-    const verification = await verifyPatch(
-      plan,
-      patch,
-      async (second, read) => {
-        expect(second).toEqual({ ...plan, reportDir: join(plan.reportDir, 'verify-fix') });
-        const objects = read.get(plan.setup.manifests ?? '')?.objects ?? [];
-        expect(objects.map(({ data }) => data)).toEqual([
-          undefined,
-          { 'redis.conf': 'appendonly yes\n' },
-          undefined,
-        ]);
-        return { report: { verdict, reasons: ['why'] }, failure: null };
-      },
-      signal,
-    );
-    expect(verification).toEqual({ verdict, reasons: ['why'], reportDir: 'verify-fix' });
-    const report = { ...patch.report, verification };
-    expect(patchLines(report, 'report').join('\n')).toContain(text);
-    expect(patchMarkdown(report).replaceAll('\\', '')).toContain(text);
-  });
+  ] as const)(
+    'runs the same plan on the patched objects, and reports %s',
+    async (verdict, text) => {
+      const { plan, patch } = await failedRun();
+      const verification = await verifyPatch(
+        plan,
+        patch,
+        async (second, read) => {
+          expect(second).toEqual({ ...plan, reportDir: join(plan.reportDir, 'verify-fix') });
+          const objects = read.get(plan.setup.manifests ?? '')?.objects ?? [];
+          expect(objects.map(({ data }) => data)).toEqual([
+            undefined,
+            { 'redis.conf': 'appendonly yes\n' },
+            undefined,
+          ]);
+          return { report: { verdict, reasons: ['why'] }, failure: null };
+        },
+        signal,
+      );
+      expect(verification).toEqual({ verdict, reasons: ['why'], reportDir: 'verify-fix' });
+      const report = { ...patch.report, verification };
+      expect(patchLines(report, 'report').join('\n')).toContain(text);
+      expect(patchMarkdown(report).replaceAll('\\', '')).toContain(text);
+    },
+  );
 
   test('a second run that cannot start is an error of the verification alone', async () => {
     const { plan, patch } = await failedRun();

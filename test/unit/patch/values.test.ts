@@ -209,22 +209,25 @@ describe.skipIf(!hasHelm)('the writer of chart values', () => {
   test.each([
     ['Ingress', 'from'],
     ['Egress', 'to'],
-  ])("opens only the blocked %s of a subchart's pods, in a template of the parent", async (direction, side) => {
-    const wall = (rules: string) => ({
-      'shop/Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0\n',
-      'shop/templates/wall.yaml': `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: wall }\nspec: { podSelector: {}, policyTypes: [${direction}], ${direction.toLowerCase()}: [${rules}] }\n`,
-    });
-    const { texts } = await patched(wall(''), ['--chart', 'shop'], admitPeers.write);
-    const podSelector = {
-      matchLabels: { 'app.kubernetes.io/controller': 'cache', release: '{{ .Release.Name }}' },
-    };
-    expect(parse(texts['shop/templates/peers-networkpolicy.yaml'] ?? '').spec).toEqual({
-      podSelector,
-      policyTypes: [direction],
-      [direction.toLowerCase()]: [{ [side]: [{ podSelector }], ports: [{ port: 6379 }] }],
-    });
-    expect((await patched(wall('{}'), ['--chart', 'shop'], admitPeers.write)).texts).toEqual({});
-  });
+  ])(
+    "opens only the blocked %s of a subchart's pods, in a template of the parent",
+    async (direction, side) => {
+      const wall = (rules: string) => ({
+        'shop/Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0\n',
+        'shop/templates/wall.yaml': `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: wall }\nspec: { podSelector: {}, policyTypes: [${direction}], ${direction.toLowerCase()}: [${rules}] }\n`,
+      });
+      const { texts } = await patched(wall(''), ['--chart', 'shop'], admitPeers.write);
+      const podSelector = {
+        matchLabels: { 'app.kubernetes.io/controller': 'cache', release: '{{ .Release.Name }}' },
+      };
+      expect(parse(texts['shop/templates/peers-networkpolicy.yaml'] ?? '').spec).toEqual({
+        podSelector,
+        policyTypes: [direction],
+        [direction.toLowerCase()]: [{ [side]: [{ podSelector }], ports: [{ port: 6379 }] }],
+      });
+      expect((await patched(wall('{}'), ['--chart', 'shop'], admitPeers.write)).texts).toEqual({});
+    },
+  );
 
   test("clears a switch's weak default, and selects pods without the release's name", async () => {
     const { texts } = await patched(

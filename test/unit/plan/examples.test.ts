@@ -9,11 +9,12 @@ import { planFrom } from '../../../src/source/plan-from.ts';
 const folder = join(import.meta.dirname, '../../../docs/reference/plans');
 const none = { values: {}, origins: {} };
 
-test.each(
-  readdirSync(folder),
-)('docs/reference/plans/%s is right, and is read as it is written back', async (name) => {
-  const plan = await planFrom(join(folder, name), none, 'auto');
-  const again = parsePlan(formatPlan(plan), 'again');
-  const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
-  expect(resolvePlan(again, none, defaults)).toEqual(plan);
-});
+test.each(readdirSync(folder))(
+  'docs/reference/plans/%s is right, and is read as it is written back',
+  async (name) => {
+    const plan = await planFrom(join(folder, name), none, 'auto');
+    const again = parsePlan(formatPlan(plan), 'again');
+    const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
+    expect(resolvePlan(again, none, defaults)).toEqual(plan);
+  },
+);

@@ -64,19 +64,15 @@ test('covers the encodings that other programs write', () => {
   );
 });
 
-test.each([
-  'master',
-  'default',
-  'redis',
-  'true',
-  'redis-cluster',
-  'MASTER',
-])('redacts the common word %s only where it is used as a password', (word) => {
-  const redact = redactOf(word);
-  const text = `redis-cluster-0.redis.default.svc is the master, true`;
-  expect(redact(text)).toBe(text);
-  expect(redact(`requirepass ${word}`)).toBe('requirepass ******');
-});
+test.each(['master', 'default', 'redis', 'true', 'redis-cluster', 'MASTER'])(
+  'redacts the common word %s only where it is used as a password',
+  (word) => {
+    const redact = redactOf(word);
+    const text = `redis-cluster-0.redis.default.svc is the master, true`;
+    expect(redact(text)).toBe(text);
+    expect(redact(`requirepass ${word}`)).toBe('requirepass ******');
+  },
+);
 
 test('does not treat a name in the manifests as a secret', () => {
   const redact = redactor(

@@ -146,13 +146,12 @@ describe('CLUSTER NODES', () => {
 describe('nodes.conf', () => {
   const line = `${a} 10.0.0.1:6379@16379,,tls-port=0,shard-id=${b} myself,master - 0 0 1 connected 0-5460`;
 
-  it.each([
-    'vars currentEpoch 6 lastVoteEpoch 5\n',
-    'vars curr',
-    '',
-  ])('has nodes before `%s`', (end) => {
-    expect(parseNodesConf(`${line}\n${end}`).map(({ id }) => id)).toEqual([a]);
-  });
+  it.each(['vars currentEpoch 6 lastVoteEpoch 5\n', 'vars curr', ''])(
+    'has nodes before `%s`',
+    (end) => {
+      expect(parseNodesConf(`${line}\n${end}`).map(({ id }) => id)).toEqual([a]);
+    },
+  );
 
   it('is empty when the file is', () => {
     expect(parseNodesConf('')).toEqual([]);

@@ -176,13 +176,11 @@ describe('addresses and redirects', () => {
     expect(parseRedirect(new Error(message))).toEqual({ kind, slot, address: { host, port } });
   });
 
-  it.each([
-    'CLUSTERDOWN',
-    'MOVED',
-    'MOVED x 10.0.0.1:1',
-    'MOVED 1 nowhere',
-  ])('sees no redirect in %j', (message) => {
-    expect(parseRedirect(new Error(message))).toBeNull();
-    expect(parseRedirect(message)).toBeNull();
-  });
+  it.each(['CLUSTERDOWN', 'MOVED', 'MOVED x 10.0.0.1:1', 'MOVED 1 nowhere'])(
+    'sees no redirect in %j',
+    (message) => {
+      expect(parseRedirect(new Error(message))).toBeNull();
+      expect(parseRedirect(message)).toBeNull();
+    },
+  );
 });

@@ -85,24 +85,25 @@ const mistakes: readonly (readonly [rule: string, parts: OwnParts, only?: readon
   ['budgets-allow-whole-shard', { ...watched, others: [looseBudget] }],
 ];
 
-test.each(
-  mistakes,
-)('the edits for %s remove that finding and bring none', (rule, parts, only = forms) => {
-  for (const form of only) {
-    // With Redis 8, a claim that comes into use calls for a second remedy.
-    const objects = ownSetup(form, {
-      ...parts,
-      container: { image: 'redis:7.4', ...parts.container },
-    });
-    expect(correctionFor(objects, rule)).not.toHaveProperty('question');
-    const edited = after(objects, rule);
-    validateManifests(edited);
-    expect(findingKeys(edited), form).not.toContain(rule);
-    expect([...findingKeys(objects)], form).toEqual(
-      expect.arrayContaining([...findingKeys(edited)]),
-    );
-  }
-});
+test.each(mistakes)(
+  'the edits for %s remove that finding and bring none',
+  (rule, parts, only = forms) => {
+    for (const form of only) {
+      // With Redis 8, a claim that comes into use calls for a second remedy.
+      const objects = ownSetup(form, {
+        ...parts,
+        container: { image: 'redis:7.4', ...parts.container },
+      });
+      expect(correctionFor(objects, rule)).not.toHaveProperty('question');
+      const edited = after(objects, rule);
+      validateManifests(edited);
+      expect(findingKeys(edited), form).not.toContain(rule);
+      expect([...findingKeys(objects)], form).toEqual(
+        expect.arrayContaining([...findingKeys(edited)]),
+      );
+    }
+  },
+);
 
 test.each<[string, OwnParts]>([
   ['limit-without-maxmemory', { container: limit }],

@@ -29,15 +29,17 @@ const failed = withCaveats('something', [failure('one'), { ...failure('two'), id
 test.for([
   ['run', runComment(failed)],
   ['merge', mergedComment(mergeReports([failed]), [failed])],
-] as const)('a %s shows verdict, figures, first fix and caveats, and folds the rest', ([
-  ,
-  text,
-]) => {
-  expect(unfolded(text)).toMatch(/^## ❌ Fail: .*RTO.*RPO.*Repair one.*appendonly yes.*data-kept/s);
-  expect(unfolded(text)).toMatch(caveats);
-  expect(unfolded(text)).not.toMatch(/Repair two|^\|/m);
-  expect(text).toMatch(/<\/details>\n$/);
-});
+] as const)(
+  'a %s shows verdict, figures, first fix and caveats, and folds the rest',
+  ([, text]) => {
+    expect(unfolded(text)).toMatch(
+      /^## ❌ Fail: .*RTO.*RPO.*Repair one.*appendonly yes.*data-kept/s,
+    );
+    expect(unfolded(text)).toMatch(caveats);
+    expect(unfolded(text)).not.toMatch(/Repair two|^\|/m);
+    expect(text).toMatch(/<\/details>\n$/);
+  },
+);
 
 test('a run that does not decide is not given as the reason', () => {
   const runs = [false, true].map((decides) => ({ name: `${decides}`, report: failed, decides }));

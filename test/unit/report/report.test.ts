@@ -69,18 +69,16 @@ describe('report.json', () => {
     expect(validate(report), JSON.stringify(validate.errors)).toBe(true);
   });
 
-  test.each([
-    'cluster',
-    'sentinel',
-    'standalone',
-    'two-masters',
-  ] as const)('of a real run of %s does, and compares with itself', (name) => {
-    const report = checked(storedRun(name));
-    expect(validate(JSON.parse(JSON.stringify(report))), JSON.stringify(validate.errors)).toBe(
-      true,
-    );
-    expect(compareWithPrevious([report], report)?.regressed).toBe(false);
-  });
+  test.each(['cluster', 'sentinel', 'standalone', 'two-masters'] as const)(
+    'of a real run of %s does, and compares with itself',
+    (name) => {
+      const report = checked(storedRun(name));
+      expect(validate(JSON.parse(JSON.stringify(report))), JSON.stringify(validate.errors)).toBe(
+        true,
+      );
+      expect(compareWithPrevious([report], report)?.regressed).toBe(false);
+    },
+  );
 
   test('the schema refuses invalid reports', () => {
     const report = reportOf();

@@ -105,22 +105,25 @@ test('every message in docs/troubleshooting.md is in the source', () => {
   expect(messages.filter((message) => !source.includes(message))).toEqual([]);
 });
 
-test.each([
-  'docs/reference/plan.md',
-  'docs/reference/your-setup.md',
-])('the example plan in %s is valid', (page) => {
-  const [, text = ''] = /^```yaml\n([\s\S]*?)^```/m.exec(read(page)) ?? [];
-  const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
-  const plan = resolvePlan(parsePlan(text, page), { values: {}, origins: {} }, defaults);
-  expect(plan.provider.name).toBe('kind');
-});
+test.each(['docs/reference/plan.md', 'docs/reference/your-setup.md'])(
+  'the example plan in %s is valid',
+  (page) => {
+    const [, text = ''] = /^```yaml\n([\s\S]*?)^```/m.exec(read(page)) ?? [];
+    const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
+    const plan = resolvePlan(parsePlan(text, page), { values: {}, origins: {} }, defaults);
+    expect(plan.provider.name).toBe('kind');
+  },
+);
 
-test.each(
-  files('docs/*.md').filter((page) => read(page).includes('apiVersion: redis-k8s-chaos')),
-)('the plans in %s are valid', (page) => {
-  const plans = read(page).match(/^apiVersion: redis-k8s-chaos[^`]+/gm) ?? [];
-  const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
-  for (const text of plans) {
-    expect(resolvePlan(parsePlan(text, page), { values: {}, origins: {} }, defaults).seed).toBe(1);
-  }
-});
+test.each(files('docs/*.md').filter((page) => read(page).includes('apiVersion: redis-k8s-chaos')))(
+  'the plans in %s are valid',
+  (page) => {
+    const plans = read(page).match(/^apiVersion: redis-k8s-chaos[^`]+/gm) ?? [];
+    const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
+    for (const text of plans) {
+      expect(resolvePlan(parsePlan(text, page), { values: {}, origins: {} }, defaults).seed).toBe(
+        1,
+      );
+    }
+  },
+);

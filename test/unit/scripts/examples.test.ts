@@ -22,23 +22,24 @@ test('each example has its defaults, and all but Sidekiq a cure', () => {
   expect(withPlan('plan.yaml')).toEqual([...cured, 'sidekiq']);
 });
 
-test.each(plans)('`plan` accepts a copy of $example/$file', { timeout: 60_000 }, async ({
-  example,
-  file,
-}) => {
-  const copy = mkdtempSync(join(tmpdir(), 'rkc-example-'));
-  onTestFinished(() => rmSync(copy, { recursive: true, force: true }));
-  cpSync(join(examplesFolder, example), copy, { recursive: true });
-  const flags = exampleFlags(`example-${example}=/bin/sh`, ['--rate', '40']);
-  const { stdout } = await run(process.execPath, [cli, 'plan', file, ...flags, '--json'], {
-    cwd: copy,
-  });
-  const { plan, objects } = JSON.parse(stdout);
-  expect(plan.load.rate).toBe(40);
-  expect(plan.faults.name).toBe(example === 'lock' ? 'failover' : 'blackhole');
-  expect(objects).toContain('StatefulSet/sentinel');
-  expect(objects.includes('ConfigMap/cure')).toBe(file === 'plan-cure.yaml');
-});
+test.each(plans)(
+  '`plan` accepts a copy of $example/$file',
+  { timeout: 60_000 },
+  async ({ example, file }) => {
+    const copy = mkdtempSync(join(tmpdir(), 'rkc-example-'));
+    onTestFinished(() => rmSync(copy, { recursive: true, force: true }));
+    cpSync(join(examplesFolder, example), copy, { recursive: true });
+    const flags = exampleFlags(`example-${example}=/bin/sh`, ['--rate', '40']);
+    const { stdout } = await run(process.execPath, [cli, 'plan', file, ...flags, '--json'], {
+      cwd: copy,
+    });
+    const { plan, objects } = JSON.parse(stdout);
+    expect(plan.load.rate).toBe(40);
+    expect(plan.faults.name).toBe(example === 'lock' ? 'failover' : 'blackhole');
+    expect(objects).toContain('StatefulSet/sentinel');
+    expect(objects.includes('ConfigMap/cure')).toBe(file === 'plan-cure.yaml');
+  },
+);
 
 test.each(['events.py', 'sentinel.yaml', 'cure.yaml'])('all copies of %s are equal', (name) => {
   const texts = globSync([name, `*/${name}`], { cwd: examplesFolder }).map((path) =>

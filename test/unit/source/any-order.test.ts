@@ -45,19 +45,22 @@ test.each<[string, boolean]>([
   ['test/fixtures/field/two-masters', false],
   ['test/fixtures/field/deployments', false],
   ['examples/rq', true],
-])('no order of the objects in %s changes what plan chooses or lint finds', async (path, onlyRedis) => {
-  const { objects, outcomeOf } = await inAnyOrder(
-    join(import.meta.dirname, '../../..', path),
-    onlyRedis,
-  );
-  const expected = await outcomeOf(objects);
-  expect(expected.servers).not.toEqual([]);
-  // An order of the files is one of these orders.
-  const orders = fc.shuffledSubarray([...objects], { minLength: objects.length });
-  await fc.assert(
-    fc.asyncProperty(orders, async (order) => {
-      expect(await outcomeOf(order)).toEqual(expected);
-    }),
-    { seed: 1, numRuns: 6, examples: [[objects.toReversed()]], endOnFailure: true },
-  );
-});
+])(
+  'no order of the objects in %s changes what plan chooses or lint finds',
+  async (path, onlyRedis) => {
+    const { objects, outcomeOf } = await inAnyOrder(
+      join(import.meta.dirname, '../../..', path),
+      onlyRedis,
+    );
+    const expected = await outcomeOf(objects);
+    expect(expected.servers).not.toEqual([]);
+    // An order of the files is one of these orders.
+    const orders = fc.shuffledSubarray([...objects], { minLength: objects.length });
+    await fc.assert(
+      fc.asyncProperty(orders, async (order) => {
+        expect(await outcomeOf(order)).toEqual(expected);
+      }),
+      { seed: 1, numRuns: 6, examples: [[objects.toReversed()]], endOnFailure: true },
+    );
+  },
+);

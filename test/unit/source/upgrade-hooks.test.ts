@@ -27,8 +27,10 @@ test.each([
   ['helm template', 'pre-upgrade', '', false, true],
   ['helm upgrade', 'post-upgrade', 'PostSync', false, false],
   ['helm upgrade', 'post-install', 'PostSync', false, true],
-])('with %s, a hook for %s and "%s" is synced: %s, untested: %s', async (by, helm, argo, isSynced, isUntested) => {
-  const text = `
+])(
+  'with %s, a hook for %s and "%s" is synced: %s, untested: %s',
+  async (by, helm, argo, isSynced, isUntested) => {
+    const text = `
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: settings}
@@ -37,21 +39,26 @@ apiVersion: v1
 kind: Pod
 metadata: {name: migrate, annotations: {helm.sh/hook: "${helm}", argocd.argoproj.io/hook: "${argo}"}}
 spec: {containers: [{name: m, image: busybox}]}`;
-  const manifests = join(folder, 'all.yaml');
-  writeFileSync(manifests, text);
-  const release = { name: 'r', given: 'c', chart: { name: 'c', appVersion: null } } as Release;
-  const chart = renderedChart(release, text, by === 'helm upgrade' ? { version: '4' } : undefined);
-  const source = by === 'manifests' ? { manifests } : { manifests: null, chart: 'c' };
-  const given = { ...plan, setup: { ...plan.setup, ...source } };
-  const where = { namespace: 'ns', clusterScoped: 'allow', chart } as const;
-  const previous = await objectsOf(given, where, {});
-  const next = await objectsOf(given, { ...where, previous }, {});
-  const shown = (fidelity: readonly string[]) =>
-    beyondTheRun({ environment: { fidelity } } as Report);
+    const manifests = join(folder, 'all.yaml');
+    writeFileSync(manifests, text);
+    const release = { name: 'r', given: 'c', chart: { name: 'c', appVersion: null } } as Release;
+    const chart = renderedChart(
+      release,
+      text,
+      by === 'helm upgrade' ? { version: '4' } : undefined,
+    );
+    const source = by === 'manifests' ? { manifests } : { manifests: null, chart: 'c' };
+    const given = { ...plan, setup: { ...plan.setup, ...source } };
+    const where = { namespace: 'ns', clusterScoped: 'allow', chart } as const;
+    const previous = await objectsOf(given, where, {});
+    const next = await objectsOf(given, { ...where, previous }, {});
+    const shown = (fidelity: readonly string[]) =>
+      beyondTheRun({ environment: { fidelity } } as Report);
 
-  expect(rolloutBetween(previous.objects, next.objects).objects.some(runsAtSync)).toBe(isSynced);
-  expect(shown(remarkTexts(previous.remarks))).toEqual([]);
-  expect(shown(remarksOfKind(next.remarks, 'untested-hook'))).toEqual(
-    isUntested ? [{ title: 'Not tested', lines: [expect.stringMatching(/^Pod migrate /)] }] : [],
-  );
-});
+    expect(rolloutBetween(previous.objects, next.objects).objects.some(runsAtSync)).toBe(isSynced);
+    expect(shown(remarkTexts(previous.remarks))).toEqual([]);
+    expect(shown(remarksOfKind(next.remarks, 'untested-hook'))).toEqual(
+      isUntested ? [{ title: 'Not tested', lines: [expect.stringMatching(/^Pod migrate /)] }] : [],
+    );
+  },
+);

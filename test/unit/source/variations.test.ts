@@ -36,43 +36,48 @@ async function planAndLint(design: Design) {
 
 const ofBases = new Map<string, ReturnType<typeof planAndLint>>();
 
-test.each(
-  variations.map((one) => [one.seed, describeVariation(one), one] as const),
-)('plan and lint see through variation %i: %s', async (_seed, _text, variation) => {
-  const design = designOf(variation);
-  const { name } = namesOf(design);
-  const { setup, servers, findings } = await planAndLint(design);
+test.each(variations.map((one) => [one.seed, describeVariation(one), one] as const))(
+  'plan and lint see through variation %i: %s',
+  async (_seed, _text, variation) => {
+    const design = designOf(variation);
+    const { name } = namesOf(design);
+    const { setup, servers, findings } = await planAndLint(design);
 
-  const sentinels = design.hasSidecarSentinels ? name : `${name}-sentinel`;
-  const ports = {
-    [`${name}/redis`]: design.port,
-    ...(design.hasReplicaWorkload && { [`${name}-replica/redis`]: design.port }),
-    ...(design.topology === 'sentinel' && { [`${sentinels}/sentinel`]: sentinelPort }),
-  };
-  const planned = [...setup.redisPorts, ...setup.sentinelPorts].filter(([id]) => id.includes('/'));
-  expect(Object.fromEntries(planned)).toEqual(ports);
-  const linted = servers.map(({ workload, container }) => `${workload.split(' ')[1]}/${container}`);
-  expect(linted.sort()).toEqual(Object.keys(ports).sort());
-  const { passwords } = candidatesOf(setup.objects, serversIn(setup.objects));
-  if (design.passwordIn) expect(passwords[0]?.value).toBe(password);
-  else expect(passwords).toEqual([]);
-  if (!canFailOver(design)) {
-    const { host, port } = addressOf(design);
-    expect(setup.redisService).toMatchObject({ name: host, port });
-  }
+    const sentinels = design.hasSidecarSentinels ? name : `${name}-sentinel`;
+    const ports = {
+      [`${name}/redis`]: design.port,
+      ...(design.hasReplicaWorkload && { [`${name}-replica/redis`]: design.port }),
+      ...(design.topology === 'sentinel' && { [`${sentinels}/sentinel`]: sentinelPort }),
+    };
+    const planned = [...setup.redisPorts, ...setup.sentinelPorts].filter(([id]) =>
+      id.includes('/'),
+    );
+    expect(Object.fromEntries(planned)).toEqual(ports);
+    const linted = servers.map(
+      ({ workload, container }) => `${workload.split(' ')[1]}/${container}`,
+    );
+    expect(linted.sort()).toEqual(Object.keys(ports).sort());
+    const { passwords } = candidatesOf(setup.objects, serversIn(setup.objects));
+    if (design.passwordIn) expect(passwords[0]?.value).toBe(password);
+    else expect(passwords).toEqual([]);
+    if (!canFailOver(design)) {
+      const { host, port } = addressOf(design);
+      expect(setup.redisService).toMatchObject({ name: host, port });
+    }
 
-  if (!variation.base.failingCheck) {
-    expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);
-  }
-  const key = `${variation.base.name} ${variation.row}`;
-  const ofBase = ofBases.get(key) ?? planAndLint(designOf({ ...variation, changes: [] }));
-  ofBases.set(key, ofBase);
-  // These rules are about the pods of one workload, and this change leaves each with one pod.
-  const moot = design.hasReplicaWorkload ? ['no-disruption-budget', 'pods-not-spread'] : [];
-  const kept = [...moot, ...findings.map(({ id }) => id)];
-  const lost = (await ofBase).findings.map(({ id }) => id).filter((id) => !kept.includes(id));
-  if (!servers.some(({ settingsHidden }) => settingsHidden)) expect(lost).toEqual([]);
-});
+    if (!variation.base.failingCheck) {
+      expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);
+    }
+    const key = `${variation.base.name} ${variation.row}`;
+    const ofBase = ofBases.get(key) ?? planAndLint(designOf({ ...variation, changes: [] }));
+    ofBases.set(key, ofBase);
+    // These rules are about the pods of one workload, and this change leaves each with one pod.
+    const moot = design.hasReplicaWorkload ? ['no-disruption-budget', 'pods-not-spread'] : [];
+    const kept = [...moot, ...findings.map(({ id }) => id)];
+    const lost = (await ofBase).findings.map(({ id }) => id).filter((id) => !kept.includes(id));
+    if (!servers.some(({ settingsHidden }) => settingsHidden)) expect(lost).toEqual([]);
+  },
+);
 
 test("the load takes a Service that selects the master by its pod's name alone", async () => {
   const { setup } = await planAndLint({ ...plainDesign, topology: 'replicated', readSuffix: 'a' });

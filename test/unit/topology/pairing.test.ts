@@ -28,24 +28,24 @@ test('keeps the order where the nodes are unknown', () => {
   expect(spreadOrder(unknown, 1)).toEqual(unknown);
 });
 
-test.each([
-  'node',
-  'zone',
-] as const)('spreads shards and masters for every even placement of six servers by %s', (level) => {
-  const placements = numbers(3 ** 6)
-    .map((number) => number.toString(3).padStart(6, '0'))
-    .filter((places) => [...places].sort().join('') === '001122');
-  expect(placements).toHaveLength(90);
-  for (const places of placements) {
-    const given = level === 'node' ? servers(places) : servers('abcdef', places);
-    const order = spreadOrder(given, 1);
-    const spread = (some: typeof given) => distinct(some.map((server) => server[level]));
-    expect(order[0]).toBe(given[0]);
-    expect(distinct(order)).toBe(6);
-    expect(shardsOfOrder(order, 1).map(spread), places).toEqual([2, 2, 2]);
-    expect(spread(order.slice(0, 3)), places).toBe(3);
-  }
-});
+test.each(['node', 'zone'] as const)(
+  'spreads shards and masters for every even placement of six servers by %s',
+  (level) => {
+    const placements = numbers(3 ** 6)
+      .map((number) => number.toString(3).padStart(6, '0'))
+      .filter((places) => [...places].sort().join('') === '001122');
+    expect(placements).toHaveLength(90);
+    for (const places of placements) {
+      const given = level === 'node' ? servers(places) : servers('abcdef', places);
+      const order = spreadOrder(given, 1);
+      const spread = (some: typeof given) => distinct(some.map((server) => server[level]));
+      expect(order[0]).toBe(given[0]);
+      expect(distinct(order)).toBe(6);
+      expect(shardsOfOrder(order, 1).map(spread), places).toEqual([2, 2, 2]);
+      expect(spread(order.slice(0, 3)), places).toBe(3);
+    }
+  },
+);
 
 test('gives each shard of three servers all three zones', () => {
   const shards = shardsOfOrder(spreadOrder(servers('abcdefghi', 'xxxyyyzzz'), 2), 2);

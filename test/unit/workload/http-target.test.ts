@@ -70,14 +70,17 @@ describe.each([
       ['gzip', gzipSync],
       ['deflate', deflateSync],
       ['br', brotliCompressSync],
-    ])('reads a page that comes as %s although that encoding was not requested', async (encoding, encode) => {
-      const server = createServer((request, response) => {
-        expect(request.headers['accept-encoding']).toBeUndefined();
-        response.setHeader('content-encoding', encoding);
-        response.end(encode('I have been hit 7 times since deployment.\n'));
-      });
-      expect(await hitOnce(await listening(server))).toMatchObject({ outcome: 'ok', value: 7 });
-    });
+    ])(
+      'reads a page that comes as %s although that encoding was not requested',
+      async (encoding, encode) => {
+        const server = createServer((request, response) => {
+          expect(request.headers['accept-encoding']).toBeUndefined();
+          response.setHeader('content-encoding', encoding);
+          response.end(encode('I have been hit 7 times since deployment.\n'));
+        });
+        expect(await hitOnce(await listening(server))).toMatchObject({ outcome: 'ok', value: 7 });
+      },
+    );
     test('one that says gzip and is none has no number that could be believed', async () => {
       const server = createServer((_, response) => {
         response.setHeader('content-encoding', 'gzip');

@@ -8,12 +8,7 @@ export function eventLinesFile({ compress }: { readonly compress?: boolean | und
 
 /** A line of that file. */
 export type LineRecord =
-  | StoredLine
-  | SourceRecord
-  | ClockRecord
-  | FlawRecord
-  | FailedReadRecord
-  | EndRecord;
+  StoredLine | SourceRecord | ClockRecord | FlawRecord | FailedReadRecord | EndRecord;
 
 /** An event line with the time that its pod printed. `source` counts the source records from 0. */
 export interface StoredLine extends Omit<EventLine, 'source'> {

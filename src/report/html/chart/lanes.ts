@@ -18,14 +18,7 @@ export type ProbeState = 'succeeds' | 'fails' | 'hangs' | 'untried';
 
 /** `suspects` is a Sentinel that believes a master to be down. */
 export type LaneState =
-  | 'master'
-  | 'replica'
-  | 'sentinel'
-  | 'suspects'
-  | 'loading'
-  | 'refused'
-  | 'unreachable'
-  | 'gone';
+  'master' | 'replica' | 'sentinel' | 'suspects' | 'loading' | 'refused' | 'unreachable' | 'gone';
 
 /**
  * The role and address of every server over time, as each reported it to the observer. There is one

@@ -65,11 +65,16 @@ test.each<[string, readonly Step[], ScriptOptions]>([
 test.each([
   ['no route to the database', 'inconclusive'],
   ['NOAUTH Authentication required.', 'fail'],
-])('one that never connects and first exits after the fault with "%s" gives %s', (line, verdict) => {
-  const steps = crashing(line).map(([second, event]): Step => [second === 12 ? 22 : second, event]);
-  const listed: Step = [19, { kind: 'connections-before', faultId: 'f1', servers: [] }];
-  expect(judged([...steps, listed]).verdict).toBe(verdict);
-});
+])(
+  'one that never connects and first exits after the fault with "%s" gives %s',
+  (line, verdict) => {
+    const steps = crashing(line).map(
+      ([second, event]): Step => [second === 12 ? 22 : second, event],
+    );
+    const listed: Step = [19, { kind: 'connections-before', faultId: 'f1', servers: [] }];
+    expect(judged([...steps, listed]).verdict).toBe(verdict);
+  },
+);
 
 test('a client whose last pod went with its node is inconclusive', () => {
   const gone = workerPod(unready, { nodeName: 'node-1', terminating: true });

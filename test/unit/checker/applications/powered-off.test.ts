@@ -27,15 +27,15 @@ describe('a probe that is out for too long', () => {
     workloads: [{ name: 'Deployment/worker', names }],
   });
 
-  test.each([
-    'deployment/worker',
-    'pod/worker-5d-a',
-  ])('is inconclusive when the fault powered off %s, which it tries', (workload) => {
-    const finding = judged(workload, nodeStop(workerOn('node-1')));
-    expect(finding.verdict).toBe('inconclusive');
-    expect(finding.observed).toContain('the fault powered off worker-5d-a too');
-    expect(finding.cause).toBeUndefined();
-  });
+  test.each(['deployment/worker', 'pod/worker-5d-a'])(
+    'is inconclusive when the fault powered off %s, which it tries',
+    (workload) => {
+      const finding = judged(workload, nodeStop(workerOn('node-1')));
+      expect(finding.verdict).toBe('inconclusive');
+      expect(finding.observed).toContain('the fault powered off worker-5d-a too');
+      expect(finding.cause).toBeUndefined();
+    },
+  );
 
   test('fails when its pod had power', () => {
     expect(judged('deployment/worker', nodeStop(workerOn('node-2'))).verdict).toBe('fail');

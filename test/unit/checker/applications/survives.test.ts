@@ -436,12 +436,19 @@ test.each([
   [30, 55, 'pass'],
   [56, 55, 'fail'],
   [36, 35, 'inconclusive'],
-])('ready at %d s, with a silent master released at %d s, gives %s', (readyS, releaseS, verdict) => {
-  const steps: Step[] = [started, [21, workerPod(unready)], [readyS, workerPod()]];
-  const releasedMs = releaseS * 1000;
-  const { workloads } = judged(steps, { name: 'blackhole', releasedMs, backMs: releasedMs + 6000 });
-  expect(workloads).toMatchObject([{ verdict }]);
-});
+])(
+  'ready at %d s, with a silent master released at %d s, gives %s',
+  (readyS, releaseS, verdict) => {
+    const steps: Step[] = [started, [21, workerPod(unready)], [readyS, workerPod()]];
+    const releasedMs = releaseS * 1000;
+    const { workloads } = judged(steps, {
+      name: 'blackhole',
+      releasedMs,
+      backMs: releasedMs + 6000,
+    });
+    expect(workloads).toMatchObject([{ verdict }]);
+  },
+);
 
 test.each([
   ['complete', 'pass', 'completed'],

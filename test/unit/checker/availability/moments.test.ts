@@ -72,15 +72,12 @@ describe('stopped', () => {
     expect(stopped([gone(100_000)])).toBe(100_000);
     expect(stopped([gone(100_001)])).toBeNull();
   });
-  test.each([
-    'process-pause',
-    'partition',
-    'bus-partition',
-    'noop',
-    'none',
-  ] as const)('%s ends no process', (name) => {
-    expect(stopped([gone(12_000)], { name })).toBeNull();
-  });
+  test.each(['process-pause', 'partition', 'bus-partition', 'noop', 'none'] as const)(
+    '%s ends no process',
+    (name) => {
+      expect(stopped([gone(12_000)], { name })).toBeNull();
+    },
+  );
   describe('a node without power whose loss is not reported yet', () => {
     const injection = { name: 'node-stop', beginUs: 10e6, injectedUs: 11e6 } as const;
     test('held: when the injection ends', () => {

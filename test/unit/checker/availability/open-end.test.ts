@@ -26,17 +26,16 @@ const judged = (fromMs: number, error: string, intervalMs = 100) => {
   return withOpenEnd({ ...run, faults: [fault] }, fault, passing);
 };
 
-test.each([
-  'timeout',
-  'http-502',
-  'ECONNREFUSED',
-])('is inconclusive when no request was served in the last 4 s: %s', (error) => {
-  const finding = judged(36_000, error);
-  expect(finding?.verdict).toBe('inconclusive');
-  expect(finding?.observed).toContain(
-    `no request for hits had been served for 4.1s (answers: ${error} 40)`,
-  );
-});
+test.each(['timeout', 'http-502', 'ECONNREFUSED'])(
+  'is inconclusive when no request was served in the last 4 s: %s',
+  (error) => {
+    const finding = judged(36_000, error);
+    expect(finding?.verdict).toBe('inconclusive');
+    expect(finding?.observed).toContain(
+      `no request for hits had been served for 4.1s (answers: ${error} 40)`,
+    );
+  },
+);
 test.each<[string, number, string, number?]>([
   ['an answer that is still to come', 38_500, 'timeout'],
   ['a rate limit', 30_000, 'http-429'],

@@ -43,14 +43,15 @@ test('stale entries count for the majority', () => {
   expect(after({ sentinels: others(4) })).toContain('3 votes, the majority of the 5');
 });
 
-test.each([
-  1, 2,
-])('one Sentinel without stale entries can be elected, though number %i lists some', (withStaleEntries) => {
-  const view = sentinelView(withStaleEntries, 0, { sentinels: others(4) });
-  const world = worldOf(0);
-  const before = { ...world, sentinels: new Map([...world.sentinels, [view.uid, view]]) };
-  expect(tooFewVotes(indexedFault({ before, targets: [master] }))).toBeNull();
-});
+test.each([1, 2])(
+  'one Sentinel without stale entries can be elected, though number %i lists some',
+  (withStaleEntries) => {
+    const view = sentinelView(withStaleEntries, 0, { sentinels: others(4) });
+    const world = worldOf(0);
+    const before = { ...world, sentinels: new Map([...world.sentinels, [view.uid, view]]) };
+    expect(tooFewVotes(indexedFault({ before, targets: [master] }))).toBeNull();
+  },
+);
 
 test('the quorum for another master does not count', () => {
   expect(after({ name: 'other', quorum: 3 })).toBeNull();

@@ -61,34 +61,40 @@ describe('a NetworkPolicy', () => {
     ['only another namespace', { team: 'web' }, 'running', true],
     ['every namespace', {}, 'running', false],
     ['only another namespace', { team: 'web' }, 'waiting', false],
-  ] as const)('that admits %s (%j), with the second init container %s, is named: %s', (_, matchLabels, state, isNamed) => {
-    const spec = { podSelector: {}, ingress: [{ from: [{ namespaceSelector: { matchLabels } }] }] };
-    const policy = object('NetworkPolicy', 'wall', { apiVersion: 'networking.k8s.io/v1', spec });
-    const declared = declaredFacts({
-      objects: [store({ spec: { replicas: 3 } }, 'redis'), policy],
-      selector: null,
-    });
-    const init = {
-      name: 'init',
-      image: 'redis',
-      state,
-      reason: null,
-      message: null,
-      exitCode: null,
-      restarts: 0,
-      ready: false,
-      lastExit: null,
-    };
-    const pods = [1, 2].map((at) => ({
-      ...podOf(at),
-      phase: 'Pending' as const,
-      containers: [init],
-    }));
-    const world = { ...worldOf(0, { pods }), views: new Map(), sentinels: new Map() };
-    expect(
-      causeOf(failed('topology-formed'), { world, declared }) === 'network-policy-blocks-peers',
-    ).toBe(isNamed);
-  });
+  ] as const)(
+    'that admits %s (%j), with the second init container %s, is named: %s',
+    (_, matchLabels, state, isNamed) => {
+      const spec = {
+        podSelector: {},
+        ingress: [{ from: [{ namespaceSelector: { matchLabels } }] }],
+      };
+      const policy = object('NetworkPolicy', 'wall', { apiVersion: 'networking.k8s.io/v1', spec });
+      const declared = declaredFacts({
+        objects: [store({ spec: { replicas: 3 } }, 'redis'), policy],
+        selector: null,
+      });
+      const init = {
+        name: 'init',
+        image: 'redis',
+        state,
+        reason: null,
+        message: null,
+        exitCode: null,
+        restarts: 0,
+        ready: false,
+        lastExit: null,
+      };
+      const pods = [1, 2].map((at) => ({
+        ...podOf(at),
+        phase: 'Pending' as const,
+        containers: [init],
+      }));
+      const world = { ...worldOf(0, { pods }), views: new Map(), sentinels: new Map() };
+      expect(
+        causeOf(failed('topology-formed'), { world, declared }) === 'network-policy-blocks-peers',
+      ).toBe(isNamed);
+    },
+  );
 
   test('is named when it closes the bus of nodes that never met', () => {
     const nodes = [{ flags: ['myself'], ip: '' }];

@@ -56,14 +56,14 @@ describe.each(['counter-continuity', 'linearizable'] as const)('the time of a lo
   });
 });
 
-test.each([
-  'topology-formed',
-  'replication-restored',
-] as const)('%s mentions masterauth only where there is a password', (id) => {
-  const finding = failed(id, { kind: 'link-down', pod: 'x', master: 'y', link: 'down' });
-  expect(explained(finding).why).not.toContain('masterauth');
-  expect(explained(finding, { hasPassword: true }).why).toContain('masterauth');
-});
+test.each(['topology-formed', 'replication-restored'] as const)(
+  '%s mentions masterauth only where there is a password',
+  (id) => {
+    const finding = failed(id, { kind: 'link-down', pod: 'x', master: 'y', link: 'down' });
+    expect(explained(finding).why).not.toContain('masterauth');
+    expect(explained(finding, { hasPassword: true }).why).toContain('masterauth');
+  },
+);
 
 test('no explanation names a client library, which the run cannot identify', () => {
   const texts = causes.map(({ explanation, fix }) => `${explanation} ${JSON.stringify(fix)}`);

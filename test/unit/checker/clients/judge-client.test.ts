@@ -125,11 +125,14 @@ test('an unclaimed fault excuses the outage of a client, but no duplicate', () =
 test.each([
   ['fail', { backMs: never }],
   ['inconclusive', { isAway: () => true }],
-] as const)('an informational client with the result %s changes nothing else', (verdict, script) => {
-  const { clients, ...rest } = run({ ...script, client: { informational: true } }).evaluation;
-  expect(clients?.[0]?.verdict).toBe(verdict);
-  expect(rest).toEqual(judge());
-});
+] as const)(
+  'an informational client with the result %s changes nothing else',
+  (verdict, script) => {
+    const { clients, ...rest } = run({ ...script, client: { informational: true } }).evaluation;
+    expect(clients?.[0]?.verdict).toBe(verdict);
+    expect(rest).toEqual(judge());
+  },
+);
 
 describe('is inconclusive', () => {
   const expectInconclusive = ({ evaluation, result }: ReturnType<typeof judged>, why: string) => {

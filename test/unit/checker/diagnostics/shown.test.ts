@@ -105,21 +105,21 @@ describe('with the catalogue of causes switched off, every output shows', () => 
     expectEverywhere(shown, 'redis-0/redis crashed with exit code 3', 'Bad file format reading');
   });
 
-  test.each([
-    'sentinel',
-    'other',
-  ] as const)('those of a crashing pod of the part %s, beside the server that waits for it', async (part) => {
-    const shown = await outputs([pod(0, 'redis', {}), pod(1, part, crashing)], {
-      'redis-0': 'no leader known yet\n',
-      'redis-1': 'Failed to resolve hostname store-0.store\n',
-    });
-    expectEverywhere(
-      shown,
-      'redis-1/redis crashed with exit code 3',
-      'Failed to resolve hostname store-0.store',
-      'redis-0/redis runs but is not ready',
-    );
-  });
+  test.each(['sentinel', 'other'] as const)(
+    'those of a crashing pod of the part %s, beside the server that waits for it',
+    async (part) => {
+      const shown = await outputs([pod(0, 'redis', {}), pod(1, part, crashing)], {
+        'redis-0': 'no leader known yet\n',
+        'redis-1': 'Failed to resolve hostname store-0.store\n',
+      });
+      expectEverywhere(
+        shown,
+        'redis-1/redis crashed with exit code 3',
+        'Failed to resolve hostname store-0.store',
+        'redis-0/redis runs but is not ready',
+      );
+    },
+  );
 
   test('what both sides logged about a failing sync, and nothing of a replica in sync', async () => {
     const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };

@@ -65,19 +65,19 @@ test('the snippet fits the topology and the password', () => {
   expect(textOf('replica-cannot-sync', {})).not.toContain('masterauth');
 });
 
-test.each([
-  '--probe',
-  '--only-redis',
-  '--data',
-  '--beside',
-] as const)('advice suggests %s only to a run without it', (flag) => {
-  const suggesting = everyAdvice.filter(({ ifGiven }) => ifGiven?.flag === flag);
-  expect(suggesting).not.toEqual([]);
-  for (const advice of suggesting) {
-    expect(fixOf(advice, plain).summary).toContain(`${flag} `);
-    expect(fixOf(advice, { ...plain, given: { [flag]: true } }).summary).not.toContain(`${flag} `);
-  }
-});
+test.each(['--probe', '--only-redis', '--data', '--beside'] as const)(
+  'advice suggests %s only to a run without it',
+  (flag) => {
+    const suggesting = everyAdvice.filter(({ ifGiven }) => ifGiven?.flag === flag);
+    expect(suggesting).not.toEqual([]);
+    for (const advice of suggesting) {
+      expect(fixOf(advice, plain).summary).toContain(`${flag} `);
+      expect(fixOf(advice, { ...plain, given: { [flag]: true } }).summary).not.toContain(
+        `${flag} `,
+      );
+    }
+  },
+);
 
 test('an old address names the command that should have replaced it, if there is one', () => {
   const violations = [

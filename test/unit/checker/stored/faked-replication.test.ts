@@ -68,12 +68,12 @@ describe.each(['f1', 'f2'])('after %s', (faultId) => {
   });
 });
 
-test.each([
-  'window',
-  'audit',
-])('a run without its %s phase is inconclusive, as it may have ended too early', (phase) => {
-  const run = storedRun('sentinel');
-  secondMaster(run.events);
-  const events = run.events.filter((one) => one.kind !== 'phase' || one.name !== phase);
-  expect(evaluate(evidenceOf({ ...run, events })).verdict).toBe('inconclusive');
-});
+test.each(['window', 'audit'])(
+  'a run without its %s phase is inconclusive, as it may have ended too early',
+  (phase) => {
+    const run = storedRun('sentinel');
+    secondMaster(run.events);
+    const events = run.events.filter((one) => one.kind !== 'phase' || one.name !== phase);
+    expect(evaluate(evidenceOf({ ...run, events })).verdict).toBe('inconclusive');
+  },
+);

@@ -111,13 +111,13 @@ function answeredSince(run: ReturnType<typeof asOwnApp>, sinceUs: number, step: 
   return { ...run, operations };
 }
 
-test.each<RunName>([
-  'standalone',
-  'cluster',
-])('%s: numbers that were given while there was no master were never counted', (name) => {
-  const uncounted = 'app-counts-without-redis';
-  expect(causesOf(answeredSince(asOwnApp(name), 13e6, 1))).toEqual([uncounted, uncounted]);
-});
+test.each<RunName>(['standalone', 'cluster'])(
+  '%s: numbers that were given while there was no master were never counted',
+  (name) => {
+    const uncounted = 'app-counts-without-redis';
+    expect(causesOf(answeredSince(asOwnApp(name), 13e6, 1))).toEqual([uncounted, uncounted]);
+  },
+);
 
 test('an old number on the page while there was no master does not explain a loss', () => {
   const [cause] = causesOf(answeredSince(asOwnApp('cluster', -20, 14e6), 13e6, 0));

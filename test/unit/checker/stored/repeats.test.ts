@@ -59,13 +59,10 @@ describe('which faults a run repeats', () => {
     expect(undecidedFaults(beforeDrain(run))).toEqual([]);
   });
 
-  test.each([
-    'cluster',
-    'sentinel',
-    'standalone',
-    'two-masters',
-  ] as const)('none in the calm run %s', (name) =>
-    expect(undecidedFaults(beforeDrain(storedRun(name)))).toEqual([]));
+  test.each(['cluster', 'sentinel', 'standalone', 'two-masters'] as const)(
+    'none in the calm run %s',
+    (name) => expect(undecidedFaults(beforeDrain(storedRun(name)))).toEqual([]),
+  );
 
   test.each(['upgrade', 'image-upgrade', 'delete-with-claim'] as const)('never %s', (name) => {
     expect(undecidedFaults(named(stalled, name))).toEqual([]);

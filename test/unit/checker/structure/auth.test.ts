@@ -10,11 +10,14 @@ import { bareIndex, existingPlan, podAt, viewAt } from './bare-index.ts';
 test.each([
   ['cluster', []],
   ['cluster-tls', ['whether redis-0 refuses an unauthenticated client']],
-] as const)('an existing %s that was never probed lacks these answers: %j', (topologyName, missing) => {
-  expect(missingRefusals(bareIndex([podAt(0, 0)], { plan: existingPlan, topologyName }))).toEqual(
-    missing,
-  );
-});
+] as const)(
+  'an existing %s that was never probed lacks these answers: %j',
+  (topologyName, missing) => {
+    expect(missingRefusals(bareIndex([podAt(0, 0)], { plan: existingPlan, topologyName }))).toEqual(
+      missing,
+    );
+  },
+);
 
 describe('after a fault, a pod with a server and a Sentinel', () => {
   const shipped = { ...plan, setup: { ...plan.setup, sentinelAuth: null } };

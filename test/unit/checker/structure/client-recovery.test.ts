@@ -54,9 +54,12 @@ test.each([
   [5.000001, true],
   [10, true],
   [10.000001, false],
-])('an address is judged if it led to the master in the 5 s before the fault: at %d s, %s', (seconds, isJudged) => {
-  expect(judged([answers(seconds, 0)]) !== undefined).toBe(isJudged);
-});
+])(
+  'an address is judged if it led to the master in the 5 s before the fault: at %d s, %s',
+  (seconds, isJudged) => {
+    expect(judged([answers(seconds, 0)]) !== undefined).toBe(isJudged);
+  },
+);
 
 test.each([
   ['new connections at the very end count', answers(100, 1), 'pass'],

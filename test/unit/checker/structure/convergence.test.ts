@@ -31,22 +31,20 @@ describe('topology-converged', () => {
     }
   });
 
-  test.each([
-    'fail',
-    'fail?',
-    'handshake',
-    'noaddr',
-  ])('fails while a line is flagged %s', (flag) => {
-    const evaluation = judge({
-      view: (pod, ms, server) =>
-        pod === 'redis-2' && ms > after
-          ? nodes(server, (node) =>
-              node.id === idOf(4) ? { ...node, flags: [...node.flags, flag] } : node,
-            )
-          : server,
-    });
-    expect(failedChecks(evaluation)).toContain('topology-converged');
-  });
+  test.each(['fail', 'fail?', 'handshake', 'noaddr'])(
+    'fails while a line is flagged %s',
+    (flag) => {
+      const evaluation = judge({
+        view: (pod, ms, server) =>
+          pod === 'redis-2' && ms > after
+            ? nodes(server, (node) =>
+                node.id === idOf(4) ? { ...node, flags: [...node.flags, flag] } : node,
+              )
+            : server,
+      });
+      expect(failedChecks(evaluation)).toContain('topology-converged');
+    },
+  );
 
   test('fails when two pods disagree on who is master', () => {
     const evaluation = judge({

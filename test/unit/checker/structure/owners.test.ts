@@ -41,21 +41,21 @@ describe('one-owner and data-kept', () => {
     expect(failedChecks(less(null))).toEqual(['one-owner']);
     expect(failedChecks(less('100000'))).toEqual([]);
   });
-  test.each([
-    'counter-read',
-    'ledger',
-  ] as const)('fails when the %s was of another node than clients are led to', (kind) => {
-    const elsewhere = (owner: string) =>
-      judge({
-        events: (events) =>
-          events.map((e) => (e.kind === kind && e.key === 'hits' ? { ...e, owner } : e)),
-      });
-    expect(failedChecks(elsewhere(`${idOf(0)}@x`))).toEqual(['one-owner']);
-    expect(check(elsewhere(`${idOf(0)}@x`), 'one-owner').contradiction).toBe('sure');
-    // the same node at another address, or one that would not say who it is
-    expect(failedChecks(elsewhere(`${idOf(3)}@y`))).toEqual([]);
-    expect(failedChecks(elsewhere('@x'))).toEqual([]);
-  });
+  test.each(['counter-read', 'ledger'] as const)(
+    'fails when the %s was of another node than clients are led to',
+    (kind) => {
+      const elsewhere = (owner: string) =>
+        judge({
+          events: (events) =>
+            events.map((e) => (e.kind === kind && e.key === 'hits' ? { ...e, owner } : e)),
+        });
+      expect(failedChecks(elsewhere(`${idOf(0)}@x`))).toEqual(['one-owner']);
+      expect(check(elsewhere(`${idOf(0)}@x`), 'one-owner').contradiction).toBe('sure');
+      // the same node at another address, or one that would not say who it is
+      expect(failedChecks(elsewhere(`${idOf(3)}@y`))).toEqual([]);
+      expect(failedChecks(elsewhere('@x'))).toEqual([]);
+    },
+  );
   test('fails when one pod’s clients get no answer, inconclusive when none do', () => {
     const dead = {
       value: null,

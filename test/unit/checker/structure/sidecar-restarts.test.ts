@@ -52,16 +52,16 @@ describe('a takeover that no fault explains', () => {
 });
 
 describe('a bystander', () => {
-  test.each([
-    'pass',
-    'fail',
-  ] as const)('that was killed while another crashed adds its symptom to a %s', (verdict) => {
-    const events = [podAt(20, 1, endedWith(1)), podAt(21, 2, endedWith(137))];
-    expect(judged(events, {}, { ...passedFinding, verdict })).toMatchObject({
-      verdict: 'fail',
-      symptoms: killed,
-    });
-  });
+  test.each(['pass', 'fail'] as const)(
+    'that was killed while another crashed adds its symptom to a %s',
+    (verdict) => {
+      const events = [podAt(20, 1, endedWith(1)), podAt(21, 2, endedWith(137))];
+      expect(judged(events, {}, { ...passedFinding, verdict })).toMatchObject({
+        verdict: 'fail',
+        symptoms: killed,
+      });
+    },
+  );
   test('that was killed during a host stall is blamed on the machine', () => {
     expect(judged([podAt(20, 1, endedWith(137))], stallFrom(10, 20))).toMatchObject({
       verdict: 'inconclusive',
@@ -186,12 +186,15 @@ describe('a server that came back', () => {
 test.each([
   [1, 'redis-1, which the fault did not target, restarted: redis Error, exit code 1'],
   [0, undefined],
-])('a Sentinel that restarts in pod %d of its own is noted, unless it is the victim', (index, note) => {
-  const own = (event: ReturnType<typeof podAt>) => ({ ...event, part: 'sentinel' }) as const;
-  const before = advance(worldOf(), own(podAt(1, index, containerOf())));
-  const run = bareIndex([own(podAt(20, index, endedWith(1)))]);
-  expect(withBystanders(run, { ...fault, before }, passedFinding, null)).toEqual({
-    ...passedFinding,
-    risks: note && [{ id: 'unrelated-disruption', message: note }],
-  });
-});
+])(
+  'a Sentinel that restarts in pod %d of its own is noted, unless it is the victim',
+  (index, note) => {
+    const own = (event: ReturnType<typeof podAt>) => ({ ...event, part: 'sentinel' }) as const;
+    const before = advance(worldOf(), own(podAt(1, index, containerOf())));
+    const run = bareIndex([own(podAt(20, index, endedWith(1)))]);
+    expect(withBystanders(run, { ...fault, before }, passedFinding, null)).toEqual({
+      ...passedFinding,
+      risks: note && [{ id: 'unrelated-disruption', message: note }],
+    });
+  },
+);

@@ -35,14 +35,17 @@ describe('a server which the fault did not target', () => {
   test.each([
     ['maxmemory', ['topology-converged']], // its own probe may write, and kills it then
     ['process-pause', []],
-  ] as const)('a victim that restarts while %s lasts fails only if it was to keep running', (name, failed) => {
-    const victim: PodState = { ...podState(0, ipOf(0)), ...restarted('Error', 1) };
-    const events: ScriptOptions['events'] = (all) => [
-      ...all,
-      { atUs: 20.1e6, kind: 'pod', part: 'redis', pod: victim },
-    ];
-    expect(converged({ name, hold: 'none', events }).failed).toEqual(failed);
-  });
+  ] as const)(
+    'a victim that restarts while %s lasts fails only if it was to keep running',
+    (name, failed) => {
+      const victim: PodState = { ...podState(0, ipOf(0)), ...restarted('Error', 1) };
+      const events: ScriptOptions['events'] = (all) => [
+        ...all,
+        { atUs: 20.1e6, kind: 'pod', part: 'redis', pod: victim },
+      ];
+      expect(converged({ name, hold: 'none', events }).failed).toEqual(failed);
+    },
+  );
   test.each([
     ['delayed', 'redis-2 was to begin only 4m50s later'],
     ['unreported', 'redis-2 was not shown to pass'],

@@ -35,11 +35,14 @@ test.each([
   ['data-kept', 'f1 f2', ['f1'], 'fail'],
   ['data-kept', 'f1', [], 'fail'],
   ['one-owner', 'f1 f2', ['f1'], 'pass'],
-] as const)('%s must fail in step 2; after %s, with losses by %j: %s', (id, done, takers, verdict) => {
-  const steps = inSteps({}, { mustFail: [id] });
-  const judged = withExpectedFailure(steps, done.split(' '), [finding(id)], takers);
-  expect(judged.at(-1)?.verdict).toBe(verdict);
-});
+] as const)(
+  '%s must fail in step 2; after %s, with losses by %j: %s',
+  (id, done, takers, verdict) => {
+    const steps = inSteps({}, { mustFail: [id] });
+    const judged = withExpectedFailure(steps, done.split(' '), [finding(id)], takers);
+    expect(judged.at(-1)?.verdict).toBe(verdict);
+  },
+);
 
 describe('the expected failure of a check', () => {
   const open = finding('promotion', { verdict: 'inconclusive' });

@@ -87,22 +87,25 @@ test.each([
       [255, 0],
     ],
   ],
-])('input that may stay open is sent with %s, and closed where possible', async (protocol, sent) => {
-  const received: number[][] = [];
-  const closed = Promise.withResolvers<unknown>();
-  await open({
-    protocols: [protocol],
-    socket: (socket) => {
-      socket.on('close', closed.resolve);
-      socket.on('message', (data: Buffer) => {
-        if (received.push([...data]) === sent.length) status(socket, success);
-      });
-    },
-  });
-  expect((await exec({ stdin: Buffer.from('x'), stdinMayStayOpen: true })).exitCode).toBe(0);
-  await closed.promise;
-  expect(received).toEqual(sent);
-});
+])(
+  'input that may stay open is sent with %s, and closed where possible',
+  async (protocol, sent) => {
+    const received: number[][] = [];
+    const closed = Promise.withResolvers<unknown>();
+    await open({
+      protocols: [protocol],
+      socket: (socket) => {
+        socket.on('close', closed.resolve);
+        socket.on('message', (data: Buffer) => {
+          if (received.push([...data]) === sent.length) status(socket, success);
+        });
+      },
+    });
+    expect((await exec({ stdin: Buffer.from('x'), stdinMayStayOpen: true })).exitCode).toBe(0);
+    await closed.promise;
+    expect(received).toEqual(sent);
+  },
+);
 
 test('an API server that cannot end standard input is refused, not waited for', async () => {
   await open({ protocols: ['v4.channel.k8s.io'], socket: () => {} });

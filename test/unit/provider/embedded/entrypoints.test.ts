@@ -365,13 +365,16 @@ describe.skipIf(process.getuid?.() !== 0)('with real users and capabilities', ()
     [['redis-server'], [], false],
     [['redis-sentinel'], [], true],
     [['redis-server'], ['--sentinel'], true],
-  ])('%j %j becomes the owner of a configuration that it can only read: %s', (command, flags, isGiven) => {
-    mkdirSync(join(data, 'etc'));
-    writeFileSync(join(data, 'etc', 'a.conf'), '');
-    start('redis', [...command, join(data, 'etc', 'a.conf'), ...flags]);
-    expect(ownerOf('etc', 'a.conf')).toBe(isGiven ? uid : 0);
-    expect(ownerOf()).toBe(0);
-  });
+  ])(
+    '%j %j becomes the owner of a configuration that it can only read: %s',
+    (command, flags, isGiven) => {
+      mkdirSync(join(data, 'etc'));
+      writeFileSync(join(data, 'etc', 'a.conf'), '');
+      start('redis', [...command, join(data, 'etc', 'a.conf'), ...flags]);
+      expect(ownerOf('etc', 'a.conf')).toBe(isGiven ? uid : 0);
+      expect(ownerOf()).toBe(0);
+    },
+  );
 });
 
 it('without a second user, a server stays who it is', () => {
@@ -389,17 +392,14 @@ it('an image that is one program gets every argument, whatever its name', () => 
   }
 });
 
-it.each([
-  'plain',
-  'node',
-  'haproxy',
-  'redis',
-  'valkey',
-] as const)('%s passes arguments and environment on unchanged', (image) => {
-  program('other', '#!/bin/sh\nprintf "[%s]" "$@" "$name" "$path" "$one"\n');
-  const env = { name: 'n', path: 'p', one: 'o' };
-  expect(run(scriptOf(image), ['other', '', 'a  b', '*'], env)).toBe('[][a  b][*][n][p][o]');
-});
+it.each(['plain', 'node', 'haproxy', 'redis', 'valkey'] as const)(
+  '%s passes arguments and environment on unchanged',
+  (image) => {
+    program('other', '#!/bin/sh\nprintf "[%s]" "$@" "$name" "$path" "$one"\n');
+    const env = { name: 'n', path: 'p', one: 'o' };
+    expect(run(scriptOf(image), ['other', '', 'a  b', '*'], env)).toBe('[][a  b][*][n][p][o]');
+  },
+);
 
 it('node runs scripts and options, and any other program as it is', () => {
   for (const name of ['node', 'other']) program(name);

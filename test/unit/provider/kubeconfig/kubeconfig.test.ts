@@ -42,15 +42,18 @@ test.each([
   [null, 'other', /scripted is not allowed.*allowed is other/],
   ['other', 'scripted', /other is not allowed/],
   ['missing', 'missing', /no context "missing"; it has scripted, other/],
-])('context %s with --allow-context %s is refused, nothing touched', async (context, allow, why) => {
-  api = await scriptedApi({ answer: (_, response) => response.end('{}') });
-  const undo = journal();
-  const failed = open(context, allow, undo);
-  await expect(failed).rejects.toThrow(UsageError);
-  await expect(failed).rejects.toThrow(why);
-  expect(api.seen).toEqual([]);
-  expect(undo.pending).toEqual([]);
-});
+])(
+  'context %s with --allow-context %s is refused, nothing touched',
+  async (context, allow, why) => {
+    api = await scriptedApi({ answer: (_, response) => response.end('{}') });
+    const undo = journal();
+    const failed = open(context, allow, undo);
+    await expect(failed).rejects.toThrow(UsageError);
+    await expect(failed).rejects.toThrow(why);
+    expect(api.seen).toEqual([]);
+    expect(undo.pending).toEqual([]);
+  },
+);
 
 test('the undo is in the journal before anything is made', async () => {
   const undo = journal();

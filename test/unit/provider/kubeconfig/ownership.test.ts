@@ -98,22 +98,19 @@ test('only pods that carry the run’s label, or whose owners do, are listed', a
   expect(api.seen.length - asked).toBeLessThanOrEqual(2);
 });
 
-test.each([
-  'foreign',
-  'other',
-  'theirs',
-  'successor',
-  'unreadable',
-])('%s: not deleted, not evicted, no hold put on', async (name) => {
-  await open();
-  for (const hold of [false, true]) {
-    await expect(
-      provider.deletePod(podOf(name), { graceSeconds: null, hold }, signal),
-    ).rejects.toThrow(/refused to delete pod .*this run does not own it/);
-  }
-  await expect(provider.evictPod(podOf(name), signal)).rejects.toThrow(/refused to evict/);
-  expect(changes()).toEqual([]);
-});
+test.each(['foreign', 'other', 'theirs', 'successor', 'unreadable'])(
+  '%s: not deleted, not evicted, no hold put on',
+  async (name) => {
+    await open();
+    for (const hold of [false, true]) {
+      await expect(
+        provider.deletePod(podOf(name), { graceSeconds: null, hold }, signal),
+      ).rejects.toThrow(/refused to delete pod .*this run does not own it/);
+    }
+    await expect(provider.evictPod(podOf(name), signal)).rejects.toThrow(/refused to evict/);
+    expect(changes()).toEqual([]);
+  },
+);
 
 test.each(['labelled', 'operated'])('%s is deleted', async (name) => {
   await open();

@@ -31,14 +31,12 @@ test.each([
   expect(taken(claim(name))).toEqual([expect.stringContaining(`${pod} of StatefulSet redis`)]);
 });
 
-test.each([
-  'data-redis',
-  'data-redis-old-0',
-  'logs-redis-0',
-  'data-redis-01',
-])('claim %s is none of the StatefulSet', (name) => {
-  expect(taken(claim(name))).toEqual([]);
-});
+test.each(['data-redis', 'data-redis-old-0', 'logs-redis-0', 'data-redis-01'])(
+  'claim %s is none of the StatefulSet',
+  (name) => {
+    expect(taken(claim(name))).toEqual([]);
+  },
+);
 
 test('a claim that a pod names is taken over unless it is mounted read-only', () => {
   const mounting = (readOnly: boolean) => [

@@ -79,13 +79,13 @@ test('a workload that stayed ready is not said to have had no outage', () => {
   expect(appOutageAnswer([unready(9000)])?.answer).toBe('9.0s');
 });
 
-test.each([
-  { outageAtMostMs: null },
-  { outageMs: null },
-])('a probe with %j makes the figure a lower bound', (changes) => {
-  const { probes } = probed(4000, changes);
-  expect(appOutageAnswer([{ ...unready(9000), probes }])?.answer).toBe('At least 9.0s');
-});
+test.each([{ outageAtMostMs: null }, { outageMs: null }])(
+  'a probe with %j makes the figure a lower bound',
+  (changes) => {
+    const { probes } = probed(4000, changes);
+    expect(appOutageAnswer([{ ...unready(9000), probes }])?.answer).toBe('At least 9.0s');
+  },
+);
 
 test.each([
   ['a probe that is slower within its budget', probed(4000), probed(20_000), true],

@@ -56,16 +56,16 @@ test.each([
   expect(headline(recorded(name))).toMatch(words);
 });
 
-test.each([
-  { expectedRed: true },
-  { asPlanned: true },
-] as const)('a failure that decides nothing (%o) is not in the headline', (excuse) => {
-  const checks = [
-    findingOf({ id: 'promotion', verdict: 'fail', headline: 'Excused', ...excuse }),
-    findingOf({ id: 'metrics', verdict: 'fail', headline: 'Decisive' }),
-  ];
-  expect(headline(reportOf({ verdict: 'fail', checks }))).toBe('Decisive');
-});
+test.each([{ expectedRed: true }, { asPlanned: true }] as const)(
+  'a failure that decides nothing (%o) is not in the headline',
+  (excuse) => {
+    const checks = [
+      findingOf({ id: 'promotion', verdict: 'fail', headline: 'Excused', ...excuse }),
+      findingOf({ id: 'metrics', verdict: 'fail', headline: 'Decisive' }),
+    ];
+    expect(headline(reportOf({ verdict: 'fail', checks }))).toBe('Decisive');
+  },
+);
 
 test('a failure that a stalled host explains loses its headline', () => {
   const { checks } = checked(storedRun('starved-kind'));

@@ -102,7 +102,8 @@ describe('the build cache', () => {
 
 describe('packageBuilt', () => {
   it.each(['go-redis', 'lettuce', 'jedis'] as const)('refuses %s on kubeconfig', (name) =>
-    expectUsageError(pack(name, null, { provider: 'kubeconfig' }), 'use --provider kind'));
+    expectUsageError(pack(name, null, { provider: 'kubeconfig' }), 'use --provider kind'),
+  );
 
   it('names the toolchain that is missing or too old', async () => {
     await expectUsageError(pack('go-redis'), 'needs Go, but go is not on PATH');
@@ -116,7 +117,8 @@ describe('packageBuilt', () => {
   });
 
   it.each(['latest', '8', '[7,8)', '../8.0.2', '8.0.2 -X'])('refuses the version %s', (version) =>
-    expectUsageError(pack('jedis', version), 'expected an exact version'));
+    expectUsageError(pack('jedis', version), 'expected an exact version'),
+  );
 
   it('refuses a version that the registry does not have', async () => {
     await installGo(

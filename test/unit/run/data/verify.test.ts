@@ -79,12 +79,12 @@ test('reading ends after 60 s', async () => {
   });
 });
 
-test.each([
-  { recovered: false },
-  { relapsed: true },
-])('an unhealthy set-up is not read again: %j', async (state) => {
-  expect((await verified(['timeout', 3], state)).events).toMatchObject([{ error: 'timeout' }]);
-});
+test.each([{ recovered: false }, { relapsed: true }])(
+  'an unhealthy set-up is not read again: %j',
+  async (state) => {
+    expect((await verified(['timeout', 3], state)).events).toMatchObject([{ error: 'timeout' }]);
+  },
+);
 
 test.each([
   ['before the reading', 0, [0, 128]],

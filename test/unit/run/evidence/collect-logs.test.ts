@@ -111,19 +111,19 @@ describe('at the end of a run', () => {
     expect(timers.size).toBe(0);
   });
 
-  test.each([
-    'before',
-    'during',
-  ])('an interruption %s the collection keeps the logs that arrive by the deadline', async (when) => {
-    const { stage: context, files, notes, timers, interrupt } = cluster(pod('a'), pod('silent'));
-    if (when === 'before') interrupt();
-    const collecting = collectLogs(context);
-    interrupt();
-    timers.get(afterInterruptionMs)?.();
-    await collecting;
-    expect(files).toEqual({ 'logs/a.redis.log': 'a ***' });
-    expect(notes).toEqual(['no log of silent/redis: no answer within 2000 ms']);
-  });
+  test.each(['before', 'during'])(
+    'an interruption %s the collection keeps the logs that arrive by the deadline',
+    async (when) => {
+      const { stage: context, files, notes, timers, interrupt } = cluster(pod('a'), pod('silent'));
+      if (when === 'before') interrupt();
+      const collecting = collectLogs(context);
+      interrupt();
+      timers.get(afterInterruptionMs)?.();
+      await collecting;
+      expect(files).toEqual({ 'logs/a.redis.log': 'a ***' });
+      expect(notes).toEqual(['no log of silent/redis: no answer within 2000 ms']);
+    },
+  );
 
   test('a log that cannot be written is an error and not a note', async () => {
     const write = () => {
@@ -157,26 +157,29 @@ describe('around a fault', () => {
   test.each([
     [false, [['Unable to AUTH to MASTER: ***']]],
     [true, []],
-  ])('with recovered %s, records of the failed syncs since then: %j', async (recovered, expected) => {
-    const { stage } = cluster({ ...pod('a'), ips: ['10.0.0.1'] });
-    let log = 'Error condition on socket for SYNC: before the fault\n';
-    const lines: (readonly string[])[] = [];
-    using logs = await keepLogsBeforeFault(
-      {
-        ...stage,
-        setup: { ...stage.setup, redisPorts: new Map([['redis', 6379]]) },
-        provider: { ...stage.provider, logs: async () => log },
-        recorder: {
-          ...stage.recorder,
-          record: (event) => event.kind === 'log-excerpt' && lines.push(event.lines),
+  ])(
+    'with recovered %s, records of the failed syncs since then: %j',
+    async (recovered, expected) => {
+      const { stage } = cluster({ ...pod('a'), ips: ['10.0.0.1'] });
+      let log = 'Error condition on socket for SYNC: before the fault\n';
+      const lines: (readonly string[])[] = [];
+      using logs = await keepLogsBeforeFault(
+        {
+          ...stage,
+          setup: { ...stage.setup, redisPorts: new Map([['redis', 6379]]) },
+          provider: { ...stage.provider, logs: async () => log },
+          recorder: {
+            ...stage.recorder,
+            record: (event) => event.kind === 'log-excerpt' && lines.push(event.lines),
+          },
         },
-      },
-      'f1',
-    );
-    log += 'Unable to AUTH to MASTER: hunter2\n';
-    await logs.recordTrouble(recovered);
-    expect(lines).toEqual(expected);
-  });
+        'f1',
+      );
+      log += 'Unable to AUTH to MASTER: hunter2\n';
+      await logs.recordTrouble(recovered);
+      expect(lines).toEqual(expected);
+    },
+  );
 
   test('keeps every log when the run is interrupted before it saw a deletion', async () => {
     const { stage: context, files, interrupt } = cluster(pod('a'));

@@ -99,10 +99,13 @@ test.each<[string, Partial<Master>, number | undefined]>([
   ['stay', {}, undefined],
   ['lose only a few', { keys: named('job', 103, 40) }, undefined],
   ['go with a restart', { runId: '2', keys: named('job', 200, 40) }, undefined],
-])('keys that outlive the baseline are judged by their successors, which %s', async (_, later, missing) => {
-  const counts = await sampled(named('job', 0, 40), {}, { keys: named('job', 100, 40) }, later);
-  expect([counts?.missing, counts?.transient?.missing]).toEqual([40, missing]);
-});
+])(
+  'keys that outlive the baseline are judged by their successors, which %s',
+  async (_, later, missing) => {
+    const counts = await sampled(named('job', 0, 40), {}, { keys: named('job', 100, 40) }, later);
+    expect([counts?.missing, counts?.transient?.missing]).toEqual([40, missing]);
+  },
+);
 
 test('estimates the count of more keys than a sample holds', async () => {
   const counts = await sampled(

@@ -41,13 +41,13 @@ describe('the save before a disk fault', () => {
     expect(await save(...server({}))).toEqual({ savedUs: 0, saveFailed: false });
   });
 
-  test.each([
-    renamed,
-    forbidden,
-  ])("counts from before the server's own after %s", async (refusal) => {
-    expect(await save(...server({ refusal }))).toEqual({ savedUs: 2.9e6, saveFailed: false });
-    await requireDiskWrites(...server({ refusal }));
-  });
+  test.each([renamed, forbidden])(
+    "counts from before the server's own after %s",
+    async (refusal) => {
+      expect(await save(...server({ refusal }))).toEqual({ savedUs: 2.9e6, saveFailed: false });
+      await requireDiskWrites(...server({ refusal }));
+    },
+  );
 
   test.each([{ rules: '900 1' }, { ownUs: Infinity }])('names a remedy with %o', async (rare) => {
     for (const prepare of [save, requireDiskWrites]) {
@@ -76,15 +76,18 @@ test.each([
   [renamed, 7, 127, [['sh', '-c', 'kill -TERM 7']], expect.stringContaining('kill failed')],
   [renamed, 0, 0, [], expect.stringContaining('process_id')],
   ['ERR Errors trying to SHUTDOWN', 1, 0, [], expect.stringContaining('Errors trying')],
-])('SHUTDOWN gets %s from process %i, and kill exits %i', async (message, pid, exitCode, sent, obstacle) => {
-  const send = vi.fn().mockResolvedValue({ exitCode, stderr: '' });
-  const ask = async (_: unknown, [command]: string[]) =>
-    command === 'INFO'
-      ? { ok: true, reply: `# Server\r\nprocess_id:${pid}\r\n` }
-      : { ok: false, error: { class: message.split(' ')[0], message } };
-  const context = { signal, observer: { ask }, provider: { exec: send, signalProcess: send } };
-  expect(await stopServer(context as never, victim, { container: 'redis' } as never)).toEqual(
-    obstacle,
-  );
-  expect(send.mock.calls.map((call) => call[2])).toEqual(sent);
-});
+])(
+  'SHUTDOWN gets %s from process %i, and kill exits %i',
+  async (message, pid, exitCode, sent, obstacle) => {
+    const send = vi.fn().mockResolvedValue({ exitCode, stderr: '' });
+    const ask = async (_: unknown, [command]: string[]) =>
+      command === 'INFO'
+        ? { ok: true, reply: `# Server\r\nprocess_id:${pid}\r\n` }
+        : { ok: false, error: { class: message.split(' ')[0], message } };
+    const context = { signal, observer: { ask }, provider: { exec: send, signalProcess: send } };
+    expect(await stopServer(context as never, victim, { container: 'redis' } as never)).toEqual(
+      obstacle,
+    );
+    expect(send.mock.calls.map((call) => call[2])).toEqual(sent);
+  },
+);

@@ -65,14 +65,14 @@ const withSentinel = (sentinel: ContainerState, serverRestarts = 1) => {
   return worldOf(0, { pods: [podOf(0, { containers })] });
 };
 
-test.each([
-  container('sentinel', 'running', 1),
-  container('sentinel', 'waiting'),
-])('a container restart has landed with a new server and a Sentinel that is $state', async (sentinel) => {
-  expect(await landing('container-restart', withSentinel(sentinel), 'earlier')).toBe(
-    'landed redis-0: run_id changed; containers ended: redis, sentinel',
-  );
-});
+test.each([container('sentinel', 'running', 1), container('sentinel', 'waiting')])(
+  'a container restart has landed with a new server and a Sentinel that is $state',
+  async (sentinel) => {
+    expect(await landing('container-restart', withSentinel(sentinel), 'earlier')).toBe(
+      'landed redis-0: run_id changed; containers ended: redis, sentinel',
+    );
+  },
+);
 
 test('a container restart has missed when the Sentinel or the server survived', async () => {
   const survived = withSentinel(container('sentinel', 'running'));

@@ -33,13 +33,11 @@ test('a master that refuses every write is a broken set-up', async () => {
   ]);
 });
 
-test.each([
-  [[]],
-  [['OOM', 'OOM']],
-  [['timeout', 'timeout', 'timeout']],
-  [['NOPERM']],
-])('the answers %j prove no refusal', async (errors: string[]) => {
-  const { events, done } = probed(...errors);
-  await done;
-  expect(events).toEqual([]);
-});
+test.each([[[]], [['OOM', 'OOM']], [['timeout', 'timeout', 'timeout']], [['NOPERM']]])(
+  'the answers %j prove no refusal',
+  async (errors: string[]) => {
+    const { events, done } = probed(...errors);
+    await done;
+    expect(events).toEqual([]);
+  },
+);

@@ -31,18 +31,19 @@ describe('the split', () => {
     ['a cluster in zones', rowsOf({ nodes: 7, zones: 3 }, 1)],
   ] as const;
 
-  test.each(
-    suites,
-  )('of %s runs each row once, and lists a skipped one in every part', (_, rows) => {
-    const assigned = assignRows(rows, 3);
-    const all = [1, 2, 3].flatMap((index) => rowsOfPart(rows, { index, rows: assigned }));
-    for (const row of rows) {
-      expect(
-        all.filter((one) => one === row),
-        row.id,
-      ).toHaveLength(row.obstacle === null ? 1 : 3);
-    }
-  });
+  test.each(suites)(
+    'of %s runs each row once, and lists a skipped one in every part',
+    (_, rows) => {
+      const assigned = assignRows(rows, 3);
+      const all = [1, 2, 3].flatMap((index) => rowsOfPart(rows, { index, rows: assigned }));
+      for (const row of rows) {
+        expect(
+          all.filter((one) => one === row),
+          row.id,
+        ).toHaveLength(row.obstacle === null ? 1 : 3);
+      }
+    },
+  );
 
   test.each(suites)('of %s leaves no part of three more than 0.45 of the cost', (_, rows) => {
     const assigned = assignRows(rows, 3);

@@ -366,29 +366,29 @@ describe('running the rows', () => {
 test.for([
   [true, ['auto', 'tool', 'tool']],
   [false, ['auto', 'auto', 'auto']],
-] as const)('later rows skip the wait for a cluster to form itself (formed by the tool: %s)', async ([
-  formedByTool,
-  expected,
-]) => {
-  const forms: string[] = [];
-  const rows = rowsOf()
-    .filter(({ obstacle }) => obstacle === null)
-    .slice(0, 3)
-    .map((row) => ({
-      ...row,
-      plan: {
-        ...row.plan,
-        setup: { ...row.plan.setup, manifests: 'redis.yaml', form: 'auto' as const },
-      },
-    }));
-  const runner = runnerWith(1, async ({ plan }, { onFirstFault }) => {
-    forms.push(plan.setup.form);
-    onFirstFault?.({ ...installed, formedByTool });
-    return {};
-  });
-  await runRows(rows, { ...calmContext, runner });
-  expect(forms).toEqual(expected);
-});
+] as const)(
+  'later rows skip the wait for a cluster to form itself (formed by the tool: %s)',
+  async ([formedByTool, expected]) => {
+    const forms: string[] = [];
+    const rows = rowsOf()
+      .filter(({ obstacle }) => obstacle === null)
+      .slice(0, 3)
+      .map((row) => ({
+        ...row,
+        plan: {
+          ...row.plan,
+          setup: { ...row.plan.setup, manifests: 'redis.yaml', form: 'auto' as const },
+        },
+      }));
+    const runner = runnerWith(1, async ({ plan }, { onFirstFault }) => {
+      forms.push(plan.setup.form);
+      onFirstFault?.({ ...installed, formedByTool });
+      return {};
+    });
+    await runRows(rows, { ...calmContext, runner });
+    expect(forms).toEqual(expected);
+  },
+);
 
 test('a row is reported before the next one starts', async () => {
   const steps: string[] = [];

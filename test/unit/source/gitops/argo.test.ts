@@ -79,15 +79,15 @@ test('an Application of plain manifests or of a plugin is no release', async () 
   expect(await releasesOf({ ...chart, 'apps.yaml': applications })).toEqual([]);
 });
 
-test.each([
-  'oci://registry.invalid/charts/store',
-  'registry.invalid/charts',
-])('the chart store at %s is pulled as Argo CD pulls it', async (repoURL) => {
-  const { chart } = await releaseOf({
-    'app.yaml': application({ source: { repoURL, chart: 'store' } }),
-  });
-  expect(chart).toEqual({ chart: 'oci://registry.invalid/charts/store' });
-});
+test.each(['oci://registry.invalid/charts/store', 'registry.invalid/charts'])(
+  'the chart store at %s is pulled as Argo CD pulls it',
+  async (repoURL) => {
+    const { chart } = await releaseOf({
+      'app.yaml': application({ source: { repoURL, chart: 'store' } }),
+    });
+    expect(chart).toEqual({ chart: 'oci://registry.invalid/charts/store' });
+  },
+);
 
 test.each([true, false])('skipSchemaValidation: %s is kept', async (skipSchemaValidation) => {
   const source = { repoURL: 'registry.invalid', chart: 'store', helm: { skipSchemaValidation } };

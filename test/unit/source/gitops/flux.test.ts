@@ -287,14 +287,14 @@ describe("a patch's target", () => {
     });
   });
 
-  test.each([
-    '[[:alpha:]]+',
-    '(?i)STORE',
-  ])('%s cannot be evaluated, and a remark says so', async (name) => {
-    expect((await patchedBy({ name })).remarks).toEqual([
-      { kind: 'not-applied', text: expect.stringContaining('is not applied') },
-    ]);
-  });
+  test.each(['[[:alpha:]]+', '(?i)STORE'])(
+    '%s cannot be evaluated, and a remark says so',
+    async (name) => {
+      expect((await patchedBy({ name })).remarks).toEqual([
+        { kind: 'not-applied', text: expect.stringContaining('is not applied') },
+      ]);
+    },
+  );
 });
 
 test.each([

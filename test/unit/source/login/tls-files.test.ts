@@ -42,19 +42,14 @@ describe('the flags', () => {
     expect(read).toMatchObject({ certificate, key });
     expect(read && codec.fromText(String(codec.toYaml(read)))).toEqual(read);
   });
-  test.each([
-    'ca.crt',
-    'secret:kv-tls',
-    'env:CA',
-    'file:',
-    'secret:/ca.crt',
-  ])('rejects --tls %s', (text) => expect(certificateSource().fromText(text)).toBeUndefined());
-  test.each([
-    'file:a.crt',
-    'secret:kv-tls/tls.crt',
-    'secret:',
-    'env:KEY',
-  ])('rejects --tls-client %s', (text) => expect(keyPairSource().fromText(text)).toBeUndefined());
+  test.each(['ca.crt', 'secret:kv-tls', 'env:CA', 'file:', 'secret:/ca.crt'])(
+    'rejects --tls %s',
+    (text) => expect(certificateSource().fromText(text)).toBeUndefined(),
+  );
+  test.each(['file:a.crt', 'secret:kv-tls/tls.crt', 'secret:', 'env:KEY'])(
+    'rejects --tls-client %s',
+    (text) => expect(keyPairSource().fromText(text)).toBeUndefined(),
+  );
 });
 
 const tls = certificateSource().fromText('secret:kv-tls/ca.crt') ?? null;

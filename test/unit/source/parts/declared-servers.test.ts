@@ -231,18 +231,18 @@ describe('a server in an image of any name', () => {
 });
 
 describe('a Sentinel by the script that starts it, in an image of Redis and without a declared port', () => {
-  test.each([
-    'exec redis-sentinel /data/s.conf',
-    'exec redis-server /data/s.conf --sentinel',
-  ])('%s', (line) => {
-    const conf = files({
-      'run.sh': `#!/bin/sh\ncp /conf/s.conf /data\n${line}\n`,
-      'redis.sh': start,
-    });
-    const pods = workload({ image: 'redis:8', command: ['sh', '/conf/run.sh'] });
-    expect(declaredSentinel([conf], pods)).toEqual({ name: 'c', port: 26_379 });
-    expect(declaredServer([conf], pods, false)).toBeNull();
-  });
+  test.each(['exec redis-sentinel /data/s.conf', 'exec redis-server /data/s.conf --sentinel'])(
+    '%s',
+    (line) => {
+      const conf = files({
+        'run.sh': `#!/bin/sh\ncp /conf/s.conf /data\n${line}\n`,
+        'redis.sh': start,
+      });
+      const pods = workload({ image: 'redis:8', command: ['sh', '/conf/run.sh'] });
+      expect(declaredSentinel([conf], pods)).toEqual({ name: 'c', port: 26_379 });
+      expect(declaredServer([conf], pods, false)).toBeNull();
+    },
+  );
   const either =
     '#!/bin/sh\nif [ $1 = s ]; then\nexec redis-sentinel /s.conf\nfi\nexec redis-server';
   test('is not detected when the script can start either kind', () => {

@@ -186,13 +186,12 @@ test('a configuration in a Secret is read as well', () => {
   expect(refusalOf(workload(run, { secret: 's' }), [secret])).toContain('redis.conf');
 });
 
-test.each([
-  '# do not edit',
-  'io-threads-do-reads yes',
-  'user app on +exec',
-])('a file with the line `%s` is no script', (line) => {
-  expect(ofFile(`${line}\nrequirepass secret\n`)).toContain('ask for a password');
-});
+test.each(['# do not edit', 'io-threads-do-reads yes', 'user app on +exec'])(
+  'a file with the line `%s` is no script',
+  (line) => {
+    expect(ofFile(`${line}\nrequirepass secret\n`)).toContain('ask for a password');
+  },
+);
 
 test('the password of a Sentinel beside the server is not that of the server', () => {
   const files = configMap({ 'watch.conf': 'sentinel monitor m kv 6379 2\nrequirepass secret\n' });

@@ -24,30 +24,29 @@ const option = fc
 test.for([
   ['helm', 'template', ['--namespace', '--repo', '--api-versions', '--include-crds']],
   ['git', 'fetch', ['--depth=1']],
-] as const)('%s gets any operands as they are, and no unknown option', async ([
-  program,
-  command,
-  known,
-]) => {
-  const chart = await folderOf({});
-  await using guards = await guarding(program, String.raw`printf '%s\0' "$@"`, chart);
-  const run = (words: string[]) =>
-    spawnSync(program, [command, ...words], { env: guards.env, encoding: 'utf8' });
-  const harmless = fc
-    .array(fc.oneof(fc.tuple(operand), fc.tuple(fc.constantFrom<string>(...known), operand)))
-    .map((groups) => [...groups.flat(), chart]);
-  fc.assert(
-    fc.property(harmless, option, fc.nat(), (words, unknown, at) => {
-      expect(run(words).stdout.split('\0')).toEqual([command, ...words, '']);
-      expect(run(words.toSpliced(at % (words.length + 1), 0, unknown))).toMatchObject({
-        status: 1,
-        stdout: '',
-        stderr: expect.stringContaining('may not pass'),
-      });
-    }),
-    { seed: 1, numRuns: 60 },
-  );
-});
+] as const)(
+  '%s gets any operands as they are, and no unknown option',
+  async ([program, command, known]) => {
+    const chart = await folderOf({});
+    await using guards = await guarding(program, String.raw`printf '%s\0' "$@"`, chart);
+    const run = (words: string[]) =>
+      spawnSync(program, [command, ...words], { env: guards.env, encoding: 'utf8' });
+    const harmless = fc
+      .array(fc.oneof(fc.tuple(operand), fc.tuple(fc.constantFrom<string>(...known), operand)))
+      .map((groups) => [...groups.flat(), chart]);
+    fc.assert(
+      fc.property(harmless, option, fc.nat(), (words, unknown, at) => {
+        expect(run(words).stdout.split('\0')).toEqual([command, ...words, '']);
+        expect(run(words.toSpliced(at % (words.length + 1), 0, unknown))).toMatchObject({
+          status: 1,
+          stdout: '',
+          stderr: expect.stringContaining('may not pass'),
+        });
+      }),
+      { seed: 1, numRuns: 60 },
+    );
+  },
+);
 
 test('a chart from a registry is in the checkout only until the build ends', async () => {
   const checkout = await folderOf({});

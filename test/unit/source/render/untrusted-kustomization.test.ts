@@ -63,16 +63,16 @@ async function chartRepository(): Promise<string> {
 }
 
 describe.skipIf(!hasPrograms)('a kustomization', () => {
-  it.each([
-    'exec: {path: ./mark}',
-    'container: {image: localhost/mark}',
-  ])('runs no function: %s', async (how) => {
-    const { folder, hasRun } = await repository(() => 'generators: [plugin.yaml]\n', {
-      'plugin.yaml': `apiVersion: example.com/v1\nkind: Mark\nmetadata:\n  name: mark\n  annotations: {config.kubernetes.io/function: '${how}'}\n`,
-    });
-    await expect(loadManifests(folder)).rejects.toThrow('external plugins disabled');
-    expect(hasRun()).toBe(false);
-  });
+  it.each(['exec: {path: ./mark}', 'container: {image: localhost/mark}'])(
+    'runs no function: %s',
+    async (how) => {
+      const { folder, hasRun } = await repository(() => 'generators: [plugin.yaml]\n', {
+        'plugin.yaml': `apiVersion: example.com/v1\nkind: Mark\nmetadata:\n  name: mark\n  annotations: {config.kubernetes.io/function: '${how}'}\n`,
+      });
+      await expect(loadManifests(folder)).rejects.toThrow('external plugins disabled');
+      expect(hasRun()).toBe(false);
+    },
+  );
 
   it.each(['mark', 'mark:1'])('cannot name a release after the post-renderer %s', async (name) => {
     const { folder, hasRun } = await repository(
@@ -219,26 +219,26 @@ describe.skipIf(!hasPrograms)('where schemas are confined', () => {
       'charts/top/charts/cache/values.schema.json': JSON.stringify(schema),
     });
 
-  it.each([
-    'folder',
-    'archive',
-  ])('one in the %s is checked unless it refers to a file', async (form) => {
-    const render = async (schema: object) => {
-      const path = join(await withSubchart(schema), 'charts/top');
-      if (form === 'archive') {
-        const options = { timeoutMs: 60_000, signal: new AbortController().signal };
-        await runOrThrow(
-          'helm',
-          ['package', `${path}/charts/cache`, '-d', `${path}/charts`],
-          options,
-        );
-        await rm(`${path}/charts/cache`, { recursive: true });
-      }
-      return withConfinedSchemas(() => renderChart({ path, namespace: 'default' }));
-    };
-    await expect(render(strict)).rejects.toThrow('marker');
-    expect((await render(await referring())).objects).toHaveLength(1);
-  });
+  it.each(['folder', 'archive'])(
+    'one in the %s is checked unless it refers to a file',
+    async (form) => {
+      const render = async (schema: object) => {
+        const path = join(await withSubchart(schema), 'charts/top');
+        if (form === 'archive') {
+          const options = { timeoutMs: 60_000, signal: new AbortController().signal };
+          await runOrThrow(
+            'helm',
+            ['package', `${path}/charts/cache`, '-d', `${path}/charts`],
+            options,
+          );
+          await rm(`${path}/charts/cache`, { recursive: true });
+        }
+        return withConfinedSchemas(() => renderChart({ path, namespace: 'default' }));
+      };
+      await expect(render(strict)).rejects.toThrow('marker');
+      expect((await render(await referring())).objects).toHaveLength(1);
+    },
+  );
 
   it("a kustomization's chart reads no other file", async () => {
     const folder = await withSubchart(await referring());

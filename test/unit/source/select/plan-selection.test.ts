@@ -228,43 +228,46 @@ esac
       'refuses',
       'Error: unable to build kubernetes objects from release manifest: no matches for kind "Cart"',
     ],
-  ])("installs only Redis and its hooks when the cluster %s the app's objects", async (_, refusal) => {
-    const dir = await folderOf({
-      helm,
-      refusal,
-      offline: `${rendering(1)}\n---\n${definition}`,
-      live: rendering(2),
-      release: JSON.stringify({ manifest: rendering(2) }),
-      'c/Chart.yaml': '',
-    });
-    chmodSync(join(dir, 'helm'), 0o755);
-    writeFileSync(join(dir, 'installed'), '');
-    vi.stubEnv('PATH', `${dir}${delimiter}${process.env.PATH}`);
-    const plan = await planOf({ chart: join(dir, 'c') });
-    const apply = vi.fn(async () => {});
-    const target = { kubeconfig: null, context: 'unused' };
-    const given = {
-      plan,
-      runId: 'r0',
-      setup: await prepareSetup(plan, 'r0', where),
-      provider: {
-        releases: { target, missingRights: async () => [], admit: async () => {} },
-        apply,
-        list: async () => [],
-      },
-      signal: new AbortController().signal,
-      clock: systemClock,
-      redact: String,
-      progress: { status() {}, say() {} },
-    } as unknown as RunContext;
-    await using installation = (await installChart(given, where)).installation;
-    await installation?.finished();
-    const { objects } = JSON.parse(readFileSync(join(dir, 'installed'), 'utf8')) as {
-      objects: string[];
-    };
-    const installed = objects.map((text) => JSON.parse(text) as KubeObject);
-    expect(namesOf(installed)).toEqual(['StatefulSet/store', 'Service/store', 'Job/resize']);
-    expect(installed[0]?.spec).toMatchObject({ replicas: 2 });
-    expect(apply).not.toHaveBeenCalled();
-  });
+  ])(
+    "installs only Redis and its hooks when the cluster %s the app's objects",
+    async (_, refusal) => {
+      const dir = await folderOf({
+        helm,
+        refusal,
+        offline: `${rendering(1)}\n---\n${definition}`,
+        live: rendering(2),
+        release: JSON.stringify({ manifest: rendering(2) }),
+        'c/Chart.yaml': '',
+      });
+      chmodSync(join(dir, 'helm'), 0o755);
+      writeFileSync(join(dir, 'installed'), '');
+      vi.stubEnv('PATH', `${dir}${delimiter}${process.env.PATH}`);
+      const plan = await planOf({ chart: join(dir, 'c') });
+      const apply = vi.fn(async () => {});
+      const target = { kubeconfig: null, context: 'unused' };
+      const given = {
+        plan,
+        runId: 'r0',
+        setup: await prepareSetup(plan, 'r0', where),
+        provider: {
+          releases: { target, missingRights: async () => [], admit: async () => {} },
+          apply,
+          list: async () => [],
+        },
+        signal: new AbortController().signal,
+        clock: systemClock,
+        redact: String,
+        progress: { status() {}, say() {} },
+      } as unknown as RunContext;
+      await using installation = (await installChart(given, where)).installation;
+      await installation?.finished();
+      const { objects } = JSON.parse(readFileSync(join(dir, 'installed'), 'utf8')) as {
+        objects: string[];
+      };
+      const installed = objects.map((text) => JSON.parse(text) as KubeObject);
+      expect(namesOf(installed)).toEqual(['StatefulSet/store', 'Service/store', 'Job/resize']);
+      expect(installed[0]?.spec).toMatchObject({ replicas: 2 });
+      expect(apply).not.toHaveBeenCalled();
+    },
+  );
 });

@@ -45,14 +45,14 @@ const fromKey = (key: string) => ({
   env: [{ name: 'REDIS_PASSWORD', valueFrom: { secretKeyRef: { name: 'login', key } } }],
 });
 
-test.each([
-  [[store()]],
-  [[]],
-])('a password file gets a stand-in, whether or not the source has the class', (leftOut) => {
-  const completed = complete(fromFile, leftOut);
-  expect(keysOf(completed)).toEqual(['vault-csi-volume/password']);
-  expect(volumesOf(completed)).toEqual(secretVolume(false));
-});
+test.each([[[store()]], [[]]])(
+  'a password file gets a stand-in, whether or not the source has the class',
+  (leftOut) => {
+    const completed = complete(fromFile, leftOut);
+    expect(keysOf(completed)).toEqual(['vault-csi-volume/password']);
+    expect(volumesOf(completed)).toEqual(secretVolume(false));
+  },
+);
 
 test('a synced Secret has only the keys that the class lists', () => {
   const completed = complete(fromKey('password'));

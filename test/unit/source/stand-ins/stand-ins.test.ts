@@ -400,32 +400,32 @@ describe('an upgrade', () => {
     });
   });
 
-  test.each([
-    'SecretStore',
-    'ClusterSecretStore',
-  ])('is undecided when its %s changes provider', (kind) => {
-    const store = (name: string, path: string, rest = {}) =>
-      object('external-secrets.io/v1', kind, name, {
-        spec: { provider: { vault: { path } }, ...rest },
-      });
-    const storeRef = { name: 'vault', ...(kind !== 'SecretStore' && { kind }) };
-    const ofEntry = { sourceRef: { storeRef } };
-    for (const secret of [
-      stored('a', { secretStoreRef: storeRef }),
-      external('login', { data: [{ secretKey: 'password', ...ofEntry }] }),
-      external('login', { dataFrom: [ofEntry] }),
-    ]) {
-      const to = (...stores: KubeObject[]) =>
-        upgraded(
-          [server, secret, store('vault', 'a'), store('other', 'a')],
-          [server, secret, ...stores],
+  test.each(['SecretStore', 'ClusterSecretStore'])(
+    'is undecided when its %s changes provider',
+    (kind) => {
+      const store = (name: string, path: string, rest = {}) =>
+        object('external-secrets.io/v1', kind, name, {
+          spec: { provider: { vault: { path } }, ...rest },
+        });
+      const storeRef = { name: 'vault', ...(kind !== 'SecretStore' && { kind }) };
+      const ofEntry = { sourceRef: { storeRef } };
+      for (const secret of [
+        stored('a', { secretStoreRef: storeRef }),
+        external('login', { data: [{ secretKey: 'password', ...ofEntry }] }),
+        external('login', { dataFrom: [ofEntry] }),
+      ]) {
+        const to = (...stores: KubeObject[]) =>
+          upgraded(
+            [server, secret, store('vault', 'a'), store('other', 'a')],
+            [server, secret, ...stores],
+          );
+        expect(to(store('vault', 'b')).undecided).toEqual(saying('Secret login changes'));
+        expect(to(store('vault', 'a', { refreshInterval: 60 }), store('other', 'b'))).toMatchObject(
+          nothing,
         );
-      expect(to(store('vault', 'b')).undecided).toEqual(saying('Secret login changes'));
-      expect(to(store('vault', 'a', { refreshInterval: 60 }), store('other', 'b'))).toMatchObject(
-        nothing,
-      );
-    }
-  });
+      }
+    },
+  );
 
   describe('that resizes a claim', () => {
     const claim = (storage: string, storageClassName?: string) =>
@@ -485,7 +485,7 @@ describe('an upgrade', () => {
     };
     const app = (pool: string) => workload('shop', {}, { nodeSelector: { pool } });
     const zone = 'topology.kubernetes.io/zone';
-    const templateOf = (one?: KubeObject) => (one?.spec as { template: { spec: object } }).template;
+    const templateOf = (one: KubeObject) => (one.spec as { template: { spec: object } }).template;
 
     test.each([
       ['pool', [on({ pool: 'old' })], [on({ pool: 'new' })], 3],

@@ -68,17 +68,20 @@ test.each([
   ['kind', 'manual', expect.stringContaining('PersistentVolumes of the manifests')],
   ['kind', 'standard', null],
   ['embedded', 'manual', null],
-] as const)('disk-full in a suite on %s, with a claim of class %s', async (provider, name, obstacle) => {
-  const modes = 'accessModes: [ReadWriteOnce]';
-  const volume = `spec: {storageClassName: manual, ${modes}, capacity: {storage: 1Gi}, hostPath: {path: /mnt/a}}`;
-  const claims = `volumeClaimTemplates: [{metadata: {name: data}, spec: {storageClassName: ${name}, ${modes}, resources: {requests: {storage: 1Gi}}}}]`;
-  const {
-    plan,
-    setup: { objects },
-  } = await checked('--fault noop', store(claims) + object('PersistentVolume', 'a', volume));
-  const facts = { provider, objects, servers: serversIn(objects), failovers: 1 };
-  expect(chooseRows(plan, facts, ['disk-full'])).toMatchObject([{ obstacle }]);
-});
+] as const)(
+  'disk-full in a suite on %s, with a claim of class %s',
+  async (provider, name, obstacle) => {
+    const modes = 'accessModes: [ReadWriteOnce]';
+    const volume = `spec: {storageClassName: manual, ${modes}, capacity: {storage: 1Gi}, hostPath: {path: /mnt/a}}`;
+    const claims = `volumeClaimTemplates: [{metadata: {name: data}, spec: {storageClassName: ${name}, ${modes}, resources: {requests: {storage: 1Gi}}}}]`;
+    const {
+      plan,
+      setup: { objects },
+    } = await checked('--fault noop', store(claims) + object('PersistentVolume', 'a', volume));
+    const facts = { provider, objects, servers: serversIn(objects), failovers: 1 };
+    expect(chooseRows(plan, facts, ['disk-full'])).toMatchObject([{ obstacle }]);
+  },
+);
 
 async function confirmations(text: string): Promise<Record<string, string>> {
   const { findings } = await lint(null, { values: { manifests: folderOf(text) }, origins: {} });

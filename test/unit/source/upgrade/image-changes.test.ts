@@ -62,12 +62,15 @@ async function providerFor(name: Plan['provider']['name'], change: Change, fromB
 test.each([
   ['embedded', 'embedded', [expect.stringContaining('from redis:7.0 to redis:6.0')]],
   ['auto', 'kind', []],
-] as const)("a pull request's new image with provider %s runs on %s", async (name, chosen, lines) => {
-  const change = { image: 'redis:6.0' };
-  expect(await providerFor(name, change, true)).toBe(chosen);
-  const { given, setup } = await prepared(name, change);
-  expect(await untestedImages(given, setup)).toEqual(lines);
-});
+] as const)(
+  "a pull request's new image with provider %s runs on %s",
+  async (name, chosen, lines) => {
+    const change = { image: 'redis:6.0' };
+    expect(await providerFor(name, change, true)).toBe(chosen);
+    const { given, setup } = await prepared(name, change);
+    expect(await untestedImages(given, setup)).toEqual(lines);
+  },
+);
 
 test.each<[Change, string]>([
   [{ image: 'redis:6.0' }, '--image redis:6.0=/path/'],

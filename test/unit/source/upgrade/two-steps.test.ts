@@ -51,12 +51,19 @@ test.each([
   ['Force=true,Replace=true', null, ['StatefulSet redis', 'StatefulSet web']],
   ['Force=true,Replace=true', [], []],
   ['Force=true', null, []],
-])('with %s and the objects of Helm %j, the first step replaces the pods of %j', (list, ofHelm, names) => {
-  const annotations = { 'argocd.argoproj.io/sync-options': list };
-  const after = [secret('b'), workload('redis', { annotations }), workload('web', { annotations })];
-  const { rolled, rolledOthers } = firstStepOf(rolloutBetween(before, after, ofHelm));
-  expect([...rolled, ...rolledOthers].map(nameOf)).toEqual(names);
-});
+])(
+  'with %s and the objects of Helm %j, the first step replaces the pods of %j',
+  (list, ofHelm, names) => {
+    const annotations = { 'argocd.argoproj.io/sync-options': list };
+    const after = [
+      secret('b'),
+      workload('redis', { annotations }),
+      workload('web', { annotations }),
+    ];
+    const { rolled, rolledOthers } = firstStepOf(rolloutBetween(before, after, ofHelm));
+    expect([...rolled, ...rolledOthers].map(nameOf)).toEqual(names);
+  },
+);
 
 const auto = { 'reloader.stakater.com/auto': 'true' };
 const search = { 'reloader.stakater.com/search': 'true' };

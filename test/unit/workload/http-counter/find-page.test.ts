@@ -260,15 +260,16 @@ test('a number that grows by ten with each hit cannot identify requests', async 
   expect(await found({ ports: [{ port: 80, page: visited }] })).toMatchObject({ key: 'hits' });
 });
 
-test.each([
-  2, 3,
-])('an app that applies each hit %i times is counted on: its duplicates are for the checks', async (times) => {
-  const again: Page = (_, counters) => {
-    for (let hit = 1; hit < times; hit++) count(counters, 'hits');
-    return ours('/', counters);
-  };
-  expect(await found({ ports: [{ port: 80, page: again }] })).toMatchObject({ key: 'hits' });
-});
+test.each([2, 3])(
+  'an app that applies each hit %i times is counted on: its duplicates are for the checks',
+  async (times) => {
+    const again: Page = (_, counters) => {
+      for (let hit = 1; hit < times; hit++) count(counters, 'hits');
+      return ours('/', counters);
+    };
+    expect(await found({ ports: [{ port: 80, page: again }] })).toMatchObject({ key: 'hits' });
+  },
+);
 
 const ours = counting('hits', (n) => `I have been hit ${n} times since deployment.\n`);
 const metrics: Page = () => ({ body: '# TYPE requests counter\nrequests 5\n' });
@@ -298,25 +299,24 @@ describe('found', () => {
       key: 'visits',
     });
   });
-  test.each([
-    'HGET stats home',
-    'ZSCORE ranking home',
-  ])('a counter inside of a key: %s', async (name) => {
-    const page = counting(name, (n) => `home was seen ${n} times`);
-    const counters = { 'HGET stats about': 7, 'ZSCORE ranking about': 7, users: 3 };
-    expect(await found({ ports: [{ port: 80, page }], counters })).toMatchObject({ key: name });
-    expect(await found({ ports: [{ port: 80, page }], load: { key: name } })).toMatchObject({
-      key: name,
-    });
-  });
-  test.each([
-    'LLEN visits',
-    'SCARD visitors',
-    'XLEN log',
-  ])('the size of a collection: %s', async (name) => {
-    const page = counting(name, (n) => `home was seen ${n} times`);
-    expect(await found({ ports: [{ port: 80, page }] })).toMatchObject({ key: name });
-  });
+  test.each(['HGET stats home', 'ZSCORE ranking home'])(
+    'a counter inside of a key: %s',
+    async (name) => {
+      const page = counting(name, (n) => `home was seen ${n} times`);
+      const counters = { 'HGET stats about': 7, 'ZSCORE ranking about': 7, users: 3 };
+      expect(await found({ ports: [{ port: 80, page }], counters })).toMatchObject({ key: name });
+      expect(await found({ ports: [{ port: 80, page }], load: { key: name } })).toMatchObject({
+        key: name,
+      });
+    },
+  );
+  test.each(['LLEN visits', 'SCARD visitors', 'XLEN log'])(
+    'the size of a collection: %s',
+    async (name) => {
+      const page = counting(name, (n) => `home was seen ${n} times`);
+      expect(await found({ ports: [{ port: 80, page }] })).toMatchObject({ key: name });
+    },
+  );
   test('a counter in another database than 0', async () => {
     const page = counting('SELECT 1 visits', (n) => `home was seen ${n} times`);
     const counters = { 'SELECT 1 users': 4, users: 3 };

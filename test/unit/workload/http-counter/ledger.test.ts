@@ -67,11 +67,10 @@ describe("finding the ledger of a user's app", () => {
   test('does not trust an x-node that is not the id of the server', async () => {
     expect((await find({ node: 'web-1' })).ledger?.namesServer).toBe(false);
   });
-  test.each([
-    { logsEvery: 2 },
-    { key: 'HGET stats home' },
-    { key: 'a}b' },
-  ])('finds none for %o', async (app) => expect((await find(app)).ledger).toBeNull());
+  test.each([{ logsEvery: 2 }, { key: 'HGET stats home' }, { key: 'a}b' }])(
+    'finds none for %o',
+    async (app) => expect((await find(app)).ledger).toBeNull(),
+  );
 });
 
 describe("judging a user's app that keeps a ledger", () => {

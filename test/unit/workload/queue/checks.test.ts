@@ -14,23 +14,23 @@ const lastMoments = (key: string, ms: number) =>
 const awayUntil = (backMs: number) => (key: string, ms: number) =>
   key === 'k0' && ms >= times.stopped && ms < backMs ? [backMs] : [ms + 5];
 
-test.each([
-  'queue',
-  'bullmq',
-] as const)('a healthy %s run passes without counter checks', (workload) => {
-  const { verdict, findings, operations } = judge({ workload });
-  expect(verdict).toBe('pass');
-  const ids = findings.map(({ id }) => id);
-  expect(ids).toEqual(expect.arrayContaining(['jobs-processed', 'consumers-resume']));
-  expect(ids).not.toContain('counter-continuity');
-  expect(operations).toMatchObject({ lost: 0, lostExact: true, finalCounter: null });
-  expect(operations.jobs).toMatchObject({
-    processed: operations.ok,
-    redelivered: 0,
-    unprocessed: 0,
-  });
-  expect(operations.jobs?.longestPauseMs).toBe(operations.longestOutageMs);
-});
+test.each(['queue', 'bullmq'] as const)(
+  'a healthy %s run passes without counter checks',
+  (workload) => {
+    const { verdict, findings, operations } = judge({ workload });
+    expect(verdict).toBe('pass');
+    const ids = findings.map(({ id }) => id);
+    expect(ids).toEqual(expect.arrayContaining(['jobs-processed', 'consumers-resume']));
+    expect(ids).not.toContain('counter-continuity');
+    expect(operations).toMatchObject({ lost: 0, lostExact: true, finalCounter: null });
+    expect(operations.jobs).toMatchObject({
+      processed: operations.ok,
+      redelivered: 0,
+      unprocessed: 0,
+    });
+    expect(operations.jobs?.longestPauseMs).toBe(operations.longestOutageMs);
+  },
+);
 
 describe('jobs-processed', () => {
   const lose = (key: string, ms: number) => (lastMoments(key, ms) ? [] : [ms + 5]);
@@ -47,64 +47,64 @@ describe('jobs-processed', () => {
     expect(evaluation.trials.lossy).toEqual({ count: 1, of: 1 });
   });
 
-  test.each([
-    'queue',
-    'bullmq',
-  ] as const)('%s: counts and allows a loss in the window', (workload) => {
-    const inWindow = { ...lossy, workload, name: 'process-pause' } as const;
-    const isGone = (key: string, ms: number) => lastMoments(key, ms) && ms > times.injected;
-    const processed = (key: string, ms: number) => (isGone(key, ms) ? [] : [ms + 5]);
-    const evaluation = judge({ ...inWindow, isGone, processed });
-    expect(check(evaluation, 'jobs-processed')).toMatchObject({
-      verdict: 'pass',
-      observed: expect.stringMatching(/^2 of \d+ jobs were lost, all within the fault's window/),
-    });
-    expect(evaluation.operations.lost).toBe(2);
-  });
-
-  test.each([
-    'queue',
-    'bullmq',
-  ] as const)('%s: the window does not cover another shard', (workload) => {
-    const isGone = (key: string, ms: number) => key === 'k1' && ms > 20_000 && ms < 20_200;
-    const processed = (key: string, ms: number) => (isGone(key, ms) ? [] : [ms + 5]);
-    const evaluation = judge({ workload, name: 'process-pause', isGone, processed });
-    expect(check(evaluation, 'jobs-processed').verdict).toBe('fail');
-  });
-
-  describe.each([
-    'queue',
-    'bullmq',
-  ] as const)('%s: jobs that Redis lost after they were processed', (workload) => {
-    const isGone = (key: string, ms: number) => lastMoments(key, ms) && ms > times.injected;
-    const paused = { workload, name: 'process-pause', isGone } as const;
-
-    test('fail outside a window', () => {
-      const evaluation = judge({ workload, isGone: lastMoments });
-      expect(failedChecks(evaluation)).toEqual(['jobs-processed']);
-      expect(check(evaluation, 'jobs-processed').evidence[0]).toMatch(
-        /^3 of the lost jobs had been processed/,
-      );
-      expect(evaluation.operations).toMatchObject({ lost: 3, lostExact: true });
-      expect(evaluation.trials.lossy).toEqual({ count: 1, of: 1 });
-    });
-
-    test('are counted and pass within a window', () => {
-      const evaluation = judge(paused);
+  test.each(['queue', 'bullmq'] as const)(
+    '%s: counts and allows a loss in the window',
+    (workload) => {
+      const inWindow = { ...lossy, workload, name: 'process-pause' } as const;
+      const isGone = (key: string, ms: number) => lastMoments(key, ms) && ms > times.injected;
+      const processed = (key: string, ms: number) => (isGone(key, ms) ? [] : [ms + 5]);
+      const evaluation = judge({ ...inWindow, isGone, processed });
       expect(check(evaluation, 'jobs-processed')).toMatchObject({
         verdict: 'pass',
-        note: expect.stringMatching(/^2 of the lost jobs had been processed/),
+        observed: expect.stringMatching(/^2 of \d+ jobs were lost, all within the fault's window/),
       });
       expect(evaluation.operations.lost).toBe(2);
-    });
+    },
+  );
 
-    test('fail within a window under --loss strict, which passes without a loss', () => {
-      const verdictOf = (script: QueueScript) =>
-        check(judge({ ...script, loss: 'strict' }), 'jobs-processed').verdict;
-      expect(verdictOf(paused)).toBe('fail');
-      expect(verdictOf({ ...paused, isGone: () => false })).toBe('pass');
-    });
-  });
+  test.each(['queue', 'bullmq'] as const)(
+    '%s: the window does not cover another shard',
+    (workload) => {
+      const isGone = (key: string, ms: number) => key === 'k1' && ms > 20_000 && ms < 20_200;
+      const processed = (key: string, ms: number) => (isGone(key, ms) ? [] : [ms + 5]);
+      const evaluation = judge({ workload, name: 'process-pause', isGone, processed });
+      expect(check(evaluation, 'jobs-processed').verdict).toBe('fail');
+    },
+  );
+
+  describe.each(['queue', 'bullmq'] as const)(
+    '%s: jobs that Redis lost after they were processed',
+    (workload) => {
+      const isGone = (key: string, ms: number) => lastMoments(key, ms) && ms > times.injected;
+      const paused = { workload, name: 'process-pause', isGone } as const;
+
+      test('fail outside a window', () => {
+        const evaluation = judge({ workload, isGone: lastMoments });
+        expect(failedChecks(evaluation)).toEqual(['jobs-processed']);
+        expect(check(evaluation, 'jobs-processed').evidence[0]).toMatch(
+          /^3 of the lost jobs had been processed/,
+        );
+        expect(evaluation.operations).toMatchObject({ lost: 3, lostExact: true });
+        expect(evaluation.trials.lossy).toEqual({ count: 1, of: 1 });
+      });
+
+      test('are counted and pass within a window', () => {
+        const evaluation = judge(paused);
+        expect(check(evaluation, 'jobs-processed')).toMatchObject({
+          verdict: 'pass',
+          note: expect.stringMatching(/^2 of the lost jobs had been processed/),
+        });
+        expect(evaluation.operations.lost).toBe(2);
+      });
+
+      test('fail within a window under --loss strict, which passes without a loss', () => {
+        const verdictOf = (script: QueueScript) =>
+          check(judge({ ...script, loss: 'strict' }), 'jobs-processed').verdict;
+        expect(verdictOf(paused)).toBe('fail');
+        expect(verdictOf({ ...paused, isGone: () => false })).toBe('pass');
+      });
+    },
+  );
 
   test('bullmq: a loss is inconclusive if a stall got the master of its queue replaced', () => {
     const isGone = (key: string, ms: number) => key === 'k1' && ms > 20_000 && ms < 20_200;
@@ -127,48 +127,51 @@ describe('jobs-processed', () => {
     expect(verdictAfterStallOf('k2')).toBe('fail');
   });
 
-  test.each([
-    'queue',
-    'bullmq',
-  ] as const)('%s: --loss any counts a loss, and fails only for jobs that stay in Redis', (workload) => {
-    const evaluation = judge({ ...lossy, workload, loss: 'any' });
-    expect(evaluation).toMatchObject({ verdict: 'pass', operations: { lost: 3 } });
-    expect(check(evaluation, 'jobs-processed')).toMatchObject({
-      note: expect.stringMatching(/^3 of \d+ jobs were lost; --loss any allows that/),
-      dataLoss: 'allowed',
-    });
-    const stuck = judge({ processed: lose, idleMs: 15_000, workload, loss: 'any' });
-    expect(failedChecks(stuck)).toEqual(['jobs-processed']);
-  });
+  test.each(['queue', 'bullmq'] as const)(
+    '%s: --loss any counts a loss, and fails only for jobs that stay in Redis',
+    (workload) => {
+      const evaluation = judge({ ...lossy, workload, loss: 'any' });
+      expect(evaluation).toMatchObject({ verdict: 'pass', operations: { lost: 3 } });
+      expect(check(evaluation, 'jobs-processed')).toMatchObject({
+        note: expect.stringMatching(/^3 of \d+ jobs were lost; --loss any allows that/),
+        dataLoss: 'allowed',
+      });
+      const stuck = judge({ processed: lose, idleMs: 15_000, workload, loss: 'any' });
+      expect(failedChecks(stuck)).toEqual(['jobs-processed']);
+    },
+  );
 
   test.each([
     ['all its jobs', 'allkeys-random', 'window', 'inconclusive'],
     ['all its jobs', 'allkeys-random', 'any', 'pass'],
     ['all its jobs', 'noeviction', 'window', 'fail'],
     ['its last jobs', 'allkeys-random', 'window', 'fail'],
-  ] as const)('a queue that loses %s in a full %s server, with --loss %s: %s', (what, maxmemoryPolicy, loss, verdict) => {
-    const isGone = (key: string, ms: number) =>
-      what === 'all its jobs' ? key === 'k0' && ms < 15_000 : lastMoments(key, ms);
-    const evidence = queueRun({ isGone, loss });
-    const full: RunEvent = {
-      kind: 'keyspace',
-      atUs: 19e6,
-      stage: 'before',
-      faultId: 'f1',
-      shard: ranges[0],
-      pod: 'redis-0',
-      master: true,
-      runId: 'run-0',
-      keys: 1000,
-      evictedKeys: 50,
-      usedMemoryBytes: 1e8,
-      maxmemoryBytes: 1e8,
-      maxmemoryPolicy,
-      otherWrites: 0,
-    };
-    const evaluation = evaluate({ ...evidence, events: [...evidence.events, full] });
-    expect(check(evaluation, 'jobs-processed').verdict).toBe(verdict);
-  });
+  ] as const)(
+    'a queue that loses %s in a full %s server, with --loss %s: %s',
+    (what, maxmemoryPolicy, loss, verdict) => {
+      const isGone = (key: string, ms: number) =>
+        what === 'all its jobs' ? key === 'k0' && ms < 15_000 : lastMoments(key, ms);
+      const evidence = queueRun({ isGone, loss });
+      const full: RunEvent = {
+        kind: 'keyspace',
+        atUs: 19e6,
+        stage: 'before',
+        faultId: 'f1',
+        shard: ranges[0],
+        pod: 'redis-0',
+        master: true,
+        runId: 'run-0',
+        keys: 1000,
+        evictedKeys: 50,
+        usedMemoryBytes: 1e8,
+        maxmemoryBytes: 1e8,
+        maxmemoryPolicy,
+        otherWrites: 0,
+      };
+      const evaluation = evaluate({ ...evidence, events: [...evidence.events, full] });
+      expect(check(evaluation, 'jobs-processed').verdict).toBe(verdict);
+    },
+  );
 
   test('fails for jobs that stay in Redis, whatever the window', () => {
     const evaluation = judge({ name: 'process-pause', processed: lose, idleMs: 15_000 });

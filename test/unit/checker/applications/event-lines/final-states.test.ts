@@ -40,16 +40,16 @@ describe('the final state of a workload that prints event lines', () => {
     expect(states(cut)).toMatchObject({ web: 'unknown', locker: 'unknown' });
   });
 
-  it.each([
-    redis.downMs,
-    40_000,
-  ])('is unknown if it or a pod stops at %i ms beside working ones', (ms) => {
-    expect(states(sharing('worker-2', ms)).worker).toBe('unknown');
-    expect(states(sharing('spare-1', ms))).toMatchObject({ worker: 'works', spare: 'unknown' });
-    expect(states(turns().filter(([atMs, pod]) => atMs < ms || pod === 'locker-0')).locker).toBe(
-      'unknown',
-    );
-  });
+  it.each([redis.downMs, 40_000])(
+    'is unknown if it or a pod stops at %i ms beside working ones',
+    (ms) => {
+      expect(states(sharing('worker-2', ms)).worker).toBe('unknown');
+      expect(states(sharing('spare-1', ms))).toMatchObject({ worker: 'works', spare: 'unknown' });
+      expect(states(turns().filter(([atMs, pod]) => atMs < ms || pod === 'locker-0')).locker).toBe(
+        'unknown',
+      );
+    },
+  );
 
   it('does not miss a pod that was replaced', () => {
     expect(

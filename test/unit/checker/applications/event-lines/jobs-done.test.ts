@@ -56,21 +56,21 @@ describe('jobs-done', () => {
     expect(done(without(20_000)).verdict).toBe('fail');
   });
 
-  it.each([
-    'process-kill',
-    'blackhole',
-  ] as const)('excuses no job that the promoted replica had in a %s', (name) => {
-    const options = { name, events: withOffsets() };
-    const subjects = [{ kind: 'worker', name: 'Deployment/worker' }];
-    const finding = done(without(19_800), options);
-    expect(finding).toMatchObject({
-      verdict: 'fail',
-      subjects,
-      cause: { id: 'job-not-redelivered' },
-    });
-    expect(finding.observed).toContain('but replicated');
-    expect(done(queue(), options)).toMatchObject({ verdict: 'pass', subjects });
-  });
+  it.each(['process-kill', 'blackhole'] as const)(
+    'excuses no job that the promoted replica had in a %s',
+    (name) => {
+      const options = { name, events: withOffsets() };
+      const subjects = [{ kind: 'worker', name: 'Deployment/worker' }];
+      const finding = done(without(19_800), options);
+      expect(finding).toMatchObject({
+        verdict: 'fail',
+        subjects,
+        cause: { id: 'job-not-redelivered' },
+      });
+      expect(finding.observed).toContain('but replicated');
+      expect(done(queue(), options)).toMatchObject({ verdict: 'pass', subjects });
+    },
+  );
 
   it('is inconclusive where Redis or the worker may have dropped the job', () => {
     const name = 'process-kill';

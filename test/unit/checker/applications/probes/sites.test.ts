@@ -44,21 +44,20 @@ describe('a sweep over an app with one pod that is broken for ever, and over its
       stall: stalls[index % stalls.length] ?? stalls[0],
     }));
 
-  test.each(cases)('$error, $count pods, every $everyMs ms, $name, stall $stall', async ({
-    count,
-    error,
-    ...rest
-  }) => {
-    const options = { ...rest, pods: podsOf(count) };
-    const cure: Site = (second) => (isAway(second) ? error : 200);
-    const broken = await probedSite(
-      (second, pod) => (second >= 20 && pod === 'web-0' ? error : cure(second, pod)),
-      options,
-    );
-    expect([check(evaluate(broken), id).verdict, finalState(broken)]).toEqual(['fail', 'fails']);
-    const cured = await probedSite(cure, options);
-    expect([check(evaluate(cured), id).verdict, finalState(cured)]).toEqual(['pass', 'works']);
-  });
+  test.each(cases)(
+    '$error, $count pods, every $everyMs ms, $name, stall $stall',
+    async ({ count, error, ...rest }) => {
+      const options = { ...rest, pods: podsOf(count) };
+      const cure: Site = (second) => (isAway(second) ? error : 200);
+      const broken = await probedSite(
+        (second, pod) => (second >= 20 && pod === 'web-0' ? error : cure(second, pod)),
+        options,
+      );
+      expect([check(evaluate(broken), id).verdict, finalState(broken)]).toEqual(['fail', 'fails']);
+      const cured = await probedSite(cure, options);
+      expect([check(evaluate(cured), id).verdict, finalState(cured)]).toEqual(['pass', 'works']);
+    },
+  );
 });
 
 describe('of several pods', () => {

@@ -57,9 +57,12 @@ test.each<[string, string, Answers]>([
   ['nobody came', 'fail', {}],
   ['less than a quarter of that share was', 'fail', { 'http-500': 1, ok: 80 }],
   ['a quarter of that share was', 'pass', { 'http-500': 1, ok: 79 }],
-])('one in twenty is refused in the better half, and before the fault %s: %s', (_, verdict, before) => {
-  expect(judged({ ...half, before, first: { 'http-500': 10, ok: 190 } })?.verdict).toBe(verdict);
-});
+])(
+  'one in twenty is refused in the better half, and before the fault %s: %s',
+  (_, verdict, before) => {
+    expect(judged({ ...half, before, first: { 'http-500': 10, ok: 190 } })?.verdict).toBe(verdict);
+  },
+);
 
 test('fails when no request is served; after one served request it is an outage with a length', () => {
   const nobody = all({ 'http-500': 10 });

@@ -116,21 +116,21 @@ test.each([
   expect(hasTakenOver({ ...unseenMoments, promotedUs, firstAckUs })).toBe(is);
 });
 
-test.each([
-  'no-answer',
-  'unobserved',
-] as const)('replicas are not back while a pod is %s', (code) => {
-  const some = { pod: null, violation: { kind: 'no-master' } } as const;
-  const short = { ...some, check: 'replication-restored', code: 'replication' } as const;
-  const hidden = { ...some, check: 'topology-converged', code } as const;
-  const parts = [[short], [hidden], []].map((violations, us) => ({
-    fromUs: us,
-    toUs: us + 1,
-    violations,
-    blind: false,
-  }));
-  expect(momentsOf(sentinelIndex(), sentinelFault(), parts).redundantUs).toBe(2);
-});
+test.each(['no-answer', 'unobserved'] as const)(
+  'replicas are not back while a pod is %s',
+  (code) => {
+    const some = { pod: null, violation: { kind: 'no-master' } } as const;
+    const short = { ...some, check: 'replication-restored', code: 'replication' } as const;
+    const hidden = { ...some, check: 'topology-converged', code } as const;
+    const parts = [[short], [hidden], []].map((violations, us) => ({
+      fromUs: us,
+      toUs: us + 1,
+      violations,
+      blind: false,
+    }));
+    expect(momentsOf(sentinelIndex(), sentinelFault(), parts).redundantUs).toBe(2);
+  },
+);
 
 describe('a connection that is closed at 12 s', () => {
   const closed = seenAt(12_000, { ...unreachable(serverView(0, null)), error: 'closed' });

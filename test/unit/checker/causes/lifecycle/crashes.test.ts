@@ -56,19 +56,19 @@ test.each([
   expect(fix?.place?.line).toBe(line);
 });
 
-test.each([
-  'failed',
-  'stopped',
-] as const)('a Sentinel is blamed, not a server that waits for it and is %s', (how) => {
-  const { explanation, fix } = explainedAfter(
-    how,
-    sentinel(...unresolved),
-    server('no master yet'),
-  );
-  expect(explanation).toContain('sentinel-0');
-  expect(fix?.snippet?.text).toContain('resolve-hostnames');
-  expect(fix?.place?.line).toBe(50);
-});
+test.each(['failed', 'stopped'] as const)(
+  'a Sentinel is blamed, not a server that waits for it and is %s',
+  (how) => {
+    const { explanation, fix } = explainedAfter(
+      how,
+      sentinel(...unresolved),
+      server('no master yet'),
+    );
+    expect(explanation).toContain('sentinel-0');
+    expect(fix?.snippet?.text).toContain('resolve-hostnames');
+    expect(fix?.place?.line).toBe(50);
+  },
+);
 
 test('a server that refuses its configuration is blamed, not a Sentinel that cannot find it', () => {
   expect(

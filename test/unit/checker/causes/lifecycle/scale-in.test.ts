@@ -16,17 +16,16 @@ function scaleIn(members: readonly string[], ...violations: readonly Violation[]
   return { fault, violations, removedPods: [victim.pod] };
 }
 
-test.each([
-  'slots-covered',
-  'identity-kept',
-  'outage-within-budget',
-] as const)('%s names the removed master and its slots', (check) => {
-  const finding = explained(failed(check), scaleIn([], unclaimed, tooMany));
-  const { cause, explanation, headline } = withHeadline({ faults: [] }, finding);
-  expect(headline).toBe('A master was removed while it owned slots');
-  expect(cause?.id).toBe('removed-master-owned-slots');
-  expect(explanation).toContain('redis-0 owned 0-5460');
-});
+test.each(['slots-covered', 'identity-kept', 'outage-within-budget'] as const)(
+  '%s names the removed master and its slots',
+  (check) => {
+    const finding = explained(failed(check), scaleIn([], unclaimed, tooMany));
+    const { cause, explanation, headline } = withHeadline({ faults: [] }, finding);
+    expect(headline).toBe('A master was removed while it owned slots');
+    expect(cause?.id).toBe('removed-master-owned-slots');
+    expect(explanation).toContain('redis-0 owned 0-5460');
+  },
+);
 
 test('a removed master is not blamed when a replica stays, or its slots were moved', () => {
   const of = (change: ReturnType<typeof scaleIn>) => causeOf(failed('identity-kept'), change);

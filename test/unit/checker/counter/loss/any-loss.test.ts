@@ -54,14 +54,12 @@ describe("a loss in the upgrade from a pull request's base", () => {
     expect(JSON.stringify(evaluation)).not.toMatch(/loss:? any/);
   });
 
-  test.each([
-    { fromBase: false },
-    { endsWithPod: false },
-    { servers: 2 },
-    { stays: true },
-  ])('fails with %o', (options) => {
-    expect(failedChecks(upgrade(options))).toContain('data-kept');
-  });
+  test.each([{ fromBase: false }, { endsWithPod: false }, { servers: 2 }, { stays: true }])(
+    'fails with %o',
+    (options) => {
+      expect(failedChecks(upgrade(options))).toContain('data-kept');
+    },
+  );
 
   test('does not cover a changed value', () => {
     const evaluation = upgrade({}, ({ canaries }) => void canaries.set('c1', 'other'));

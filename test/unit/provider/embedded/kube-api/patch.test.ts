@@ -21,23 +21,24 @@ function refusal(type: string, patch: unknown): ApiError {
   throw new Error('not refused');
 }
 
-test.each([
-  merge,
-  strategic,
-  `${merge}; charset=utf-8`,
-])('%s adds, changes and takes away', (type) => {
-  const patch = { metadata: { labels: { app: 'b', '~': null, role: 'master', none: null } } };
-  expect(labelsOf(patched(object, type, patch))).toEqual({
-    app: 'b',
-    'x.io/role': 'r',
-    role: 'master',
-  });
-  expect(labelsOf(patched(object, type, { metadata: { labels: null } }))).toBeUndefined();
-  expect(labelsOf(patched({ metadata: {} }, type, { metadata: { labels: { a: 'b' } } }))).toEqual({
-    a: 'b',
-  });
-  expect(object.metadata.labels.app).toBe('a');
-});
+test.each([merge, strategic, `${merge}; charset=utf-8`])(
+  '%s adds, changes and takes away',
+  (type) => {
+    const patch = { metadata: { labels: { app: 'b', '~': null, role: 'master', none: null } } };
+    expect(labelsOf(patched(object, type, patch))).toEqual({
+      app: 'b',
+      'x.io/role': 'r',
+      role: 'master',
+    });
+    expect(labelsOf(patched(object, type, { metadata: { labels: null } }))).toBeUndefined();
+    expect(labelsOf(patched({ metadata: {} }, type, { metadata: { labels: { a: 'b' } } }))).toEqual(
+      {
+        a: 'b',
+      },
+    );
+    expect(object.metadata.labels.app).toBe('a');
+  },
+);
 
 test('a key that JavaScript knows is a key like any other', () => {
   const patch = JSON.parse('{"metadata":{"labels":{"__proto__":"x","constructor":"y"}}}');

@@ -40,13 +40,13 @@ test.each<Partial<App>>([
   expect(cured).toEqual({ verdicts: ['pass', 'pass', 'pass'], states: ['works'] });
 });
 
-test.each<Partial<App>>([
-  { bootS: 900 },
-  { probe: { periodSeconds: 60, failureThreshold: 30 } },
-])('an app that takes longer to fail than the run waits is inconclusive: %j', async (app) => {
-  const judged = judgeWorkloads(await simulate({ ...app, isBroken: true }));
-  expect(judged).toEqual({ verdicts: ['inconclusive'], states: ['unknown'] });
-});
+test.each<Partial<App>>([{ bootS: 900 }, { probe: { periodSeconds: 60, failureThreshold: 30 } }])(
+  'an app that takes longer to fail than the run waits is inconclusive: %j',
+  async (app) => {
+    const judged = judgeWorkloads(await simulate({ ...app, isBroken: true }));
+    expect(judged).toEqual({ verdicts: ['inconclusive'], states: ['unknown'] });
+  },
+);
 
 test.each<[string, (event: RunEvent) => boolean]>([
   ['its pods', ({ kind }) => kind === 'pod'],

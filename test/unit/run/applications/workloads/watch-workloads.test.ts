@@ -176,16 +176,19 @@ test.each([
   ['Completed', 'pass'],
   ['DeadlineExceeded', 'inconclusive'],
   ['SuccessfulCreate', 'inconclusive'],
-])("a CronJob's Job that was never listed and has the Event %s gives %s", async (reason, verdict) => {
-  const owner = { kind: 'Job', name: 'tick-29000000' };
-  const pod = workerPod({}, { name: 'tick-a', owner, labels: { 'controller-uid': 'j' } });
-  const list = (kind: string, nowS: number) =>
-    kind === 'Job' ? [nowS < 20 ? jobWith() : jobWith('Complete')] : [about('j', reason)];
-  const { events } = await watched({
-    before: jobPod('test-a'),
-    after: { 2: pod },
-    list,
-    isLastFault: true,
-  });
-  expect(judgeWorkloads(events).verdicts).toEqual([verdict]);
-});
+])(
+  "a CronJob's Job that was never listed and has the Event %s gives %s",
+  async (reason, verdict) => {
+    const owner = { kind: 'Job', name: 'tick-29000000' };
+    const pod = workerPod({}, { name: 'tick-a', owner, labels: { 'controller-uid': 'j' } });
+    const list = (kind: string, nowS: number) =>
+      kind === 'Job' ? [nowS < 20 ? jobWith() : jobWith('Complete')] : [about('j', reason)];
+    const { events } = await watched({
+      before: jobPod('test-a'),
+      after: { 2: pod },
+      list,
+      isLastFault: true,
+    });
+    expect(judgeWorkloads(events).verdicts).toEqual([verdict]);
+  },
+);

@@ -87,13 +87,12 @@ describe('the hold', () => {
     return { enough: await holdAfterHandover(context, injected, { acknowledged }), ...result() };
   };
 
-  test.each<Case>([
-    {},
-    { promotedMs: 47 },
-    { silentIn: 'SENTINELS' },
-  ])('is short after a handover: %o', async (given) => {
-    expect(await hold(given)).toEqual({ enough: true, seconds: 15, recorded: [15_000] });
-  });
+  test.each<Case>([{}, { promotedMs: 47 }, { silentIn: 'SENTINELS' }])(
+    'is short after a handover: %o',
+    async (given) => {
+      expect(await hold(given)).toEqual({ enough: true, seconds: 15, recorded: [15_000] });
+    },
+  );
   test.each<[string, Case]>([
     ['after a failover', { promotedMs: 60_000 }],
     ['with --away', { awayMs: 40_000 }],

@@ -175,10 +175,13 @@ test.each([
   ['ends when the application works', 11_000, [], 11_000],
   ['outlasts a whole budget of a stuck worker', Infinity, [], 24_000],
   ['outlasts that of a stuck client library', 0, [new Map([['hits', 5]])], 24_000],
-])('the wait before a full disk is freed or its server restarted %s', async (_, backMs, clients, endMs) => {
-  const { waits, nowMs } = scene({ name: 'disk-full', worksAt: (ms) => ms >= backMs });
-  const [context, applications, injected] = waits;
-  const load = { acknowledged: new Map(), ofClients: () => clients };
-  await awaitServed(context, injected, { load, applications }, promotedMs * 1000);
-  expect(nowMs()).toBe(endMs);
-});
+])(
+  'the wait before a full disk is freed or its server restarted %s',
+  async (_, backMs, clients, endMs) => {
+    const { waits, nowMs } = scene({ name: 'disk-full', worksAt: (ms) => ms >= backMs });
+    const [context, applications, injected] = waits;
+    const load = { acknowledged: new Map(), ofClients: () => clients };
+    await awaitServed(context, injected, { load, applications }, promotedMs * 1000);
+    expect(nowMs()).toBe(endMs);
+  },
+);

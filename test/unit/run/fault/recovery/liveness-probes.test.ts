@@ -53,14 +53,12 @@ async function waited(livenessProbe: object | null, failsAt?: string, victims: s
   return { seconds: (nowMs - fromMs) / 1000, told };
 }
 
-test.each([
-  null,
-  {},
-  { periodSeconds: 60 },
-  { initialDelaySeconds: 5 },
-])('nothing to wait for: %j', async (probe) => {
-  expect(await waited(probe)).toEqual({ seconds: 0, told: [] });
-});
+test.each([null, {}, { periodSeconds: 60 }, { initialDelaySeconds: 5 }])(
+  'nothing to wait for: %j',
+  async (probe) => {
+    expect(await waited(probe)).toEqual({ seconds: 0, told: [] });
+  },
+);
 
 test('a probe that begins 30 s after the start is waited for', async () => {
   const probe = { initialDelaySeconds: 30, periodSeconds: 5 };

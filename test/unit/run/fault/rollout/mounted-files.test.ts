@@ -14,22 +14,25 @@ test.each([
   ['arrives late', 80, 0, 80, []],
   ['never arrives', Infinity, 0, 120, ['/etc/conf in store-0']],
   ['cannot be read', 0, 127, 120, []],
-])('the wait on a simulated clock for a file that %s', async (_, arrivesS, exitCode, waitedS, late) => {
-  let nowS = 0;
-  const context = {
-    setup: { objects: [config('old')], upgrade: { objects: [config('new')] } },
-    provider: {
-      list: async () => [{ metadata: { name: 'store-0', uid: 'u', ownerReferences } }],
-      exec: async () => ({ exitCode, stdout: nowS >= arrivesS ? 'new' : 'old', stderr: '' }),
-    },
-    recorder: { events: [], nowUs: () => nowS * 1e6 },
-    clock: {
-      async sleep(ms: number) {
-        nowS += ms / 1000;
+])(
+  'the wait on a simulated clock for a file that %s',
+  async (_, arrivesS, exitCode, waitedS, late) => {
+    let nowS = 0;
+    const context = {
+      setup: { objects: [config('old')], upgrade: { objects: [config('new')] } },
+      provider: {
+        list: async () => [{ metadata: { name: 'store-0', uid: 'u', ownerReferences } }],
+        exec: async () => ({ exitCode, stdout: nowS >= arrivesS ? 'new' : 'old', stderr: '' }),
       },
-    },
-    progress: { status() {} },
-  };
-  expect(await awaitMountedFiles(context, [store])).toEqual(late);
-  expect(nowS).toBe(waitedS);
-});
+      recorder: { events: [], nowUs: () => nowS * 1e6 },
+      clock: {
+        async sleep(ms: number) {
+          nowS += ms / 1000;
+        },
+      },
+      progress: { status() {} },
+    };
+    expect(await awaitMountedFiles(context, [store])).toEqual(late);
+    expect(nowS).toBe(waitedS);
+  },
+);

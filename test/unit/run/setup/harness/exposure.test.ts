@@ -80,18 +80,18 @@ const publicNames = (setup: Setup) => balancers(setup).map(({ metadata }) => met
 const textOf = ({ applied }: Setup, name: string) =>
   JSON.stringify(applied.filter(({ metadata }) => metadata.name === name));
 
-test.each<Settings>([
-  {},
-  { expose: ['app', 'redis'] },
-])('with %j the observer is a pod without a Service or a node affinity', async (settings) => {
-  for (const setup of [await shipped(settings), await existing(null, settings)]) {
-    const observer = setup.applied.filter(({ metadata }) => metadata.name.includes('observer'));
-    expect(observer.map(({ kind, metadata }) => [kind, metadata.name])).toEqual([
-      ['Pod', setup.observerPod],
-    ]);
-    expect(Object.keys(asMap(asMap(observer[0]?.spec).affinity))).toEqual(['podAntiAffinity']);
-  }
-});
+test.each<Settings>([{}, { expose: ['app', 'redis'] }])(
+  'with %j the observer is a pod without a Service or a node affinity',
+  async (settings) => {
+    for (const setup of [await shipped(settings), await existing(null, settings)]) {
+      const observer = setup.applied.filter(({ metadata }) => metadata.name.includes('observer'));
+      expect(observer.map(({ kind, metadata }) => [kind, metadata.name])).toEqual([
+        ['Pod', setup.observerPod],
+      ]);
+      expect(Object.keys(asMap(asMap(observer[0]?.spec).affinity))).toEqual(['podAntiAffinity']);
+    }
+  },
+);
 
 test('the shipped Redis Services are internal unless exposed, or on a cluster of our own', async () => {
   const setup = await shipped({ sourceRanges: ['203.0.113.0/24'] });
@@ -169,9 +169,11 @@ test.each([
 test.each([
   ['public', { service: 'hit-counter-lb', own: false }],
   ['token', { service: 'hit-counter-lb-r1', own: true }],
-])('with --existing, a kept app whose page is %s gets the load only if it is open', async (page, app) => {
-  const kept = parseManifests(
-    `
+])(
+  'with --existing, a kept app whose page is %s gets the load only if it is open',
+  async (page, app) => {
+    const kept = parseManifests(
+      `
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: hit-counter}
@@ -186,7 +188,8 @@ kind: Service
 metadata: {name: hit-counter-lb}
 spec: {type: LoadBalancer, selector: {app: myapp}, ports: [{port: 80}]}
 `,
-    'kept.yaml',
-  );
-  expect((await existing(null, {}, {}, [...running, ...kept])).app).toEqual(app);
-});
+      'kept.yaml',
+    );
+    expect((await existing(null, {}, {}, [...running, ...kept])).app).toEqual(app);
+  },
+);

@@ -27,33 +27,33 @@ const setupOn = (name: ProviderName) =>
   );
 const podOf = (job: KubeObject) => valueAt(job, ['spec', 'template']) as KubeObject;
 
-test.each<ProviderName>([
-  'kind',
-  'kubeconfig',
-])('on %s a generator is built like the observer, without the Redis password', async (name) => {
-  const job = generatorJob(await setupOn(name), plan, 4);
-  const labels = { app: 'rkc-generator', 'redis-k8s-chaos/run': 'r1' };
-  expect(job).toMatchObject({
-    metadata: { name: 'rkc-generator', namespace: 'shop', labels },
-    spec: { completionMode: 'Indexed', completions: 4, parallelism: 4 },
-  });
-  expect(podOf(job)).toMatchObject({
-    metadata: { labels: { ...labels, 'sidecar.istio.io/inject': 'false' } },
-    spec: {
-      restartPolicy: 'Never',
-      automountServiceAccountToken: false,
-      securityContext: { runAsNonRoot: true },
-      containers: [
-        {
-          image: 'mirror.example/node:24-slim',
-          command: ['node', '/app/pod.cjs', 'generator'],
-          env: [{ name: 'PORT' }, { name: 'RKC_TOKEN' }, { name: 'RKC_RUN_ID' }],
-        },
-      ],
-    },
-  });
-  expect(() => validateObject(job, new Set())).not.toThrow();
-});
+test.each<ProviderName>(['kind', 'kubeconfig'])(
+  'on %s a generator is built like the observer, without the Redis password',
+  async (name) => {
+    const job = generatorJob(await setupOn(name), plan, 4);
+    const labels = { app: 'rkc-generator', 'redis-k8s-chaos/run': 'r1' };
+    expect(job).toMatchObject({
+      metadata: { name: 'rkc-generator', namespace: 'shop', labels },
+      spec: { completionMode: 'Indexed', completions: 4, parallelism: 4 },
+    });
+    expect(podOf(job)).toMatchObject({
+      metadata: { labels: { ...labels, 'sidecar.istio.io/inject': 'false' } },
+      spec: {
+        restartPolicy: 'Never',
+        automountServiceAccountToken: false,
+        securityContext: { runAsNonRoot: true },
+        containers: [
+          {
+            image: 'mirror.example/node:24-slim',
+            command: ['node', '/app/pod.cjs', 'generator'],
+            env: [{ name: 'PORT' }, { name: 'RKC_TOKEN' }, { name: 'RKC_RUN_ID' }],
+          },
+        ],
+      },
+    });
+    expect(() => validateObject(job, new Set())).not.toThrow();
+  },
+);
 
 test('a failed index is not retried where the API server knows the field, and never ends the others', async () => {
   const setup = await setupOn('kubeconfig');

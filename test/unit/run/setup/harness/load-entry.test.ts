@@ -44,9 +44,9 @@ test('a headless Service without ports is refused', () => {
   expect(() => loadEntry(headless)).toThrow('Service web lists no ports');
 });
 
-test.each([
-  '{type: ExternalName, externalName: a.test}',
-  `{${ports}}`,
-])('a Service that selects no pods is refused: %s', (spec) => {
-  expect(() => loadEntry(service(spec))).toThrow(/Service web selects no pods.*--service NAME/);
-});
+test.each(['{type: ExternalName, externalName: a.test}', `{${ports}}`])(
+  'a Service that selects no pods is refused: %s',
+  (spec) => {
+    expect(() => loadEntry(service(spec))).toThrow(/Service web selects no pods.*--service NAME/);
+  },
+);

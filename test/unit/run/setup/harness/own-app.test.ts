@@ -37,19 +37,19 @@ async function connectionTo(theirs: readonly KubeObject[], topology: TopologyNam
 const shipped = (topology: TopologyName) => shippedManifests(topology, { nodeTimeoutMs: 5000 });
 
 describe('the built-in app', () => {
-  test.each([
-    true,
-    false,
-  ])('asks the Sentinels for whichever master they monitor (topology given: %s)', async (told) => {
-    const theirs = await shipped('sentinel');
-    const connection = await connectionTo(theirs, told ? 'sentinel' : null);
-    expect(connection).toMatchObject({
-      REDIS_MODE: 'sentinel',
-      REDIS_SENTINELS: 'redis-nodes:26379',
-    });
-    // A script may compute or replace the master's name, so the Sentinels are asked.
-    expect(connection).not.toHaveProperty('REDIS_MASTER_NAME');
-  });
+  test.each([true, false])(
+    'asks the Sentinels for whichever master they monitor (topology given: %s)',
+    async (told) => {
+      const theirs = await shipped('sentinel');
+      const connection = await connectionTo(theirs, told ? 'sentinel' : null);
+      expect(connection).toMatchObject({
+        REDIS_MODE: 'sentinel',
+        REDIS_SENTINELS: 'redis-nodes:26379',
+      });
+      // A script may compute or replace the master's name, so the Sentinels are asked.
+      expect(connection).not.toHaveProperty('REDIS_MASTER_NAME');
+    },
+  );
   test.each([true, false])('a single server (topology given: %s)', async (told) => {
     const theirs = await shipped('standalone');
     expect(await connectionTo(theirs, told ? 'standalone' : null)).toMatchObject({

@@ -64,18 +64,18 @@ function heldBy(workload: KubeObject, objects: readonly KubeObject[]): Record<st
   );
 }
 
-test.each<ProviderName>([
-  'kind',
-  'kubeconfig',
-])("on %s the load apps have their token, and only the observer has the observer's", async (name) => {
-  const { setup, variables } = await prepared(name);
-  const holdersOf = (token: string) =>
-    [...variables].flatMap(([pod, held]) => (Object.values(held).includes(token) ? pod : []));
-  expect(holdersOf(observerTokenIn(setup.applied))).toEqual(['rkc-observer']);
-  for (const app of ['hit-counter', 'rkc-generator', 'rkc-client-ioredis', 'rkc-probe-urls']) {
-    expect(variables.get(app)?.RKC_TOKEN, app).toBe(setup.token);
-  }
-});
+test.each<ProviderName>(['kind', 'kubeconfig'])(
+  "on %s the load apps have their token, and only the observer has the observer's",
+  async (name) => {
+    const { setup, variables } = await prepared(name);
+    const holdersOf = (token: string) =>
+      [...variables].flatMap(([pod, held]) => (Object.values(held).includes(token) ? pod : []));
+    expect(holdersOf(observerTokenIn(setup.applied))).toEqual(['rkc-observer']);
+    for (const app of ['hit-counter', 'rkc-generator', 'rkc-client-ioredis', 'rkc-probe-urls']) {
+      expect(variables.get(app)?.RKC_TOKEN, app).toBe(setup.token);
+    }
+  },
+);
 
 test("the observer's token is random, stored only in a Secret, and redacted", async () => {
   const { setup, objects } = await prepared('kind');

@@ -63,11 +63,10 @@ test('the app under load has the place, but cannot be left out', async () => {
   });
 });
 
-test.each([
-  [['store-0']],
-  [['store-0', 'shop-db-0']],
-  [[]],
-])('an error about %j is not blamed on another workload', async (pods) => {
-  const error = new SetupBroken('pod shop-db-0: not ready', about(...pods));
-  expect(await explained(error)).toBe(error);
-});
+test.each([[['store-0']], [['store-0', 'shop-db-0']], [[]]])(
+  'an error about %j is not blamed on another workload',
+  async (pods) => {
+    const error = new SetupBroken('pod shop-db-0: not ready', about(...pods));
+    expect(await explained(error)).toBe(error);
+  },
+);

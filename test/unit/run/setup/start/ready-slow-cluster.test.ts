@@ -102,14 +102,13 @@ const verdict = expect.stringMatching(/^SetupBroken: /);
 describe('a failed pull', () => {
   const failing = waiting('ErrImagePull', 'unexpected status: 503 Service Unavailable');
 
-  test.each([
-    '429 Too Many Requests',
-    'read: connection reset by peer',
-    'Back-off pulling image',
-  ])('is retried after "%s"', async (message) => {
-    const pod = { 0: waiting('ImagePullBackOff', message), 75: running };
-    expect(await outcome(awaitRedisPods, { pod })).toEqual({ second: 75, end: 'started' });
-  });
+  test.each(['429 Too Many Requests', 'read: connection reset by peer', 'Back-off pulling image'])(
+    'is retried after "%s"',
+    async (message) => {
+      const pod = { 0: waiting('ImagePullBackOff', message), 75: running };
+      expect(await outcome(awaitRedisPods, { pod })).toEqual({ second: 75, end: 'started' });
+    },
+  );
 
   test.each([
     ['ErrImagePull', 'failed to resolve reference "example:1": example:1: not found', 0],

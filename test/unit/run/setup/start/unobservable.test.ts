@@ -184,21 +184,24 @@ describe('a service mesh', () => {
     ['istio-proxy', { labels: { 'sidecar.istio.io/inject': 'true' } }],
     ['linkerd-proxy', { annotations: { 'linkerd.io/inject': 'enabled' } }],
     ['ambient', { labels: { 'istio.io/dataplane-mode': 'ambient' } }],
-  ])('%s that resets our connections is named, with a patch that joins it', async (mesh, metadata) => {
-    for (const told of [
-      {},
-      { tls: true },
-      { spoken: true },
-      { other: 'ok' },
-      { listens: null },
-    ] as const) {
-      const error = await why({ mesh, error: 'ECONNRESET', listens, ...told });
-      expect(error).toBeInstanceOf(InfrastructureError);
-      expect(error.message).not.toContain('--tls');
-      const [, patch = ''] = error.message.split('--pod-patch FILE, where FILE holds: ');
-      expect(parsePodPatch(patch, 'mesh.yaml').metadata).toEqual(metadata);
-    }
-  });
+  ])(
+    '%s that resets our connections is named, with a patch that joins it',
+    async (mesh, metadata) => {
+      for (const told of [
+        {},
+        { tls: true },
+        { spoken: true },
+        { other: 'ok' },
+        { listens: null },
+      ] as const) {
+        const error = await why({ mesh, error: 'ECONNRESET', listens, ...told });
+        expect(error).toBeInstanceOf(InfrastructureError);
+        expect(error.message).not.toContain('--tls');
+        const [, patch = ''] = error.message.split('--pod-patch FILE, where FILE holds: ');
+        expect(parsePodPatch(patch, 'mesh.yaml').metadata).toEqual(metadata);
+      }
+    },
+  );
   test("the certificate of its proxy is not taken for the server's", () => {
     const told = { mesh: 'istio-proxy', spoken: true, error: 'SELF_SIGNED_CERT_IN_CHAIN' };
     expect(refusedLogin(contextOf(told))?.message).toContain('--pod-patch');

@@ -79,8 +79,11 @@ test.each([
   ['saves nothing', true, site, false, '/data'],
   ['saves in a hook', false, savingHook, false, '/data'],
   ['does not answer', false, site, null, null],
-])('the data of a server that %s ends with its pod: %s', async (_, ends, base, saves, dataFolder) => {
-  const { objects } = await prepare(base, base);
-  const workload = objects.find(({ kind }) => kind === 'StatefulSet');
-  expect(dataEndsWithPod({ saves, dataFolder }, objects, workload)).toBe(ends);
-});
+])(
+  'the data of a server that %s ends with its pod: %s',
+  async (_, ends, base, saves, dataFolder) => {
+    const { objects } = await prepare(base, base);
+    const workload = objects.find(({ kind }) => kind === 'StatefulSet');
+    expect(dataEndsWithPod({ saves, dataFolder }, objects, workload)).toBe(ends);
+  },
+);

@@ -131,16 +131,15 @@ describe('hooks of Argo CD', () => {
 });
 
 describe('a refused object', () => {
-  test.each([
-    { annotations: force },
-    { labels: force },
-    options('Force=true'),
-  ])('is recreated if the new one has %j', async (metadata) => {
-    const next = [job('a', metadata), job('b', metadata)];
-    const { context, calls, objects } = cluster([job('a'), job('b'), job('c')], next);
-    await startSync(context, objects, healthy);
-    expect(calls).toEqual(['delete a', 'delete b', 'apply a,b']);
-  });
+  test.each([{ annotations: force }, { labels: force }, options('Force=true')])(
+    'is recreated if the new one has %j',
+    async (metadata) => {
+      const next = [job('a', metadata), job('b', metadata)];
+      const { context, calls, objects } = cluster([job('a'), job('b'), job('c')], next);
+      await startSync(context, objects, healthy);
+      expect(calls).toEqual(['delete a', 'delete b', 'apply a,b']);
+    },
+  );
 
   test.each([
     ['only another object is forced', {}, 'field is immutable'],
