@@ -1,6 +1,7 @@
 import { printable, printableJson } from '../model/text/printable.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
-import { removeDeadDrafts } from '../patch/draft-folder.ts';
+import { draftFolderPrefix } from '../patch/draft-paths.ts';
+import { privateFolderPrefix, removeDeadFolders } from '../platform/private-folder.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { claimForCleaning, findJournals, journalDir } from '../run/undo/journal.ts';
 import { undoJournal } from '../run/undo/undo-journal.ts';
@@ -17,7 +18,8 @@ export async function cleanCommand(
   const say = (text: string) => {
     if (!output.quiet && !output.json) process.stdout.write(`${text}\n`);
   };
-  for (const folder of removeDeadDrafts()) say(printable(`removed the copied files in ${folder}`));
+  const removed = [draftFolderPrefix(), privateFolderPrefix()].flatMap(removeDeadFolders);
+  for (const folder of removed) say(printable(`removed the copied files in ${folder}`));
   let undone = 0;
   const failures: string[] = [];
   const notes: string[] = [];
@@ -44,7 +46,7 @@ export async function cleanCommand(
   for (const failure of failures) {
     process.stderr.write(printable(`redis-k8s-chaos: cannot undo ${failure}\n`));
   }
-  if (undone === 0 && failures.length === 0) say('nothing to clean');
+  if (undone + removed.length + failures.length === 0) say('nothing to clean');
   if (output.json)
     process.stdout.write(
       printableJson({ undone, failures, ...(notes.length > 0 && { notes }) }, 0),

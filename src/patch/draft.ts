@@ -5,13 +5,14 @@ import { isFile } from '../kube/place.ts';
 import type { Plan } from '../model/plan.ts';
 import { isReleaseFile } from '../model/release-file.ts';
 import { standardInput } from '../platform/input-text.ts';
+import { newMarkedFolder } from '../platform/private-folder.ts';
 import { runProcess } from '../platform/process.ts';
 import { checkoutsAround } from '../source/gitops/repository.ts';
 import { prepareSteps } from '../source/prepare-steps.ts';
 import { releaseName } from '../source/render/chart.ts';
 import { objectsOf, type Source, type Where } from '../source/source.ts';
 import { isOwnFile, Mirror, nullIfRefused, plainText } from './draft-files.ts';
-import { newDraftFolder } from './draft-folder.ts';
+import { draftFolderPrefix } from './draft-paths.ts';
 import type { Draft, FileChange, Texts } from './ports.ts';
 
 const encrypted = /ENC\[AES256_GCM,|\$ANSIBLE_VAULT;/;
@@ -23,7 +24,7 @@ const maxCached = 16;
  * @throws what `objectsOf` throws
  */
 export async function openDraft(plan: Plan, where: Where, signal: AbortSignal): Promise<Draft> {
-  const mirror = new Mirror(newDraftFolder());
+  const mirror = new Mirror(newMarkedFolder(draftFolderPrefix()));
   const remove = () => {
     process.off('exit', remove);
     rmSync(mirror.folder, { recursive: true, force: true });

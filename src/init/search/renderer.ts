@@ -1,9 +1,9 @@
 import { join, resolve } from 'node:path';
 import { chartView } from '../../kube/helm/chart-view.ts';
-import { privateFolder } from '../../kube/helm/helm-program.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
+import { privateFolder } from '../../platform/private-folder.ts';
 import { runProcess } from '../../platform/process.ts';
 import { version } from '../../provider/embedded/agent/kube-api/discovery.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
@@ -41,7 +41,7 @@ export class Renderer {
 
   /** For a chart without a link that leads outside the repository. */
   async chart({ paths: [folder = '.'], settings }: Found): Promise<KubeObject[] | null> {
-    await using view = await privateFolder();
+    await using view = privateFolder();
     const path = await chartView(resolve(this.#root, folder), join(view.path, 'chart'));
     // Helm would fetch what a schema refers to.
     return await this.#render('helm', [

@@ -5,8 +5,9 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
+import { privateFolder } from '../../platform/private-folder.ts';
 import { chartView, isReportFolder, needsView } from './chart-view.ts';
-import { type Helm, networkTrouble, privateFolder, runHelm } from './helm-program.ts';
+import { type Helm, networkTrouble, runHelm } from './helm-program.ts';
 
 /** A chart as Helm's users name it. */
 export interface ChartSource {
@@ -51,7 +52,7 @@ export async function fetchChart(helm: Helm, source: ChartSource): Promise<Fetch
       `chart ${chart} is a local chart of version ${local.version}, not ${chartVersion}; leave the version out`,
     );
   }
-  await using folder = await privateFolder();
+  await using folder = privateFolder();
   await helmOrThrow(helm, source, [
     ...['pull', '--destination', folder.path],
     ...(repo === undefined ? [] : [`--repo=${repo}`]),
@@ -91,7 +92,7 @@ export async function withDependencies(
   fetched: FetchedChart,
   source: ChartSource,
 ): Promise<FetchedChart> {
-  await using folder = await privateFolder();
+  await using folder = privateFolder();
   const original = resolve(source.chart);
   // The copies keep their paths, so that `file://../common` still leads to its chart.
   const copyOf = (path: string) => join(folder.path, 'copy', path);

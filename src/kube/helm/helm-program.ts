@@ -1,6 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { runProcess } from '../../platform/process.ts';
 
 /** The helm program, and how it is run. */
@@ -47,9 +44,3 @@ export async function runHelm(
 /** Messages that blame the network or a server, and not what the user gave. */
 export const networkTrouble =
   /dial tcp|no such host|connection (refused|reset|timed out)|i\/o timeout|TLS handshake|deadline exceeded|cluster unreachable|(: |status code )(429|50[0234])\b/i;
-
-/** A folder that only this user can read, and that is deleted at the end of the scope. */
-export async function privateFolder(): Promise<{ readonly path: string } & AsyncDisposable> {
-  const path = await mkdtemp(join(tmpdir(), 'rkc-helm-'));
-  return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
-}

@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
+import { privateFolder } from '../../platform/private-folder.ts';
 import type { KubeTarget } from '../client/connection.ts';
 import { runLabel } from '../labels.ts';
 import { withoutRepeatedVariables } from '../repeated-variables.ts';
 import { chartPath, type FetchedChart } from './chart-source.ts';
 import { type ChartValues, valueArguments } from './chart-values.ts';
-import { type Helm, type HelmResult, privateFolder, runHelm } from './helm-program.ts';
+import { type Helm, type HelmResult, runHelm } from './helm-program.ts';
 import { schemaFlags } from './schema-references.ts';
 
 /** Helm, bound to one namespace of one cluster. */
@@ -116,7 +117,7 @@ export async function runRelease(
 ): Promise<string | null> {
   const { name, chart } = release;
   const seconds = timeoutSeconds(release, command);
-  await using folder = await privateFolder();
+  await using folder = privateFolder();
   const write = (file: string, text: string) => writeFile(join(folder.path, file), text);
   await mkdir(join(folder.path, 'templates'));
   const metadata = { apiVersion: 'v2', name: chart.name, version: chart.version };
@@ -181,7 +182,7 @@ export async function runOnChart(
   { name, chart, values, passwords }: Release,
   flags: readonly string[],
 ): Promise<HelmResult> {
-  await using folder = await privateFolder();
+  await using folder = privateFolder();
   const path = await chartPath(chart, folder.path);
   const { stdout, error } = await runHelm(helm, [
     ...[command, name, path, ...flags, ...(await schemaFlags(path))],

@@ -1,8 +1,8 @@
 import { dirname, join, resolve } from 'node:path';
-import { privateFolder } from '../../kube/helm/helm-program.ts';
 import { InfrastructureError, type Position, UsageError } from '../../model/errors.ts';
 import { asList, asText, valueAt } from '../../model/json-value.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
+import { privateFolder } from '../../platform/private-folder.ts';
 import { runProcess } from '../../platform/process.ts';
 import type { ProgramSearch } from '../render/kustomize-program.ts';
 import { type DeclaredRelease, fileAndLine } from './declared-release.ts';
@@ -73,7 +73,7 @@ async function build(
       `${fileAndLine(position)}: only helmfile can read this Helmfile, and it is not on PATH; install it (https://helmfile.readthedocs.io), or render the release elsewhere (helmfile template > all.yaml) and give --manifests all.yaml`,
     );
   }
-  await using noPlugins = await privateFolder();
+  await using noPlugins = privateFolder();
   const path = resolve(repository.shown(file));
   const { exitCode, stdout, stderr } = await runProcess(
     program,

@@ -1,4 +1,5 @@
 /** Gets the chart that a GitOps release names. */
+
 import { join } from 'node:path';
 import {
   type ChartSource,
@@ -6,8 +7,9 @@ import {
   fetchChart,
   isRemote,
 } from '../../kube/helm/chart-source.ts';
-import { type Helm, privateFolder } from '../../kube/helm/helm-program.ts';
+import type { Helm } from '../../kube/helm/helm-program.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import { privateFolder } from '../../platform/private-folder.ts';
 import { runProcess } from '../../platform/process.ts';
 import type { Chart } from '../render/chart.ts';
 import { outsideReference } from '../render/outside-references.ts';
@@ -65,7 +67,7 @@ export async function withChartFiles(
   signal: AbortSignal,
 ): Promise<DeclaredRelease> {
   if (!release.needsChartFiles) return release;
-  await using folder = await privateFolder();
+  await using folder = privateFolder();
   if (typeof content !== 'string') {
     const args = ['-xzf', '-', '--strip-components=1', '--no-same-owner', '-C', folder.path];
     const { exitCode } = await runProcess('tar', args, {

@@ -7,7 +7,7 @@ import {
   unescaped,
   valueArguments,
 } from '../../kube/helm/chart-values.ts';
-import { type Helm, privateFolder, runHelm } from '../../kube/helm/helm-program.ts';
+import { type Helm, runHelm } from '../../kube/helm/helm-program.ts';
 import { schemaFlags } from '../../kube/helm/schema-references.ts';
 import {
   type ChartOrigin,
@@ -22,6 +22,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
+import { privateFolder } from '../../platform/private-folder.ts';
 import { chartContent, defaultsIn, lenientValues } from './chart-content.ts';
 import { templateLineOf } from './template-line.ts';
 import type { ValuesByName } from './value-match.ts';
@@ -128,7 +129,7 @@ async function renderChanged(
     );
   const set = [...(values.set ?? []), ...pairs(false)];
   const setString = [...(values.setString ?? []), ...pairs(true)];
-  await using folder = await privateFolder();
+  await using folder = privateFolder();
   const path = await chartPath(chart, folder.path);
   const valueFlags = await valueArguments({ ...values, set, setString }, folder.path);
   const args = ['template', name, path, ...flags, ...valueFlags, ...(await schemaFlags(path))];

@@ -1,10 +1,10 @@
 import { mkdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { privateFolder } from '../../kube/helm/helm-program.ts';
 import { parseManifests } from '../../kube/manifest-text.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
+import { privateFolder } from '../../platform/private-folder.ts';
 import { type ProcessResult, runProcess } from '../../platform/process.ts';
 import { Repository } from '../gitops/repository.ts';
 import { copyKustomization } from './kustomize-copy.ts';
@@ -73,7 +73,7 @@ async function canLoadGit(folder: string): Promise<boolean> {
 
 /** Its messages name the user's files, not their copies. */
 async function buildCopy(folder: string, build: Build): Promise<ProcessResult> {
-  await using temporary = await privateFolder();
+  await using temporary = privateFolder();
   const root = await realRoot(folder);
   // The name stays, because a chart at the root is found by it, with `chartHome: ..`.
   const target = join(await realpath(temporary.path), basename(root));

@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { privateFolder } from '../../../../src/kube/helm/helm-program.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { PlanValues } from '../../../../src/plan/plan-values.ts';
 import { resolvePlan } from '../../../../src/plan/resolve.ts';
+import { privateFolder } from '../../../../src/platform/private-folder.ts';
 import { renderingsOf, suiteDigests } from '../../../../src/run/suite/digests.ts';
 import type { Setup } from '../../../../src/source/setup.ts';
 
@@ -80,7 +80,7 @@ test("no digest depends on a secret in a probe or in a chart's values", () => {
 test.skipIf(!hasHelm)(
   "a chart's ConfigMap counts, without what is drawn or its namespace",
   async () => {
-    await using folder = await privateFolder();
+    await using folder = privateFolder();
     const chart = folder.path;
     mkdirSync(join(chart, 'templates'));
     writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: kv\nversion: 1.0.0\n');
