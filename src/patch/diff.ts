@@ -1,4 +1,5 @@
-import { isMap, isPair, isScalar, isSeq, type Node, visit } from 'yaml';
+import { isCollection, isMap, isPair, isScalar, isSeq, type Node, visit } from 'yaml';
+import { suggestsSecret } from '../kube/helm/chart-values.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
 import { cautiousPasswordWord } from '../model/text/password-names.ts';
 import type { Redact } from '../redact/redact.ts';
@@ -91,11 +92,13 @@ const secretName = new RegExp(`${cautiousPasswordWord}|[_-]key$`, 'i');
 const secretOption = new RegExp(String.raw`^-(a|-[\w-]*${cautiousPasswordWord})$`);
 const secretAssignment = /(token|secret|_key)["']?\s*[=:][ \t]*["']?[^\s"'${[]/i;
 
-/** Secrets under any name: a key as a URL's user, a command's new name, and a random value. */
+/** Secrets under any name: a key as a URL's user, a command's new name, a random value, a webhook and base64. */
 const secretForms = [
   /\bhttps?:\/\/[\w.~%-]+@/,
   /\brename-command\s+\S+\s+\\?["']?\w/i,
   /[:=]\s*["']?(?=[\w+-]*[a-z])(?=[\w+-]*[A-Z])(?=(?:[A-Za-z_+-]*\d){2})[\w+-]{20,}=*["']?\s*(#.*\s*)?$/,
+  /\bhttps?:\/\/\S+\/(?=\w*[a-z])(?=\w*[A-Z])[A-Za-z\d]{20}/,
+  /[:=]\s*["']?(?=\S*\d)[A-Za-z\d+/]{80,}=*["']?\s*$/,
 ];
 
 function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
@@ -143,11 +146,22 @@ function secretNodes(root: Node): readonly Node[] {
     if (isMap(node) && secretName.test(String(node.get('name'))))
       addLiteral(node.get('value', true));
     if (isScalar(node) && String(node.value).includes('PRIVATE KEY-----')) found.push(node);
-    if (isPair(node) && /password$/i.test(String(node.key))) addLiteral(node.value);
+    if (isPair(node) && holdsSecret(String(node.key), node.value)) found.push(node.value as Node);
     if (!isSeq(node)) return;
     for (const [index, item] of node.items.entries())
       if (isScalar(item) && secretOption.test(String(item.value)))
         addLiteral(node.items[index + 1]);
   });
   return found;
+}
+
+/** `topologyKey` and `existingSecretPasswordKey` name a key, and do not hold one. */
+function holdsSecret(key: string, value: unknown): boolean {
+  if (isCollection(value))
+    return /^secrets$|(passwords|credentials)$/i.test(key) && value.items.length > 0;
+  if (!isScalar(value) || /^\$\(\w+\)$/.test(String(value.value))) return false;
+  if (/password$/i.test(key)) return true;
+  const isKey = /(?<=[a-z])Key$|[_-]key$/.test(key) && !/^(topology|existing)/.test(key);
+  const isTelling = isKey || suggestsSecret(key) || /^authorization$/i.test(key);
+  return isTelling && typeof value.value === 'string' && value.value !== '';
 }

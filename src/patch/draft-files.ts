@@ -144,9 +144,10 @@ export function plainText(file: string): string | null {
 export function isOwnFile(root: string, file: string): boolean {
   const path = confinedPath(root, file);
   if (path === null || (checkoutsAround(file)[0] ?? root) !== root) return false;
+  const macros = filterRules(root, []).flatMap((one) => /^\[attr\](.+)/.exec(one)?.[1] ?? []);
   return foldersAbove(path).every((above) => {
     const [folder, rest] = [join(root, above), relative(above, path)];
-    return !isDownloaded(folder, rest) && !isFiltered(folder, rest);
+    return !isDownloaded(folder, rest) && !isFiltered(folder, rest, macros);
   });
 }
 
@@ -165,10 +166,23 @@ function isDownloaded(chart: string, path: string): boolean {
 }
 
 /** git-crypt and its kin show an encrypted file as plain text in an unlocked checkout. */
-function isFiltered(folder: string, path: string): boolean {
-  const rules =
-    plainText(join(folder, '.gitattributes'))?.matchAll(/^([^#\s]+)\s.*\bfilter=/gm) ?? [];
-  return [...rules].some(([, glob = '']) =>
-    matchesGlob(glob.includes('/') ? path : basename(path), glob.replace(/^\//, '')),
+function isFiltered(folder: string, path: string, macros: readonly string[]): boolean {
+  // In Git's patterns, a wildcard also matches a leading dot.
+  const undotted = (text: string) => text.replaceAll(/(?<=^|\/)\./g, '_.');
+  return filterRules(folder, macros).some((glob) =>
+    matchesGlob(
+      undotted(glob.includes('/') ? path : basename(path)),
+      undotted(glob.replace(/^\//, '')),
+    ),
   );
+}
+
+/** The patterns and macro definitions in a folder's .gitattributes that set a filter. */
+function filterRules(folder: string, macros: readonly string[]): readonly string[] {
+  const lines = plainText(join(folder, '.gitattributes'))?.split('\n') ?? [];
+  return lines.flatMap((line) => {
+    const [pattern = '', ...attributes] = line.trim().split(/\s+/);
+    const filters = attributes.some((one) => one.startsWith('filter=') || macros.includes(one));
+    return filters && !pattern.startsWith('#') ? pattern : [];
+  });
 }

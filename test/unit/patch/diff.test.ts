@@ -25,9 +25,23 @@ test.each([
   'pay: made_up_A1b2C3d4E5f6G7h8',
   'dsn: https://madeup@errors.example/1',
   'conf: rename-command FLUSHALL madeup',
+  'hook: https://chat.example/services/T0/madeUpMadeUpMadeUpMadeUp',
+  `pair: ${'bWFkZS91cA/1'.repeat(8)}==`,
 ])('a secret without a telling name is never shown: %s', (line) => {
   expect(diffAfter(line)).not.toContain(line);
   expect(diffBefore(line)).toBeNull();
+});
+
+test.each([
+  'secretAccessKey: made/up',
+  'encryptionKey: madeup',
+  'auth: madeup',
+  'Authorization: Bearer madeup',
+  'clientSecret: >-\n  madeup',
+  'passwords:\n  admin: madeup',
+])('a secret with a telling key is never shown: %s', (lines) => {
+  expect(diffAfter(lines)).not.toMatch(/made\/?up/);
+  expect(diffBefore(lines) ?? '').not.toMatch(/made\/?up/);
 });
 
 test('a digest is shown only where git needs its line', () => {
@@ -38,6 +52,9 @@ test('a digest is shown only where git needs its line', () => {
 
 test.each([
   'conf: rename-command FLUSHALL ""',
+  'topologyKey: kubernetes.io/hostname',
+  'auth: false',
+  'imagePullSecrets: [registry]',
   String.raw`probe: "REDISCLI_AUTH=\"$PW\" redis-cli ping"`,
   `start: printf 'sentinel auth-pass main "%s"' "$PW"`,
 ])('%s is no secret', (line) => {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { newDraftFolder, removeDeadDrafts } from '../../../src/patch/draft-folder.ts';
+import { isOwnFile } from '../../../src/patch/draft-files.ts';
 import type { Writer } from '../../../src/patch/ports.ts';
 import { drafted, serverWithClaim as server } from './drafted.ts';
 
@@ -34,6 +34,8 @@ describe('which files are edited', () => {
     ['a downloaded chart', dependency('oci://example.test'), []],
     ['a file of SOPS', { [file]: `#ENC[AES256_GCM,data:x]\n${server}` }, []],
     ['an unlocked file of git-crypt', { '.gitattributes': 'charts/** filter=git-crypt\n' }, []],
+    ['one under an indented rule', { '.gitattributes': '  charts/** filter=git-crypt\n' }, []],
+    ['one under a macro', { '.gitattributes': '[attr]enc filter=git-crypt\ncharts/** enc\n' }, []],
   ])('%s', async (_, more, expected) => {
     expect((await drafted({ [file]: server, ...more }, file).patch()).files).toEqual(expected);
   });
@@ -103,12 +105,12 @@ describe('the engine', () => {
   });
 });
 
-test('clean removes the draft of a dead process, and not that of a living one', () => {
-  const prefix = join(drafted({}, '.').root, 'draft-');
-  const folders = [
-    newDraftFolder(prefix),
-    newDraftFolder(prefix, { pid: process.pid, startTicks: 0 }),
-  ];
-  removeDeadDrafts(prefix);
-  expect(folders.map(existsSync)).toEqual([true, false]);
+test.each([
+  ['d/**', 'd/.a.yaml', false],
+  ['**/secret/**', '.helm/secret/a.yaml', false],
+  ['.helm/*.yaml', '.helm/a.yaml', false],
+  ['d/**', '.d/a.yaml', true],
+])('with git-crypt on %s, whether %s may be edited is %s', (glob, path, isOwn) => {
+  const { root } = drafted({ '.gitattributes': `${glob} filter=git-crypt\n` }, '.');
+  expect(isOwnFile(root, join(root, path))).toBe(isOwn);
 });
