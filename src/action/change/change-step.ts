@@ -14,12 +14,17 @@ import { logFolded, logText } from '../step-log.ts';
 import { announce } from '../summary.ts';
 import { requireBase } from './base-checkout.ts';
 import { compareWithBase } from './compare-with-base.ts';
-import { gateChange, gateClients, type LintedChange, lintChange } from './lint-change.ts';
+import {
+  gateChange,
+  gateClients,
+  type LintedChange,
+  lintChange,
+  waiversOf,
+} from './lint-change.ts';
 import { NotTested } from './not-tested.ts';
 import { secondRedis } from './second-redis.ts';
 import { type Upgrade, upgradeStep } from './upgrade-step.ts';
 import { showWayThrough, wayAfter } from './waiver-line.ts';
-import { newWaivers, wholeOf } from './waivers.ts';
 
 type Outcome = StepResult['outcome'];
 
@@ -93,7 +98,7 @@ export async function changeStep(
 async function announceWaivers(linted: LintedChange | null): Promise<readonly IgnoreEntry[]> {
   if (!linted?.sides.base) return [];
   const rules = linted.suppressed.filter(isComparison).map(({ id }) => id);
-  const waivers = newWaivers(wholeOf(linted.sides.head), wholeOf(linted.sides.base), rules);
+  const waivers = waiversOf(linted);
   for (const { id, reason } of waivers) {
     const what = rules.includes(id) ? `what the rule ${id} predicts` : `a failure of ${id}`;
     const text = `this change accepts ${what} in its upgrade${reason === null ? '' : `: ${reason}`}`;

@@ -1,4 +1,5 @@
 import { isComparison } from '../../lint/catalogue.ts';
+import type { IgnoreEntry } from '../../lint/ignore-annotation.ts';
 import { type LintSource, lintSource, readSource } from '../../lint/lint.ts';
 import type { LintResult } from '../../lint/result.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -16,7 +17,7 @@ import { inBase } from './base-checkout.ts';
 import type { NotTested } from './not-tested.ts';
 import { unselectedChanges } from './second-redis.ts';
 import { showSuppressions } from './waiver-line.ts';
-import { wholeOf } from './waivers.ts';
+import { newWaivers, wholeOf } from './waivers.ts';
 
 interface Change {
   readonly base: string;
@@ -62,7 +63,28 @@ export async function lintChange(
   const result = old
     ? await lintSource(head, old, signal)
     : await lintSource(head, null, signal).catch(skipped('lint'));
-  return result && { ...result, sides: { head: head.read, base: old?.read ?? null } };
+  if (result === null) return null;
+  const linted = { ...result, sides: { head: head.read, base: old?.read ?? null } };
+  for (const line of hiddenErrors(linted)) await notTested.part(line);
+  return linted;
+}
+
+/** The entries by which this change accepts what lint predicts or what its upgrade shows. */
+export function waiversOf({ sides, suppressed }: LintedChange): readonly IgnoreEntry[] {
+  const rules = suppressed.filter(isComparison).map(({ id }) => id);
+  return sides.base ? newWaivers(wholeOf(sides.head), wholeOf(sides.base), rules) : [];
+}
+
+/** The errors that an entry of an earlier change hides. A run may not show them, as for a client that is left out. */
+function hiddenErrors(linted: LintedChange): readonly string[] {
+  const waivers = waiversOf(linted);
+  return linted.suppressed
+    .filter((one) => one.severity === 'error' && isComparison(one))
+    .filter(({ id }) => !waivers.some((waiver) => waiver.id === id))
+    .map(
+      ({ id, message }) =>
+        `${message}. Lint would fail this change, but the base already suppresses ${id}; remove that entry, or give it a new reason`,
+    );
 }
 
 /** For a change that needs no run: reports only what it breaks in the workloads that are left out. */

@@ -49,7 +49,6 @@ export async function upgradeStep(step: Upgrade, signal: AbortSignal): Promise<O
   const skip = async (why: string): Promise<Outcome> => {
     setOutputs({ verdict: first.verdict, 'upgrade-verdict': 'skipped' });
     await notTested.skipped(upgradeFault, why);
-    for (const line of hiddenErrors(step)) await notTested.part(line);
     return 'success';
   };
   // The embedded provider refuses such a set-up before any pod could fail to pull.
@@ -108,17 +107,6 @@ function gapsOfRun({ needsHelm }: BaseSetup, { environment }: Report): readonly 
   const ofChart =
     'the change reaches a template with lookup or IsUpgrade, which the embedded provider renders as for an installation; the provider kind tests it';
   return needsHelm && environment.provider === 'embedded' ? [...gaps, ofChart] : gaps;
-}
-
-/** Lint's errors that a suppression of the base hides, so that only the upgrade could show them. */
-function hiddenErrors({ linted, waivers }: Upgrade): readonly string[] {
-  return (linted?.suppressed ?? [])
-    .filter((one) => one.severity === 'error' && isComparison(one))
-    .filter(({ id }) => !waivers.some((waiver) => waiver.id === id))
-    .map(
-      ({ id, message }) =>
-        `${message}. Lint would fail this change, but the base already suppresses ${id}; remove that entry, or give it a new reason`,
-    );
 }
 
 /** The advice of a run names flags that a step with a base does not take. */

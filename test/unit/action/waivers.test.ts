@@ -141,6 +141,15 @@ test('a skipped upgrade names the error that an old suppression hides', async ()
   expect((await pullRequest(files(redis), renamed)).comment).not.toContain('already suppresses');
 });
 
+test('an upgrade that passes does not excuse that error, because a run may not show it', async () => {
+  const change = [files(redis, rule), files(withAof, rule)] as const;
+  const lenient = await pullRequest(...change);
+  expect(lenient.outputs).toMatchObject({ 'upgrade-verdict': 'pass' });
+  expect(lenient.comment).toContain(`the base already suppresses ${rule}`);
+  const strict = await pullRequest(...change, { inputs: { 'fail-on': 'warning' } });
+  expect(strict.outcome).toBe('failure');
+});
+
 const hasHelm = (await findOnPath('helm', process.env)) !== null;
 
 test.skipIf(!hasHelm)(
