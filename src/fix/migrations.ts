@@ -6,26 +6,11 @@ import { UsageError } from '../model/errors.ts';
 import { valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { MadeChange } from '../patch/ports.ts';
+import { copySteps, statedMigrations } from '../patch/stated-migrations.ts';
 import type { Goal } from '../remedy/goal.ts';
-import type { Correction, Migration } from '../remedy/remedy.ts';
 import { beforeRecreate } from '../remedy/workload.ts';
 import { nameOf, rolloutBetween } from '../source/upgrade/rollout.ts';
 import { harm, type Review } from './trial.ts';
-
-export const copySteps: readonly string[] = [
-  'Stop the writers, and copy the data of each master with redis-cli --rdb',
-  'Apply the change, and replace every pod',
-  'Check the roles and DBSIZE, restore what is missing, and start the writers',
-];
-
-/** These say where a server looks for its files. */
-const fileSettings = [
-  'dir',
-  'dbfilename',
-  'appendfilename',
-  'appenddirname',
-  'cluster-config-file',
-];
 
 interface MigrationRule {
   /** Whether a remedy with this goal has the steps already. */
@@ -64,28 +49,11 @@ function recreationSteps(object: string): readonly string[] {
     : copySteps.toSpliced(1, 0, `Delete the ${object}`);
 }
 
-function migrationOf({ migration, goals = [] }: Correction): Migration | undefined {
-  const moved = goals
-    .filter((goal) => goal.kind === 'setting')
-    .find(({ name }) => fileSettings.includes(name));
-  return (
-    migration ??
-    (moved && {
-      reason: `with another ${moved.name}, a server does not find its old files`,
-      steps: copySteps,
-    })
-  );
-}
-
 /** What the remedies, and lint's comparison of the old objects with the new, say of a rollout. */
 export function reviewMigrations(
   changes: readonly MadeChange[],
   { findings, suppressed }: LintResult,
 ): Review {
-  const stated = changes.flatMap(({ proposals: [{ workload }], correction }) => {
-    const migration = migrationOf(correction);
-    return migration ? { ...migration, reason: `${workload}: ${migration.reason}` } : [];
-  });
   const goalsOf = (object: string): readonly Goal[] =>
     changes.flatMap(
       ({ proposals: [{ workload }], correction: { migration, goals = [] }, written }) =>
@@ -106,7 +74,7 @@ export function reviewMigrations(
       .filter((one) => !(one.id in migrationRules) && one.severity === severity)
       .map(({ id, message }) => `when the patch is rolled out, ${message} (${id})`);
   return {
-    migrations: [...stated, ...shown],
+    migrations: [...statedMigrations(changes), ...shown],
     objections: others('error').map(harm),
     notes: others('warning'),
   };

@@ -3,7 +3,7 @@ import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Finding } from '../model/verdict/finding.ts';
-import { copySteps } from './migrations.ts';
+import { copySteps } from '../patch/stated-migrations.ts';
 import {
   failuresOf,
   harm,

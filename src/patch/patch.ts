@@ -16,6 +16,7 @@ import { openDraft } from './draft.ts';
 import { makePatch } from './engine.ts';
 import type { Draft } from './ports.ts';
 import { runProposals } from './run-proposals.ts';
+import { statedMigrations } from './stated-migrations.ts';
 import { writtenFix } from './written-fix.ts';
 
 export interface Patch {
@@ -140,10 +141,14 @@ async function patchIn(
   const left = checks
     .filter((one) => !one.cause || !corrected.has(one.cause.id))
     .map((one) => ({ check: one.id, ...(one.cause && { cause: one.cause.id }) }));
+  const migrations = firstOfEach(statedMigrations(made.changes), ({ reason }) => reason).map(
+    ({ reason, steps }) => ({ reason: redact(reason), steps: steps.map((step) => redact(step)) }),
+  );
   const report = {
     ...{ file: 'fix.patch', files, diff },
     changes: firstOfEach(changes, (one) => `${one.cause} ${one.summary}`),
     notAddressed: firstOfEach(left, (one) => canonicalJson(one)),
+    ...(migrations.length > 0 && { migrations }),
   };
   return { report, diff, draft };
 }

@@ -4,6 +4,7 @@ import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
 import type { Redact } from '../redact/redact.ts';
 import { showsSecret } from './diff.ts';
 import type { MadeChange } from './ports.ts';
+import { migrationOf } from './stated-migrations.ts';
 import { documentsOf } from './yaml-edit.ts';
 import { blockYaml } from './yaml-splices.ts';
 
@@ -15,7 +16,7 @@ export interface WrittenFix {
 
 /** Where a change was made, and what to paste there by hand; null if that would show a secret. */
 export function writtenFix(
-  { written }: Pick<MadeChange, 'written'>,
+  { written, correction }: Pick<MadeChange, 'written' | 'correction'>,
   redact: Redact,
 ): WrittenFix | null {
   const place = written[0]?.place;
@@ -34,7 +35,12 @@ export function writtenFix(
       );
   }
   if (parts.some(({ text }) => showsSecret(text, redact))) return null;
-  const text = parts.map((part) => part.text).join('\n\n');
+  // This snippet takes the place of the remedy's, and so of its caution.
+  const migration = migrationOf(correction);
+  const caution = migration
+    ? `# needs a migration where it already runs: ${migration.reason}\n`
+    : '';
+  const text = caution + parts.map((part) => part.text).join('\n\n');
   return { place, snippet: { language: parts[0]?.language ?? 'yaml', text } };
 }
 

@@ -71,5 +71,14 @@ export const patch = object('The fixes that are mechanical edits of the manifest
       'Failures whose cause it does not correct, or only in part; with any, the patch is partial',
     ),
   ),
+  migrations: optional(
+    list(
+      object('One migration', {
+        reason: text('Why a plain rollout loses data or is refused'),
+        steps: list(text('One step, without a final period'), 'What to do, in order'),
+      }),
+      'What the patch needs where Redis already runs',
+    ),
+  ),
   verification: optional(verification),
 });

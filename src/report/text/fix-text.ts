@@ -70,7 +70,7 @@ export function fixMarkdown(fix: Fix | undefined): string[] {
 }
 
 const outcomes = {
-  pass: 'The fix works: the same run passed with the patch',
+  pass: 'The fix works on a fresh install: the same run passed with the patch',
   fail: 'The fix is not enough: the same run failed with the patch',
   inconclusive: 'The fix is not verified: the run with the patch was inconclusive',
   error: 'The fix is not verified: the run with the patch ended with an error',
@@ -94,13 +94,19 @@ export function patchTitle(patch: PatchReport): string {
   return failuresLeft(patch).length > 0 ? 'Partial patch' : 'Patch';
 }
 
-/** What to expect of the patch, in sentences. */
+/** What to expect of the patch, in sentences. A migration comes first, because a plain rollout does harm. */
 export function patchOutlook(patch: PatchReport): string {
   const left = failuresLeft(patch);
-  const tested = verificationText(patch.verification);
-  return left.length === 0
-    ? tested
-    : `It does not address ${left.join(', ')}: the run will still fail, unless that only follows from what the patch corrects. ${tested}`;
+  const migrations = (patch.migrations ?? []).map(
+    ({ reason, steps }) =>
+      `It needs a migration where Redis already runs (${reason}): ${steps.map((step, at) => `${at + 1}. ${step}.`).join(' ')}`,
+  );
+  const partial = `It does not address ${left.join(', ')}: the run will still fail, unless that only follows from what the patch corrects.`;
+  return [
+    ...migrations,
+    ...(left.length > 0 ? [partial] : []),
+    verificationText(patch.verification),
+  ].join(' ');
 }
 
 const maxDiffLines = { terminal: 60, page: 300 };

@@ -308,3 +308,14 @@ describe('--verify-fix', () => {
     expect(() => requireVerifiable({ ...plan, keep: 'on-failure' })).toThrow('needs keep never');
   });
 });
+
+test('a patch that a plain rollout turns into data loss gives its migration first', async () => {
+  const text = joined(config('appendonly no'), workload());
+  const { patch } = await patchedRepository({ 'a.yaml': text }, notPersisted);
+  const verification = { verdict: 'pass', reasons: [] } as const;
+  const report = patch ? { ...patch.report, verification } : undefined;
+  for (const shown of [patchLines(report, 'r').join('\n'), patchMarkdown(report)])
+    expect(shown).toMatch(/needs a migration.*CONFIG SET appendonly yes.*works on a fresh install/);
+  const other = await patchedRepository({ 'a.yaml': text }, notAnnounced);
+  expect(other.patch?.report).not.toHaveProperty('migrations');
+});
