@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import * as core from '@actions/core';
-import { comparisonMarkdown, otherServiceCaveat } from '../report/compare/comparison-text.ts';
+import { comparisonMarkdown, meaningCaveat } from '../report/compare/comparison-text.ts';
 import { usualThresholdPercent } from '../report/compare/previous-run.ts';
 import { folded } from '../report/markdown.ts';
 import { compareFolders } from '../stored/compare-folders.ts';
@@ -35,8 +35,7 @@ export async function heldAgainst(baseline: string, reportDir: string): Promise<
     );
   }
   if (!comparison.regressed) {
-    const ofService = comparison.otherService ? otherServiceCaveat : '';
-    const caveat = comparison.starved ? '; times not compared' : ofService;
+    const caveat = comparison.starved ? '; times not compared' : meaningCaveat(comparison);
     commentNote(folded(`Not worse than the baseline${caveat}`, [text]));
     return true;
   }

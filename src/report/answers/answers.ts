@@ -7,7 +7,7 @@ import type { Report } from '../../model/report.ts';
 import { faultClasses } from '../../model/schema/names.ts';
 import { untimedCaveat } from '../attempts.ts';
 import { type Comparison, type FigureChange, isCompared } from '../compare/compare.ts';
-import { otherServiceCaveat } from '../compare/comparison-text.ts';
+import { meaningCaveat } from '../compare/comparison-text.ts';
 import { type FigureId, outageDecided } from '../compare/figures.ts';
 import { escapedCell } from '../markdown.ts';
 import {
@@ -286,6 +286,6 @@ function slower(comparison: Comparison): Answered | null {
     : {
         answer: 'No',
         tone: 'good',
-        more: `${changeText(first)}${comparison.otherService ? otherServiceCaveat : ''}`,
+        more: `${changeText(first)}${meaningCaveat(comparison)}`,
       };
 }

@@ -50,6 +50,8 @@ export interface Comparison {
   readonly starved?: true;
   /** Set when the RTO was not compared, because no base run is known to have taken the same Service. */
   readonly otherService?: true;
+  /** Set when no figure was compared, because only one side has the default run's plain delete. */
+  readonly otherDeletes?: true;
   /** The differences between the compared set-ups, one line each: versions, provider, image. */
   readonly differences: readonly string[];
 }
@@ -72,9 +74,10 @@ export function compareReports(
       figure.unit === 'ms' && isStarved(report) ? { ...figure, value: null } : figure,
     );
   const pathChanges = base.map((report) => pathChange(loadPathOf(report), loadPathOf(head)));
+  const haveOtherDeletes = base.map((report) => differInPlainDelete(report, head));
   // A target that is held down longer is back in sync later, through no fault of the set-up.
   const baseFigures = base.map((report, at) =>
-    figuresAlike(report)
+    (haveOtherDeletes[at] ? [] : figuresAlike(report))
       .filter(({ id }) => !dependsOnPath(id) || pathChanges[at] === null)
       .filter(({ id }) => id !== 'redundancy' || awayText(report) === awayText(head))
       .filter(({ id }) => !growsWithData(id, head) || dataText(report) === dataText(head))
@@ -106,12 +109,29 @@ export function compareReports(
     regressed,
     ...((isStarved(head) || base.every(isStarved)) && { starved: true }),
     ...(!pathChanges.includes(null) && { otherService: true }),
+    ...(!haveOtherDeletes.includes(false) && { otherDeletes: true }),
     differences: [
+      ...(haveOtherDeletes.includes(true) ? [plainDeleteNote] : []),
       ...starvedNotes(base, head),
       ...pathNotes(pathChanges),
       ...differencesOf(base[0], head),
     ],
   };
+}
+
+const plainDeleteNote =
+  'only one side began with a delete without a hold, so their figures are not compared; checks still count';
+
+/** Up to 1.1.0, the same plan had no such delete for Sentinels with persistence. */
+function differInPlainDelete(base: Report, head: Report): boolean {
+  const haveFaults = base.faults.length > 0 && head.faults.length > 0;
+  return haveFaults && hasPlainDelete(base) !== hasPlainDelete(head);
+}
+
+/** Only the default adds a plain delete to the held ones. */
+export function hasPlainDelete({ plan, faults }: Report): boolean {
+  const { failovers, hold, steps } = plan.faults;
+  return failovers === null && !steps?.length && faults.some((fault) => fault.hold !== hold);
 }
 
 function starvedNotes(base: readonly Report[], head: Report): readonly string[] {
@@ -166,12 +186,11 @@ export function planDifferences(base: Report, head: Report): readonly Difference
 }
 
 /** The number of failovers that the plan asks for, with its default resolved. */
-function failoversText({ plan, environment, faults }: Report): string {
-  const { failovers, hold } = plan.faults;
+function failoversText(report: Report): string {
+  const { failovers } = report.plan.faults;
   if (failovers !== null) return String(failovers);
-  // Only the default adds a plain delete to the held ones.
-  const hasPlainDelete = faults.some((fault) => fault.hold !== hold);
-  return hasPlainDelete ? 'the default' : String(topologyOf(environment.topology).failovers);
+  const usual = String(topologyOf(report.environment.topology).failovers);
+  return hasPlainDelete(report) ? 'the default' : usual;
 }
 
 function awayText({ plan }: Report): string {

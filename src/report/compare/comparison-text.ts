@@ -97,18 +97,14 @@ export function sideBySideMarkdown({ names, rows, caveats }: SideBySide): string
   ].join('\n');
 }
 
-export const otherServiceCaveat = '; RTO not compared (the Service may differ)';
+/** What was left out because it means something else in the base, to append to a headline. */
+export function meaningCaveat({ otherService, otherDeletes }: Comparison): string {
+  if (otherDeletes) return '; figures not compared (the deletes differ)';
+  return otherService ? '; RTO not compared (the Service may differ)' : '';
+}
 
-function headlineOf({
-  regressed,
-  runs,
-  base,
-  head,
-  figures,
-  checks,
-  starved,
-  otherService,
-}: Comparison): string {
+function headlineOf(comparison: Comparison): string {
+  const { regressed, runs, base, head, figures, checks, starved } = comparison;
   const worse = [
     ...figures.filter((figure) => figure.regressed).map(({ id }) => figureName(id)),
     ...checks.filter((check) => check.regressed).map(({ id }) => id),
@@ -117,7 +113,7 @@ function headlineOf({
   const verdicts = base === head ? '' : ` (${base} → ${head})`;
   return regressed
     ? `Worse than ${against}${verdicts}: ${worse.join(', ')}`
-    : `Not worse than ${against}${verdicts}${starved ? '; times not compared (starved host)' : ''}${otherService ? otherServiceCaveat : ''}`;
+    : `Not worse than ${against}${verdicts}${starved ? '; times not compared (starved host)' : ''}${meaningCaveat(comparison)}`;
 }
 
 function limitText(figure: FigureChange): string {

@@ -35,6 +35,9 @@ export function figureName(id: Figure['id']): string {
 /** An application's own timers for retries and reconnects add this much by chance, ms. */
 export const appSpreadMs = 1000;
 
+/** The kubelet notices a container's exit once a second, so a restart takes up to this much longer by chance, ms. */
+const restartSpreadMs = 1000;
+
 /** Latency varies by this much with the machine alone, ms. */
 const latencySpreadMs = 10;
 
@@ -52,7 +55,10 @@ export function figuresOf(report: Report): readonly Figure[] {
   const p95Us = faults.length < report.faults.length ? null : operations.latencyUs.p95;
   const spread = Math.max(
     0,
-    ...faults.map(({ predictedMs }) => (predictedMs ? predictedMs.highMs - predictedMs.lowMs : 0)),
+    ...faults.map(({ predictedMs, target }) => {
+      if (predictedMs) return predictedMs.highMs - predictedMs.lowMs;
+      return target.role === 'master' ? restartSpreadMs : 0;
+    }),
   );
   const sinceExit = (of: (fault: FaultRecord) => number | null) =>
     longest(

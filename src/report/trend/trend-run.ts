@@ -7,7 +7,7 @@ import type { Warning } from '../../model/verdict/warning.ts';
 import { type AppFigureId, appOutages } from '../answers/app-outage.ts';
 import { timedFaults } from '../attempts.ts';
 import { causesOf } from '../causes.ts';
-import { conditionsOf, probeTexts } from '../compare/compare.ts';
+import { conditionsOf, hasPlainDelete, probeTexts } from '../compare/compare.ts';
 import {
   appSpreadMs,
   type Figure,
@@ -169,10 +169,13 @@ function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' | 'condi
   const pairs = (images: typeof setup.images = []) => images.map((one) => `${one.from}=${one.to}`);
   const ifInjected = (value: string) => (report.faults.length > 0 ? [value] : null);
   const holds = stepsOf(faults).map(({ hold }) => (hold === 'none' ? 'not held' : 'held'));
+  if (hasPlainDelete(report)) holds.unshift('not held');
+  // Whether the default has a plain delete shows only once a fault is injected.
+  const isHoldKnown = report.faults.length > 0 || faults.failovers !== null || faults.assertOnly;
   return {
     question: {
       fault: [faults.assertOnly ? 'none' : faultsText(faults)],
-      hold: [[...new Set(holds)].join(', ')],
+      hold: isHoldKnown ? [[...new Set(holds)].join(', ')] : null,
       'set-up': [setupText(report)],
       topology: known(environment.topology),
       provider: known(environment.provider),

@@ -60,3 +60,35 @@ test('runs through another Service hide no regression from runs through the same
   expect(compareReports([other, same], slow, 20).regressed).toBe(true);
   expect(trendOf([10, other], [6, same], [3, slow]).regressed).toBe(true);
 });
+
+test('a default run that gained a plain delete is no regression, and both say why', () => {
+  const defaultRun = (outageMs: number): Report => {
+    const report = runOf(outageMs);
+    return {
+      ...report,
+      plan: { ...report.plan, faults: { ...report.plan.faults, failovers: null } },
+    };
+  };
+  const [base, held] = [defaultRun(2000), defaultRun(31_000)];
+  const plain = { ...held, faults: held.faults.map((fault) => ({ ...fault, hold: 'none' })) };
+  const [comparison, trend] = [compareReports([base], plain, 20), trendOf([10, base], [3, plain])];
+  expect([comparison.regressed, trend.regressed]).toEqual([false, false]);
+  expect(comparisonText(comparison)).toMatch(/^Not worse.*the deletes differ/);
+  expect(trend.series.map(({ name }) => name).join()).toContain('not held, held');
+  expect(compareReports([base], held, 20).regressed).toBe(true);
+  expect(trendOf([10, base], [3, held]).regressed).toBe(true);
+});
+
+test.each([
+  [1300, false],
+  [1700, true],
+])(
+  'whether a restart of 600 ms that now takes %i ms has regressed is %s',
+  (outageMs, regressed) => {
+    const restart = (ms: number): Report => {
+      const report = runOf(ms);
+      return { ...report, faults: report.faults.map((fault) => ({ ...fault, predictedMs: null })) };
+    };
+    expect(compareReports([restart(600)], restart(outageMs), 20).regressed).toBe(regressed);
+  },
+);
