@@ -100,6 +100,7 @@ const safeguards = [
   'tls-port',
   'maxmemory',
   'min-replicas-to-write',
+  'min-replicas-max-lag',
 ];
 
 /** The settings that differ with the patch although no change names them. None may end a safeguard. */

@@ -87,6 +87,8 @@ export interface ServerFacts {
   readonly hidesSettings?: boolean;
   /** It may evict any key, and takes no snapshots. */
   readonly isCache?: boolean;
+  /** Its pods have a claim, on which the data may be where `data` is null. */
+  readonly hasClaim?: boolean;
   /** The manifests have a LimitRange or a ResourceQuota. */
   readonly hasResourceCaps?: boolean;
   /** Its StatefulSet creates a pod only when those before it are ready. */
@@ -182,6 +184,7 @@ export const recordedSettings: Readonly<Record<string, string | null>> = {
   maxclients: '10000',
   maxmemory: '0',
   'maxmemory-policy': 'noeviction',
+  'min-replicas-max-lag': '10',
   'min-replicas-to-write': '0',
   'no-appendfsync-on-rewrite': 'no',
   port: '6379',

@@ -61,11 +61,15 @@ export const fence = remedy(
     if (Number.isNaN(pods)) return null;
     // A cluster has at least three shards.
     if (hasSpareReplica(server.nodesConf ? pods / 3 : pods)) {
-      const isFenced = Number(ownValue(server, 'min-replicas-to-write')) > 0;
-      if (isFenced) return nothingToPaste;
+      // A 0 in either setting switches the fence off.
+      const lines = [
+        ...(Number(ownValue(server, 'min-replicas-to-write')) > 0 ? [] : [fenceLine]),
+        ...(ownValue(server, 'min-replicas-max-lag') === '0' ? ['min-replicas-max-lag 10'] : []),
+      ];
+      if (lines.length === 0) return nothingToPaste;
       const question =
         'Can the probes do without their write? A master without a replica would fail them';
-      return { ...directives(server, fenceLine), ...(server.probes.writes && { question }) };
+      return { ...directives(server, ...lines), ...(server.probes.writes && { question }) };
     }
     // More pods of a workload that has only the master would be further masters.
     const isOneWorkload = pods === 2 && server.replicas === pods && server.nodesConf === null;

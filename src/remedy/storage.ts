@@ -180,6 +180,12 @@ export const appendOnly = remedy(
           question: 'Is this a cache, as its eviction policy suggests? Then pass --loss any',
         }),
       ...(server.data?.mayBeCleared && { question }),
+      // The file alone would be lost with the pod too.
+      ...(claim === null &&
+        server.hasClaim === false && {
+          question: 'Which folder has the data? It needs a claim, and the manifests do not show it',
+          caveat: 'also mount a claim at the folder that CONFIG GET dir shows',
+        }),
     };
   },
 );

@@ -1,6 +1,6 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { majorityOf, writeFenceCost } from '../../model/server-facts.ts';
-import { asksPeers, lacksWriteFence, needsEverySentinel } from '../../source/server/mistakes.ts';
+import { asksPeers, needsEverySentinel, writeFenceOffBy } from '../../source/server/mistakes.ts';
 import { isPersistent } from '../../source/server/pod.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
@@ -118,8 +118,8 @@ export const sentinelRules: readonly LintRule[] = [
     confirm: '--fault process-pause',
     of: 'data',
     check(server) {
-      const name = 'min-replicas-to-write';
-      if (server.sentinels.length === 0 || !lacksWriteFence(server)) return null;
+      const name = server.sentinels.length === 0 ? null : writeFenceOffBy(server);
+      if (name === null) return null;
       return {
         origin: originOf(server, name),
         message: `${name} is 0: a master that was replaced while cut off or paused acknowledges writes that are then discarded`,

@@ -49,6 +49,7 @@ export const settingNames = [
   'cluster-enabled',
   'cluster-require-full-coverage',
   'min-replicas-to-write',
+  'min-replicas-max-lag',
   'maxclients',
   'timeout',
 ] as const;

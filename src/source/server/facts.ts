@@ -9,12 +9,12 @@ import {
   type SettingFacts,
   secretSettings,
 } from '../../model/server-facts.ts';
-import { likelyLines, likelyNumber } from './likely.ts';
+import { likelyDataFolder, likelyLines, likelyNumber } from './likely.ts';
 import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
 import { type Container, isPersistent, mountAt } from './pod.ts';
 import { probesOf, probeWords } from './probe-facts.ts';
 import { scriptFacts } from './script-facts.ts';
-import { dataFolderOf, type Server, settingValue } from './server.ts';
+import { type Server, settingValue } from './server.ts';
 import { computed, podAddress } from './shell.ts';
 import { fileName, passwordFacts, plainWord, startFacts } from './start-facts.ts';
 import { environmentOf } from './trace.ts';
@@ -68,6 +68,7 @@ export function factsOf(
     settings: settingsOf(server),
     masterName: kind === 'sentinel' ? masterNameOf(server) : null,
     data: dataOf(server),
+    hasClaim: claimNames(server).length > 0,
     nodesConf:
       nodesConf === null
         ? null
@@ -144,16 +145,23 @@ function mayHideLogin(server: Server): boolean {
   return hasAcl || server.setting('requirepass').state === 'hidden';
 }
 
-function claimsOf({ container, containers, workload }: Server): readonly string[] {
-  const mountsOf = ({ spec }: Container) => asList(spec.volumeMounts).map(asMap);
+function claimNames({ container, workload }: Server): readonly string[] {
   const templates = asList(asMap(workload.spec).volumeClaimTemplates).map(
     (one) => asMap(one).metadata,
   );
   const volumes = asList(container.pod.volumes).filter((one) => asMap(one).persistentVolumeClaim);
-  const inSidecars = containers.filter((one) => one !== container && !one.isInit).flatMap(mountsOf);
   // Several pods would share a claim that is not made from a template.
-  return [...templates, ...(Number(asMap(workload.spec).replicas ?? 1) === 1 ? volumes : [])]
-    .flatMap((one) => plainWord(asMap(one).name) ?? [])
+  return [
+    ...templates,
+    ...(Number(asMap(workload.spec).replicas ?? 1) === 1 ? volumes : []),
+  ].flatMap((one) => plainWord(asMap(one).name) ?? []);
+}
+
+function claimsOf(server: Server): readonly string[] {
+  const { container, containers } = server;
+  const mountsOf = ({ spec }: Container) => asList(spec.volumeMounts).map(asMap);
+  const inSidecars = containers.filter((one) => one !== container && !one.isInit).flatMap(mountsOf);
+  return claimNames(server)
     .filter((claim) => !inSidecars.some(({ name, readOnly }) => name === claim && !readOnly))
     .filter(
       (claim) =>
@@ -255,7 +263,7 @@ function masterNameOf(server: Server): string | null {
 
 function dataOf(server: Server): DataFacts | null {
   const { container, workload } = server;
-  const folder = plainWord(dataFolderOf(server) ?? likelyLines(server, 'dir').at(-1)?.words[0]);
+  const folder = plainWord(likelyDataFolder(server));
   if (!folder?.startsWith('/')) return null;
   const mayBeInFolder = (word: string) =>
     word.startsWith(folder) || word.includes(computed) || !/^[-/]/.test(word);

@@ -4,7 +4,7 @@
  */
 import { fieldAt } from '../../model/json-value.ts';
 import { linesBelow, type MountedFile, type Origin } from './pod.ts';
-import type { Server } from './server.ts';
+import { dataFolderOf, type Server } from './server.ts';
 import { canonical, type Directive, wordsOf } from './settings.ts';
 import {
   commandOf,
@@ -76,6 +76,23 @@ export function likelyNumber(server: Server, name: string): number | 'computed' 
   const found = flagNumbers(server, name)[0] ?? written ?? agreed(numbersIn(own, name));
   const computed = new RegExp(`${before(name)}\\$`, 'm');
   return found ?? (state === 'set' || texts.some((one) => computed.test(one)) ? 'computed' : null);
+}
+
+/** The data folder. Of a hidden one, that which the named files give, or else the only one that the scripts write. */
+export function likelyDataFolder(server: Server): string | null {
+  const stated = dataFolderOf(server) ?? likelyLines(server, 'dir').at(-1)?.words[0];
+  if (stated !== undefined || server.setting('dir').state !== 'hidden') return stated ?? null;
+  const { container, containers } = server;
+  const readers = [container, ...containers.filter(({ isInit }) => isInit)];
+  const texts = readers.flatMap((one) => [
+    commandOf(one),
+    ...namedFiles(one, containers).map(({ text }) => text),
+  ]);
+  const mention = new RegExp(`${before('dir')}([/$][^\\s"']*)`, 'gm');
+  const [folder = null, other] = new Set(
+    texts.flatMap((text) => [...withoutComments(text).matchAll(mention)].map(([, path]) => path)),
+  );
+  return other === undefined ? folder : null;
 }
 
 /** The numbers that follow a directive or `--flag` in these texts, outside comments. */

@@ -153,8 +153,10 @@ export function lacksMasterauth(server: Server): boolean {
   );
 }
 
-export function lacksWriteFence(server: Server): boolean {
-  return settingValue(server, 'min-replicas-to-write', '0') === '0';
+/** The setting whose 0 switches the write fence off; null with a fence, or when that is not known. */
+export function writeFenceOffBy(server: Server): string | null {
+  if (settingValue(server, 'min-replicas-to-write', '0') === '0') return 'min-replicas-to-write';
+  return settingValue(server, 'min-replicas-max-lag', '10') === '0' ? 'min-replicas-max-lag' : null;
 }
 
 /** Whether the loss of one Sentinel leaves too few for the quorum or for a majority. */

@@ -236,7 +236,11 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     ],
   },
   'no-write-fence': {
-    wrong: [watched(), { ...watched(), conf: ['min-replicas-to-write 0'] }],
+    wrong: [
+      watched(),
+      { ...watched(), conf: ['min-replicas-to-write 0'] },
+      { ...watched(), conf: ['min-replicas-to-write 1', 'min-slaves-max-lag 0'] },
+    ],
     right: [{ ...watched(), conf: ['min-slaves-to-write 1'] }, { ...watched(), ...opaque }, {}],
   },
   'masterauth-missing': {

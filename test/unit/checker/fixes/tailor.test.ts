@@ -141,6 +141,32 @@ test('with one replica, the write fence waits for a second', () => {
   expect(textIn(watched(3), snippets.fence)).toMatch(/\nmin-replicas-to-write 1$/);
 });
 
+test('the write fence also raises a lag of 0, which would switch it off', () => {
+  const fenceFor = (...conf: string[]) => textIn({ ...watched(3), conf }, snippets.fence);
+  expect(fenceFor('min-slaves-max-lag 0')).toMatch(/to-write 1\nmin-replicas-max-lag 10$/);
+  expect(fenceFor('min-replicas-to-write 2', 'min-replicas-max-lag 0')).not.toContain('to-write');
+  expect(fenceFor('min-replicas-max-lag 3')).not.toContain('max-lag');
+});
+
+describe('where a script hides the settings, the advice to persist', () => {
+  const adviceFor = (line: string) => {
+    const script = `{ ${line}; cat /extra/*; } | tee /tmp/own.conf; exec redis-server /tmp/own.conf`;
+    const container = { command: ['sh', '-c', script], args: [] };
+    return fixIn(
+      ownSetup('command', { isEphemeral: true, container }),
+      advising(snippets.appendOnly),
+    );
+  };
+
+  test('has a claim for the folder that the script writes', () => {
+    expect(adviceFor('echo "dir /data"').snippet?.text).toContain('volumeClaimTemplates');
+  });
+
+  test('says that appendonly alone is not enough if the folder is unknown', () => {
+    expect(adviceFor('echo "dir $(pick)"').summary).toContain('also mount a claim');
+  });
+});
+
 test('the replicas of another workload count for the write fence, whichever has the finding', () => {
   const fenceFor = (replicas: number, name: string) => {
     const subjects = subjectsOf([
