@@ -8,7 +8,7 @@ import { escapedCell as cell, commentBytes, folded, joinBlocks, withinLimit } fr
 import { causeMarkdown, detailsMarkdown, summaryHeading } from './summary-markdown.ts';
 import { withDiagnostics } from './text/diagnostics-text.ts';
 import { patchOutlook, patchTitle, withFixes } from './text/fix-text.ts';
-import { beyondTheRun, loadPathLines } from './text/projection-text.ts';
+import { beyondTheRun, hasChosenPath, loadPathLines } from './text/projection-text.ts';
 import { shortPlaces } from './text/warning-text.ts';
 import { markedTitle, verdictMarks } from './verdict-marks.ts';
 
@@ -113,7 +113,7 @@ function caveats({ warnings = [] }: Result, reports: readonly Report[]): readonl
     },
     {
       title: 'Path of the load',
-      lines: report.environment.redisService?.others?.length ? loadPathLines(report) : [],
+      lines: hasChosenPath(report) ? loadPathLines(report) : [],
     },
     ...beyondTheRun(report),
   ]);

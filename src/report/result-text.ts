@@ -13,7 +13,7 @@ import { shortCauseLines } from './text/cause-lines.ts';
 import { environmentText } from './text/environment-text.ts';
 import { patchOutlook, patchTitle } from './text/fix-text.ts';
 import { plural } from './text/plural.ts';
-import { beyondTheRun, loadPathLines } from './text/projection-text.ts';
+import { beyondTheRun, hasChosenPath, loadPathLines } from './text/projection-text.ts';
 import { failoverLines } from './text/statistics-lines.ts';
 import { stopModeLines } from './text/stop-mode-lines.ts';
 import {
@@ -111,7 +111,7 @@ function caveats(report: Report): readonly string[] {
   const advice = verdict === 'fail' ? '; confirm the failure with --provider kind' : '';
   return [
     ...(versions === '' ? [] : [`${versions}${advice}`]),
-    ...(environment.redisService?.others?.length ? loadPathLines(report) : []),
+    ...(hasChosenPath(report) ? loadPathLines(report) : []),
     // Given the verdict, it would name the versions again, at length.
     ...beyondTheRun(anyVerdict).map(({ title, lines }) => `${title}: ${lines.join('; ')}`),
     ...(verdict === 'pass' && workloads && !probes && !eventLines ? [workloadsNote] : []),

@@ -133,6 +133,9 @@ const environment = object('What it ran on', {
           'The other Services of the data port; left out with --through, a proxy, Sentinels or a cluster',
         ),
       ),
+      overSentinels: optional(
+        flag('Set for a proxy that the run chose by itself over the Sentinels'),
+      ),
     }),
   ),
   host: object('The machine of the harness', {

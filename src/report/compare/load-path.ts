@@ -1,4 +1,5 @@
 import type { Report } from '../../model/report.ts';
+import { hasChosenPath } from '../text/projection-text.ts';
 
 /** The Service through which a run's load reached Redis. */
 export interface LoadPath {
@@ -8,10 +9,11 @@ export interface LoadPath {
   readonly hasAlternative: boolean;
 }
 
-export function loadPathOf({ environment: { redisService }, plan: { load } }: Report): LoadPath {
+export function loadPathOf(report: Report): LoadPath {
+  const [{ redisService }, { load }] = [report.environment, report.plan];
   return {
     service: redisService?.name ?? load.through ?? null,
-    hasAlternative: load.through !== undefined || Boolean(redisService?.others?.length),
+    hasAlternative: load.through !== undefined || hasChosenPath(report),
   };
 }
 

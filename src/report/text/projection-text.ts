@@ -21,9 +21,16 @@ export function noteSections(report: Report): readonly NoteSection[] {
 /** Which Service the built-in app used, and why. */
 export function loadPathLines({ environment: { redisService } }: Report): readonly string[] {
   if (!redisService) return [];
-  const { name, port, reason, others = [] } = redisService;
+  const { name, port, reason, others = [], overSentinels } = redisService;
+  const line = `The load used Service ${name}:${port}, because ${reason}`;
+  if (overSentinels) return [`${line}; with --topology sentinel it asks the Sentinels`];
   const hint = others.length > 0 ? `; --through chooses another (${others.join(', ')})` : '';
-  return [`The load used Service ${name}:${port}, because ${reason}${hint}`];
+  return [`${line}${hint}`];
+}
+
+/** Whether the run chose the load's path among several. */
+export function hasChosenPath({ environment: { redisService } }: Report): boolean {
+  return Boolean(redisService?.others?.length || redisService?.overSentinels);
 }
 
 /** What lies beyond the run: what it left out, could not show or made up, and the projection. */

@@ -2,7 +2,7 @@ import { findFault } from '../../fault/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { SentinelMaster } from '../../model/view.ts';
-import { proxyOf } from '../../source/parts/proxy.ts';
+import { anyProxyOf } from '../../source/parts/proxy.ts';
 import type { ServicePort } from '../../source/parts/redis-service.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
@@ -14,7 +14,7 @@ import type { TopologyContext } from '../context.ts';
  */
 export async function ownProxy(context: TopologyContext): Promise<ServicePort | null> {
   const { setup, plan, observer, recorder } = context;
-  const proxy = proxyOf(setup.objects);
+  const proxy = anyProxyOf(setup.objects);
   if (proxy === null || setup.shipped) return proxy;
   const answer = await observer.ask(`${proxy.name}:${proxy.port}`, ['INFO', 'server']);
   const runId = answer.ok ? /^run_id:(\S+)/m.exec(String(answer.reply))?.[1] : undefined;
@@ -23,10 +23,11 @@ export async function ownProxy(context: TopologyContext): Promise<ServicePort | 
   const isNeeded =
     setup.topology === 'sentinel-proxy' ||
     plan.load.through === proxy.name ||
+    setup.redisService?.overSentinels ||
     stepsOf(plan.faults).some(({ fault }) => findFault(fault).only === 'proxy');
   if (isNeeded) {
     throw new UsageError(
-      `${text}; select the servers behind it with --selector, or run without the proxy`,
+      `${text}; select the servers behind it with --selector, or run without the proxy (--topology sentinel)`,
     );
   }
   recorder.record({ kind: 'note', text: `${text}, so nothing is written through it` });

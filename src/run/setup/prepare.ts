@@ -185,6 +185,7 @@ async function prepareOne(
     redis,
     sentinels,
     topology: setup.topology,
+    hasTls: Boolean(withTls.tls),
   };
   const redisService = app.own && !plan.faults.assertOnly ? appService(appInput) : null;
   const appObjects = redisService

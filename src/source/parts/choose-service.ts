@@ -21,6 +21,8 @@ export interface ChosenService extends ServicePort {
   readonly reason: string;
   /** The other Services of the data port; left out where the choice was not among those. */
   readonly others?: readonly string[];
+  /** Set for a proxy that the run chose by itself over the Sentinels. */
+  readonly overSentinels?: true;
 }
 
 /** Where a Service leads, the best first. `first-pod` is the master only until something fails over. */

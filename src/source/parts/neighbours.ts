@@ -26,13 +26,22 @@ export function servesNeighbours(
   workload: KubeObject,
   servers: readonly KubeObject[],
 ): boolean {
-  const text = textOf(objects, workload);
-  const isNamed = (server: KubeObject) => {
-    const hosts = [server, ...objects.filter((service) => maySelect(objects, service, server))];
-    return mentions(
-      text,
-      hosts.map(({ metadata }) => metadata.name),
-    );
-  };
-  return neighboursOf(objects, [...servers, workload]).some(isNamed) && !servers.some(isNamed);
+  return (
+    namesServers(objects, workload, neighboursOf(objects, [...servers, workload])) &&
+    !namesServers(objects, workload, servers)
+  );
+}
+
+/** Whether a workload is configured with a host name of one of these servers. */
+export function namesServers(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+  servers: readonly KubeObject[],
+): boolean {
+  const hosts = servers.flatMap((server) => [
+    server,
+    ...objects.filter((service) => maySelect(objects, service, server)),
+  ]);
+  const names = hosts.map(({ metadata }) => metadata.name);
+  return names.length > 0 && mentions(textOf(objects, workload), names);
 }

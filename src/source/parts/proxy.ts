@@ -1,9 +1,15 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import { type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
+import { indexWhole } from '../select/left-out.ts';
+import { namesHost, podTexts } from '../select/pod-texts.ts';
+import { podSpecOf } from '../select/source-index.ts';
+import { imageWords } from '../server/signs.ts';
 import type { Setup } from '../setup.ts';
-import { neighboursOf, servesNeighbours } from './neighbours.ts';
+import { namesServers, neighboursOf, servesNeighbours } from './neighbours.ts';
 import { partOf } from './part.ts';
 import {
+  isHeadless,
   markedPart,
   podOf,
   portsOf,
@@ -12,12 +18,17 @@ import {
   serviceOf,
 } from './redis-service.ts';
 import { redisPort } from './server-container.ts';
+import { mayAskSentinels, mayBeClient } from './service-clients.ts';
 import { workloadsOf } from './wanted-pods.ts';
 
-/** The first Service on Redis's port that selects a workload without a server: a proxy. */
+/**
+ * The Service of a proxy: the first on Redis's port that selects a workload without a server, or
+ * else one that leads to a known proxy program for these servers, on any port and also in their pods.
+ */
 export function proxyService(
   objects: readonly KubeObject[],
   servers: readonly KubeObject[],
+  among: readonly KubeObject[] = objects,
 ): ServicePort | null {
   const neighbours = neighboursOf(objects, servers);
   const others = objects.filter(
@@ -26,33 +37,116 @@ export function proxyService(
       ![...servers, ...neighbours].includes(object) &&
       !servesNeighbours(objects, object, servers),
   );
-  const onPort = objects.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
+  const onPort = among.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
   const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });
-  return found?.leads && found.port === redisPort ? { name: found.name, port: found.port } : null;
+  if (found?.leads && found.port === redisPort) return { name: found.name, port: found.port };
+  const holders = [...others, ...servers]
+    .filter((one) => containersOf(one).some(isProxyProgram))
+    .filter((one) => servers.includes(one) || namesServers(objects, one, servers));
+  const ports = sortedByName(among)
+    .toSorted((a, b) => Number(isHeadless(a)) - Number(isHeadless(b)))
+    .flatMap((service) => holders.flatMap((one) => writablePorts(service, one, servers)));
+  return ports.find(({ port }) => port === redisPort) ?? ports[0] ?? null;
 }
 
 /** The proxy among the objects of a run, where the parts are labelled. */
+export function anyProxyOf(objects: readonly KubeObject[]): ServicePort | null {
+  return proxyService(objects, markedIn(objects));
+}
+
+/** As `anyProxyOf`, if it has pods of its own, which a fault can hit without a server. */
 export function proxyOf(objects: readonly KubeObject[]): ServicePort | null {
-  const marked = objects.filter((object) => markedPart(object) !== null);
-  return proxyService(objects, marked);
+  const proxy = anyProxyOf(objects);
+  const isSidecar = behind(objects, proxy).some((one) => markedPart(one) !== null);
+  return isSidecar ? null : proxy;
+}
+
+/**
+ * The proxy that the clients of Sentinels take. Null if the manifests do not show that it leads to
+ * these servers, or if the clients ask the Sentinels themselves.
+ */
+export function clientsProxy(
+  {
+    objects,
+    leftOut = [],
+  }: Pick<Setup, 'objects'> & { readonly leftOut?: readonly KubeObject[] | undefined },
+  servers: readonly KubeObject[],
+): ServicePort | null {
+  const proxy = proxyService(objects, servers);
+  const own = behind(objects, proxy);
+  const isForServers = own.some(
+    (one) => servers.includes(one) || namesServers(objects, one, servers),
+  );
+  if (proxy === null || !isForServers) return null;
+  const index = indexWhole({ objects, leftOut });
+  const clients = index.workloads
+    .filter((one) => !servers.includes(one) && !own.includes(one) && mayBeClient(index, one))
+    .map((one) => podTexts(index, one).configuration);
+  const isPassedBy =
+    !clients.some((text) => namesHost(text, proxy.name)) && clients.some(mayAskSentinels);
+  return isPassedBy ? null : proxy;
 }
 
 /** The workloads of the proxy, and of Sentinels in pods of their own. */
 export function companionsOf(setup: Pick<Setup, 'objects' | 'selector'>): readonly KubeObject[] {
-  const name = proxyOf(setup.objects)?.name;
-  const service = setup.objects.find((one) => one.kind === 'Service' && one.metadata.name === name);
+  const ofProxy = behind(setup.objects, proxyOf(setup.objects));
   return workloadsOf(setup, 'others').filter(
-    (one) =>
-      partOf(podOf(one), setup.selector) === 'sentinel' || (service && selects(service, one)),
+    (one) => partOf(podOf(one), setup.selector) === 'sentinel' || ofProxy.includes(one),
   );
+}
+
+function markedIn(objects: readonly KubeObject[]): readonly KubeObject[] {
+  return objects.filter((object) => markedPart(object) !== null);
+}
+
+/** The workloads that the proxy's Service selects. */
+function behind(objects: readonly KubeObject[], proxy: ServicePort | null): readonly KubeObject[] {
+  const service = objects.find(
+    (one) => one.kind === 'Service' && one.metadata.name === proxy?.name,
+  );
+  return objects.filter((one) => service && podTemplatePath(one) !== null && selects(service, one));
+}
+
+function containersOf(workload: KubeObject): readonly JsonMap[] {
+  return asList(podSpecOf(workload).containers).map(asMap);
+}
+
+function declaredPorts(containers: readonly JsonMap[]): readonly JsonMap[] {
+  return containers.flatMap(({ ports }) => asList(ports).map(asMap));
+}
+
+function isProxyProgram(container: JsonMap): boolean {
+  const name = imageWords(container).join('-');
+  return (
+    /^(haproxy|predixy|(redis|valkey|sentinel)-(sentinel-)?(proxy|tunnel))\b/.test(name) &&
+    !name.includes('exporter')
+  );
+}
+
+/** A proxy also has ports for its statistics, and often one that leads to the replicas. */
+const notForWrites = /metric|stat|export|health|probe|http|read|replica|slave|sentinel|(^|-)ro$/;
+
+/** The ports of a Service at which the proxy in this workload takes writes. */
+function writablePorts(
+  service: KubeObject,
+  workload: KubeObject,
+  servers: readonly KubeObject[],
+): readonly ServicePort[] {
+  if (!selects(service, workload)) return [];
+  const own = declaredPorts(containersOf(workload).filter(isProxyProgram));
+  return portsOf(service)
+    .filter(({ port, name = '', targetPort = port }) => {
+      const target = own.find((one) => [one.name, one.containerPort].includes(targetPort));
+      // In a server's pod, most ports are not the proxy's.
+      if (target === undefined && servers.includes(workload)) return false;
+      return ![name, targetPort, target?.name].some((one) => notForWrites.test(String(one)));
+    })
+    .map(({ port }) => ({ name: service.metadata.name, port }));
 }
 
 /** A proxy listens on Redis's port if it declares that, or else on the first that it declares. */
 function proxyPort(workload: KubeObject): { readonly port: number } | null {
-  const { containers = [] } = (podOf(workload).spec ?? {}) as {
-    containers?: readonly { ports?: readonly { containerPort: number }[] }[];
-  };
-  const declared = containers.flatMap(({ ports = [] }) => ports);
+  const declared = declaredPorts(containersOf(workload));
   const found = declared.find(({ containerPort }) => containerPort === redisPort) ?? declared[0];
-  return found ? { port: found.containerPort } : null;
+  return found ? { port: Number(found.containerPort) } : null;
 }

@@ -201,6 +201,7 @@ function headlessPort(service: KubeObject, { port, isComputed }: Server): number
 }
 
 interface ServiceEntry {
+  readonly name?: string;
   readonly port: number;
   readonly targetPort?: number | string;
 }

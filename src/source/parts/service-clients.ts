@@ -49,9 +49,7 @@ export function serviceClients({ objects, leftOut = [], redis }: ClientSource): 
         services.filter((service) => names(index, client, part, service));
       const withDomains = text.replaceAll(podHost, '@$1');
       const sure = namedIn(withDomains.replaceAll(driverName, ''));
-      // A client may close its connection to a Sentinel as soon as it has the answer.
-      const mayAsk = new RegExp(`sentinel|${sentinelPort}`, 'i').test(text);
-      const plain = mayAsk ? [] : namedIn(text.replaceAll(podHost, ''));
+      const plain = mayAskSentinels(text) ? [] : namedIn(text.replaceAll(podHost, ''));
       return (sure.length > 0 ? sure : namedIn(withDomains)).map((service) => ({
         workload: `${client.kind}/${client.metadata.name}`,
         service: service.metadata.name,
@@ -59,6 +57,11 @@ export function serviceClients({ objects, leftOut = [], redis }: ClientSource): 
       }));
     })
     .sort((a, b) => compareNames(a.workload, b.workload) || compareNames(a.service, b.service));
+}
+
+/** By a client's configuration, because it may close its connection to a Sentinel as soon as it has the answer. */
+export function mayAskSentinels(configuration: string): boolean {
+  return new RegExp(`sentinel|${sentinelPort}`, 'i').test(configuration);
 }
 
 /** Jobs and whatever forms, repairs or watches Redis do not take the app's path. */

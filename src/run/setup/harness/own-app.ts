@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { LoadPlan, TopologyName } from '../../../model/plan.ts';
 import { hasJobs } from '../../../model/schema/workloads.ts';
 import { type ChosenService, chooseService } from '../../../source/parts/choose-service.ts';
-import { proxyService } from '../../../source/parts/proxy.ts';
+import { clientsProxy, proxyService } from '../../../source/parts/proxy.ts';
 import {
   dataPort,
   type ServicePort,
@@ -22,6 +22,8 @@ interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'
   /** The workloads with a Sentinel in their pods. */
   readonly sentinels: readonly KubeObject[];
   readonly topology: TopologyName | null;
+  /** A proxy may then end TLS or pass it on, which the manifests do not show. */
+  readonly hasTls?: boolean;
 }
 
 /**
@@ -58,9 +60,10 @@ interface Container {
 
 /** @throws UsageError when no Service leads to Redis */
 export function connectionSettings(input: OwnAppInput): Readonly<Record<string, string>> {
-  const { name, port } = appService(input);
+  const { name, port, overSentinels } = appService(input);
   const { sentinels, topology, through } = input;
-  if (sentinels.length > 0 && through === undefined && topology !== 'sentinel-proxy')
+  const hasOneAddress = through !== undefined || topology === 'sentinel-proxy' || overSentinels;
+  if (sentinels.length > 0 && !hasOneAddress)
     return { REDIS_MODE: 'sentinel', REDIS_SENTINELS: `${name}:${port}` };
   const isPlain = sentinels.length > 0 || topology?.startsWith('cluster') === false;
   const mode = isPlain ? 'single' : topology === null ? 'auto' : 'cluster';
@@ -68,7 +71,7 @@ export function connectionSettings(input: OwnAppInput): Readonly<Record<string, 
 }
 
 /**
- * The Service that the plan names, else the topology's proxy, else the Sentinels', else the one
+ * The Service that the plan names, else the proxy, else the Sentinels', else the one
  * that the clients take to the servers.
  * @throws UsageError when there is no such Service
  */
@@ -80,10 +83,15 @@ export function appService(input: OwnAppInput): ChosenService {
     const proxy = proxyService(theirs, [...redis, ...sentinels]);
     if (proxy !== null) return { ...proxy, reason: 'it leads to the proxy' };
     throw new UsageError(
-      `topology ${topology}: no Service with port 6379 leads to a workload other than the servers, so there is no proxy for the hit-counter to use; add one, or leave --topology out`,
+      `topology ${topology}: no Service leads to a proxy that the hit-counter could use; add one, or leave --topology out`,
     );
   }
   if (sentinels.length > 0) {
+    const proxy =
+      topology === null &&
+      !input.hasTls &&
+      clientsProxy({ objects: theirs, leftOut }, [...redis, ...sentinels]);
+    if (proxy) return { ...proxy, reason: 'it leads to the proxy', overSentinels: true };
     const service = sentinelService(theirs, sentinels);
     if (service === null) {
       throw new UsageError(
@@ -103,11 +111,10 @@ export function appService(input: OwnAppInput): ChosenService {
 
 function namedService({ theirs, redis, sentinels }: OwnAppInput, name: string): ServicePort {
   const services = theirs.filter(({ kind }) => kind === 'Service');
-  const others = theirs.filter(({ kind }) => kind !== 'Service');
   const candidates = services.flatMap((service) => {
     const port =
       dataPort(service, redis, theirs) ??
-      proxyService([service, ...others], [...redis, ...sentinels])?.port;
+      proxyService(theirs, [...redis, ...sentinels], [service])?.port;
     return port === undefined ? [] : [{ name: service.metadata.name, port }];
   });
   const found = candidates.find((service) => service.name === name);

@@ -146,6 +146,7 @@ test.each([
   ['public.ecr.aws/docker/library/redis:7.2', 'redis'],
   ['harbor.example:443/hub/library/node:24', 'node'],
   ['public.ecr.aws/valkey/valkey:8.1', 'valkey'],
+  ['quay.io/oliver006/redis_exporter:v1.67.0', 'exporter'],
 ])('%s is the public image on another way', (reference, family) => {
   expect(matchImage(reference)).toMatchObject({ family });
 });

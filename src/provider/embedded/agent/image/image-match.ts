@@ -69,6 +69,7 @@ function publicName(reference: string): string {
   return imageName(reference)
     .replace(/^.*\/library\//, '')
     .replace(/^(.*\/)?valkey-io\/valkey$/, 'valkey/valkey')
+    .replace(/^(quay|ghcr)\.io\/(?=oliver006\/)/, '')
     .replace(/^(public\.ecr\.aws|mirror\.gcr\.io)\//, '')
     .replace(/^(amd64|arm32v[567]|arm64v8|i386|ppc64le|riscv64|s390x)\//, '');
 }

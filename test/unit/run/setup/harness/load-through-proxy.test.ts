@@ -1,0 +1,109 @@
+import { expect, test } from 'vitest';
+import { appService, connectionSettings } from '../../../../../src/run/setup/harness/own-app.ts';
+import { proxyOf } from '../../../../../src/source/parts/proxy.ts';
+
+/** Goal: the load takes the proxy that clients take, so that a dead one cannot pass. Method: small set-ups. */
+
+const workload = (kind: string, name: string, containers: object[], labels = {}) => ({
+  apiVersion: 'apps/v1',
+  kind,
+  metadata: { name },
+  spec: { template: { metadata: { labels: { app: name, ...labels } }, spec: { containers } } },
+});
+const service = (name: string, app: string, ...ports: object[]) => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name },
+  spec: { selector: { app }, ports },
+});
+const withVariable = (image: string, value: string, ports: object[] = []) => ({
+  name: 'main',
+  image,
+  env: [{ name: 'TARGET', value }],
+  ports,
+});
+const haproxy = (containerPort: number, backend = 'kv-pods:26379') =>
+  withVariable('haproxy:3', backend, [
+    { name: 'probe', containerPort: 8888 },
+    { name: 'redis', containerPort },
+  ]);
+const servers = (...sidecars: object[]) =>
+  workload(
+    'StatefulSet',
+    'kv',
+    [
+      { name: 'redis', image: 'redis:8', ports: [{ containerPort: 6379 }] },
+      { name: 'sentinel', image: 'redis:8', command: ['redis-sentinel', '/s.conf'] },
+      ...sidecars,
+    ],
+    { 'redis-k8s-chaos/part': 'redis' },
+  );
+const pods = service('kv-pods', 'kv', { port: 6379 }, { port: 26379 });
+const front = (container: object, ...ports: object[]) => [
+  workload('Deployment', 'front', [container]),
+  service('front', 'front', ...ports),
+];
+const usual = front(haproxy(6379), { port: 6379 });
+
+function inputOf(others: object[], more = {}, kv = servers()) {
+  return { theirs: [kv, pods, ...others], redis: [kv], sentinels: [kv], topology: null, ...more };
+}
+const throughFront = (port: number) => ({
+  REDIS_MODE: 'single',
+  REDIS_HOST: 'front',
+  REDIS_PORT: String(port),
+});
+const asking = { REDIS_MODE: 'sentinel', REDIS_SENTINELS: 'kv-pods:26379' };
+
+test.each([
+  ['on the usual port', usual, 6379],
+  [
+    'whose container has another port',
+    front(haproxy(6380), { port: 6379, targetPort: 'redis' }),
+    6379,
+  ],
+  [
+    'on another port, beside those for statistics and replicas',
+    front(
+      haproxy(6379),
+      { name: 'metrics', port: 9101 },
+      { name: 'tcp-readonly', port: 7001 },
+      { name: 'tcp', port: 7000, targetPort: 'redis' },
+    ),
+    7000,
+  ],
+])('the load takes a proxy %s', (_, others, port) => {
+  expect(connectionSettings(inputOf(others))).toEqual(throughFront(port));
+  expect(appService(inputOf(others))).toMatchObject({ overSentinels: true });
+  expect(connectionSettings(inputOf(others, { through: 'front' }))).toEqual(throughFront(port));
+  expect(proxyOf(inputOf(others).theirs)).toEqual({ name: 'front', port });
+});
+
+test('the load takes a proxy in the servers’ pods, and no fault takes it for a pod of its own', () => {
+  const entry = service('front', 'kv', { port: 6379, targetPort: 'redis' });
+  const input = inputOf([entry], {}, servers({ ...haproxy(6380, 'none'), name: 'haproxy' }));
+  expect(connectionSettings(input)).toEqual(throughFront(6379));
+  expect(proxyOf(input.theirs)).toBeNull();
+});
+
+const client = (name: string, address: string) =>
+  workload('Deployment', name, [withVariable('shop:1', address)]);
+
+test.each([
+  ['without a proxy', inputOf([])],
+  ['beside an HAProxy for something else', inputOf(front(haproxy(80, 'shop:80'), { port: 80 }))],
+  ['if the proxy names no server', inputOf(front(haproxy(6379, 'other:6379'), { port: 6379 }))],
+  ['with --topology sentinel', inputOf(usual, { topology: 'sentinel' })],
+  ['with TLS', inputOf(usual, { hasTls: true })],
+  [
+    'if a client does, even one left out',
+    inputOf(usual, { leftOut: [client('a', 'kv-pods:26379')] }),
+  ],
+])('the load asks the Sentinels %s', (_, input) => {
+  expect(connectionSettings(input)).toEqual(asking);
+});
+
+test('one client of the proxy is enough', () => {
+  const leftOut = [client('a', 'kv-pods:26379'), client('b', 'redis://front:6379')];
+  expect(connectionSettings(inputOf(usual, { leftOut }))).toEqual(throughFront(6379));
+});
