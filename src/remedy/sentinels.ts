@@ -61,20 +61,27 @@ const hostNameLines = [
   'sentinel announce-hostnames yes',
 ];
 
-/** The name has the form of that in `sentinel monitor`, because a Sentinel compares the texts. */
-function announcedName(server: ServerFacts, { servers }: OwnSetup): Correction | null {
+/**
+ * The name has the form of that in `sentinel monitor`, because a Sentinel compares the texts.
+ * @param isFull a run has seen the fully qualified form, where a script computes that name
+ */
+function announcedName(
+  server: ServerFacts,
+  { servers }: OwnSetup,
+  isFull: boolean,
+): Correction | null {
   const [monitored] = servers.flatMap((one) => monitoredPod(one, server) ?? []);
   const domain = monitored?.domain ?? server.podDomain?.name;
   if (domain === undefined) return null;
   return atStart(server, {
     lines: headlessNote(server),
-    flags: `--replica-announce-ip "$HOSTNAME.${domain}"`,
+    flags: `--replica-announce-ip "${isFull && !monitored ? '$(hostname -f)' : `$HOSTNAME.${domain}`}"`,
     overrides: 'replica-announce-ip',
   });
 }
 
 /** The servers and the Sentinels change together, or the Sentinels would list a server twice. */
-function hostNameGoals(setup: OwnSetup): readonly Goal[] {
+function hostNameGoals(setup: OwnSetup, isFull = false): readonly Goal[] {
   const data = setup.servers.filter(({ kind }) => kind === 'data');
   const sentinels = setup.servers.filter(({ kind }) => kind === 'sentinel');
   const watches = (sentinel: ServerFacts, server: ServerFacts) =>
@@ -93,7 +100,7 @@ function hostNameGoals(setup: OwnSetup): readonly Goal[] {
   if (sentinels.length === 0 || !sentinels.every(canUseNames) || !haveNames) return [];
   return [
     ...sentinels.flatMap((one) => directives(one, ...hostNameLines).goals ?? []),
-    ...byIp.flatMap((one) => announcedName(one, setup)?.goals ?? []),
+    ...byIp.flatMap((one) => announcedName(one, setup, isFull)?.goals ?? []),
   ];
 }
 
@@ -130,11 +137,19 @@ export const announceHostName = remedy(
     "# redis is the StatefulSet's headless Service",
     'exec redis-server /conf/redis.conf --replica-announce-ip "$HOSTNAME.redis"',
   ),
-  (setup) => {
-    const own = announcedName(setup.server, setup);
-    return own && { ...own, goals: hostNameGoals(setup), migration: forgettingAddresses };
-  },
+  (setup) => announcing(setup, false),
 );
+
+export const announceFullName = remedy(
+  { id: 'announce-full-name', title: byHostName },
+  shell('exec redis-server /conf/redis.conf --replica-announce-ip "$(hostname -f)"'),
+  (setup) => announcing(setup, true),
+);
+
+function announcing(setup: OwnSetup, isFull: boolean): Correction | null {
+  const own = announcedName(setup.server, setup, isFull);
+  return own && { ...own, goals: hostNameGoals(setup, isFull), migration: forgettingAddresses };
+}
 
 export const resolveHostNames = remedy(
   { id: 'resolve-host-names', title: 'Let the Sentinel resolve host names' },

@@ -5,6 +5,7 @@ import {
   atSentinelSetting,
   atSetting,
   inConfig,
+  inSentinelScript,
   inWorkload,
 } from '../fixes/advice.ts';
 import * as snippets from '../fixes/snippets.ts';
@@ -108,6 +109,17 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
           'Write each sentinel monitor line once: a start script that appends it must leave alone a file that has it, since the file outlives the container',
         snippet: null,
         at: atSentinelSetting('monitor'),
+      },
+    };
+  }
+  if (lines.some((line) => />>> 'sentinel monitor \S+ {2,}\d+ +\d+'/i.test(line))) {
+    return {
+      text: 'has no host in sentinel monitor',
+      advice: {
+        summary:
+          'Let the script that writes sentinel monitor wait until it has found the master, because the Sentinels may start before the servers',
+        snippet: null,
+        at: inSentinelScript,
       },
     };
   }

@@ -5,7 +5,11 @@ import { findingKeys, lintProposals } from '../../../src/lint/proposals.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { askSentinelsAtStart } from '../../../src/remedy/ask-sentinels.ts';
 import type { Remedy } from '../../../src/remedy/remedy.ts';
-import { announceHostName, writableSentinelConf } from '../../../src/remedy/sentinels.ts';
+import {
+  announceFullName,
+  announceHostName,
+  writableSentinelConf,
+} from '../../../src/remedy/sentinels.ts';
 import { serversOf } from '../../../src/source/server/server.ts';
 import { factsOfServers } from '../../../src/source/server-facts.ts';
 import { type Form, forms, type OwnParts, ownSetup } from '../../support/own-setup.ts';
@@ -163,6 +167,15 @@ test('a server announces its name as the Sentinels spell it, in place of its add
   );
   expect(sentinel?.setting('sentinel announce-hostnames')).toMatchObject({ words: ['yes'] });
   expect(written(announceHostName, edited)?.goals).toEqual([]);
+});
+
+test('a name that a script computes is announced in full once a run has seen it so', () => {
+  const flagFor = (remedy: typeof announceFullName, sentinel: string[]) =>
+    written(remedy, ownSetup('command', { ...watched, sentinel }))?.snippet?.text;
+  const computed = ['sentinel monitor main $MASTER 6379 2'];
+  expect(flagFor(announceFullName, computed)).toContain('$(hostname -f)');
+  expect(flagFor(announceHostName, computed)).toContain('$HOSTNAME.cache-pods');
+  expect(flagFor(announceFullName, watched.sentinel)).toContain('$HOSTNAME.cache-pods.shop.svc');
 });
 
 test("no snippet writes to a Sentinel's read-only file, and its log leads to the copy", () => {

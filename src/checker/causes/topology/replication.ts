@@ -88,15 +88,23 @@ export const replicationCauses = [
     checks: [...checks, 'no-ghosts'],
     evidence: 'A Sentinel lists one pod under two addresses',
     explanation:
-      'The Sentinels know one server by its host name and by its address, and treat it as two. When they promote it they also make it a replica of itself, and then no server accepts writes',
+      'The Sentinels know one server under two names, such as its host name and its address, and treat it as two. When they promote it they also make it a replica of itself, and then no server accepts writes',
     matches: (symptoms, { violations }) =>
       has(symptoms, 'listed-twice') ||
       (has(symptoms, 'follows-itself') && has(violations, 'listed-twice')),
     fix: {
-      summary: "Set replica-announce-ip to the pod's host name, so that it has only one name",
+      summary:
+        "Set replica-announce-ip to the pod's host name, spelled as in sentinel monitor, so that it has only one name",
       snippet: snippets.announceHostName,
       at: ['setting replica-announce-ip', ...inScript],
     },
+    narrow: ({ violations }, fix) =>
+      violations.some(
+        (one) =>
+          one.kind === 'listed-twice' && one.addresses.some((name) => name.includes('.svc.')),
+      )
+        ? { ...fix, snippet: snippets.announceFullName }
+        : null,
   },
   {
     id: 'replica-of-itself',

@@ -24,3 +24,9 @@ test.each([
 ])('does not blame the volume’s owner for "%s"', (line) => {
   expect(startRefusal([line], false)).toBeNull();
 });
+
+test('a monitor line without its host is blamed on the start order', () => {
+  const adviceOf = (line: string) => startRefusal([`>>> '${line}'`], true)?.advice.summary;
+  expect(adviceOf('sentinel monitor main  6379 2')).toContain('wait until it has found the master');
+  expect(adviceOf('sentinel monitor kv-0 6379 2')).toContain('arguments');
+});
