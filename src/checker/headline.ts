@@ -46,6 +46,8 @@ function wordsFor(symptom: Symptom, run: RunIndex, { id, faultId, cause }: Findi
       return `The operator did not form ${symptom.owner}`;
     case 'writes-refused':
       return `Redis refused all writes with ${symptom.error}`;
+    case 'service-refuses':
+      return `Service ${symptom.service} refused every connection`;
     case 'requests-refused':
       return `Redis refused the app's requests with ${symptom.error}`;
     case 'unformed':

@@ -56,7 +56,8 @@ interface StartPeriod {
 export function formedFinding(run: RunIndex): Finding | null {
   const [fault] = run.faults;
   const start = startPeriod(run);
-  const aborted = refusingWrites(start) ?? refusingApp(start) ?? timedOut(start);
+  const aborted =
+    refusingService(start) ?? refusingWrites(start) ?? refusingApp(start) ?? timedOut(start);
   if (aborted) return aborted;
   if (!fault && run.events.some(({ kind }) => kind === 'infrastructure')) return null;
   const crashed = crashing(start);
@@ -128,6 +129,13 @@ function failure(
 function mostOf(period: Span, when: string): HostDependency {
   const name = `the ${formatMs((period.toUs - period.fromUs) / 1000)} ${when}`;
   return { kind: 'share', period, share: severeStallShare, name };
+}
+
+function refusingService(start: StartPeriod): Finding | null {
+  const [event] = ofKind(start.run.events, 'service-refuses');
+  if (!event) return null;
+  // On a starved machine a node's rules for the Service may be late.
+  return failure(start, true, [event.message], [{ kind: event.kind, service: event.service }]);
 }
 
 /** Redis itself refuses all writes. */

@@ -118,13 +118,43 @@ function podPorts(server: Subject, behind: readonly Subject[]): number[] {
   return [portOf(server), ...set, ...declared];
 }
 
+/** The Service has the client's port, and leads it to one that the pods lack. */
+function wrongTarget(route: Route, client: Client, port: number): ClientProblem | null {
+  const { service, behind, pod } = route;
+  if (service === null || isHeadless(service) || pod !== null || behind.length === 0) return null;
+  const index = portsOf(service).findIndex((one) => one.port === port);
+  const entry = portsOf(service)[index];
+  const hasOtherPods = client.index.workloads.some(
+    (one) => selects(service, one) && !behind.some(({ workload }) => workload === one),
+  );
+  if (entry === undefined || hasOtherPods) return null;
+  const { targetPort = port } = entry;
+  const ports = behind.flatMap((server) => podPorts(server, behind));
+  const names = behind
+    .flatMap(({ containers }) => containers)
+    .flatMap(({ spec }) => asList(spec.ports).map((one) => asMap(one).name));
+  const mayExist =
+    typeof targetPort === 'string'
+      ? names.includes(targetPort)
+      : ports.includes(targetPort) || ports.includes(Number.NaN);
+  if (mayExist) return null;
+  const isOnlyPort = route.port !== null || portsOf(service).length === 1;
+  return {
+    origin: { object: service, path: ['spec', 'ports', index] },
+    severity: isOnlyPort && isNeeded(route, client) ? 'error' : 'warning',
+    message: `${route.setting} names ${objectName(service)}, whose port ${port} leads to targetPort ${targetPort}, which its pods do not have`,
+  };
+}
+
 function wrongPort(route: Route, client: Client): ClientProblem | null {
   const { service, behind, scheme, portVariable, related, options } = route;
   const isComplete =
     /^(redis|valkey)$/.test(scheme) &&
     !/sentinel|port/i.test(options + related.map(({ name }) => name).join());
   const port = route.port ?? (isComplete ? redisPort : null);
-  if (service === null || port === null) return null;
+  if (service === null) return null;
+  const misdirected = wrongTarget(route, client, port ?? redisPort);
+  if (misdirected !== null || port === null) return misdirected;
   // A name of pods leads to their own ports, whatever the Service lists.
   const isDirect = isHeadless(service) || route.pod !== null;
   const listed = portsOf(service).map((one) => Number(one.port));
@@ -206,7 +236,7 @@ export const clientAddressRules: readonly ClientRule[] = [
   },
   {
     id: 'client-port-wrong',
-    description: "a client names a port that Redis's Service does not have",
+    description: "a client names a port that Redis's Service does not have, or that leads nowhere",
     severity: {
       errorWhen:
         'the Service and its ports are known, and no other setting may replace the address',

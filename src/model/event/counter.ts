@@ -9,6 +9,7 @@ export type CounterEvent =
   | LedgerEvent
   | IdleGrowthEvent
   | WritesRefusedEvent
+  | ServiceRefusesEvent
   | RequestsRefusedEvent
   | ErrorCountsEvent
   | KeyspaceEvent;
@@ -28,6 +29,13 @@ export interface WritesRefusedEvent {
   readonly kind: 'writes-refused';
   readonly pod: string;
   readonly error: 'OOM' | 'MISCONF' | 'NOREPLICAS';
+  readonly message: string;
+}
+
+/** A Service that clients use refused every connection before any fault, and the servers did not. */
+interface ServiceRefusesEvent {
+  readonly kind: 'service-refuses';
+  readonly service: string;
   readonly message: string;
 }
 

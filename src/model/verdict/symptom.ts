@@ -27,6 +27,7 @@ export type StartSymptom =
   /** No node met another, and an operator owns the pods; `owner` is its resource, `KIND/NAME`. */
   | { readonly kind: 'operator-did-not-form'; readonly owner: string }
   | { readonly kind: 'writes-refused'; readonly error: WritesRefusedEvent['error'] }
+  | { readonly kind: 'service-refuses'; readonly service: string }
   | { readonly kind: 'unformed' };
 
 /**

@@ -21,6 +21,7 @@ import { startPodLoad } from './generators/pod-load.ts';
 import type { Generators } from './load-route.ts';
 import { type Load, type RecordedLoadOptions, startRecordedLoad } from './recorded-load.ts';
 import { throwIfWritesRefused } from './refused-writes.ts';
+import { throwIfLoadRefused } from './refusing-services.ts';
 
 /** Without generators, this process sends the load. */
 type RoutedSession = Session & { readonly generators?: Generators | null };
@@ -58,6 +59,7 @@ export async function steadyLoad(
     await load.drain();
     if (error instanceof InsufficientLoad) {
       await recordErrorCounts(context);
+      await throwIfLoadRefused(context);
       await throwIfWritesRefused(context);
     }
     throw error;

@@ -6,6 +6,7 @@ import { namesHost, podTexts } from '../select/pod-texts.ts';
 import { podSpecOf } from '../select/source-index.ts';
 import { imageWords } from '../server/signs.ts';
 import type { Setup } from '../setup.ts';
+import { textOf } from './mentions.ts';
 import { namesServers, neighboursOf, servesNeighbours } from './neighbours.ts';
 import { partOf } from './part.ts';
 import {
@@ -63,7 +64,7 @@ export function proxyOf(objects: readonly KubeObject[]): ServicePort | null {
 
 /**
  * The proxy that the clients of Sentinels take. Null if the manifests do not show that it leads to
- * these servers, or if the clients ask the Sentinels themselves.
+ * these servers, if it wants TLS, or if the clients ask the Sentinels themselves.
  */
 export function clientsProxy(
   {
@@ -77,7 +78,9 @@ export function clientsProxy(
   const isForServers = own.some(
     (one) => servers.includes(one) || namesServers(objects, one, servers),
   );
-  if (proxy === null || !isForServers) return null;
+  // HAProxy's `bind … ssl`: its clients need TLS although the servers do not.
+  const endsTls = own.some((one) => /\bbind\b[^\n]* ssl\b/.test(textOf(objects, one)));
+  if (proxy === null || !isForServers || endsTls) return null;
   const index = indexWhole({ objects, leftOut });
   const clients = index.workloads
     .filter((one) => !servers.includes(one) && !own.includes(one) && mayBeClient(index, one))

@@ -33,13 +33,32 @@ const podHost = /(?<![\w-])[\w-]+-(?:\d+|\$[({]?\w+[)}]?)\.([a-z][\w.-]*)/g;
 const driverName = /"value":"(redis|valkey)"/g;
 
 /** Each workload with each Service of the servers that it names, sorted. */
-export function serviceClients({ objects, leftOut = [], redis }: ClientSource): NamedService[] {
+export function serviceClients(source: ClientSource): NamedService[] {
+  return namedServices(source, (one, selected) => dataPort(one, selected, source.objects) !== null);
+}
+
+/** The Services that select servers, wherever their ports lead, each with a workload that names it. */
+export function servicesOfClients(
+  source: ClientSource,
+): readonly { readonly service: KubeObject; readonly workload: string }[] {
+  const named = namedServices(source, () => true);
+  return source.objects.flatMap((service) => {
+    const client =
+      service.kind === 'Service' && named.find((one) => one.service === service.metadata.name);
+    return client ? { service, workload: client.workload } : [];
+  });
+}
+
+function namedServices(
+  { objects, leftOut = [], redis }: ClientSource,
+  isWanted: (service: KubeObject, selected: readonly KubeObject[]) => boolean,
+): NamedService[] {
   const index = indexWhole({ objects, leftOut });
   const services = index.objects.filter((one) => {
     if (one.kind !== 'Service' || !redis.some((server) => index.areNear(server, one))) return false;
     const selected = redis.filter((server) => maySelect(index.workloads, one, server));
     if (selected.length === 0) return selectsNothing(index, one);
-    return objects.includes(one) && dataPort(one, selected, objects) !== null;
+    return objects.includes(one) && isWanted(one, selected);
   });
   return index.workloads
     .filter((one) => !redis.includes(one) && mayBeClient(index, one))

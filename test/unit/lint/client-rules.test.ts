@@ -80,7 +80,23 @@ const tunnel = object('Deployment', 'tunnel', {
 });
 const mapped = [...redis(), service('front', { ports: [{ port: 7000, targetPort: 6379 }] })];
 
+const leadingTo = (targetPort: unknown, ...beside: object[]) => [
+  ...redis('', {}, ...beside),
+  service('front', { ports: [{ port: 6379, targetPort }] }),
+];
+const sidecar = { name: 'tunnel', image: 'tunnel:1' };
+
 cases('client-port-wrong', redis(), [
+  [{ REDIS_HOST: 'front' }, 'error', leadingTo(6380)],
+  [{ REDIS_URL: 'redis://front:6379' }, 'error', leadingTo('redis')],
+  [{ REDIS_HOST: 'front' }, null, leadingTo(6379)],
+  [{ REDIS_HOST: 'kv' }, null, leadingTo(6380)],
+  [{ REDIS_HOST: 'front' }, null, leadingTo(6380, sidecar)],
+  [
+    { REDIS_HOST: 'front' },
+    null,
+    leadingTo('in', { ...sidecar, ports: [{ name: 'in', containerPort: 7 }] }),
+  ],
   [{ REDIS_URL: 'redis://kv:6379/0' }, null],
   [{ REDIS_URL: 'redis://kv:6380/0' }, 'error'],
   [{ CACHE_URL: 'redis://kv:6379/0', QUEUE_URL: 'redis://kv:6380/1' }, 'error'],

@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
 import type { WritesRefusedEvent } from '../../../model/event/counter.ts';
-import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import { redisConf, shell, yaml } from '../../../model/verdict/fix.ts';
 import { atSetting, inConfig, inWorkload } from '../../fixes/advice.ts';
 import { patientProbes } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
@@ -89,6 +89,20 @@ export const startCauses = [
       summary: "Make sure that the volume has free space and is writable by the server's user",
       snippet: snippets.ownVolume,
       at: inWorkload,
+    },
+  },
+  {
+    id: 'service-leads-nowhere',
+    checks,
+    evidence:
+      'A Service of the clients refuses every connection before the fault, and the servers do not',
+    explanation: 'The Service leads to no port on which a server or its proxy listens',
+    matches: (symptoms) => has(symptoms, 'service-refuses'),
+    fix: {
+      summary:
+        "Make the Service's targetPort the port that the server or proxy listens on; a name must be that of a containerPort, and the selector must fit ready pods",
+      snippet: yaml('# in the Service', 'ports:', '  - port: 6379', '    targetPort: 6379'),
+      at: [],
     },
   },
   {

@@ -47,3 +47,20 @@ test('errors of the app alone prove nothing about Redis', () => {
   expect(verdict).toBe('inconclusive');
   expect(reasons).toEqual([expect.stringMatching(/^load-sufficient .*OOM 1$/)]);
 });
+
+test('topology-formed fails with the cause when the clients’ Service refuses connections', () => {
+  const message = 'kv:6379 refused every connection';
+  const { verdict, findings } = judged(
+    [
+      at(21_000, { kind: 'service-refuses', service: 'kv', message }),
+      at(21_001, { kind: 'broken', message }),
+    ],
+    'no-server',
+  );
+  expect(verdict).toBe('fail');
+  expect(findings[0]).toMatchObject({
+    id: 'topology-formed',
+    cause: { id: 'service-leads-nowhere' },
+  });
+  expect(judged([], 'no-server').verdict).toBe('inconclusive');
+});

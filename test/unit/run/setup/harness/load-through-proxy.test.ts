@@ -93,6 +93,10 @@ test.each([
   ['without a proxy', inputOf([])],
   ['beside an HAProxy for something else', inputOf(front(haproxy(80, 'shop:80'), { port: 80 }))],
   ['if the proxy names no server', inputOf(front(haproxy(6379, 'other:6379'), { port: 6379 }))],
+  [
+    'if the proxy ends TLS',
+    inputOf(front(haproxy(6379, 'kv-pods:26379 bind :6379 ssl'), { port: 6379 })),
+  ],
   ['with --topology sentinel', inputOf(usual, { topology: 'sentinel' })],
   ['with TLS', inputOf(usual, { hasTls: true })],
   [

@@ -1,0 +1,95 @@
+import { expect, test } from 'vitest';
+import type { EventBody } from '../../../../src/model/event.ts';
+import { SetupBroken, type TopologyContext } from '../../../../src/run/context.ts';
+import {
+  throwIfClientsRefused,
+  throwIfLoadRefused,
+} from '../../../../src/run/load/refusing-services.ts';
+
+const workload = (kind: string, name: string, container: object, labels = {}) => ({
+  apiVersion: 'apps/v1',
+  kind,
+  metadata: { name },
+  spec: {
+    template: { metadata: { labels: { app: name, ...labels } }, spec: { containers: [container] } },
+  },
+});
+const labels = { 'redis-k8s-chaos/part': 'redis' };
+const server = workload('StatefulSet', 'kv', { name: 'redis', image: 'redis:8' }, labels);
+const front = {
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name: 'front' },
+  spec: {
+    selector: { app: 'kv' },
+    ports: [{ port: 6379, targetPort: 1 }, { port: 6380 }, { name: 'metrics', port: 9121 }],
+  },
+};
+const pod = {
+  uid: 'u',
+  name: 'kv-0',
+  ip: '10.0.0.1',
+  ips: ['10.0.0.1'],
+  labels,
+  containers: [{ name: 'redis', image: 'redis:8' }],
+};
+
+/** A server behind the Service `front`, and a left-out client of `host`. Addresses answer with these errors. */
+function asked(errors: Record<string, string>, host = 'front', listed = pod.ips) {
+  const events: EventBody[] = [];
+  const client = workload('Deployment', 'shop', {
+    name: 'shop',
+    image: 'shop:1',
+    env: [{ name: 'REDIS_HOST', value: host }],
+  });
+  const context = {
+    signal: new AbortController().signal,
+    clock: { sleep: async () => {} },
+    setup: {
+      objects: [server, front],
+      leftOut: [client],
+      redisPorts: new Map([['redis', 6379]]),
+      redisService: { name: 'front', port: 6379 },
+    },
+    recorder: {
+      record: (event: EventBody) => events.push(event),
+      world: {
+        pods: new Map([['u', { pod }]]),
+        views: new Map([['u', { server: { replication: { role: 'master' } } }]]),
+        endpoints: new Map([['front', listed]]),
+      },
+    },
+    observer: {
+      ask: async (address: string) =>
+        errors[address] ? { ok: false, error: { class: errors[address] } } : { ok: true },
+    },
+  } as unknown as TopologyContext;
+  return { events, context };
+}
+
+const dead = { 'front:6379': 'ECONNREFUSED', 'front:6380': 'ECONNREFUSED' };
+
+test.each([
+  [throwIfClientsRefused, /front:6379 and front:6380 refused.*Deployment\/shop/],
+  [throwIfLoadRefused, /front:6379 refused.*the load/],
+])(
+  'a Service that refuses what the server accepts is a broken set-up (%#)',
+  async (check, text) => {
+    const { events, context } = asked(dead);
+    await expect(check(context)).rejects.toThrow(SetupBroken);
+    expect(events).toEqual([
+      { kind: 'service-refuses', service: 'front', message: expect.stringMatching(text) },
+    ]);
+  },
+);
+
+test.each([
+  ['one port answers', asked({ 'front:6379': 'ECONNREFUSED' })],
+  ['the connections time out', asked({ 'front:6379': 'timeout', 'front:6380': 'timeout' })],
+  ['the server refuses too', asked({ ...dead, '10.0.0.1:6379': 'ECONNREFUSED' })],
+  ['no workload names it', asked(dead, 'elsewhere')],
+  ['it lists no server', asked(dead, 'front', [])],
+])('a Service is not blamed if %s', async (_, { events, context }) => {
+  await throwIfClientsRefused(context);
+  expect(events).toEqual([]);
+});
