@@ -16,6 +16,7 @@ import {
 } from '../cause.ts';
 import { affectedShards, type CauseContext } from '../context.ts';
 import { findWhatStops, ofServers, without } from '../declared.ts';
+import { withoutSurge } from '../lifecycle/surge.ts';
 import { differenceText } from '../topology/promoted-replica.ts';
 import { lostBeforeMasterEnded } from './loss-timing.ts';
 import { missingPersistence } from './persistence.ts';
@@ -188,7 +189,9 @@ export const dataLossCauses = [
       at: inWorkload,
       inVictim: true,
     },
-    narrow: ({ persistence }) => (persistence?.hasClaim ? waitForOldPod : null),
+    // In a rollout both pods take writes, so the append-only file that may stand in for a StatefulSet would not help.
+    narrow: (context) =>
+      context.persistence?.hasClaim ? (withoutSurge(context) ?? waitForOldPod) : null,
   },
   {
     id: 'empty-after-upgrade',

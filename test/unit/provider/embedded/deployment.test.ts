@@ -44,6 +44,7 @@ test('a rollout never goes below or above its limits', () => {
   deployment.spec.template = template({ image: 'redis:8.1' });
   cluster.store.changed(deployment);
   for (let round = 0; round < 12; round++) {
+    cluster.pass(2000);
     cluster.settle();
     const pods = live(cluster);
     expect(pods.length).toBeLessThanOrEqual(5);
@@ -70,6 +71,24 @@ test('a rollout whose new pods never get ready stops half-way', () => {
   cluster.settle();
   expect(live(cluster).filter((pod) => imageOf(pod) === 'redis:8.0')).toHaveLength(2);
   expect(live(cluster).filter((pod) => imageOf(pod) === 'redis:broken')).toHaveLength(1);
+});
+
+test('the old pod serves beside its ready successor for a moment, as on a cluster', () => {
+  const cluster = fakeCluster();
+  const deployment = deploy(cluster, { replicas: 1 });
+  const runAll = () => {
+    cluster.settle();
+    for (const pod of live(cluster)) cluster.run(pod);
+    cluster.settle();
+  };
+  runAll();
+  deployment.spec.template = template({ image: 'redis:8.1' });
+  cluster.store.changed(deployment);
+  runAll();
+  expect(live(cluster)).toHaveLength(2);
+  cluster.pass(2000);
+  cluster.settle();
+  expect(live(cluster).map(imageOf)).toEqual(['redis:8.1']);
 });
 
 test('Recreate first takes every old pod away', () => {

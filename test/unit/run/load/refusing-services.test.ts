@@ -54,7 +54,7 @@ function asked(errors: Record<string, string>, host = 'front', listed = pod.ips)
     recorder: {
       record: (event: EventBody) => events.push(event),
       world: {
-        pods: new Map([['u', { pod }]]),
+        pods: new Map([['u', { pod, part: 'redis' }]]),
         views: new Map([['u', { server: { replication: { role: 'master' } } }]]),
         endpoints: new Map([['front', listed]]),
       },

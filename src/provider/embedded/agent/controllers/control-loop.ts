@@ -22,7 +22,7 @@ export function reconcileOnce(store: ObjectStore, options: ControlLoopOptions): 
   const nowMs = options.nowMs();
   for (const node of store.list('Node')) reconcileNode(store, node, options.machines);
   for (const set of store.list('StatefulSet')) reconcileStatefulSet(store, set, nowMs);
-  for (const deployment of store.list('Deployment')) reconcileDeployment(store, deployment);
+  for (const deployment of store.list('Deployment')) reconcileDeployment(store, deployment, nowMs);
   for (const set of store.list('ReplicaSet')) {
     reconcileReplicaSet(store, set, nowMs, options.newSuffix);
   }

@@ -1,6 +1,7 @@
 import { InfrastructureError } from '../../../../model/errors.ts';
 import {
   controllerReference,
+  isAvailable,
   isControlledBy,
   isTerminating,
   ownedPods,
@@ -17,10 +18,21 @@ interface ReplicaCounts {
 }
 
 /**
+ * A kubelet reports a started pod at its next relist, so on a cluster the old pod serves beside the
+ * new one for about a second. Without that, a server whose successor has loaded their shared files
+ * would lose no write here. Timestamps are whole seconds, so this waits for one to two.
+ */
+const overlapSeconds = 2;
+
+/**
  * One pass of the Deployment controller: one ReplicaSet for each template, and a rollout within
  * maxSurge and maxUnavailable; for Recreate, all old pods go first.
  */
-export function reconcileDeployment(store: ObjectStore, deployment: Deployment): void {
+export function reconcileDeployment(
+  store: ObjectStore,
+  deployment: Deployment,
+  nowMs: number,
+): void {
   if (isTerminating(deployment)) return;
   const wanted = deployment.spec.replicas ?? 1;
   const hash = templateHash(deployment.spec.template);
@@ -35,7 +47,7 @@ export function reconcileDeployment(store: ObjectStore, deployment: Deployment):
     const oldPods = old.flatMap((set) => ownedPods(store, set));
     if (oldPods.length === 0) scale(store, current, wanted);
   } else {
-    rollOut(store, deployment, current, old, wanted);
+    rollOut(store, deployment, current, old, nowMs);
   }
   reportStatus(store, deployment, current, old);
 }
@@ -45,8 +57,9 @@ function rollOut(
   deployment: Deployment,
   current: ReplicaSet,
   old: readonly ReplicaSet[],
-  wanted: number,
+  nowMs: number,
 ): void {
+  const wanted = deployment.spec.replicas ?? 1;
   const limits = deployment.spec.strategy?.rollingUpdate;
   let surge = resolve(limits?.maxSurge ?? '25%', wanted, Math.ceil);
   let unavailable = resolve(limits?.maxUnavailable ?? '25%', wanted, Math.floor);
@@ -61,7 +74,10 @@ function rollOut(
   // As in reconcileOldReplicaSets, new pods that are not available yet count against those that may
   // go.
   const minAvailable = wanted - unavailable;
-  const notYet = size(current) - counts(current).availableReplicas;
+  const reported = ownedPods(store, current).filter((pod) =>
+    isAvailable(pod, overlapSeconds, nowMs),
+  );
+  const notYet = size(current) - Math.min(counts(current).availableReplicas, reported.length);
   let removable = total() - minAvailable - notYet;
   for (const set of old) {
     const down = Math.min(size(set), Math.max(0, removable));
