@@ -8,9 +8,10 @@ import { redactionMark } from './hidden-values.ts';
 
 /** A quoted value, or everything up to the next blank, comma or closing bracket. */
 const value = String.raw`("(?:[^"\\\n]|\\.)+"|'[^'\n]+'|[^\s"',;)}\]]+)`;
-/** Excludes prose after a directive's name, as in `requirepass is not set`. */
-const prose =
-  '(?!(?:is|are|was|were|and|or|set|not|does|in|from|of|to|has|but|directive|without|missing|differs|failed|error|called|with|for|command|mismatch)(?=[\\s.,;:]|$))';
+/** Words that follow a directive's name in prose, as in `requirepass is not set`. */
+export const proseWord =
+  '(?:is|are|was|were|and|or|set|not|does|in|from|of|to|has|but|directive|without|missing|differs|failed|error|called|with|for|command|mismatch)';
+const prose = String.raw`(?!${proseWord}(?=[\s.,;:]|$))`;
 /** A reference to a variable, also printf's, reveals nothing, and an empty value is no password. */
 const notReference = String.raw`(?!["']?(?:\$|<|\{|\[|\||\*{3})|\\"\$|(?:\\?["'])?%s(?:["'\s]|\\["n]|$)|""|'')`;
 /** `automountServiceAccountToken: false`. */

@@ -5,11 +5,12 @@ import { watchEventLines } from './event-lines/watch-event-lines.ts';
 import { watchProbes } from './probes/watch-probes.ts';
 import { type Applications, sideBySide } from './side-by-side.ts';
 import type { OpenWatcher } from './watcher.ts';
-import { watchWorkloads } from './workloads/watch-workloads.ts';
+import { hasOnlySupport, watchWorkloads } from './workloads/watch-workloads.ts';
 
 const watchers: Readonly<Partial<Record<WatcherName, OpenWatcher>>> = {
   workloads: watchWorkloads,
-  connections: watchConnections,
+  // Without the record of the workloads, a proxy's health checks would count as an app's connections.
+  connections: (context) => (hasOnlySupport(context) ? null : watchConnections(context)),
   'event-lines': watchEventLines,
   probes: watchProbes,
 };

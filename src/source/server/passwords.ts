@@ -4,6 +4,7 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { surePasswordWord } from '../../model/text/password-names.ts';
+import { proseWord } from '../../model/text/secret-patterns.ts';
 import { type Container, containersIn, type Lookup } from './pod.ts';
 import { lookupIn } from './server.ts';
 import { withoutComments } from './texts.ts';
@@ -29,7 +30,10 @@ const word = String.raw`("(?:[^"\\\n]|\\.)*"|'[^'\n]*'|\S+)`;
 const directive = 'requirepass|masterauth|primaryauth|sentinel-pass';
 /** Each has two groups: the word before the password, and the password. */
 const inText: readonly RegExp[] = [
-  new RegExp(String.raw`\b(${directive})(?:["']?[ \t]+(?:\\\n\s*)?)${word}`, 'gi'),
+  new RegExp(
+    String.raw`\b(${directive})(?:["']?[ \t]+(?:\\\n\s*)?)(?!${proseWord} \w)${word}`,
+    'gi',
+  ),
   new RegExp(String.raw`\b(auth-pass)[ \t]+\S+[ \t]+${word}`, 'gi'),
   new RegExp(String.raw`-cli\b[^\n|;&]{0,500}?[ \t](-a|--pass)[ \t]+${word}`, 'g'),
   /\b(?:user|setuser)\b[^\n]{0,500}?[ \t]["']?(>)(?![>/&\s])(\S+)/gi,

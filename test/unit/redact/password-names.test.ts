@@ -80,3 +80,14 @@ test.each<[string, RegExp, (name: string) => boolean]>([
   expect(names.filter((name) => least.test(name) && !isSecret(name))).toEqual([]);
   expect(isSecret('replicas')).toBe(false);
 });
+
+test.each([
+  ['echo "Configured masterauth with user app"', []],
+  ['exec redis-server --masterauth with', ['with']],
+])('a script spells out a password unless it is prose: %s', (script, values) => {
+  const pod = {
+    ...podWith('OTHER'),
+    spec: { containers: [{ name: 'kv', command: ['sh', '-c', script] }] },
+  };
+  expect(spelledPasswords([pod]).map(({ value }) => value)).toEqual(values);
+});

@@ -29,16 +29,29 @@ const minWaitMs = 15_000;
 /** Records the user's workloads and Jobs, and waits after a fault until each was shown to work. */
 export function watchWorkloads(run: TopologyContext): ApplicationWatcher | null {
   const context = { ...run, countErrors: () => countErrors(run) };
-  const { setup, recorder } = context;
+  const { setup } = context;
   if (setup.shipped) return null;
   if (setup.existing !== null) return followWorkloads(context, [], true);
-  const declarations = declareWorkloads({
+  const declarations = declarationsOf(run);
+  return declarations.every(supportsRedis) ? null : followWorkloads(context, declarations, false);
+}
+
+/** Whether the set-up has workloads beside the servers, and each is a part of Redis, as a proxy is. */
+export function hasOnlySupport(run: TopologyContext): boolean {
+  const declarations = run.setup.shipped || run.setup.existing !== null ? [] : declarationsOf(run);
+  return declarations.length > 0 && declarations.every(supportsRedis);
+}
+
+function supportsRedis({ workload }: Declaration): boolean {
+  return workload.supportsRedis === true;
+}
+
+function declarationsOf({ setup, recorder }: TopologyContext): readonly Declaration[] {
+  return declareWorkloads({
     ...setup,
     serverPods: liveServerPods(recorder.world),
     ports: [...setup.redisPorts.values(), ...setup.sentinelPorts.values()],
   });
-  const hasOwn = declarations.some(({ workload }) => !workload.supportsRedis);
-  return hasOwn ? followWorkloads(context, declarations, false) : null;
 }
 
 interface Scope {

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { hasOnlySupport } from '../../../../../src/run/applications/workloads/watch-workloads.ts';
 import { appService, connectionSettings } from '../../../../../src/run/setup/harness/own-app.ts';
 import { proxyOf } from '../../../../../src/source/parts/proxy.ts';
+import { emptyWorld } from '../../../../../src/topology/state.ts';
 
 /** Goal: the load takes the proxy that clients take, so that a dead one cannot pass. Method: small set-ups. */
 
@@ -110,4 +112,19 @@ test.each([
 test('one client of the proxy is enough', () => {
   const leftOut = [client('a', 'kv-pods:26379'), client('b', 'redis://front:6379')];
   expect(connectionSettings(inputOf(usual, { leftOut }))).toEqual(throughFront(6379));
+});
+
+test('the connections of a proxy are watched only beside an app', () => {
+  const isAlone = (...others: object[]) =>
+    hasOnlySupport({
+      setup: {
+        objects: inputOf(others).theirs,
+        existing: null,
+        redisPorts: new Map(),
+        sentinelPorts: new Map(),
+      },
+      recorder: { world: emptyWorld },
+    });
+  expect(isAlone(...usual)).toBe(true);
+  expect(isAlone(...usual, client('shop', 'redis://front:6379'))).toBe(false);
 });
