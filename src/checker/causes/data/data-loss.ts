@@ -163,8 +163,11 @@ export const dataLossCauses = [
       'The server did not stop on SIGTERM and was killed at the end of its grace period, so it could not save its data',
     matches: (symptoms, context) =>
       context.killed !== null &&
-      (context.wiped ||
-        (lostBeforeMasterEnded(symptoms, context) && context.handovers.length === 0)) &&
+      // An append-only file outlasts a kill, so then the folder was lost.
+      ((context.wiped && context.persistence?.appendOnly !== true) ||
+        (!context.wiped &&
+          lostBeforeMasterEnded(symptoms, context) &&
+          context.handovers.length === 0)) &&
       `${context.killed.pod} was killed after ${formatMs(context.killed.afterMs)}`,
     fix: {
       summary:

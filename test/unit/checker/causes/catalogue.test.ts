@@ -190,6 +190,16 @@ describe('the evidence decides the cause', () => {
     ],
     ['out of memory', failed('topology-formed', crash('memory')), {}, 'container-oom-killed'],
     [
+      'killed with an append-only file, and empty all the same',
+      failed('data-kept'),
+      {
+        wiped: true,
+        killed: { pod: 'redis-0', afterMs: 30_100 },
+        persistence: { appendOnly: true, hasClaim: false, lostPower: false },
+      },
+      'master-restarted-empty',
+    ],
+    [
       'killed after its whole grace period, and empty after it',
       failed('data-kept'),
       { wiped: true, killed: { pod: 'redis-0', afterMs: 30_100 } },
