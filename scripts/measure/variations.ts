@@ -1,6 +1,7 @@
 /**
  * `npm run measure -- variations [SEED...] [--seed N] [--runs N] [--jobs N] [--provider NAME]...
- * [--cli FILE] [--keep DIR] [--shrink] [--list]` runs generated set-ups whose verdict is known.
+ * [--balanced] [--cli FILE] [--keep DIR] [--shrink] [--list]` runs generated set-ups whose verdict is known.
+ * `--balanced` skips seeds, so that half of the runs are healthy and half are broken.
  * With both providers each seed runs on each, and must have that verdict on both.
  * Exit 1 after a disagreement, or when more than 5 % of the runs prove nothing.
  */
@@ -9,7 +10,12 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import buildTool from '../../test/support/built-tool.ts';
 import { toolProgram } from '../../test/support/tool-program.ts';
-import { describeVariation, drawVariation, shrink } from '../../test/support/variations/draw.ts';
+import {
+  balancedSeeds,
+  describeVariation,
+  drawVariation,
+  shrink,
+} from '../../test/support/variations/draw.ts';
 import type { Judgement } from '../../test/support/variations/oracles.ts';
 import { type Provider, runnableHere, runVariation } from '../../test/support/variations/run.ts';
 
@@ -45,6 +51,10 @@ export async function measureVariations(args: string[]): Promise<number> {
     'no-verdict': 0,
     unwitnessed: 0,
   };
+  const verdicts = {
+    healthy: { pass: 0, fail: 0, none: 0 },
+    broken: { pass: 0, fail: 0, none: 0 },
+  };
   const queue = runs.values();
   const work = async (): Promise<void> => {
     for (const { provider, variation } of queue) {
@@ -57,6 +67,8 @@ export async function measureVariations(args: string[]): Promise<number> {
         keepIn: (one) => (one.outcome === 'agrees' ? null : folder),
       });
       counts[outcome]++;
+      const ofKind = verdicts[variation.base.failingCheck ? 'broken' : 'healthy'];
+      ofKind[verdict === 'pass' || verdict === 'fail' ? verdict : 'none']++;
       const seconds = Math.round((Date.now() - startMs) / 1000);
       console.log(`${name} ${outcome} (${seconds} s): ${detail} | ${describeVariation(variation)}`);
       if (!options.shrink || outcome === 'agrees') continue;
@@ -73,6 +85,8 @@ export async function measureVariations(args: string[]): Promise<number> {
   await Promise.all(Array.from({ length: options.jobs }, work));
   const totals = Object.entries(counts).map(([outcome, count]) => `${outcome} ${count}`);
   console.log(`variations: ${totals.join(', ')}`);
+  for (const [kind, { pass, fail, none }] of Object.entries(verdicts))
+    console.log(`${kind}: ${pass} pass, ${fail} fail, ${none} without a verdict`);
   if (counts.agrees < runs.length) console.log(`the runs that do not agree are in ${options.keep}`);
   const wrong = counts['wrong-verdict'] + counts['wrong-figure'];
   return wrong === 0 && counts.agrees >= 0.95 * runs.length ? 0 : 1;
@@ -89,6 +103,7 @@ function parseOptions(args: string[]) {
       provider: { type: 'string', multiple: true, default: ['embedded'] },
       cli: { type: 'string' },
       keep: { type: 'string', default: 'reports/variations' },
+      balanced: { type: 'boolean' },
       shrink: { type: 'boolean' },
       list: { type: 'boolean' },
     },
@@ -107,9 +122,10 @@ function parseOptions(args: string[]) {
     throw new Error(`--cli ${values.cli}: expected the dist/cli.cjs of a release`);
   }
   const first = positive('--seed', values.seed);
-  const seeds =
-    positionals.length > 0
-      ? positionals.map((seed) => positive('seed', seed))
-      : Array.from({ length: positive('--runs', values.runs) }, (_, at) => first + at);
+  const length = positive('--runs', values.runs);
+  const drawn = values.balanced
+    ? balancedSeeds(first, length)
+    : Array.from({ length }, (_, at) => first + at);
+  const seeds = positionals.length > 0 ? positionals.map((seed) => positive('seed', seed)) : drawn;
   return { ...values, seeds, providers, jobs: positive('--jobs', values.jobs) };
 }

@@ -21,6 +21,8 @@ export interface Design {
   readonly failureTimeoutMs: number;
   readonly outageBudgetSeconds?: number;
   readonly servicePort?: number;
+  /** The port of an HAProxy, through which the apps reach the Sentinels' master. */
+  readonly proxyPort?: number;
   readonly passwordIn?: 'variable' | 'env-from' | 'file' | 'literal';
   readonly liveness?: 'ping' | 'tcp';
   readonly web?: 'reconnects' | 'connects-once';
@@ -31,6 +33,8 @@ export interface Design {
   readonly release?: string;
   readonly isKustomized?: true;
   readonly isDeployment?: true;
+  readonly hasRollingUpdate?: true;
+  readonly hasWrongTargetPort?: true;
   readonly isPlainUser?: true;
   readonly isNonRootPod?: true;
   readonly isOnlyRedis?: true;
@@ -49,6 +53,8 @@ export interface Base {
   readonly name: string;
   /** Its share of the draws. */
   readonly weight: number;
+  /** For a base of weight 0: the probability that it replaces the drawn one, so that most seeds stay as they are. */
+  readonly chance?: number;
   readonly design: Partial<Design>;
   /** Left out for a healthy set-up. */
   readonly failingCheck?: CheckId;
@@ -121,6 +127,20 @@ export const bases: readonly Base[] = [
     weight: 1,
     design: { web: 'connects-once' },
     failingCheck: 'probe-recovers',
+  },
+  {
+    name: 'single-rolling-update',
+    weight: 0,
+    chance: 0.025,
+    design: { row: 'rolling-restart', isDeployment: true, hasRollingUpdate: true },
+    failingCheck: 'counter-continuity',
+  },
+  {
+    name: 'single-wrong-target-port',
+    weight: 0,
+    chance: 0.025,
+    design: { hasWrongTargetPort: true, hasWorker: true },
+    failingCheck: 'topology-formed',
   },
   {
     name: 'replicated',

@@ -87,6 +87,12 @@ export const changes: Readonly<Record<string, Change>> = {
     fits: ({ topology, row }) => topology === 'sentinel' && row !== 'sentinel-delete',
     make: () => ({ hasSidecarSentinels: true }),
   },
+  proxy: {
+    chance: 0.4,
+    // A proxy that checks the role may lead to a master that was replaced while it was silent.
+    fits: ({ topology, row }) => topology === 'sentinel' && /delete|kill/.test(row),
+    make: ({ pick }) => ({ proxyPort: pick([6379, 7379]) }),
+  },
   source: {
     chance: 0.35,
     make: ({ pick }) =>

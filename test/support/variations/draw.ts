@@ -18,7 +18,8 @@ export function drawVariation(seed: number): Variation {
   const stream = (name: string): Random =>
     seededRandom(hash('sha1', `${seed} ${name}`, 'buffer').readUInt32BE());
   const { pick, next } = stream('base');
-  const base = pick(bases.flatMap((one) => Array(one.weight).fill(one)) as [Base, ...Base[]]);
+  const weighted = pick(bases.flatMap((one) => Array(one.weight).fill(one)) as [Base, ...Base[]]);
+  const base = bases.find(({ name, chance = 0 }) => stream(name).next() < chance) ?? weighted;
   const design = { ...plainDesign, ...base.design };
   const row = base.otherRows && next() >= defaultRowChance ? pick(base.otherRows) : design.row;
   const drawn = Object.entries(changes).flatMap(([name, { chance, fits, make }]) => {
@@ -27,6 +28,17 @@ export function drawVariation(seed: number): Variation {
     return isDrawn ? { name, made: make(random, design) } : [];
   });
   return { seed, base, row, changes: drawn };
+}
+
+/** The first seeds from `first` on, of which half draw a broken set-up. */
+export function balancedSeeds(first: number, count: number): number[] {
+  const wanted = { broken: count >> 1, healthy: count - (count >> 1) };
+  const seeds: number[] = [];
+  for (let seed = first; seeds.length < count; seed++) {
+    if (wanted[drawVariation(seed).base.failingCheck ? 'broken' : 'healthy']-- > 0)
+      seeds.push(seed);
+  }
+  return seeds;
 }
 
 export function designOf({ base, row, changes }: Variation): Design {

@@ -2,14 +2,17 @@
 import type { Design } from './bases.ts';
 import {
   addressOf,
+  clientTopology,
   configFile,
   masterName,
   namesOf,
   password,
+  proxyConfig,
   sentinelPort,
   sentinelStart,
   serverProbes,
   serverStart,
+  serviceOf,
 } from './servers.ts';
 
 const metricsPort = 9121;
@@ -29,6 +32,7 @@ export function objectsOf(design: Design): object[] {
       design.topology === 'sentinel' && !design.hasSidecarSentinels,
       ...redisWorkload(design, 'sentinel'),
     ),
+    ...when(design.proxyPort, ...proxy(design)),
     ...when(design.hasPolicy, policy(design)),
     ...when(design.hasWorker, worker(design)),
     ...when(design.web, web(design), service('web', { app: 'web' }, 'http', 80)),
@@ -65,7 +69,8 @@ function labelsOf(design: Design, component?: Component): object {
 function services(design: Design): object[] {
   const { topology, port, hasReplicaWorkload, hasSidecarSentinels } = design;
   const { name, headless, sentinels } = namesOf(design);
-  const address = addressOf(design);
+  const address = serviceOf(design);
+  const wrongTarget = { ports: [{ name: 'redis', port: address.port, targetPort: port + 1 }] };
   const isSentinel = topology === 'sentinel';
   const servers = labelsOf(design, hasReplicaWorkload ? undefined : 'server');
   const role = (component: Component, ordinal: number): object => {
@@ -78,7 +83,13 @@ function services(design: Design): object[] {
   return [
     isSentinel
       ? service(address.host, sentinelPods, 'sentinel', address.port)
-      : service(address.host, role('server', 0), 'redis', address.port),
+      : service(
+          address.host,
+          role('server', 0),
+          'redis',
+          address.port,
+          design.hasWrongTargetPort && wrongTarget,
+        ),
     ...when(hasHeadless(design), service(headless, servers, 'redis', port, ofPods)),
     ...when(
       isSentinel && !hasSidecarSentinels,
@@ -199,8 +210,10 @@ function redisWorkload(design: Design, component: Component): object[] {
     return [
       ...configMap,
       ...when(hasClaim, object('v1', 'PersistentVolumeClaim', name, { spec: claim })),
-      // A rolling update would run two servers on one claim.
-      workload('Deployment', name, labels, pod, { strategy: { type: 'Recreate' } }),
+      // A rolling update runs two servers on one claim.
+      workload('Deployment', name, labels, pod, {
+        strategy: { type: design.hasRollingUpdate ? 'RollingUpdate' : 'Recreate' },
+      }),
     ];
   }
   const counts = {
@@ -239,9 +252,25 @@ function policy(design: Design): object {
   });
 }
 
-function app(name: string, container: object): object {
-  const pod = { terminationGracePeriodSeconds: 1, containers: [{ name, ...container }] };
+function app(name: string, container: object, more = {}): object {
+  const pod = { terminationGracePeriodSeconds: 1, containers: [{ name, ...container }], ...more };
   return workload('Deployment', name, { app: name, tier: 'backend' }, pod);
+}
+
+function proxy(design: Design): object[] {
+  const { host: name, port } = addressOf(design);
+  const container = {
+    image: 'haproxy:3.0',
+    command: ['haproxy', '-db', '-f', '/conf/haproxy.cfg'],
+    env: passwordVariable(design),
+    ports: [{ name: 'redis', containerPort: port }],
+    volumeMounts: [{ name: 'conf', mountPath: '/conf' }],
+  };
+  return [
+    object('v1', 'ConfigMap', name, { data: { 'haproxy.cfg': proxyConfig(design) } }),
+    app(name, container, { volumes: [{ name: 'conf', configMap: { name } }] }),
+    service(name, { app: name }, 'redis', port),
+  ];
 }
 
 function clientVariables(design: Design): object[] {
@@ -259,7 +288,7 @@ function worker(design: Design): object {
   const given = '-h "$REDIS_HOST" -p "$REDIS_PORT"';
   const asked = `-h "$(${cli} ${given} sentinel get-master-addr-by-name ${masterName} | head -n 1)" -p ${design.port}`;
   const login = design.passwordIn ? 'REDISCLI_AUTH="$REDIS_PASSWORD" ' : '';
-  const write = `${login}${cli} -c ${design.topology === 'sentinel' ? asked : given} set heartbeat "$(date)"`;
+  const write = `${login}${cli} -c ${clientTopology(design) === 'sentinel' ? asked : given} set heartbeat "$(date)"`;
   const command = ['sh', '-c', `while true; do ${write}; sleep 1; done`];
   return app('worker', { image: design.image, command, env: clientVariables(design) });
 }

@@ -31,7 +31,7 @@ export function runnableHere(
 ): Variation {
   const isEmbedded = provider === 'embedded';
   const changes = variation.changes.filter(
-    ({ made: { release, isKustomized, image, isPlainUser } }) => {
+    ({ made: { release, isKustomized, image, isPlainUser, proxyPort } }) => {
       const lack =
         (release && !findProgram('helm') && 'a chart: helm is not on PATH') ||
         (isKustomized &&
@@ -41,6 +41,7 @@ export function runnableHere(
           isEmbedded &&
           !existsSync(serverProgram(image)) &&
           `${image}: not in RKC_TEST_SERVERS`) ||
+        (proxyPort && isEmbedded && !findProgram('haproxy') && 'a proxy: haproxy is not on PATH') ||
         (isPlainUser && provider === 'kind' && 'a plain user: only on embedded');
       if (lack) missing.add(lack);
       return !lack;
@@ -116,6 +117,9 @@ function judge(
   }
   const stored = readReport(reportDir);
   const verdict = judgeVerdict(base, stored.report);
+  // A set-up that must fail before its first fault has no figures.
+  if (base.failingCheck === 'topology-formed')
+    return { ...verdict, verdict: stored.report.verdict };
   const figures: Judgement =
     typeof acks === 'string'
       ? { outcome: 'unwitnessed', detail: `witness: ${acks}` }

@@ -24,6 +24,17 @@ export function namesOf(design: Design): Names {
 
 /** The address that the set-up's apps use. */
 export function addressOf(design: Design): { host: string; port: number } {
+  const { proxyPort } = design;
+  return proxyPort ? { host: `${namesOf(design).name}-proxy`, port: proxyPort } : serviceOf(design);
+}
+
+/** How the apps find the master: a proxy makes Sentinels look like one server. */
+export function clientTopology({ topology, proxyPort }: Design): Design['topology'] {
+  return proxyPort ? 'single' : topology;
+}
+
+/** The Service of the servers, or that of the Sentinels. */
+export function serviceOf(design: Design): { host: string; port: number } {
   const port = design.topology === 'sentinel' ? sentinelPort : (design.servicePort ?? design.port);
   return { host: namesOf(design).service, port };
 }
@@ -164,4 +175,25 @@ export function serverProbes(design: Design): object {
     ...(liveness && { livenessProbe: { ...kinds[liveness], ...patient } }),
     ...(design.hasStartupProbe && { startupProbe: { ...kinds.tcp, ...patient } }),
   };
+}
+
+/** It leads to the server that reports the master's role. */
+export function proxyConfig(design: Design): string {
+  const { name } = namesOf(design);
+  const login = ['  tcp-check send "AUTH $REDIS_PASSWORD\\r\\n"', '  tcp-check expect string +OK'];
+  return text([
+    'resolvers pods',
+    '  parse-resolv-conf',
+    '  hold valid 500ms',
+    'listen master',
+    '  mode tcp',
+    `  bind :${design.proxyPort}`,
+    ...['connect 1s', 'check 1s', 'client 24h', 'server 24h'].map((one) => `  timeout ${one}`),
+    '  option tcp-check',
+    ...(design.passwordIn ? login : []),
+    '  tcp-check send "INFO replication\\r\\n"',
+    '  tcp-check expect string role:master',
+    '  default-server check inter 300ms fall 2 rise 1 resolvers pods init-addr none on-marked-down shutdown-sessions',
+    ...[0, 1, 2].map((at) => `  server s${at} ${hostOf(design, `${name}-${at}`)}:${design.port}`),
+  ]);
 }

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { familyOf } from '../process-family.ts';
 import type { Workspace } from '../run-tool.ts';
 import type { Design } from './bases.ts';
-import { addressOf, masterName, password } from './servers.ts';
+import { addressOf, clientTopology, masterName, password } from './servers.ts';
 import type { Ack } from './witness.ts';
 
 /** What the witness saw until the run ended; nothing if the set-up never settled. */
@@ -34,7 +34,7 @@ export async function witnessRun(
   writeFileSync(resolver, readFileSync(`/proc/${observer.pid}/root/etc/resolv.conf`));
   const target = {
     ...addressOf(design),
-    topology: design.topology,
+    topology: clientTopology(design),
     masterName,
     password: design.passwordIn && password,
   };

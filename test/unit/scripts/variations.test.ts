@@ -3,7 +3,7 @@ import type { Report } from '../../../src/model/report.ts';
 import type { StoredReport } from '../../support/run-tool.ts';
 import { bases } from '../../support/variations/bases.ts';
 import { changes } from '../../support/variations/changes.ts';
-import { drawVariation, shrink } from '../../support/variations/draw.ts';
+import { balancedSeeds, drawVariation, shrink } from '../../support/variations/draw.ts';
 import { judgeFigures, judgeVerdict } from '../../support/variations/oracles.ts';
 import type { Ack } from '../../support/variations/witness.ts';
 
@@ -13,6 +13,11 @@ test('the seeds of the quick tier draw every base and every change', () => {
   expect(new Set(drawn.map(({ base }) => base))).toEqual(new Set(bases));
   const names = drawn.flatMap((one) => one.changes.map(({ name }) => name));
   expect(new Set(names)).toEqual(new Set(Object.keys(changes)));
+});
+
+test('balanced seeds draw as many broken set-ups as healthy ones', () => {
+  const isBroken = balancedSeeds(500, 20).map((seed) => 'failingCheck' in drawVariation(seed).base);
+  expect([isBroken.length, isBroken.filter(Boolean).length]).toEqual([20, 10]);
 });
 
 test('a disagreement shrinks to its change within eight runs', async () => {

@@ -60,7 +60,9 @@ test.each(variations.map((one) => [one.seed, describeVariation(one), one] as con
     const { passwords } = candidatesOf(setup.objects, serversIn(setup.objects));
     if (design.passwordIn) expect(passwords[0]?.value).toBe(password);
     else expect(passwords).toEqual([]);
-    if (!canFailOver(design)) {
+    if (design.hasWrongTargetPort) {
+      expect(findings.map(({ id }) => id)).toContain('client-port-wrong');
+    } else if (!canFailOver(design) || design.proxyPort) {
       const { host, port } = addressOf(design);
       expect(setup.redisService).toMatchObject({ name: host, port });
     }
