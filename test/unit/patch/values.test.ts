@@ -243,6 +243,40 @@ describe.skipIf(!hasHelm)('the writer of chart values', () => {
     );
   });
 
+  describe('a null that removes a default', () => {
+    const parent = {
+      'shop/Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0\n',
+      'shop/values.yaml': 'store:\n  pdb: { enabled: false }\n',
+    };
+    const budgetIn = async (files: Readonly<Record<string, string>>, ...flags: string[]) =>
+      (await patched(files, ['--chart', ...flags], disruptionBudget.write)).texts;
+
+    test('goes into the text of an Application that has no values', async () => {
+      const release = { 'release.yaml': application('      releaseName: cache\n') };
+      const { helm } = parse((await budgetIn(release, 'release.yaml'))['release.yaml'] ?? '').spec
+        .source;
+      expect(parse(helm.values).pdb).toMatchObject({ minAvailable: null });
+    });
+
+    test.each([
+      [
+        'valuesObject',
+        { 'release.yaml': application('      valuesObject:\n        a: 1\n') },
+        'release.yaml',
+      ],
+      ["a parent chart's values", parent, 'shop'],
+    ])('is not written into %s', async (_, files, path) => {
+      const text = Object.values(await budgetIn(files, path)).join();
+      expect(text).toContain('enabled: true');
+      expect(text).not.toContain('null');
+    });
+
+    test('goes into a values file beside the parent chart', async () => {
+      const texts = await budgetIn({ ...parent, 'prod.yaml': '' }, 'shop', '--values', 'prod.yaml');
+      expect(parse(texts['prod.yaml'] ?? '').store.pdb).toMatchObject({ minAvailable: null });
+    });
+  });
+
   test('makes no patch from a value whose line no server reads', async () => {
     const flags = [...withValues, '--set', 'configuration=appendonly no'];
     const { texts, tried } = await patched({ 'prod.yaml': '' }, flags, setting('appendonly yes'));

@@ -2,10 +2,11 @@
 import { join } from 'node:path';
 import type { ChartOrigin, ReleaseDeclaration } from '../../../kube/manifest-source.ts';
 import { isFile } from '../../../kube/place.ts';
-import { asList, asMap, fieldAt, isMap, type JsonMap } from '../../../model/json-value.ts';
+import { asList, asMap, asText, fieldAt, isMap, type JsonMap } from '../../../model/json-value.ts';
 import { parseYaml, type YamlPath } from '../../../model/yaml/document.ts';
 import { parseValues } from '../../../source/gitops/values.ts';
 import { documentsOf, editYaml, withValue } from '../../yaml-edit.ts';
+import { blockYaml } from '../../yaml-splices.ts';
 import type { Guess, ValuePath } from './names.ts';
 
 export interface Layer {
@@ -16,12 +17,17 @@ export interface Layer {
   readonly path: YamlPath;
   /** As they are written, before any substitution. */
   readonly values: JsonMap;
+  /** A null that is written here may not reach Helm, and so cannot remove a default. */
+  readonly losesNull?: boolean;
+  /** The values are a text of YAML, or are to be written as one. */
+  readonly isText?: boolean;
 }
 
 type Read = (file: string) => string | null;
 
 /** Those that may be edited; a later one wins. Other releases share the chart of a declared one. */
-export function layersOf({ release, declaration }: ChartOrigin, read: Read): readonly Layer[] {
+export function layersOf(origin: ChartOrigin, read: Read): readonly Layer[] {
+  const { release, declaration } = origin;
   const inFile = (file: string): Layer[] => {
     const text = isFile(file) ? read(file) : null;
     const documents = text === null ? null : documentsOf(text);
@@ -35,7 +41,12 @@ export function layersOf({ release, declaration }: ChartOrigin, read: Read): rea
     }));
   };
   const given = (release.values.values ?? []).flatMap(inFile);
-  if (!declaration) return [...inFile(join(release.given, 'values.yaml')), ...given];
+  if (!declaration) {
+    // Helm 4.2 ignores a parent chart's null for a subchart (helm/helm#32132).
+    const losesNull = /^[^/]+\/charts\//.test(origin.template);
+    const own = inFile(join(release.given, 'values.yaml'));
+    return [...own.map((layer) => ({ ...layer, losesNull })), ...given];
+  }
   const files = declaration.valuesFiles.flatMap(inFile);
   const inline = inlineLayer(declaration, read).filter(
     ({ values }) => files.length === 0 || Object.keys(values).length > 0,
@@ -67,8 +78,8 @@ function inlineLayer(release: ReleaseDeclaration, read: Read): Layer[] {
     const source = declaring(sources) ??
       sources.find((one) => at(...one, 'chart') ?? at(...one, 'helm')) ??
       sources[0] ?? ['spec', 'source'];
-    const { values, valuesObject } = asMap(at(...source, 'helm'));
-    path = [...source, 'helm', values && !valuesObject ? 'values' : 'valuesObject'];
+    // A client-side apply of the Application drops a null from valuesObject, but not from a text.
+    path = [...source, 'helm', at(...source, 'helm', 'valuesObject') ? 'valuesObject' : 'values'];
   }
   const values = at(...path);
   return [
@@ -78,6 +89,8 @@ function inlineLayer(release: ReleaseDeclaration, read: Read): Layer[] {
       document,
       path,
       values: asMap(typeof values === 'string' ? parseValues(values) : values),
+      losesNull: path.at(-1) === 'valuesObject',
+      isText: typeof values === 'string' || (!values && path.at(-2) === 'helm'),
     },
   ];
 }
@@ -99,7 +112,7 @@ export function writtenIn(layer: Layer, path: ValuePath): unknown {
 }
 
 /** The last layer that says anything about these parts of the chart, so that none overrides it. */
-export function winningLayer(layers: readonly Layer[], guess: Guess): Layer | undefined {
+function winningLayer(layers: readonly Layer[], guess: Guess): Layer | undefined {
   return (
     layers.findLast((layer) =>
       guess.some(({ path }) => writtenIn(layer, path.slice(0, 1)) !== undefined),
@@ -107,16 +120,40 @@ export function winningLayer(layers: readonly Layer[], guess: Guess): Layer | un
   );
 }
 
+/**
+ * Where and how to write a guess. In a layer that loses a null, the key is removed instead, so that
+ * the rendering shows whether a default comes back. Another layer may then take the null.
+ */
+export function placementsOf(
+  layers: readonly Layer[],
+  guess: Guess,
+): readonly (readonly [Layer, Guess])[] {
+  const layer = winningLayer(layers, guess);
+  if (!layer) return [];
+  if (!layer.losesNull || guess.every(({ value }) => value !== null)) return [[layer, guess]];
+  const removing = guess
+    .filter(({ path, value }) => value !== null || writtenIn(layer, path) !== undefined)
+    .map(({ path, value }) => ({ path, value: value ?? undefined }));
+  const others = layers.filter(({ losesNull }) => !losesNull);
+  return [
+    ...(removing.length > 0 ? [[layer, removing] as const] : []),
+    ...placementsOf(others, guess),
+  ];
+}
+
 export function withGuess(values: unknown, guess: Guess): unknown {
   return guess.reduce((all, { path, value }) => withValue(all, path, value), values);
 }
 
 /** The text of the layer's file with these values; null where it cannot be edited. */
-export function textWith({ text, document, path, values }: Layer, guess: Guess): string | null {
-  const old = path.length > 0 ? fieldAt(documentsOf(text)?.[document], path) : null;
+export function textWith(layer: Layer, guess: Guess): string | null {
+  const { text, document, path, values, isText } = layer;
   const now = withGuess(values, guess);
-  const value =
-    typeof old === 'string' ? editYaml(old, { document: 0, path: [], value: now }) : now;
+  if (!isText) return editYaml(text, { document, path, value: now });
+  const old = asText(fieldAt(documentsOf(text)?.[document], path));
+  const value = old
+    ? editYaml(old, { document: 0, path: [], value: now })
+    : `${blockYaml(now, text)}\n`;
   return value === null ? null : editYaml(text, { document, path, value });
 }
 

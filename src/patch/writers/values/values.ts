@@ -34,9 +34,9 @@ import {
   type Layer,
   layersOf,
   lineOf,
+  placementsOf,
   spelledIn,
   textWith,
-  winningLayer,
   withGuess,
   writtenIn,
 } from './layers.ts';
@@ -76,8 +76,7 @@ export const valuesWriter: Writer = async function* (task) {
   for await (const whole of guessesFor(task, names, server)) {
     const changed = whole.filter(({ path, value }) => !isDeepStrictEqual(names.at(...path), value));
     const guess = changed.map(({ path, value }) => ({ path: [...chart.prefix, ...path], value }));
-    const layer = winningLayer(layers, guess);
-    if (!layer || guess.length === 0 || tried.has(canonicalJson(guess))) continue;
+    if (guess.length === 0 || tried.has(canonicalJson(guess))) continue;
     if (guess.some((one) => isSuppliedElsewhere(one, origin, layers))) continue;
     if (
       goal.kind !== 'spread' &&
@@ -85,8 +84,10 @@ export const valuesWriter: Writer = async function* (task) {
       (await namesRelease(task, release.name, names, changed))
     )
       continue;
-    const candidate = candidateFor(layer, guess, object);
-    if (candidate) yield candidate;
+    for (const [layer, placed] of placementsOf(layers, guess)) {
+      const candidate = candidateFor(layer, placed, object);
+      if (candidate) yield candidate;
+    }
     if (tried.add(canonicalJson(guess)).size === maxCandidates) return;
   }
 };
@@ -241,6 +242,7 @@ function snippetFor(layer: Layer, guess: Guess): Snippet {
     typeof value === 'string' && /\s/.test(value) ? value.split('\n') : asList(value);
   const notes: string[] = [];
   const shown = guess.map(({ path, value }) => {
+    if (value === undefined) notes.push(`# remove ${keyOfPath(path)}`);
     const [old = [], now = []] = [writtenIn(layer, path), value].map(partsOf);
     const [from = [], to = []] = [old, now].map((parts) => parts.map((one) => canonicalJson(one)));
     const changes = alignment(from, to);
