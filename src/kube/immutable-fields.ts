@@ -8,8 +8,10 @@ export interface ImmutableChange {
   readonly message: string;
   /** The first difference within that field. */
   readonly path: YamlPath;
-  /** False where it depends on a value that the cluster filled in. */
+  /** False where it depends on a value that the cluster filled in, or that the objects do not show. */
   readonly isCertain: boolean;
+  /** How a deployment may avoid the refusal, as the words after "unless". */
+  readonly unless?: string;
 }
 
 /** Fields of the spec that may change after creation, where no others may. */
@@ -25,7 +27,7 @@ const mutableSpec: Readonly<Record<string, readonly string[]>> = {
   ],
   Job: [
     'parallelism',
-    'completions',
+    'podReplacementPolicy',
     'ttlSecondsAfterFinished',
     'suspend',
     'backoffLimit',
@@ -60,6 +62,7 @@ const defaults: JsonMap = {
   type: 'Opaque',
   apiGroup: 'rbac.authorization.k8s.io',
   completionMode: 'NonIndexed',
+  completions: 1,
   dnsPolicy: 'ClusterFirst',
   schedulerName: 'default-scheduler',
   terminationGracePeriodSeconds: 30,
@@ -93,9 +96,11 @@ export function immutableChanges(before: object, after: object): readonly Immuta
     if (kind === 'Service' && (to === undefined || hadNoAddress)) return [];
     const isOpen = filledIn.includes(field) && [from, to].includes(undefined) && to !== 'None';
     const message = `${field} cannot be changed ${when}`;
-    return [{ message, path: [...keys, ...inner], isCertain: !isOpen }];
+    const unless = field === 'roleRef' && { unless: 'the binding is recreated, as by Argo CD' };
+    return [{ message, path: [...keys, ...inner], isCertain: !isOpen, ...unless }];
   };
-  const mutable = mutableSpec[kind];
+  const isIndexed = asMap(old.spec).completionMode === 'Indexed';
+  const mutable = mutableSpec[kind]?.concat(isIndexed ? 'completions' : []);
   const fixed = mutable
     ? Object.keys({ ...asMap(old.spec), ...asMap(next.spec) })
         .filter((field) => !mutable.includes(field))
@@ -106,6 +111,37 @@ export function immutableChanges(before: object, after: object): readonly Immuta
     ...fixed.flatMap((field) => changeOf(field, 'after creation')),
     ...frozen.flatMap((field) => changeOf(field, 'when immutable is set')),
     ...(isLargerClaim(before, after) ? changeOf(claimSizePath.join('.'), 'to a smaller size') : []),
+    ...(kind === 'Service' ? serviceChanges(asMap(old.spec), asMap(next.spec)) : []),
+    ...(kind === 'StatefulSet' ? strategyChanges(asMap(old.spec), asMap(next.spec)) : []),
+  ];
+}
+
+function serviceChanges(old: JsonMap, next: JsonMap): readonly ImmutableChange[] {
+  // An update that names no address keeps None, which these types forbid.
+  const isExposed = next.type === 'NodePort' || next.type === 'LoadBalancer';
+  if (old.clusterIP === 'None' && next.clusterIP === undefined && isExposed) {
+    const message = 'spec.type cannot be changed to expose a headless Service';
+    return [{ message, path: ['spec', 'type'], isCertain: true }];
+  }
+  const staysBalancer = [old, next].every(({ type }) => type === 'LoadBalancer');
+  if (!staysBalancer || old.loadBalancerClass === next.loadBalancerClass) return [];
+  const message = 'spec.loadBalancerClass cannot be changed while the type is LoadBalancer';
+  // A webhook, such as that of AWS's controller, may have given the old Service this class.
+  const isCertain = old.loadBalancerClass !== undefined;
+  return [{ message, path: ['spec', 'loadBalancerClass'], isCertain }];
+}
+
+/** The default strategy has a rollingUpdate, which an apply keeps and OnDelete forbids. */
+function strategyChanges(old: JsonMap, next: JsonMap): readonly ImmutableChange[] {
+  if (old.updateStrategy !== undefined || asMap(next.updateStrategy).type !== 'OnDelete') return [];
+  return [
+    {
+      message: 'spec.updateStrategy.type cannot be changed from its default to OnDelete',
+      path: ['spec', 'updateStrategy', 'type'],
+      // Parsing has removed a null, so the objects do not show whether the update has one.
+      isCertain: false,
+      unless: 'a client-side apply sets rollingUpdate: null',
+    },
   ];
 }
 
@@ -132,7 +168,9 @@ function normalised(value: unknown, name = ''): unknown {
     const isQuantity = name === 'requests' || name === 'limits';
     const inner = (isQuantity ? quantityOf(field) : null) ?? normalised(field, key);
     const usual = key === 'imagePullPolicy' ? pullPolicyFor(String(value.image)) : defaults[key];
-    return inner === null || inner === usual ? [] : [[key, inner]];
+    // An empty text gets the default too.
+    const isUsual = usual !== undefined && (inner === usual || inner === '');
+    return inner === null || isUsual ? [] : [[key, inner]];
   });
   return entries.length > 0 ? Object.fromEntries(entries) : null;
 }

@@ -158,12 +158,13 @@ function refusedChanges(release: LintedRelease, previous: LintedRelease): Releas
       ?.find((one) => to === null || (knownNamespace(one, previous) ?? to) === to);
     if (old === undefined) return [];
     const isSame = knownNamespace(old, previous) === to;
-    return refusedUpdates(old, object, whole).map(({ message, path, isCertain }) => {
+    return refusedUpdates(old, object, whole).map(({ message, path, isCertain, unless }) => {
       // A removed field has no line to point to.
       const field = path.join('.');
       const within = message.startsWith(field) ? '' : ` (${field} differs)`;
+      const exception = unless ?? (isCertain ? null : 'the value in the cluster stays the same');
       const doubts = [
-        ...(isCertain ? [] : [' unless the value in the cluster stays the same']),
+        ...(exception ? [` unless ${exception}`] : []),
         ...(isSame ? [] : [' if the namespace is the same']),
         ...(object.kind === 'Job' ? [' while the old Job exists'] : []),
       ];
@@ -274,7 +275,9 @@ export const releaseRules: readonly ReleaseRule[] = [
     id: 'immutable-field-changed',
     description:
       'the API server refuses a change of the next release, as to a claim template or a selector',
-    severity: { errorWhen: 'the manifests show both values, and the object is not a Job' },
+    severity: {
+      errorWhen: 'the manifests show both values, and the object is not a Job or a role binding',
+    },
     fix: {
       summary:
         'Keep the old value; if you recreate the object yourself (a StatefulSet with kubectl delete --cascade=orphan, which keeps its pods and claims as they are), suppress this rule',

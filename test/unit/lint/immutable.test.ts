@@ -47,6 +47,7 @@ test.each([
   ['5Gi', '6Gi'],
   ['redis:7.0', 'redis:7.2'],
   ['replicas: 1', 'podManagementPolicy: OrderedReady'],
+  ['replicas: 1', "podManagementPolicy: ''"],
   ['{accessModes', '{volumeMode: Filesystem, accessModes'],
   ['{name: data}', '{name: data, labels: {}, creationTimestamp: null}'],
   ['{name: data}', '$&\n      apiVersion: v1\n      kind: PersistentVolumeClaim'],
@@ -74,4 +75,59 @@ test.each([true, false])('a claim grows with allowVolumeExpansion: %s', (isAllow
   const before = `${base.replace('[ReadWriteMany]', '$&, storageClassName: fast')}---
 {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: fast}, provisioner: a, allowVolumeExpansion: ${isAllowed}}`;
   expect(found(before, before.replace('5Gi', '6Gi'))).toHaveLength(isAllowed ? 0 : 1);
+});
+
+const service = (spec: string) =>
+  `{apiVersion: v1, kind: Service, metadata: {name: more}, spec: {selector: {app: store}, ports: [{port: 6379}], ${spec}}}`;
+const balancer = (name: string) => service(`type: LoadBalancer, loadBalancerClass: ${name}`);
+const job = (spec: string) =>
+  `{apiVersion: batch/v1, kind: Job, metadata: {name: seed}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: seed, image: seed}]}}, ${spec}}}`;
+const binding = (role: string) =>
+  `{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: reader}, roleRef: {kind: Role, ${role}}}`;
+const indexed = (count: number) =>
+  job(`completionMode: Indexed, completions: ${count}, parallelism: ${count}`);
+
+test.each([
+  [
+    'a headless Service becomes a NodePort',
+    service('clusterIP: None'),
+    service('type: NodePort'),
+    'error spec.type',
+  ],
+  ['a headless Service leaves out None', service('clusterIP: None'), service(''), null],
+  ['a Service with an address becomes a NodePort', service(''), service('type: NodePort'), null],
+  [
+    'a load balancer changes its class',
+    balancer('a.test/b'),
+    balancer('a.test/c'),
+    'error spec.loadBalancerClass',
+  ],
+  [
+    'a load balancer gets a class',
+    service('type: LoadBalancer'),
+    balancer('a.test/b'),
+    'warning spec.loadBalancerClass',
+  ],
+  ['a Service becomes a load balancer with a class', service(''), balancer('a.test/b'), null],
+  ['a Job gets more completions', job(''), job('completions: 2'), 'warning spec.completions'],
+  ['an indexed Job gets more completions', indexed(1), indexed(2), null],
+  ['a Job gets a replacement policy', job(''), job('podReplacementPolicy: Failed'), null],
+  ['a binding changes its role', binding('name: a'), binding('name: b'), 'warning roleRef'],
+  [
+    'a binding spells out its empty group',
+    binding("name: a, apiGroup: ''"),
+    binding('name: a, apiGroup: rbac.authorization.k8s.io'),
+    null,
+  ],
+])('%s', (_, before, after, finding) => {
+  expect(found(`${store}---\n${before}`, `${store}---\n${after}`)).toEqual(
+    finding ? [finding] : [],
+  );
+});
+
+test('OnDelete is refused only after the default strategy', () => {
+  const withStrategy = (type: string) =>
+    store.replace('replicas: 1', `updateStrategy: {type: ${type}}`);
+  expect(found(store, withStrategy('OnDelete'))).toEqual(['warning spec.updateStrategy.type']);
+  expect(found(withStrategy('RollingUpdate'), withStrategy('OnDelete'))).toEqual([]);
 });
