@@ -208,17 +208,26 @@ function attemptsMs(probe: JsonMap, count: number): number {
 
 /** The shortest silence in which a probe can time out often enough to give up. */
 export function fatalSilenceMs(probe: JsonMap): number {
-  return attemptsMs(probe, Number(probe.failureThreshold ?? defaultFailureThreshold) - 1) - slackMs;
+  return attemptsMs(probe, failureThresholdOf(probe) - 1) - slackMs;
 }
 
 function giveUpMs(probe: JsonMap): number {
-  return attemptsMs(probe, Number(probe.failureThreshold ?? defaultFailureThreshold));
+  return attemptsMs(probe, failureThresholdOf(probe));
+}
+
+function failureThresholdOf(probe: JsonMap): number {
+  return Number(probe.failureThreshold) || defaultFailureThreshold;
+}
+
+/** The time in which a probe fails often enough to give up, without its delay. */
+export function failingSeconds(probe: JsonMap): number {
+  return (Number(probe.periodSeconds) || defaultPeriodSeconds) * failureThresholdOf(probe);
 }
 
 /** How long the kubelet lets a container stop that this probe has failed. The probe's value overrides the pod's. */
 export function graceMs(podSpec: unknown, probe: JsonMap): number {
-  const fields = { ...asMap(podSpec), ...probe };
-  return secondsFieldMs(fields, 'terminationGracePeriodSeconds', defaultGraceSeconds);
+  const { terminationGracePeriodSeconds: seconds } = { ...asMap(podSpec), ...probe };
+  return 1000 * (typeof seconds === 'number' ? seconds : defaultGraceSeconds);
 }
 
 interface ProbedContainer {
@@ -280,8 +289,8 @@ function lastFailures(
   return last;
 }
 
-/** A field in seconds, as ms. */
+/** A probe's field in seconds, as ms. Kubernetes takes 0 for the default. */
 function secondsFieldMs(fields: JsonMap, field: string, defaultSeconds: number): number {
   const value = fields[field];
-  return 1000 * (typeof value === 'number' ? value : defaultSeconds);
+  return 1000 * (typeof value === 'number' && value !== 0 ? value : defaultSeconds);
 }

@@ -58,7 +58,7 @@ export function loadAllowanceMs(workloads: readonly KubeObject[]): number {
   const allowances = workloads.flatMap((object) => {
     const { template } = (object.spec ?? {}) as Workload;
     return (template?.spec?.containers ?? []).map(({ startupProbe }) =>
-      startupProbe ? periodOf(startupProbe) * ((startupProbe.failureThreshold ?? 3) - 1) : 0,
+      startupProbe ? periodOf(startupProbe) * ((startupProbe.failureThreshold || 3) - 1) : 0,
     );
   });
   return 1000 * Math.max(0, ...allowances);
@@ -83,6 +83,6 @@ function delayOf({ initialDelaySeconds = 0 }: Probe): number {
   return initialDelaySeconds;
 }
 
-function periodOf({ periodSeconds = 10 }: Probe): number {
-  return periodSeconds;
+function periodOf({ periodSeconds }: Probe): number {
+  return periodSeconds || 10;
 }

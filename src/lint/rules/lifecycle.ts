@@ -1,6 +1,7 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import { shell } from '../../model/verdict/fix.ts';
+import { failingSeconds } from '../../rules/liveness.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
 import { below } from '../../source/server/pod.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
@@ -67,13 +68,8 @@ export const lifecycleRules: readonly LintRule[] = [
       const probe = traceHandler(container, 'livenessProbe');
       if (!probe?.isComplete || /loading|\|\|\s*(true|:|exit 0)/i.test(probe.text)) return null;
       if (!/\bPONG\b|-cli -e\b/.test(probe.text)) return null;
-      const {
-        initialDelaySeconds = 0,
-        periodSeconds = 10,
-        failureThreshold = 3,
-      } = asMap(container.spec.livenessProbe);
-      const seconds =
-        Number(initialDelaySeconds) + Number(periodSeconds) * Number(failureThreshold);
+      const timing = asMap(container.spec.livenessProbe);
+      const seconds = Number(timing.initialDelaySeconds ?? 0) + failingSeconds(timing);
       if (seconds >= enoughToLoadSeconds) return null;
       return {
         origin: below(container.origin, 'livenessProbe'),

@@ -1,6 +1,6 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { asMap } from '../../model/json-value.ts';
-import { fatalSilenceMs } from '../../rules/liveness.ts';
+import { failingSeconds, fatalSilenceMs } from '../../rules/liveness.ts';
 import { below } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { withoutComments, withVariables } from '../../source/server/texts.ts';
@@ -118,10 +118,7 @@ export const livenessRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const reason = isReplicated(server) ? reasonOf(server) : null;
-      const { periodSeconds = 10, failureThreshold = 3 } = asMap(
-        server.container.spec.livenessProbe,
-      );
-      const seconds = Number(periodSeconds) * Number(failureThreshold);
+      const seconds = failingSeconds(asMap(server.container.spec.livenessProbe));
       if (reason === null || seconds >= lastResortSeconds) return null;
       return {
         origin: below(server.container.origin, 'livenessProbe'),

@@ -1,6 +1,7 @@
 /** What a container's probes do. */
 import { asMap } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
+import { failingSeconds } from '../../rules/liveness.ts';
 import type { Container } from './pod.ts';
 import { traceHandler } from './trace.ts';
 
@@ -41,12 +42,8 @@ export function probesOf(container: Container): ServerFacts['probes'] {
   const [readiness = '', liveness = '', startup = ''] = ['readiness', 'liveness', 'startup'].map(
     (name) => traceHandler(container, `${name}Probe`)?.text,
   );
-  const {
-    initialDelaySeconds = 0,
-    periodSeconds = 10,
-    failureThreshold = 3,
-  } = asMap(container.spec.startupProbe);
-  const seconds = Number(initialDelaySeconds) + Number(periodSeconds) * Number(failureThreshold);
+  const timing = asMap(container.spec.startupProbe);
+  const seconds = Number(timing.initialDelaySeconds ?? 0) + failingSeconds(timing);
   return {
     readinessWaitsForSync:
       readiness.includes('master_link_status') && `${readiness} ${startup}`.includes('PONG'),

@@ -33,7 +33,13 @@ function proxied(defaults: string, own = '', port = 6379): Parts {
 export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }> = {
   'liveness-kills-slow': {
     wrong: [probed({ ...ping, failureThreshold: 1 }), probed({ ...ping, periodSeconds: 2 })],
-    right: [{}, probed(ping), probed({ tcpSocket: { port: 6379 }, failureThreshold: 1 })],
+    right: [
+      {},
+      probed(ping),
+      probed({ tcpSocket: { port: 6379 }, failureThreshold: 1 }),
+      probed({ ...ping, failureThreshold: 0 }),
+      probed({ ...ping, periodSeconds: 0, timeoutSeconds: 0 }),
+    ],
   },
   'entrypoint-skips-chown': {
     wrong: [
