@@ -125,6 +125,16 @@ function mayBeDrawn({ value, origin }: Omit<Given, 'setting'>): boolean {
   );
 }
 
+/** Not the password of a Sentinel or a TLS key, nor one whose name has no word of the address's. */
+function isLoginFor(address: string, name: string): boolean {
+  const [own = [], words = []] = [address, name].map((one) => one.toLowerCase().split(/[\W_]+/));
+  return (
+    /_pass(word|wd)?$/i.test(name) &&
+    !/sentinel|(tls|ssl)_pass/i.test(name) &&
+    words.some((word) => own.includes(word))
+  );
+}
+
 function differentPassword(
   route: Route,
   { container, index, variables }: Client,
@@ -137,9 +147,7 @@ function differentPassword(
   const source = [...variables.values()].find(({ value }) => value === inUrl) ?? route;
   const sent = [
     ...(inUrl ? [{ setting: route.setting, value: inUrl, origin: source.origin }] : []),
-    ...related
-      .filter(({ name }) => /_pass(word|wd)?$/i.test(name) && !/sentinel/i.test(name))
-      .map(given),
+    ...related.filter(({ name }) => isLoginFor(route.variable, name)).map(given),
   ];
   const [first] = sent;
   if (!first) return null;
