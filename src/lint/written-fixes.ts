@@ -33,7 +33,8 @@ export async function writtenFixes(
       // The owner's answer to a question belongs in the same place. The summary describes only this correction.
       const { question: _question, otherwise: _otherwise, ...correction } = proposal.correction;
       const { changes } = await makePatch({ ...input, proposals: [{ ...proposal, correction }] });
-      const fix = changes[0] && writtenFix(changes[0], redact);
+      const fix =
+        changes[0] && writtenFix({ ...changes[0], correction: proposal.correction }, redact);
       if (fix) fixes.set(proposal, fix);
       draft.keep(new Map());
     }

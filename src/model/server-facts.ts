@@ -79,6 +79,8 @@ export interface ServerFacts {
   readonly mayHideLogin?: boolean;
   /** Its probes name a user or a socket, which `cli` lacks. */
   readonly hasOwnLogin?: boolean;
+  /** Neither its image nor its commands show a shell. */
+  readonly mayLackShell?: boolean;
   /** PING or INFO has another name, or none. */
   readonly renamesChecks?: boolean;
   /** It does not listen on the loopback address. */
@@ -120,6 +122,8 @@ export interface ScriptFacts {
 export interface PasswordFacts {
   /** The container's variable that has it. */
   readonly variable: string | null;
+  /** Where none has it, the variable with the path of the file that has it. */
+  readonly fileVariable?: string;
   readonly secret: { readonly name: string; readonly key: string } | null;
 }
 

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isMap } from '../model/json-value.ts';
 import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
 import type { Redact } from '../redact/redact.ts';
+import { questionNote } from '../remedy/forms.ts';
 import { showsSecret } from './diff.ts';
 import type { MadeChange } from './ports.ts';
 import { migrationOf } from './stated-migrations.ts';
@@ -35,12 +36,13 @@ export function writtenFix(
       );
   }
   if (parts.some(({ text }) => showsSecret(text, redact))) return null;
-  // This snippet takes the place of the remedy's, and so of its caution.
+  // This snippet takes the place of the remedy's, and so of its cautions.
   const migration = migrationOf(correction);
-  const caution = migration
-    ? `# needs a migration where it already runs: ${migration.reason}\n`
-    : '';
-  const text = caution + parts.map((part) => part.text).join('\n\n');
+  const text = [
+    ...questionNote(correction.question),
+    ...(migration ? [`# needs a migration where it already runs: ${migration.reason}`] : []),
+    parts.map((part) => part.text).join('\n\n'),
+  ].join('\n');
   return { place, snippet: { language: parts[0]?.language ?? 'yaml', text } };
 }
 

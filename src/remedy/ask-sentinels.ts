@@ -1,8 +1,8 @@
 /** The remedy for a server that takes its role without asking the Sentinels. */
 import type { ServerFacts } from '../model/server-facts.ts';
 import { shell } from '../model/verdict/fix.ts';
-import { ownValue, whichVariable } from './directives.ts';
-import { cliFor, loginNote, sentinelOf } from './forms.ts';
+import { ownValue } from './directives.ts';
+import { cliFor, loginNote, sentinelOf, whichLogin } from './forms.ts';
 import { patientStartup } from './probes.ts';
 import { type Correction, type Migration, type OwnSetup, remedy, together } from './remedy.ts';
 import { atStart, headlessNote, monitoredPod, podHosts } from './script-forms.ts';
@@ -148,7 +148,7 @@ export const askSentinelsAtStart = remedy(
     return {
       ...withTimeToWait(asking, setup, waitSeconds),
       ...(firstRole.length > 0 && Number(server.replicas) > 1 && { migration: becomingReplicas }),
-      ...(login.length > 0 && { question: whichVariable }),
+      ...(login.length > 0 && { question: whichLogin }),
     };
   },
 );

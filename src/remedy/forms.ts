@@ -116,10 +116,16 @@ export function asFlags(
   return into(server, 'script', snippet);
 }
 
+/** What a shell in the server's container expands to its password. */
+function passwordInShell({ password }: ServerFacts): string | null {
+  if (password?.variable) return `$${password.variable}`;
+  return password?.fileVariable ? `$(cat "$${password.fileVariable}")` : null;
+}
+
 /** The client for `target`, as the container of `server` runs it. */
 export function cliFor(server: ServerFacts, target: ServerFacts = server, prefix = ''): string {
-  const variable = target.password && server.password?.variable;
-  const login = variable && variable !== 'REDISCLI_AUTH' ? `REDISCLI_AUTH="$${variable}" ` : '';
+  const password = target.password && passwordInShell(server);
+  const login = password && password !== '$REDISCLI_AUTH' ? `REDISCLI_AUTH="${password}" ` : '';
   // The certificates are those of the container that the client runs in.
   const cli = target.cli.includes('--tls') ? server.cli : server.cli.split(' ')[0];
   // A later -h overrides this one.
@@ -130,9 +136,17 @@ export function cliFor(server: ServerFacts, target: ServerFacts = server, prefix
 
 /** For a client that cannot log in as it is. */
 export function loginNote(server: ServerFacts, target: ServerFacts = server): readonly string[] {
-  return target.password && !server.password?.variable
+  return target.password && passwordInShell(server) === null
     ? ["# set REDISCLI_AUTH in the container's env to the password"]
     : [];
+}
+
+export const whichLogin =
+  'Which Secret has the password? redis-cli needs it in REDISCLI_AUTH, and no variable of the container shows it';
+
+/** A snippet that is pasted without the answer can do the harm for which it is not patched. */
+export function questionNote(question: string | null | undefined): readonly string[] {
+  return question ? [`# answer this first: ${question}`] : [];
 }
 
 export function podsOf({ servers }: OwnSetup, kind: ServerFacts['kind']): number {

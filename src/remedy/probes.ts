@@ -1,8 +1,14 @@
 /** Remedies for a server's probes. None makes a probe less patient than it is. */
 import type { ServerFacts } from '../model/server-facts.ts';
-import { whichVariable } from './directives.ts';
 import { fieldLines, fields } from './fields.ts';
-import { cliFor, inContainer, inNamedContainer, loginNote } from './forms.ts';
+import {
+  cliFor,
+  inContainer,
+  inNamedContainer,
+  loginNote,
+  questionNote,
+  whichLogin,
+} from './forms.ts';
 import { nothingToPaste, type Remedy, remedy } from './remedy.ts';
 
 interface Probe {
@@ -35,14 +41,14 @@ function probeRemedy(id: string, title: string, probe: Probe): Remedy {
     const isAlsoMet = (now: ServerFacts) => probe.isThere(now, server);
     if (isAlsoMet(server)) return nothingToPaste;
     const field = { ...probeValue(probe, server), isAlsoMet };
+    const question = doubtAbout(probe, server);
     const snippet = inNamedContainer(
       server.container,
-      ...loginNote(server),
+      ...questionNote(question),
       ...fieldLines(server, 'container', [field]),
     );
     if (probe.corrects?.every((name) => !server.fields.includes(`container.${name}`)))
       return { snippet };
-    const question = doubtAbout(probe, server);
     return {
       ...fields(server, { of: 'container' }, field),
       snippet,
@@ -56,7 +62,8 @@ function doubtAbout({ field }: Probe, server: ServerFacts): string | null {
   const { password, probes } = server;
   if (server.hasOwnLogin || (server.mayHideLogin && !password))
     return 'How should the probe connect and log in, and may it run PING and INFO?';
-  if (password && !password.variable) return whichVariable;
+  if (loginNote(server).length > 0) return whichLogin;
+  if (server.mayLackShell) return 'Does the image have sh and grep? The probe needs both';
   if (server.renamesChecks) return 'Under which names may the probe run PING and INFO?';
   return probes.checksMore?.[field] ? `Which of its other checks must the ${field} keep?` : null;
 }

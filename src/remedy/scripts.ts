@@ -2,9 +2,18 @@
 
 import { shell } from '../model/verdict/fix.ts';
 import { modulesFolder } from '../rules/image-modules.ts';
-import { ownValue, settingGoal, whichVariable } from './directives.ts';
+import { ownValue, settingGoal } from './directives.ts';
 import { fields } from './fields.ts';
-import { asFlags, cliFor, envComment, inContainer, loginNote, podIp, podIpEntry } from './forms.ts';
+import {
+  asFlags,
+  cliFor,
+  envComment,
+  inContainer,
+  loginNote,
+  podIp,
+  podIpEntry,
+  whichLogin,
+} from './forms.ts';
 import { variableMark } from './goal.ts';
 import { nothingToPaste, remedy } from './remedy.ts';
 import { atStart, headlessNote, passSignalLines, podHosts } from './script-forms.ts';
@@ -117,7 +126,7 @@ export const meetPeers = remedy(
     const meeting = atStart(server, { lines }, [...unnamed, ...login]);
     if (meeting === null) return null;
     if (unnamed.length > 0 || server.script?.meetsPeers) return { snippet: meeting.snippet };
-    return { ...meeting, ...(login.length > 0 && { question: whichVariable }) };
+    return { ...meeting, ...(login.length > 0 && { question: whichLogin }) };
   },
 );
 

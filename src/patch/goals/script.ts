@@ -7,7 +7,7 @@ import { plainImage } from '../../source/server/recognise.ts';
 import type { Server } from '../../source/server/server.ts';
 import { printed } from '../../source/server/settings.ts';
 import { parseShell } from '../../source/server/shell.ts';
-import { childOfShell, startFacts } from '../../source/server/start-facts.ts';
+import { childOfShell, hasShell, startFacts } from '../../source/server/start-facts.ts';
 import { needsSaveFlags } from '../../source/server/version.ts';
 import { argumentsOf, type Edit, lineAt } from '../edits.ts';
 import { cutAt, editsToText, isLast, withLinesBefore } from './command-edits.ts';
@@ -63,9 +63,9 @@ function wrap(goal: StartGoal, server: Server): Edits {
   const { spec, origin } = server.container;
   const start = startFacts(server);
   if (start?.form !== 'arguments' || start.command === null) return null;
-  // Another image may have no shell, or another entry point. A probe or a hook can show the shell.
-  const showsShell = asList(spec.command).length > 0 && /["/](ba)?sh"/.test(JSON.stringify(spec));
-  if (!plainImage.test(String(spec.image)) && !showsShell) return null;
+  // Another image may have another entry point.
+  const knowsCommand = plainImage.test(String(spec.image)) || asList(spec.command).length > 0;
+  if (!knowsCommand || !hasShell(server.container)) return null;
   const script = `${wrapperScript(goal, needsSaveFlags(server)).join('\n')}\n`;
   const own = start.command.map(
     (word) => (word === server.settings.file && goal.configPath) || word,

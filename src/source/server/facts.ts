@@ -16,7 +16,7 @@ import { probesOf, probeWords } from './probe-facts.ts';
 import { scriptFacts } from './script-facts.ts';
 import { type Server, settingValue } from './server.ts';
 import { computed, podAddress } from './shell.ts';
-import { fileName, passwordFacts, plainWord, startFacts } from './start-facts.ts';
+import { fileName, hasShell, passwordFacts, plainWord, startFacts } from './start-facts.ts';
 import { environmentOf } from './trace.ts';
 import { hasRelease, needsSaveFlags } from './version.ts';
 
@@ -91,6 +91,7 @@ export function factsOf(
     needsSaveFlags: needsSaveFlags(server),
     mayHideLogin: mayHideLogin(server),
     hasOwnLogin: probeWords(container).some((word) => ['--user', '-u', '-s'].includes(word)),
+    mayLackShell: !hasShell(container),
     needsHost:
       likelyLines(server, 'bind')
         .at(-1)

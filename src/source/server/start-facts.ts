@@ -3,7 +3,7 @@ import { parseImageName } from '../../kube/image-name.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { PasswordFacts, StartFacts } from '../../model/server-facts.ts';
 import { meantDirective } from './directive-names.ts';
-import type { Origin } from './pod.ts';
+import type { Container, Origin } from './pod.ts';
 import { plainImage } from './recognise.ts';
 import type { Server } from './server.ts';
 import { wordsOf } from './settings.ts';
@@ -27,6 +27,21 @@ export function takesArguments({ launch, start }: Server): boolean {
   const isPassedOn =
     launch.text.trimEnd().endsWith('"$@"') && launch.words.at(-1) === start.steps[0]?.words.at(-1);
   return launch.wordOrigins !== undefined || isPassedOn;
+}
+
+const commandFields = [
+  'command',
+  'args',
+  'lifecycle',
+  'livenessProbe',
+  'readinessProbe',
+  'startupProbe',
+];
+
+/** A hardened image has no shell. A command, a probe or a hook that needs one shows that it is there. */
+export function hasShell({ spec }: Container): boolean {
+  const commands = JSON.stringify(commandFields.map((field) => spec[field]));
+  return plainImage.test(String(spec.image)) || /["/.](ba)?sh"/.test(commands);
 }
 
 /** The official images are built on Debian, unless the tag says Alpine. A digest does not tell. */
@@ -116,8 +131,20 @@ export function passwordFacts(server: Server): PasswordFacts | null {
   if (isAbsent) return null;
   const reference = asMap(asMap(source?.valueFrom).secretKeyRef);
   const [name, key] = [plainWord(reference.name), plainWord(reference.key)];
+  const fileVariable = source ? null : passwordFileVariable(server, named ?? 'REDIS_PASSWORD');
   return {
+    ...(fileVariable && { fileVariable }),
     variable: /^\w+$/.exec(String(source?.name ?? ''))?.[0] ?? null,
     secret: name && key ? { name, key } : null,
   };
+}
+
+/** The container's variable whose file the start reads into requirepass, directly or through `holder`. */
+function passwordFileVariable({ container, start }: Server, holder: string): string | null {
+  const content = String.raw`"?\$\((?:cat |<) *"?\$\{?(\w+)\}?"?\)"?(?![^\s;])`;
+  const name = new RegExp(String.raw`(?:requirepass\s+|\b${holder}=)${content}`).exec(
+    start.text,
+  )?.[1];
+  const isGiven = asList(container.spec.env).some((one) => asMap(one).name === name);
+  return name && isGiven && !start.text.includes(`${name}=`) ? name : null;
 }
