@@ -1,5 +1,6 @@
 /** Images that work in a test, and fail on a new node or disk. */
 import { parseImageName } from '../../kube/image-name.ts';
+import { chartOriginOf } from '../../kube/manifest-source.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { inNamedContainer } from '../../remedy/forms.ts';
 import { runAsImageUser } from '../../remedy/storage.ts';
@@ -75,7 +76,7 @@ export const imageRules: readonly LintRule[] = [
     },
     confirm: '--provider kind --fault noop',
     of: 'both',
-    check({ containers }) {
+    check({ containers, workload }) {
       const withdrawn = containers.flatMap((container) => {
         const { name, tag, digest } = parseImageName(String(container.spec.image));
         const product = /^(?:registry-1\.docker\.io\/)?bitnami\/([\w-]+)$/.exec(name)?.[1];
@@ -95,6 +96,10 @@ export const imageRules: readonly LintRule[] = [
             plainWord(first.container.name) ?? 'with this image',
             `image: bitnamilegacy/${first.image}`,
           ),
+          ...(chartOriginOf(workload) && {
+            caveat:
+              "in Bitnami's charts, set each image.repository, and global.security.allowInsecureImages: true, without which they may refuse another image",
+          }),
           question: 'Which maintained image or mirror should replace it?',
         },
       };

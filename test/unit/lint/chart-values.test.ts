@@ -4,9 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { lintWithChartValues } from '../../../src/lint/chart-values.ts';
+import { lintObjects } from '../../../src/lint/findings.ts';
+import { lint } from '../../../src/lint/lint.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { placesWithChartValues } from '../../../src/source/helm/proven-values.ts';
 import { renderChart } from '../../../src/source/render/chart.ts';
+import { objectsWith } from './build.ts';
 
 /** Goal: lint and a run name a chart's value only where changing it changes what they found. */
 
@@ -109,3 +112,41 @@ describe.skipIf(!hasHelm)('a value of a chart', () => {
     expect(run).toEqual(place);
   });
 });
+
+test.skipIf(!hasHelm).each([
+  ['a password in no variable', true, ', --requirepass, sesame'],
+  ['no password', false, ''],
+])('the values for a probe of a server with %s ask for it: %s', async (_, asks, flags) => {
+  const path = chartWith(`probed-${asks}`, 'yes');
+  const probes = `/conf/redis.conf${flags}]
+        livenessProbe: {exec: {command: [redis-cli, -e, ping]}}
+        {{- with .Values.customStartupProbe }}
+        startupProbe: {{ toJson . }}
+        {{- end }}`;
+  writeFileSync(
+    join(path, 'templates/redis.yaml'),
+    template('yes').replace('/conf/redis.conf]', probes),
+  );
+  writeFileSync(join(path, 'values.yaml'), `${values}customStartupProbe: {}\n`);
+  execFileSync('git', ['init', '--quiet', path]);
+  const { signal } = new AbortController();
+  const { findings } = await lint(null, { values: { chart: path }, origins: {} }, signal, 'kind');
+  const text = findings.find(({ id }) => id === 'liveness-kills-loading')?.fix.snippet?.text;
+  expect(text).toContain("# in the chart's values");
+  expect(text?.includes('REDISCLI_AUTH')).toBe(asks);
+});
+
+test.skipIf(!hasHelm)(
+  "the advice for a withdrawn image names Bitnami's switch only for a chart",
+  async () => {
+    const [path, image] = [chartWith('withdrawn', 'yes'), 'bitnami/redis:7.0'];
+    writeFileSync(join(path, 'templates/redis.yaml'), template('yes').replace('redis:8.0', image));
+    const { objects } = await renderChart({ path, namespace: 'default', values: [] });
+    const namesSwitch = [objects, objectsWith({ container: { image } })].map((all) =>
+      lintObjects(all, {})
+        .findings.find(({ id }) => id === 'image-withdrawn')
+        ?.fix.summary.includes('allowInsecureImages'),
+    );
+    expect(namesSwitch).toEqual([true, false]);
+  },
+);
