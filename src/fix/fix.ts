@@ -55,11 +55,12 @@ async function fixDraft(
   const reviews = [...verification.reviews];
   if (diff) {
     folder.write(patchFile, diff);
-    const notes = restartNotes(changes, input.source.read.objects, patching.source.objects);
+    const { objects, chart } = input.source.read;
+    const notes = restartNotes(changes, objects, patching.source.objects);
     reviews.push(
       patching.reviewMigrations(),
       { notes },
-      { notes: strategyNotes(input.source.read.objects, patching.source.objects) },
+      { notes: strategyNotes(objects, patching.source.objects, chart?.release.namespace) },
       { notes: generatedNotes(draft.changes()) },
     );
     if (!lintOnly) reviews.push(await patching.reviewOriginals(context.signal));

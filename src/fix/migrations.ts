@@ -84,6 +84,7 @@ export function reviewMigrations(
 export function strategyNotes(
   before: readonly KubeObject[],
   after: readonly KubeObject[],
+  releaseNamespace?: string,
 ): readonly string[] {
   const recreates = (one: KubeObject): boolean =>
     valueAt(one, ['spec', 'strategy', 'type']) === 'Recreate';
@@ -92,7 +93,7 @@ export function strategyNotes(
       (one) =>
         recreates(one) && before.some((old) => nameOf(old) === nameOf(one) && !recreates(old)),
     )
-    .map(({ metadata }) => beforeRecreate(metadata.name));
+    .map(({ metadata }) => beforeRecreate(metadata.name, metadata.namespace ?? releaseNamespace));
 }
 
 /** A server reads its configuration only when it starts. */

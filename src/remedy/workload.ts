@@ -36,9 +36,11 @@ const recreateStrategy: Field = {
 };
 
 /** Server-side apply keeps the defaults of the old strategy, which Recreate forbids. */
-export function beforeRecreate(deployment: string): string {
+export function beforeRecreate(deployment: string, namespace?: string | null): string {
+  // Charts are rendered for `default` when nothing names a namespace, so that one is not known.
+  const known = namespace && namespace !== 'default' ? namespace : 'NAMESPACE';
   const patch = JSON.stringify({ spec: { strategy: recreateStrategy.value } });
-  return `if you deploy with server-side apply (Flux, Helm 4), first run this, which restarts nothing: kubectl patch deployment ${deployment} -p '${patch}'`;
+  return `if you deploy with server-side apply (Flux, Helm 4), first run this, which restarts nothing, though a later helm rollback may need --force-conflicts: kubectl patch deployment ${deployment} -n ${known} -p '${patch}'`;
 }
 
 export const recreate = remedy(
@@ -49,7 +51,7 @@ export const recreate = remedy(
     server.workload.kind === 'Deployment' && server.replicas === 1
       ? {
           ...fields(server, { of: 'workload' }, recreateStrategy),
-          caveat: beforeRecreate(server.workload.name),
+          caveat: beforeRecreate(server.workload.name, server.workload.namespace),
         }
       : null,
 );
