@@ -220,11 +220,19 @@ export const runAsImageUser = remedy(
       { of: 'container' },
       ...ids.map((id) => ({ path: ['securityContext', id], value: imageUserId })),
     );
-    return together(
+    const both = together(
       user,
       ownVolume.write(setup) ?? nothingToPaste,
       `set fsGroup: ${setup.server.runAs.group || imageUserId} in the pod's securityContext too`,
     );
+    if (setup.server.start?.form === 'arguments') return both;
+    // The script runs as root, and may write where the image's user cannot.
+    const instead = `if the start script needs root, set only fsGroup, to the image's group (${imageUserId}, or 1000 on Alpine)`;
+    return {
+      ...both,
+      question: 'Does the start script work without root?',
+      caveat: both.caveat ? `${both.caveat}; ${instead}` : instead,
+    };
   },
 );
 
