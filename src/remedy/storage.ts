@@ -7,7 +7,7 @@ import { fieldLines, fields } from './fields.ts';
 import { inNamedContainer, inPodSpec, inSpecOf, into } from './forms.ts';
 import { type Correction, type Migration, nothingToPaste, remedy, together } from './remedy.ts';
 import { limitPerMaxmemory } from './settings.ts';
-import { asStatefulSet, statefulSetSnippet } from './workload.ts';
+import { asStatefulSet, beforeDeletion, renameNote, statefulSetSnippet } from './workload.ts';
 
 export const claimRequest = (storage: string) => ({
   accessModes: ['ReadWriteOnce'],
@@ -75,6 +75,7 @@ function newClaim(server: ServerFacts, { folder, volume }: DataFacts): Correctio
   const size = ownSize ?? '1Gi';
   const snippet = inSpecOf(
     'StatefulSet',
+    ...renameNote(workload.name),
     volume
       ? `# remove the volume ${name} from the pod's volumes`
       : `# add to the volumeMounts of the container ${container}: { name: ${name}, mountPath: ${folder} }`,
@@ -89,7 +90,12 @@ function newClaim(server: ServerFacts, { folder, volume }: DataFacts): Correctio
     title: `Keep ${folder} on a claim`,
     goals: [{ kind: 'claim', server, folder, name, size }],
     snippet: into(server, 'workload', snippet),
-    migration: movedData(server, ...checkSize, `Delete the ${workload.kind} ${workload.name}`),
+    migration: movedData(
+      server,
+      ...checkSize,
+      ...beforeDeletion(workload),
+      `Delete the ${workload.kind} ${workload.name}`,
+    ),
   } satisfies Correction;
   if (workload.kind === 'StatefulSet')
     return { ...claim, caveat: 'check the size, and create an existing StatefulSet anew' };

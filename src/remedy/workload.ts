@@ -5,9 +5,33 @@ import { type Field, fieldLines, fields } from './fields.ts';
 import { inSpecOf, into, podsOf } from './forms.ts';
 import { type Correction, nothingToPaste, remedy } from './remedy.ts';
 
-export const statefulSetSnippet = (service: string) =>
+/** A pod's revision label has 63 characters, for this name, a dash and a hash of up to ten. */
+const maxStatefulSetName = 52;
+
+export function fitsStatefulSet(name: string): boolean {
+  return name.length <= maxStatefulSetName && !name.includes('.');
+}
+
+/** For a workload that is to become a StatefulSet. */
+export function renameNote(name: string): readonly string[] {
+  return fitsStatefulSet(name)
+    ? []
+    : [`# rename it: a StatefulSet's name has at most ${maxStatefulSetName} characters and no dot`];
+}
+
+/** The steps before a workload is deleted, so that a StatefulSet can take its place. */
+export function beforeDeletion({ kind }: ServerFacts['workload']): readonly string[] {
+  const references = `Correct what refers to the ${kind} by its kind, such as Flux's healthChecks`;
+  return [
+    ...(kind === 'StatefulSet' ? [] : [references]),
+    `Suspend Flux or Argo CD's self-heal until you apply the change, or it recreates the old ${kind}`,
+  ];
+}
+
+export const statefulSetSnippet = (service: string, ...notes: readonly string[]) =>
   yaml(
     '# in the Deployment; remove strategy and progressDeadlineSeconds from its spec',
+    ...notes,
     'kind: StatefulSet',
     'spec: # add to the existing one',
     `  serviceName: ${service}`,
@@ -17,11 +41,16 @@ export function asStatefulSet(server: ServerFacts): Correction {
   const { name } = server.workload;
   return {
     goals: [{ kind: 'stateful-set', server }],
-    snippet: into(server, 'workload', statefulSetSnippet(server.service ?? name)),
+    snippet: into(
+      server,
+      'workload',
+      statefulSetSnippet(server.service ?? name, ...renameNote(name)),
+    ),
     migration: {
       reason:
         'the StatefulSet is a new object, whose pods would run beside those of the Deployment',
       steps: [
+        ...beforeDeletion(server.workload),
         `Delete the Deployment ${name} with --cascade=foreground, which waits for its pods to end`,
         'Apply the change',
       ],

@@ -3,6 +3,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';
 import type { ClaimGoal, StatefulSetGoal } from '../../remedy/goal.ts';
 import { claimRequest } from '../../remedy/storage.ts';
+import { fitsStatefulSet } from '../../remedy/workload.ts';
 import {
   below,
   type Container,
@@ -152,8 +153,12 @@ export function readStatefulSet(
     { kind: 'set', origin: kind, value: 'StatefulSet' },
   ];
   return {
-    state: stateOf(workload.kind === 'StatefulSet'),
-    edits: workload.kind === 'Deployment' && !isTarget && !isTaken ? edits : null,
+    // The API server accepts some other names, but refuses their pods.
+    state: stateOf(workload.kind === 'StatefulSet' && fitsStatefulSet(name)),
+    edits:
+      workload.kind === 'Deployment' && fitsStatefulSet(name) && !isTarget && !isTaken
+        ? edits
+        : null,
     mayChange: [
       kind,
       ...[...onlyOfDeployments, ...onlyOfStatefulSets].map((field) => inSpec(server, field)),
