@@ -125,7 +125,8 @@ async function startNode(options: AgentOptions): Promise<CallHandlers> {
     loadBalancerIp: () => loadBalancerIps.take(),
   };
   const relabelled = (pod: Pod) => refreshVolumes(store, pod, !rootless);
-  await startKubeApi(store, { relabelled, addresses }, node.log);
+  const cannotServe = (what: string): void => node.fail(`serve ${what}`, 'its API lacks that');
+  await startKubeApi(store, { relabelled, cannotServe, addresses }, node.log);
   createNodes(store, options.nodes, options.zones);
   return callHandlers(node, kubelet, addresses);
 }

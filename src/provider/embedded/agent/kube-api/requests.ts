@@ -45,6 +45,8 @@ const leftOut = [
 export interface NodeSide {
   /** Called when a pod's labels or annotations have changed. */
   relabelled(pod: Pod): void;
+  /** Ends the run, because a part of the set-up depends on a request that only a cluster serves. */
+  cannotServe(what: string): void;
   readonly addresses: AddressSource;
 }
 
@@ -68,8 +70,11 @@ export async function answer(
   if (!resource) throw noSuchPath();
   if (info.subresource !== null && info.subresource !== 'status') {
     if (!leftOut.includes(info.subresource)) throw noSuchPath();
+    if (info.subresource === 'exec') node.cannotServe(`pods/exec for ${user.name}`);
     throw methodNotAllowed(`there is no ${info.plural}/${info.subresource}`);
   }
+  if (request.contentType.startsWith('application/apply-patch'))
+    node.cannotServe(`a server-side apply for ${user.name}`);
   if (resource.namespaced && info.namespace === null && info.verb === 'get') throw noSuchPath();
   return answerResource(store, request, info, resource, node);
 }

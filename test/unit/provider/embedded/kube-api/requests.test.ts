@@ -35,6 +35,7 @@ function cluster() {
     roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
   });
   const relabelled: string[] = [];
+  const unserved: string[] = [];
   const token = issueToken(store, pod);
   const ask = async (method: string, path: string, body: unknown = null, contentType = merge) => {
     const request = {
@@ -47,6 +48,7 @@ function cluster() {
     try {
       const found = await answer(store, request, {
         relabelled: ({ metadata }) => relabelled.push(metadata.name),
+        cannotServe: (what) => unserved.push(what),
         addresses,
       });
       return { code: 200, value: found.kind === 'value' ? found.value : found };
@@ -55,7 +57,7 @@ function cluster() {
       return { code: error.code, value: error.status };
     }
   };
-  return { store, run, create, pod, token, ask, relabelled };
+  return { store, run, create, pod, token, ask, relabelled, unserved };
 }
 
 const patchOf = (metadata: object, more: object = {}) => ({ metadata, ...more });
@@ -159,6 +161,14 @@ test('what is not there, or not done here, is a Status that says so', async () =
   expect(await ask('PATCH', `${sets}/none`, {})).toMatchObject({ code: 404 });
   expect(await ask('GET', '/api/v1/namespaces/test/nothings')).toMatchObject({ code: 404 });
   expect(await ask('GET', '/apis/none/v1')).toMatchObject({ code: 404 });
+});
+
+test('a request that a set-up cannot do without ends the run', async () => {
+  const { ask, unserved } = cluster();
+  await ask('GET', `${pods}/p/log`);
+  expect(unserved).toEqual([]);
+  expect(await ask('POST', `${pods}/p/exec`)).toMatchObject({ code: 405 });
+  expect(unserved).toEqual([expect.stringContaining('pods/exec for system:serviceaccount')]);
 });
 
 test('discovery names the kinds that can be read', async () => {

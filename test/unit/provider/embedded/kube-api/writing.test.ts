@@ -42,7 +42,7 @@ function cluster() {
     const contentType = 'application/merge-patch+json';
     const text = async () => JSON.stringify(body);
     const request = { method, url, authorization, contentType, body: text };
-    return answer(store, request, { relabelled: () => {}, addresses }).then(
+    return answer(store, request, { relabelled: () => {}, cannotServe: () => {}, addresses }).then(
       (found) => ({ code: 200, value: found.kind === 'value' ? found.value : found }),
       (error: ApiError) => ({ code: error.code, value: error.status }),
     );
