@@ -3,7 +3,7 @@ import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import type { ContainerLimits, ProbeLimit } from '../../model/event/profile.ts';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { fatalSilenceMs } from '../../rules/liveness.ts';
+import { failingSeconds, fatalSilenceMs } from '../../rules/liveness.ts';
 
 /** A file that a ConfigMap or Secret gives the pod. */
 interface Script {
@@ -75,7 +75,7 @@ function probeLimit(value: unknown, scripts: readonly Script[]): ProbeLimit | nu
   return {
     silenceMs: fatalSilenceMs(probe),
     delayMs: 1000 * numberOr(probe.initialDelaySeconds, 0),
-    failingMs: 1000 * numberOr(probe.periodSeconds, 10) * numberOr(probe.failureThreshold, 3),
+    failingMs: 1000 * failingSeconds(probe),
     whileLoading: resultWhileLoading(probe, scripts),
   };
 }

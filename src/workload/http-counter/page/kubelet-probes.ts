@@ -38,7 +38,7 @@ export function probesRequestingPage(
         const probe = container[kind];
         if (!probe?.httpGet || !isPage(probe.httpGet, container, port, path)) return [];
         // The kubelet's default (Kubernetes API reference, Probe).
-        const periodMs = (probe.periodSeconds ?? 10) * 1000;
+        const periodMs = (probe.periodSeconds || 10) * 1000;
         const name = `${kind} of ${object.metadata.name}/${container.name}`;
         return [{ name, count: replicas, periodMs }];
       }),

@@ -26,10 +26,11 @@ const relistMs = 1000;
 export function startProbe(options: ProbeWorkerOptions): () => void {
   const { probe } = options;
   const delayMs = (probe.initialDelaySeconds ?? 0) * 1000;
-  const periodMs = Math.max(1, probe.periodSeconds ?? 10) * 1000;
-  const timeoutMs = Math.max(1, probe.timeoutSeconds ?? 1) * 1000;
-  const successes = probe.successThreshold ?? 1;
-  const failures = probe.failureThreshold ?? 3;
+  // Kubernetes takes 0 for the default.
+  const periodMs = (probe.periodSeconds || 10) * 1000;
+  const timeoutMs = (probe.timeoutSeconds || 1) * 1000;
+  const successes = probe.successThreshold || 1;
+  const failures = probe.failureThreshold || 3;
   const stop = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   let wake = () => {};
