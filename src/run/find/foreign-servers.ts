@@ -14,11 +14,11 @@ import type { TopologyContext } from '../context.ts';
  */
 export async function ownProxy(context: TopologyContext): Promise<ServicePort | null> {
   const { setup, plan, observer, recorder } = context;
-  const proxy = anyProxyOf(setup.objects);
+  const proxy = setup.redisService?.overSentinels ? setup.redisService : anyProxyOf(setup.objects);
   if (proxy === null || setup.shipped) return proxy;
   const answer = await observer.ask(`${proxy.name}:${proxy.port}`, ['INFO', 'server']);
   const runId = answer.ok ? /^run_id:(\S+)/m.exec(String(answer.reply))?.[1] : undefined;
-  if (!isForeignServer(recorder.world, runId)) return proxy;
+  if (!isForeignServer(recorder.world, runId)) return { name: proxy.name, port: proxy.port };
   const text = `the Service ${proxy.name} leads to a Redis that is not under test (run_id ${runId})`;
   const isNeeded =
     setup.topology === 'sentinel-proxy' ||

@@ -1,7 +1,6 @@
 /** Finds a Service that leads nowhere, as with a wrong targetPort, by connecting to it. */
 import { isHeadless, portsOf, serversIn } from '../../source/parts/redis-service.ts';
 import { servicesOfClients } from '../../source/parts/service-clients.ts';
-import { serversBehind } from '../../topology/behind-service.ts';
 import { SetupBroken, type TopologyContext } from '../context.ts';
 import { redisServers } from '../watch/world.ts';
 
@@ -11,43 +10,59 @@ const pauseMs = 500;
 
 /**
  * The load may take another Service than a workload of the source does, so it would not show this.
- * @throws SetupBroken when such a Service lists servers, and refuses connections on every port
+ * @throws SetupBroken when such a Service refuses connections on every port
  */
 export async function throwIfClientsRefused(context: TopologyContext): Promise<void> {
   const { setup, recorder } = context;
   const named = servicesOfClients({ ...setup, redis: serversIn(setup.objects) });
-  for (const { service, workload } of named) {
+  const hasPods = (service: string): boolean =>
+    Boolean(recorder.world.endpoints.get(service)?.length);
+  // A Service for a role may be empty by right, and a client with a second address may not need it.
+  const needed = named.filter(
+    ({ service, workload, fitsNoPod }) =>
+      hasPods(service) ||
+      (fitsNoPod && !named.some((one) => one.workload === workload && hasPods(one.service))),
+  );
+  for (const service of setup.objects.filter((one) => one.kind === 'Service' && !isHeadless(one))) {
     const { name } = service.metadata;
-    const { masters, replicas } = serversBehind(recorder.world, name);
-    if (isHeadless(service) || masters.length + replicas.length === 0) continue;
+    const client = needed.find((one) => one.service === name)?.workload;
     const ports = portsOf(service).filter((one) => !/metric|export/.test(one.name ?? ''));
-    await throwIfRefused(
-      context,
-      name,
-      ports.map(({ port }) => port),
-      workload,
-    );
+    if (client)
+      await throwIfRefused(context, { name, ports: ports.map(({ port }) => port), client });
   }
 }
 
 /** @throws SetupBroken when the Service of the built-in app refuses connections */
 export async function throwIfLoadRefused(context: TopologyContext): Promise<void> {
   const { redisService } = context.setup;
-  if (redisService)
-    await throwIfRefused(context, redisService.name, [redisService.port], 'the load');
+  if (!redisService) return;
+  const { name, port, overSentinels } = redisService;
+  await throwIfRefused(context, {
+    name,
+    ports: [port],
+    client: 'the load',
+    isProxy: overSentinels,
+  });
+}
+
+interface UsedService {
+  readonly name: string;
+  readonly ports: readonly number[];
+  readonly client: string;
+  /** A proxy without TLS. It accepts a connection even if it has no backend, and then closes it. */
+  readonly isProxy?: boolean | undefined;
 }
 
 async function throwIfRefused(
   context: TopologyContext,
-  service: string,
-  ports: readonly number[],
-  client: string,
+  { name: service, ports, client, isProxy }: UsedService,
 ): Promise<void> {
   const { observer, recorder, clock, signal } = context;
   // Any other error proves nothing: the port may want TLS, or a policy may drop only our packets.
+  const refusals = ['ECONNREFUSED', ...(isProxy ? ['closed', 'ECONNRESET'] : [])];
   const refuses = async (address: string): Promise<boolean> => {
     const answer = await observer.ask(address, ['PING']).catch(() => null);
-    return answer?.ok === false && answer.error.class === 'ECONNREFUSED';
+    return answer?.ok === false && refusals.includes(answer.error.class);
   };
   const addresses = ports.map((port) => `${service}:${port}`);
   if (addresses.length === 0) return;
@@ -57,7 +72,7 @@ async function throwIfRefused(
   }
   const direct = await Promise.all(redisServers(context).map(({ address }) => refuses(address)));
   if (!direct.includes(false)) return;
-  const message = `${addresses.join(' and ')} refused every connection, although the servers accept them; ${client} uses that Service`;
+  const message = `${addresses.join(' and ')} ${isProxy ? 'refused or closed' : 'refused'} every connection, although the servers accept them; ${client} uses that Service`;
   recorder.record({ kind: 'service-refuses', service, message });
   throw new SetupBroken(message);
 }

@@ -19,7 +19,7 @@ import {
   serviceOf,
 } from './redis-service.ts';
 import { redisPort } from './server-container.ts';
-import { mayAskSentinels, mayBeClient } from './service-clients.ts';
+import { type ClientSource, mayAskSentinels, mayBeClient } from './service-clients.ts';
 import { workloadsOf } from './wanted-pods.ts';
 
 /**
@@ -38,13 +38,18 @@ export function proxyService(
       ![...servers, ...neighbours].includes(object) &&
       !servesNeighbours(objects, object, servers),
   );
-  const onPort = among.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
+  // A Service that is named for reads may lead to the replicas.
+  const forWrites =
+    among.length === 1 ? among : among.filter(({ metadata }) => !forReads.test(metadata.name));
+  const onPort = forWrites.filter((object) =>
+    portsOf(object).some(({ port }) => port === redisPort),
+  );
   const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });
   if (found?.leads && found.port === redisPort) return { name: found.name, port: found.port };
   const holders = [...others, ...servers]
     .filter((one) => containersOf(one).some(isProxyProgram))
     .filter((one) => servers.includes(one) || namesServers(objects, one, servers));
-  const ports = sortedByName(among)
+  const ports = sortedByName(forWrites)
     .toSorted((a, b) => Number(isHeadless(a)) - Number(isHeadless(b)))
     .flatMap((service) => holders.flatMap((one) => writablePorts(service, one, servers)));
   return ports.find(({ port }) => port === redisPort) ?? ports[0] ?? null;
@@ -63,31 +68,43 @@ export function proxyOf(objects: readonly KubeObject[]): ServicePort | null {
 }
 
 /**
- * The proxy that the clients of Sentinels take. Null if the manifests do not show that it leads to
- * these servers, if it wants TLS, or if the clients ask the Sentinels themselves.
+ * The proxy that the clients of Sentinels take, by the Service that one of them names. Null if the
+ * manifests do not show that it leads to these servers, if it wants TLS, or if the clients ask the
+ * Sentinels themselves.
  */
 export function clientsProxy(
-  {
-    objects,
-    leftOut = [],
-  }: Pick<Setup, 'objects'> & { readonly leftOut?: readonly KubeObject[] | undefined },
+  { objects, leftOut = [] }: Omit<ClientSource, 'redis'>,
   servers: readonly KubeObject[],
 ): ServicePort | null {
-  const proxy = proxyService(objects, servers);
+  const first = proxyService(objects, servers);
+  if (first === null) return null;
+  const index = indexWhole({ objects, leftOut });
+  const clients = index.workloads
+    .filter(
+      (one) => ![...servers, ...behind(objects, first)].includes(one) && mayBeClient(index, one),
+    )
+    .map((one) => podTexts(index, one).configuration);
+  const named = objects.filter(
+    ({ kind, metadata: { name } }) =>
+      kind === 'Service' && !forReads.test(name) && clients.some((text) => namesHost(text, name)),
+  );
+  const ofClients = proxyService(objects, servers, named);
+  if (ofClients === null && clients.some(mayAskSentinels)) return null;
+  const proxy = ofClients ?? first;
   const own = behind(objects, proxy);
   const isForServers = own.some(
     (one) => servers.includes(one) || namesServers(objects, one, servers),
   );
-  // HAProxy's `bind … ssl`: its clients need TLS although the servers do not.
-  const endsTls = own.some((one) => /\bbind\b[^\n]* ssl\b/.test(textOf(objects, one)));
-  if (proxy === null || !isForServers || endsTls) return null;
-  const index = indexWhole({ objects, leftOut });
-  const clients = index.workloads
-    .filter((one) => !servers.includes(one) && !own.includes(one) && mayBeClient(index, one))
-    .map((one) => podTexts(index, one).configuration);
-  const isPassedBy =
-    !clients.some((text) => namesHost(text, proxy.name)) && clients.some(mayAskSentinels);
-  return isPassedBy ? null : proxy;
+  return isForServers && !own.some((one) => endsTls(objects, one)) ? proxy : null;
+}
+
+/** The clients of a TLS tunnel, or of HAProxy's `bind … ssl`, need TLS although the servers do not. */
+function endsTls(objects: readonly KubeObject[], workload: KubeObject): boolean {
+  const words = containersOf(workload).flatMap(imageWords);
+  return (
+    words.some((word) => word === 'stunnel' || word === 'ghostunnel') ||
+    /\bbind\b[^\n]* ssl\b/.test(textOf(objects, workload))
+  );
 }
 
 /** The workloads of the proxy, and of Sentinels in pods of their own. */
@@ -126,6 +143,7 @@ function isProxyProgram(container: JsonMap): boolean {
   );
 }
 
+const forReads = /(^|-)(read(only|er|s)?|replicas?|slaves?|ro)$/;
 /** A proxy also has ports for its statistics, and often one that leads to the replicas. */
 const notForWrites = /metric|stat|export|health|probe|http|read|replica|slave|sentinel|(^|-)ro$/;
 

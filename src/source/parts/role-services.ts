@@ -56,12 +56,14 @@ export function roleServices(
         });
         // A headless Service gives the pods of a StatefulSet their names, whatever it is called.
         if (byRole || clusterIP === 'None' || !isMasterServiceName(metadata.name)) return byRole;
+        // A controller may replace a placeholder by the name of the master's pod.
+        const isPlaceholder = (value: string): boolean => wanted.length > 1 && !/-\d+$/.test(value);
         const selected = templates.filter(
           ({ object, labels }) =>
             wanted.length > 0 &&
             wanted.every(([key, value]) =>
               key === podNameLabel
-                ? value.replace(/-\d+$/, '') === object.metadata.name
+                ? isPlaceholder(value) || value.replace(/-\d+$/, '') === object.metadata.name
                 : labels[key] === value,
             ),
         );

@@ -23,6 +23,8 @@ export interface ClientSource {
 interface NamedService extends ServiceClient {
   /** The workload takes whichever server the Service gives it: it names no Sentinel and no pod. */
   readonly isPlain: boolean;
+  /** Its selector fits no pod of the source, also not with a label that is added later. */
+  readonly fitsNoPod: boolean;
 }
 
 /** These programs ask each server for its role, or need no master. */
@@ -37,16 +39,9 @@ export function serviceClients(source: ClientSource): NamedService[] {
   return namedServices(source, (one, selected) => dataPort(one, selected, source.objects) !== null);
 }
 
-/** The Services that select servers, wherever their ports lead, each with a workload that names it. */
-export function servicesOfClients(
-  source: ClientSource,
-): readonly { readonly service: KubeObject; readonly workload: string }[] {
-  const named = namedServices(source, () => true);
-  return source.objects.flatMap((service) => {
-    const client =
-      service.kind === 'Service' && named.find((one) => one.service === service.metadata.name);
-    return client ? { service, workload: client.workload } : [];
-  });
+/** Each workload with each Service for Redis that it names, wherever its ports and its selector lead. */
+export function servicesOfClients(source: ClientSource): readonly NamedService[] {
+  return namedServices(source, () => true);
 }
 
 function namedServices(
@@ -73,6 +68,7 @@ function namedServices(
         workload: `${client.kind}/${client.metadata.name}`,
         service: service.metadata.name,
         isPlain: plain.includes(service),
+        fitsNoPod: selectsNothing(index, service),
       }));
     })
     .sort((a, b) => compareNames(a.workload, b.workload) || compareNames(a.service, b.service));

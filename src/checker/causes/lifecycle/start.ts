@@ -96,11 +96,12 @@ export const startCauses = [
     checks,
     evidence:
       'A Service of the clients refuses every connection before the fault, and the servers do not',
-    explanation: 'The Service leads to no port on which a server or its proxy listens',
+    explanation:
+      'The Service leads to no port on which a server listens, or to a proxy that reaches none',
     matches: (symptoms) => has(symptoms, 'service-refuses'),
     fix: {
       summary:
-        "Make the Service's targetPort the port that the server or proxy listens on; a name must be that of a containerPort, and the selector must fit ready pods",
+        "Make the Service's selector fit the pods' labels, and its targetPort the port that they listen on; for a proxy, also check the hosts and the password of its backends",
       snippet: yaml('# in the Service', 'ports:', '  - port: 6379', '    targetPort: 6379'),
       at: [],
     },

@@ -50,7 +50,7 @@ export async function deploy(context: RunContext): Promise<void> {
   context.recorder.record({
     kind: 'service-clients',
     clients: serviceClients({ ...setup, redis: serversIn(setup.objects) }).flatMap(
-      ({ isPlain, ...client }) => (isPlain ? client : []),
+      ({ isPlain, workload, service }) => (isPlain ? { workload, service } : []),
     ),
     ...(setup.redisService && { service: setup.redisService.name }),
   });

@@ -35,7 +35,12 @@ const pod = {
 };
 
 /** A server behind the Service `front`, and a left-out client of `host`. Addresses answer with these errors. */
-function asked(errors: Record<string, string>, host = 'front', listed = pod.ips) {
+function asked(
+  errors: Record<string, string>,
+  host = 'front',
+  listed = pod.ips,
+  selector = front.spec.selector,
+) {
   const events: EventBody[] = [];
   const client = workload('Deployment', 'shop', {
     name: 'shop',
@@ -46,7 +51,7 @@ function asked(errors: Record<string, string>, host = 'front', listed = pod.ips)
     signal: new AbortController().signal,
     clock: { sleep: async () => {} },
     setup: {
-      objects: [server, front],
+      objects: [server, { ...front, spec: { ...front.spec, selector } }],
       leftOut: [client],
       redisPorts: new Map([['redis', 6379]]),
       redisService: { name: 'front', port: 6379 },
@@ -88,8 +93,21 @@ test.each([
   ['the connections time out', asked({ 'front:6379': 'timeout', 'front:6380': 'timeout' })],
   ['the server refuses too', asked({ ...dead, '10.0.0.1:6379': 'ECONNREFUSED' })],
   ['no workload names it', asked(dead, 'elsewhere')],
-  ['it lists no server', asked(dead, 'front', [])],
+  ['it waits for a role label', asked(dead, 'front', [], { app: 'kv', role: 'replica' })],
 ])('a Service is not blamed if %s', async (_, { events, context }) => {
   await throwIfClientsRefused(context);
   expect(events).toEqual([]);
+});
+
+test('a selector that fits no pod is a broken set-up', async () => {
+  const { context } = asked(dead, 'front', [], { app: 'typo' });
+  await expect(throwIfClientsRefused(context)).rejects.toThrow(SetupBroken);
+});
+
+test('closed connections show a fault only in a proxy, because a server may want TLS', async () => {
+  const { context } = asked({ 'front:6379': 'closed' });
+  await throwIfLoadRefused(context);
+  const redisService = { name: 'front', port: 6379, overSentinels: true };
+  const throughProxy = { ...context, setup: { ...context.setup, redisService } };
+  await expect(throwIfLoadRefused(throughProxy)).rejects.toThrow('refused or closed');
 });

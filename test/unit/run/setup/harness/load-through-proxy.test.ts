@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { hasOnlySupport } from '../../../../../src/run/applications/workloads/watch-workloads.ts';
 import { appService, connectionSettings } from '../../../../../src/run/setup/harness/own-app.ts';
 import { proxyOf } from '../../../../../src/source/parts/proxy.ts';
+import { roleServices } from '../../../../../src/source/parts/role-services.ts';
 import { emptyWorld } from '../../../../../src/topology/state.ts';
 
 /** Goal: the load takes the proxy that clients take, so that a dead one cannot pass. Method: small set-ups. */
@@ -127,4 +128,23 @@ test('the connections of a proxy are watched only beside an app', () => {
     });
   expect(isAlone(...usual)).toBe(true);
   expect(isAlone(...usual, client('shop', 'redis://front:6379'))).toBe(false);
+});
+
+test.each([
+  ['is named for reads', 'a-read', []],
+  ['no client names', 'a', [client('shop', 'redis://front:6379')]],
+])('the load passes over a Service of the proxy that %s', (_, name, leftOut) => {
+  const other = service(name, 'front', { port: 6379 });
+  expect(connectionSettings(inputOf([...usual, other], { leftOut }))).toEqual(throughFront(6379));
+});
+
+test('a Service for the master whose pod is not decided yet is judged', () => {
+  const isJudged = (name: string) => {
+    const { spec, ...object } = service(name, 'kv', { port: 6379 });
+    const selector = { ...spec.selector, 'statefulset.kubernetes.io/pod-name': 'undecided' };
+    const kv = servers();
+    const three = { ...kv, spec: { ...kv.spec, replicas: 3 } };
+    return roleServices([three, { ...object, spec: { ...spec, selector } }], null).has(name);
+  };
+  expect([isJudged('kv-master'), isJudged('kv-other')]).toEqual([true, false]);
 });
