@@ -2,14 +2,14 @@
 import { randomUUID } from 'node:crypto';
 import {
   accessSync,
-  chmodSync,
-  chownSync,
+  closeSync,
   constants,
+  fsyncSync,
+  ftruncateSync,
   lstatSync,
   mkdirSync,
-  renameSync,
+  openSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -28,8 +28,9 @@ export function changedMeanwhile(root: string, changes: readonly FileChange[]): 
 }
 
 /**
- * Writes all files or none. Every new text and a backup are on the disk before the first rename,
- * and no signal's handler can run in between.
+ * Writes all files or none. A file is written in place, because a new one would lose its owner, ACL
+ * and labels. Every backup is on the disk before the first write, and no signal's handler can run in
+ * between.
  * @returns why it wrote none; null when it wrote all
  */
 export function writeChanges(root: string, changes: readonly FileChange[]): string | null {
@@ -37,41 +38,60 @@ export function writeChanges(root: string, changes: readonly FileChange[]): stri
   if (changed.length > 0) return `${changed.join(', ')} changed while fix ran`;
   const staged = changes.map((change) => {
     const file = join(root, change.path);
-    const stem = join(dirname(file), `.rkc-${randomUUID()}`);
-    return { ...change, file, next: `${stem}.new`, backup: `${stem}.old` };
+    return { ...change, file, backup: join(dirname(file), `.rkc-${randomUUID()}.old`) };
   });
+  // The other name may be outside the repository, and only its owner knows whether it should change.
+  const linked = staged.find(({ file, before }) => before !== null && lstatSync(file).nlink > 1);
+  if (linked) return `${linked.path} has another hard link, so apply the patch yourself`;
   const undos: (() => void)[] = [];
+  const backups: string[] = [];
   let failure: string | null = null;
+  let current = '';
   try {
-    for (const { file, next, backup, before, after } of staged) {
-      const created = mkdirSync(dirname(file), { recursive: true });
-      if (created) undos.push(() => rmSync(created, { recursive: true }));
-      if (before === null) writeFileSync(next, after, { flag: 'wx' });
-      else {
-        accessSync(file, constants.W_OK);
-        writeLike(file, backup, before);
-        writeLike(file, next, after);
-      }
+    for (const { path, backup, before } of staged) {
+      if (before === null) continue;
+      current = `the backup of ${path}`;
+      writeFileSync(backup, '', { flag: 'wx', mode: 0o600 });
+      backups.push(backup);
+      overwrite(backup, before);
     }
-    for (const { file, next, backup, before } of staged) {
-      renameSync(next, file);
-      undos.push(() => (before === null ? rmSync(file) : renameSync(backup, file)));
+    for (const { path, file, before, after } of staged) {
+      current = path;
+      if (before === null) {
+        const created = mkdirSync(dirname(file), { recursive: true });
+        if (created) undos.push(() => rmSync(created, { recursive: true }));
+        writeFileSync(file, '', { flag: 'wx' });
+      } else accessSync(file, constants.W_OK);
+      undos.push(() => (before === null ? rmSync(file) : overwrite(file, before)));
+      overwrite(file, after);
     }
   } catch (error) {
-    failure = error instanceof Error ? error.message : describeError(error);
-    for (const undo of undos.toReversed()) undo();
+    failure = `${current} cannot be written (${codeOf(error)})`;
+    try {
+      for (const undo of undos.toReversed()) undo();
+    } catch {
+      return `${failure}, and not all files could be restored; see ${backups.join(', ')}`;
+    }
   }
-  for (const path of staged.flatMap(({ next, backup }) => [next, backup]))
-    rmSync(path, { force: true });
+  for (const backup of backups) rmSync(backup, { force: true });
   return failure;
 }
 
-/** A new file with the owner and the mode of `model`. */
-function writeLike(model: string, path: string, text: string): void {
-  const { mode, uid, gid } = statSync(model);
-  writeFileSync(path, text, { flag: 'wx', mode: 0o600 });
-  chownSync(path, uid, gid);
-  chmodSync(path, mode);
+/** The file is cut only after the write, so that the old text still has room on a full disk. */
+function overwrite(file: string, text: string): void {
+  const descriptor = openSync(file, constants.O_WRONLY | constants.O_NOFOLLOW);
+  try {
+    writeFileSync(descriptor, text);
+    ftruncateSync(descriptor, Buffer.byteLength(text));
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** The message of a system error may name a backup, which the user does not know. */
+function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : describeError(error);
 }
 
 /** A generator would overwrite the change. Its mark is a comment at the top of the file. */

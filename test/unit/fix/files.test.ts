@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,
+  linkSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -177,6 +178,24 @@ test('files are written all or none, and keep their mode', () => {
   expect(writeChanges(root, good)).toBeNull();
   expect([readdirSync(root), readFileSync(file, 'utf8')]).toEqual([['a', 'broken', 'sub'], 'new']);
   expect(statSync(file).mode & 0o777).toBe(0o700);
+});
+
+test('a written file stays the same file, so it keeps its owner and its ACL', () => {
+  const root = emptyFolder();
+  const file = join(root, 'a');
+  writeFileSync(file, 'the old text');
+  const { ino } = statSync(file);
+  expect(writeChanges(root, [{ path: 'a', before: 'the old text', after: 'né' }])).toBeNull();
+  expect([statSync(file).ino, readFileSync(file, 'utf8')]).toEqual([ino, 'né']);
+});
+
+test('a file with another hard link is left to its owner', () => {
+  const [root, outside] = [emptyFolder(), emptyFolder()];
+  const changes = ['a', 'b'].map((path) => ({ path, before: 'old', after: 'new' }));
+  for (const { path } of changes) writeFileSync(join(root, path), 'old');
+  linkSync(join(root, 'b'), join(outside, 'b'));
+  expect(writeChanges(root, changes)).toContain('b has another hard link');
+  expect(changes.map(({ path }) => readFileSync(join(root, path), 'utf8'))).toEqual(['old', 'old']);
 });
 
 test("a path of the private copy becomes the user's own", () => {
