@@ -25,7 +25,7 @@ import {
   namespaceOf,
   processesIn,
 } from './mount-namespace.ts';
-import { probeShellName } from './probe-shells.ts';
+import { probeShellName, quoted } from './probe-shells.ts';
 
 interface ContainerRequest {
   readonly tools: Tools;
@@ -57,12 +57,12 @@ export class StartError extends Error {
  * Runs as PID 1 of the new PID namespace in its own mount namespace, and then becomes the command.
  * Descriptor 1 tells the agent about progress, 2 reports set-up errors, and 3 is the container's
  * log. Container runtimes allow 1048576 open files, and start scripts ask for many; where this machine
- * does not allow so many, its own limit stays.
+ * does not allow so many, its own limit stays. The last argument is a file that sets the command.
  */
 const initScript = `set -e
 ulimit -n 1048576 2>/dev/null || :
 fstab=$1; root=$2; workdir=$3; mount=$4; pivot_root=$5; umount=$6; options=$7
-shift 7
+. "$8"
 "$mount" --all --fstab "$fstab"
 cd "$root"
 "$pivot_root" . .
@@ -101,7 +101,11 @@ let serial = 0;
  */
 export async function startContainer(request: ContainerRequest): Promise<RunningContainer> {
   const { tools, sandbox, root, credentials } = request;
-  const fstab = join(nodeFolder, `fstab.container.${serial++}`);
+  const id = serial++;
+  const fstab = join(nodeFolder, `fstab.container.${id}`);
+  // The process that waits for the container would show a password among its arguments in `ps`.
+  const command = join(nodeFolder, `command.container.${id}`);
+  writeFileSync(command, `set -- ${request.argv.map(quoted).join(' ')}\n`, { mode: 0o600 });
   writeFileSync(fstab, `${root.mounts.join('\n')}\n`);
   const fifo = await request.fifos.take();
   const reading = openSync(fifo, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -130,7 +134,7 @@ export async function startContainer(request: ContainerRequest): Promise<Running
     tools.pivot_root,
     tools.umount,
     credentials.setpriv.join('\n'),
-    ...request.argv,
+    command,
   ];
   const child = spawn(tools.nsenter, args, {
     env: request.environment,
@@ -151,8 +155,9 @@ export async function startContainer(request: ContainerRequest): Promise<Running
     request.log.end();
     return code;
   });
-  await started(child, exited);
-  rmSync(fstab, { force: true });
+  await started(child, exited).finally(() => {
+    for (const file of [fstab, command]) rmSync(file, { force: true });
+  });
   const pid = firstChild(child.pid ?? 0);
   // Only in a PID namespace of its own does the kernel kill what else the container has started.
   if (sandbox.pidFile && !isOver) mountNamespace = holdMountNamespace(pid);

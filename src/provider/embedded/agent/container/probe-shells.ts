@@ -90,7 +90,7 @@ export class ProbeShells {
   }
 }
 
-const quoted = (word: string) => `'${word.replaceAll("'", `'\\''`)}'`;
+export const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
 const isRunning = ({ exitCode, signalCode, killed }: ShellProcess) =>
   exitCode === null && signalCode === null && !killed;
