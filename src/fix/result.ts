@@ -23,7 +23,7 @@ export interface FixChange {
   /** Its reasons. */
   readonly findings: readonly FixFinding[];
   readonly places: readonly Place[];
-  /** What else it changes in the servers' pods. */
+  /** What else it changes in the servers' pods, and which other pods it restarts. */
   readonly sideEffects: readonly string[];
   /** What had the finding without the patch, and does not have it with the patch. */
   readonly provedBy: 'run' | 'lint' | 'nothing';

@@ -1,14 +1,16 @@
 /** Turns proposals into changes of a draft. Writers only guess; what the files then render decides. */
 import { isAbsolute, relative } from 'node:path';
-import { chartOriginOf } from '../kube/manifest-source.ts';
+import { chartOriginOf, objectName } from '../kube/manifest-source.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Place } from '../model/verdict/fix.ts';
 import type { Goal } from '../remedy/goal.ts';
 import type { Correction, Proposal } from '../remedy/remedy.ts';
 import type { Source } from '../source/source.ts';
 import { alignment } from './alignment.ts';
+import { impactOf, type Purpose, patchableGoals, sharingQuestion } from './bystanders.ts';
 import { diffOf } from './diff.ts';
-import { readGoal } from './goals/read-goal.ts';
+import { applyEdits } from './edits.ts';
+import { holds, readGoal } from './goals/read-goal.ts';
 import type { Draft, LeftProposal, MadeChange, PatchInput, PatchResult, Writer } from './ports.ts';
 import { randomFields, sideEffectsOf } from './side-effects.ts';
 import { kustomizeWriter } from './writers/kustomize.ts';
@@ -106,8 +108,14 @@ async function attempt(
   const before = await rendered(draft);
   const kept = earlier.flatMap((change) => change.correction.goals ?? []);
   const steps: Step[] = [];
+  let ofLint: readonly Proposal[] | undefined;
+  const proposals = (): readonly Proposal[] => {
+    ofLint ??= followUps(before.objects);
+    return [...work.proposals, ...ofLint];
+  };
   for (const goal of correction.goals ?? []) {
-    const step = holds(goal, await rendered(draft)) ? null : await meet(work, goal, kept);
+    const isMet = holds(goal, await rendered(draft));
+    const step = isMet ? null : await meet(work, { proposal, goal, proposals }, kept);
     if (typeof step === 'string') return step;
     if (step) steps.push(step);
     kept.push(goal);
@@ -117,6 +125,15 @@ async function attempt(
   const made: MadeChange[] = [
     { proposals: [proposal], correction, written: steps.map((step) => step.written), sideEffects },
   ];
+  // Another workload must not be left with half of its correction.
+  for (const other of new Set(steps.flatMap(({ shared }) => shared))) {
+    const source = await rendered(draft);
+    if (patchableGoals(other).some((goals) => goals.every((goal) => holds(goal, source)))) continue;
+    const rest = await correct({ ...work, earlier: [...earlier, ...made] }, other, depth);
+    if (typeof rest === 'string')
+      return `The change would also reach ${other.workload}, which needs more for it. ${rest}`;
+    made.push(...rest);
+  }
   const known = findings(before.objects);
   const newFindings = async () =>
     [...findings((await rendered(draft)).objects)].filter((key) => !known.has(key));
@@ -137,16 +154,22 @@ async function attempt(
 interface Step {
   readonly written: MadeChange['written'][number];
   readonly sideEffects: readonly string[];
+  /** The proposals for other workloads that it meets too, wholly or in part. */
+  readonly shared: readonly Proposal[];
 }
 
 /** Keeps the first candidate that meets the goal and does no harm. */
 async function meet(
   { draft, writers, redact }: Work,
-  goal: Goal,
+  purpose: Purpose,
   earlier: readonly Goal[],
 ): Promise<Step | Refusal> {
   const source = await rendered(draft);
-  const { edits } = readGoal(goal, source.objects);
+  const { goal } = purpose;
+  const { edits } = readGoal(goal, source.objects, (way) => {
+    const edited = { ...source, objects: applyEdits(source.objects, way) };
+    return impactOf(purpose, source, edited, new Set()).bystanders.length === 0;
+  });
   const holding = earlier.filter((one) => holds(one, source));
   let refusal: Refusal | undefined;
   for (const writer of writers) {
@@ -154,9 +177,12 @@ async function meet(
       const after = await draft.render(texts);
       if (after === null || !holds(goal, after)) continue;
       const isExact = sideEffectsOf(goal, source, after, new Set())?.length === 0;
-      const sideEffects = isExact ? [] : sideEffectsOf(goal, source, after, await randomIn(draft));
+      const random = isExact ? new Set<string>() : await randomIn(draft);
+      const sideEffects = isExact ? [] : sideEffectsOf(goal, source, after, random);
+      const impact = impactOf(purpose, source, after, random);
       if (sideEffects === null)
         refusal ??= 'The only edit that was found changes or removes other things too';
+      else if (impact.bystanders.length > 0) refusal ??= sharingQuestion(impact.bystanders);
       else if (!holding.every((one) => holds(one, after)))
         refusal ??= 'It would undo another correction';
       else if (diffOf(draft.changes(texts), redact) === null)
@@ -164,7 +190,12 @@ async function meet(
       else {
         const place = usersPlace(draft, written.place);
         draft.keep(new Map([...draft.texts, ...texts]));
-        return { written: { ...written, place }, sideEffects };
+        const restarts = impact.restarted.map((one) => `restarts the pods of ${objectName(one)}`);
+        return {
+          written: { ...written, place },
+          sideEffects: [...sideEffects, ...restarts],
+          shared: impact.shared,
+        };
       }
     }
   }
@@ -190,10 +221,6 @@ async function randomIn(draft: Draft): Promise<ReadonlySet<string>> {
     randomFields(source, (await draft.render(new Map(), {})) ?? source);
   randomOfDrafts.set(draft, random);
   return random;
-}
-
-function holds(goal: Goal, { objects }: Source): boolean {
-  return readGoal(goal, objects).state !== 'unmet';
 }
 
 async function rendered(draft: Draft): Promise<Source> {

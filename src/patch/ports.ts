@@ -83,7 +83,7 @@ export interface MadeChange {
   readonly correction: Correction;
   /** In the user's own files. */
   readonly written: readonly Omit<Candidate, 'texts'>[];
-  /** What else it changes in the servers' pods, one line each. */
+  /** What else it changes in the servers' pods, and which other pods it restarts, one line each. */
   readonly sideEffects: readonly string[];
 }
 

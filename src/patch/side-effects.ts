@@ -37,7 +37,7 @@ export function randomFields(one: Objects, other: Objects): ReadonlySet<string> 
 }
 
 /** Without indexes, which other changes move. An object with a random name has only its kind. */
-function fieldOf({ object, path }: Origin): string {
+export function fieldOf({ object, path }: Origin): string {
   return path.length === 0
     ? object.kind
     : [idOf(object), ...path.filter((step) => typeof step === 'string')].join();

@@ -2,7 +2,8 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import type { Goal, ObjectRef } from '../../remedy/goal.ts';
 import { type Server, serversOf } from '../../source/server/server.ts';
-import { applyEdits } from '../edits.ts';
+import type { Source } from '../../source/source.ts';
+import { applyEdits, type Edit } from '../edits.ts';
 import { readField, readLine, readValue } from './fields.ts';
 import { readPeers } from './peers.ts';
 import { readBudget, readSpread } from './placement.ts';
@@ -11,8 +12,15 @@ import { readScript } from './script.ts';
 import { readSetting } from './setting.ts';
 import { readClaim, readStatefulSet } from './storage.ts';
 
-/** Whether the objects meet a goal, and the edits with which they would. Pure. */
-export function readGoal(goal: Goal, objects: readonly KubeObject[]): Reading {
+/**
+ * Whether the objects meet a goal, and the edits with which they would. Pure.
+ * @param isPreferred chooses among several ways to a setting
+ */
+export function readGoal(
+  goal: Goal,
+  objects: readonly KubeObject[],
+  isPreferred: (edits: readonly Edit[]) => boolean = () => true,
+): Reading {
   if (goal.kind === 'value' || goal.kind === 'line') {
     const object = objectFor(goal.object, objects);
     if (object === null) return unreachable;
@@ -22,9 +30,10 @@ export function readGoal(goal: Goal, objects: readonly KubeObject[]): Reading {
   if (server === null) return unreachable;
   switch (goal.kind) {
     case 'setting':
-      return readSetting(goal, server, (edits) =>
-        serverFor(goal.server, applyEdits(objects, edits)),
-      );
+      return readSetting(goal, server, {
+        after: (edits) => serverFor(goal.server, applyEdits(objects, edits)),
+        isPreferred,
+      });
     case 'field':
     case 'entry':
       return readField(goal, server, objects);
@@ -45,8 +54,12 @@ export function readGoal(goal: Goal, objects: readonly KubeObject[]): Reading {
   }
 }
 
+export function holds(goal: Goal, { objects }: Pick<Source, 'objects'>): boolean {
+  return readGoal(goal, objects).state !== 'unmet';
+}
+
 /** Other goals may have made a StatefulSet of a Deployment, or changed the hash in a generated name. */
-function objectFor(ref: ObjectRef, objects: readonly KubeObject[]): KubeObject | null {
+export function objectFor(ref: ObjectRef, objects: readonly KubeObject[]): KubeObject | null {
   const stem = (name: string) => name.replace(/-[24-9bcdfghkmt]{10}$/, '-');
   const kinds = ref.kind === 'Deployment' ? [ref.kind, 'StatefulSet'] : [ref.kind];
   const alike = objects.filter(

@@ -87,25 +87,35 @@ function followingEdits({ name, value }: SettingGoal, server: Server): readonly 
   );
 }
 
-/** The server as some edits leave it. */
-type After = (edits: readonly Edit[]) => Server | null;
+interface Judge {
+  /** The server as some edits leave it. */
+  after(edits: readonly Edit[]): Server | null;
+  isPreferred(edits: readonly Edit[]): boolean;
+}
 
-/** The first way after which the setting is surely in force, or else the first after which it likely is. */
-function editsFor(goal: SettingGoal, server: Server, after: After): readonly Edit[] | null {
+/**
+ * The first way after which the setting is surely in force, or else the first after which it likely
+ * is. A way that is not preferred comes last.
+ */
+function editsFor(goal: SettingGoal, server: Server, judge: Judge): readonly Edit[] | null {
   const also = (goal.name === 'cluster-config-file' ? followingEdits : variableEdits)(goal, server);
   if (also === null) return null;
   let likely: readonly Edit[] | null = null;
+  let lastResort: readonly Edit[] | null = null;
   for (const way of waysToSet(goal, server, lineFor(goal, server))) {
     const edits = [...way, ...also];
-    const edited = after(edits);
+    const edited = judge.after(edits);
     const state = edited && stateIn(goal, edited);
-    if (state === 'met') return edits;
-    if (state === 'likely' && server.setting(goal.name).state === 'hidden') likely ??= edits;
+    const isLikely = state === 'likely' && server.setting(goal.name).state === 'hidden';
+    if (state !== 'met' && !isLikely) continue;
+    if (!judge.isPreferred(edits)) lastResort ??= edits;
+    else if (state === 'met') return edits;
+    else likely ??= edits;
   }
-  return likely;
+  return likely ?? lastResort;
 }
 
-export function readSetting(goal: SettingGoal, server: Server, after: After): Reading {
+export function readSetting(goal: SettingGoal, server: Server, judge: Judge): Reading {
   const origin = decidingVariable(goal, server);
   if (origin !== null) {
     const isSet = fieldAt(origin.object, origin.path) === goal.value;
@@ -118,7 +128,7 @@ export function readSetting(goal: SettingGoal, server: Server, after: After): Re
   const state = stateIn(goal, server);
   return {
     state,
-    edits: state === 'unmet' ? editsFor(goal, server, after) : [],
+    edits: state === 'unmet' ? editsFor(goal, server, judge) : [],
     mayChange: server.containers
       .filter((one) => one.isInit || one === server.container)
       .flatMap(({ origin, files }) => [

@@ -1,0 +1,134 @@
+/** Which workloads a change of the rendered objects reaches, also those that a run leaves out. */
+import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { isCustomResource } from '../kube/scope.ts';
+import { asList, asMap, valueAt } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { selectorOf } from '../source/select/attached-objects.ts';
+import { indexWhole } from '../source/select/left-out.ts';
+import { namedObjects, podReferences } from '../source/select/named-objects.ts';
+import { selectedExactlyBy } from '../source/select/pod-selectors.ts';
+import { variablesOf } from '../source/select/pod-texts.ts';
+import { isBatch, isWorkload, type SourceIndex, textsIn } from '../source/select/source-index.ts';
+import { type Container, containersIn, type Origin } from '../source/server/pod.ts';
+import { serversOf } from '../source/server/server.ts';
+import { withoutComments } from '../source/server/texts.ts';
+import type { Source } from '../source/source.ts';
+import { differences, fieldOf } from './side-effects.ts';
+
+export interface Reach {
+  /** The workloads and custom resources that change, or that use something that does. */
+  readonly affected: readonly KubeObject[];
+  /** The other workloads whose pods are replaced, because they have a changed object's hash. */
+  readonly restarted: readonly KubeObject[];
+}
+
+/** `random` names the fields that differ in every rendering. */
+export function reachOf(before: Source, after: Source, random: ReadonlySet<string>): Reach {
+  const changes = differences(before, after).filter((one) => !random.has(fieldOf(one)));
+  const [old, now] = [indexWithHooks(before), indexWithHooks(after)];
+  const affected = new Set(changes.flatMap((change) => affectedBy(now, change)));
+  const isRestarted = (workload: KubeObject): boolean => {
+    const [was] = old.named(workload, workload.kind, workload.metadata.name);
+    const [from, to] = [was, workload].map((one) => valueAt(one, ['spec', 'template']));
+    return (
+      !isBatch(workload) &&
+      !isDeepStrictEqual(from, to) &&
+      namedObjects(now, workload).some((one) => changes.some(({ object }) => object === one))
+    );
+  };
+  const restarted = now.workloads.filter((one) => !affected.has(one) && isRestarted(one));
+  const emptied = restarted.length > 0 ? emptiedByRestart(now) : [];
+  return {
+    affected: [...affected, ...restarted.filter((one) => emptied.includes(one))],
+    restarted: restarted.filter((one) => !emptied.includes(one)),
+  };
+}
+
+/** No run starts the hooks of later events, but production does. */
+function indexWithHooks({ objects, leftOut = [], laterHooks = [], chart }: Source): SourceIndex {
+  const hooks = [laterHooks, chart?.laterHooks ?? [], chart?.beside.laterHooks ?? []].flat();
+  return indexWhole({ objects, leftOut: [...leftOut, ...hooks] });
+}
+
+function affectedBy(index: SourceIndex, change: Origin): readonly KubeObject[] {
+  const { object, path } = change;
+  const isNew = path.length === 0 || path.join() === 'kind';
+  // Applying a new object would overwrite another one of its name.
+  const namesakes = isNew
+    ? index.named(object, object.kind, object.metadata.name).filter((one) => one !== object)
+    : [];
+  if (isWorkload(object) || isCustomResource(object)) return [object, ...namesakes];
+  // A budget does not hold back the pods of a Job that has ended.
+  const selected = selectedExactlyBy(index, object, selectorOf(object)).filter(
+    (one) => object.kind !== 'PodDisruptionBudget' || !isBatch(one),
+  );
+  const users = index.objects.filter(
+    (one) =>
+      (isWorkload(one) || isCustomResource(one)) &&
+      namedObjects(index, one).includes(object) &&
+      (object.kind !== 'ConfigMap' || mayReadKey(index, one, change)),
+  );
+  return [...namesakes, ...selected, ...users];
+}
+
+/** Whether something that names a ConfigMap may read the changed key. */
+function mayReadKey(index: SourceIndex, user: KubeObject, { object, path }: Origin): boolean {
+  const references = isWorkload(user) ? podReferences(user) : [];
+  const isGiven = references.some(
+    ({ kind, name }) => kind === object.kind && name === object.metadata.name,
+  );
+  const [field, key] = path;
+  // An operator or kubectl may read any key, and a removed key is among no container's files.
+  if (!isGiven || key === undefined || !(key in asMap(object[String(field)]))) return true;
+  const isChanged = ({ origin }: { readonly origin: Origin }): boolean =>
+    origin.object === object && origin.path.join() === path.join();
+  const lookup = (kind: string, name: string): KubeObject | undefined =>
+    index.named(user, kind, name).find((one) => one === object) ??
+    index.named(user, kind, name).at(-1);
+  return containersIn(user, lookup).some((container) => {
+    const variables = [...variablesOf(index, container).values()];
+    const values = variables.flatMap(({ value }) => value ?? []);
+    return (
+      variables.some(isChanged) ||
+      [...container.files].some(
+        ([file, mounted]) => isChanged(mounted) && mayReadFile(container, file, values),
+      )
+    );
+  });
+}
+
+/**
+ * A container is taken to read every file that it mounts, unless it names other files of that
+ * folder, and neither this one nor the folder itself.
+ */
+function mayReadFile({ spec, files }: Container, file: string, values: readonly string[]): boolean {
+  const { command, args, workingDir, lifecycle, livenessProbe, readinessProbe, startupProbe } =
+    spec;
+  const handlers = [lifecycle, livenessProbe, readinessProbe, startupProbe];
+  const texts = [...textsIn([command, args, workingDir, handlers]), ...values];
+  const unread = new Map(files);
+  // The loop also visits the files that it adds.
+  for (const text of texts) {
+    for (const [path, mounted] of unread) {
+      if (!text.includes(posix.basename(path))) continue;
+      unread.delete(path);
+      texts.push(withoutComments(mounted.text));
+    }
+  }
+  if (!unread.has(file)) return true;
+  const folder = posix.dirname(file);
+  const paths = texts.join('\n').match(/\/[\w./-]+/g) ?? [];
+  const inFolder = paths.filter((path) => `${path}/`.startsWith(`${folder}/`));
+  return inFolder.length === 0 || inFolder.some((path) => !files.has(path));
+}
+
+/** The workloads of servers whose only copy of the data ends with their pod. */
+function emptiedByRestart({ objects }: SourceIndex): readonly KubeObject[] {
+  const hasClaim = (workload: KubeObject): boolean =>
+    asList(asMap(workload.spec).volumeClaimTemplates).length > 0 ||
+    podReferences(workload).some(({ kind }) => kind === 'PersistentVolumeClaim');
+  return serversOf(objects).flatMap(({ kind, workload, replicas }) =>
+    kind === 'data' && replicas === 1 && !hasClaim(workload) ? workload : [],
+  );
+}
