@@ -29,7 +29,7 @@ export function impactOf(
   after: Source,
   random: ReadonlySet<string>,
 ): Impact {
-  const { affected, restarted } = reachOf(before, after, random);
+  const { affected, restarted, changesSecret } = reachOf(before, after, random);
   const isOther = (workload: KubeObject): boolean => !isFor(workload, proposal, goal, after);
   const others = affected.filter(isOther);
   const candidates = others.length > 0 ? [proposal, ...proposals()] : [];
@@ -46,6 +46,7 @@ export function impactOf(
     bystanders: others.filter((_, at) => asking[at] === undefined),
     shared: asking.flatMap((one) => (one === undefined || one === proposal ? [] : one)),
     restarted: restarted.filter(isOther),
+    changesSecret,
   };
 }
 

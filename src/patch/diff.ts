@@ -3,6 +3,9 @@ import { suggestsSecret } from '../kube/helm/chart-values.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
 import { cautiousPasswordWord } from '../model/text/password-names.ts';
 import type { Redact } from '../redact/redact.ts';
+import type { SplitSource } from '../source/select/left-out.ts';
+import { contentOf } from '../source/select/pod-texts.ts';
+import { textsIn } from '../source/select/source-index.ts';
 import { alignment } from './alignment.ts';
 import type { FileChange } from './ports.ts';
 import { rootsOf } from './yaml-edit.ts';
@@ -20,18 +23,54 @@ const contextLines = 3;
 /** A long run of letters and digits may be a key, so it is shown only where git needs its line. */
 const opaqueWord = /(?<![a-z\d])(?=[a-z]*\d)[a-z\d]{12}/i;
 
-/** A unified diff. The context ends before a line with a secret; null when `git apply` needs one. */
-export function diffOf(files: readonly FileChange[], redact: Redact): string | null {
-  const parts = files.map(({ path, before, after }) => unifiedDiff(path, [before, after], redact));
+/** A shorter value is in some Secret by chance too often. */
+const minSecretLength = 8;
+
+/**
+ * A unified diff. The context ends before a line with a secret; null when `git apply` needs one.
+ * @param source what the changed files render
+ */
+export function diffOf(
+  files: readonly FileChange[],
+  redact: Redact,
+  source: SplitSource,
+): string | null {
+  const isInSecret = secretValuesOf(source);
+  const parts = files.map(({ path, before, after }) =>
+    unifiedDiff(path, [before, after], redact, isInSecret),
+  );
   return parts.includes(null) ? null : parts.join('');
+}
+
+type LineTest = (line: string) => boolean;
+
+/** Finds the lines whose value a chart or a generator puts into a Secret, and into nothing else. */
+function secretValuesOf({ objects, leftOut = [] }: SplitSource): LineTest {
+  const all = [...objects, ...leftOut];
+  const secrets = all.filter(({ kind }) => kind === 'Secret');
+  const hidden = textsIn(secrets.map((one) => [one.data, contentOf(one)])).join('\n');
+  const open = all.map((one) => (one.kind === 'Secret' ? one.metadata : one));
+  return (line) => {
+    const value = line
+      .replace(/^[\s-]*(["']?[\w./-]+["']?(:\s+|=))?["']?/, '')
+      .replace(/["']?,?(\s+#.*)?\s*$/, '');
+    return (
+      value.length >= minSecretLength &&
+      hidden.includes(value) &&
+      !textsIn(open).some((text) => text.includes(value))
+    );
+  };
 }
 
 export function unifiedDiff(
   path: string,
   [before, after]: readonly [string | null, string],
   redact: Redact,
+  isInSecret: LineTest = () => false,
 ): string | null {
-  const lines = diffLines(before ?? '', after, redact);
+  const lines = diffLines(before ?? '', after, redact).map(
+    (line): Line => ({ ...line, isSecret: () => line.isSecret() || isInSecret(line.text) }),
+  );
   const hunks: { from: number; to: number }[] = [];
   const isContext = (index: number) =>
     lines[index]?.sign === ' ' &&

@@ -71,7 +71,7 @@ export async function makePatch(
     changes,
     left,
     source: stages.at(-1) ?? first,
-    diff: diffOf(files, redact) ?? '',
+    diff: diffOf(files, redact, stages.at(-1) ?? first) ?? '',
     files: files.map(({ path }) => path),
   };
 }
@@ -183,9 +183,10 @@ async function meet(
       if (sideEffects === null)
         refusal ??= 'The only edit that was found changes or removes other things too';
       else if (impact.bystanders.length > 0) refusal ??= sharingQuestion(impact.bystanders);
+      else if (impact.changesSecret) refusal ??= 'The only edit that was found changes a Secret';
       else if (!holding.every((one) => holds(one, after)))
         refusal ??= 'It would undo another correction';
-      else if (diffOf(draft.changes(texts), redact) === null)
+      else if (diffOf(draft.changes(texts), redact, after) === null)
         refusal ??= 'The patch would show a line with a secret';
       else {
         const place = usersPlace(draft, written.place);

@@ -21,6 +21,7 @@ export interface Reach {
   readonly affected: readonly KubeObject[];
   /** The other workloads whose pods are replaced, because they have a changed object's hash. */
   readonly restarted: readonly KubeObject[];
+  readonly changesSecret: boolean;
 }
 
 /** `random` names the fields that differ in every rendering. */
@@ -42,6 +43,7 @@ export function reachOf(before: Source, after: Source, random: ReadonlySet<strin
   return {
     affected: [...affected, ...restarted.filter((one) => emptied.includes(one))],
     restarted: restarted.filter((one) => !emptied.includes(one)),
+    changesSecret: changes.some(({ object }) => object.kind === 'Secret'),
   };
 }
 

@@ -217,6 +217,34 @@ describe.skipIf(!(await findOnPath('helm', process.env)))('a chart', () => {
     expect(shared.added).not.toMatch(/appendfsync: "?everysec/);
   });
 
+  const secret = (entry: string): string =>
+    `apiVersion: v1\nkind: Secret\nmetadata: { name: conf }\nstringData:\n  ${entry}\n`;
+
+  test('keeps a value that goes into a Secret', async () => {
+    const server = workload('store', { volume: '{ name: conf, secret: { secretName: conf } }' });
+    const templates = secret('redis.conf: {{ .Values.conf | quote }}') + server;
+    const { diff } = await patched(
+      chart('conf: |\n  appendonly yes\n  appendfsync no\n', templates),
+    );
+    expect(diff).not.toContain('values.yaml');
+    expect(diff).toMatch(asFlag);
+  });
+
+  test('keeps a switch that also changes a Secret', async () => {
+    const templates =
+      secret('mode: {{ .Values.appendfsync | upper | quote }}') + fromValue('store');
+    const { diff } = await patched(chart('appendfsync: "no"\n', templates));
+    expect(diff).not.toContain('values.yaml');
+  });
+
+  test("has no Secret's value in the context of its patch", async () => {
+    const values = 'greeting: "canary words"\ncolour: dark blue\nappendfsync: "no"\n';
+    const templates = secret('a: {{ .Values.greeting }}') + fromValue('store');
+    const { diff } = await patched(chart(values, templates));
+    expect(diff).toContain('dark blue');
+    expect(diff).not.toContain('canary');
+  });
+
   const hashed = (text: string): string =>
     text.replace(
       '    metadata: { labels',
