@@ -19,6 +19,7 @@ import {
   gateClients,
   type LintedChange,
   lintChange,
+  predictingRules,
   waiversOf,
 } from './lint-change.ts';
 import { NotTested } from './not-tested.ts';
@@ -98,14 +99,18 @@ export async function changeStep(
 async function announceWaivers(linted: LintedChange | null): Promise<readonly IgnoreEntry[]> {
   if (!linted?.sides.base) return [];
   const rules = linted.suppressed.filter(isComparison).map(({ id }) => id);
+  const predicting = predictingRules(linted.suppressed, linted.sides.head);
+  const isForRun = ({ id }: IgnoreEntry): boolean => !rules.includes(id) || predicting.includes(id);
   const waivers = waiversOf(linted);
-  for (const { id, reason } of waivers) {
+  for (const waiver of waivers) {
+    const { id, reason } = waiver;
     const what = rules.includes(id) ? `what the rule ${id} predicts` : `a failure of ${id}`;
-    const text = `this change accepts ${what} in its upgrade${reason === null ? '' : `: ${reason}`}`;
+    const where = isForRun(waiver) ? 'in its upgrade' : 'for a workload that the run leaves out';
+    const text = `this change accepts ${what} ${where}${reason === null ? '' : `: ${reason}`}`;
     await announce('warning', 'waiver', text);
     commentNote(`⚠️ **Waiver:** ${escapedCell(text)}`);
   }
-  return waivers;
+  return waivers.filter(isForRun);
 }
 
 type Tested = Pick<Upgrade, 'plan' | 'inputs'>;

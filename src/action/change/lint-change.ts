@@ -1,11 +1,13 @@
+import { objectName } from '../../kube/manifest-source.ts';
 import { isComparison } from '../../lint/catalogue.ts';
 import type { IgnoreEntry } from '../../lint/ignore-annotation.ts';
 import { type LintSource, lintSource, readSource } from '../../lint/lint.ts';
-import type { LintResult } from '../../lint/result.ts';
+import type { LintFinding, LintResult } from '../../lint/result.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import { allowingHelmfile, isReleaseFile } from '../../model/release-file.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
+import { isWorkload } from '../../source/select/source-index.ts';
 import type { Source } from '../../source/source.ts';
 import { commentVerdict } from '../comment.ts';
 import { defaultProvider } from '../input-table.ts';
@@ -73,6 +75,21 @@ export async function lintChange(
 export function waiversOf({ sides, suppressed }: LintedChange): readonly IgnoreEntry[] {
   const rules = suppressed.filter(isComparison).map(({ id }) => id);
   return sides.base ? newWaivers(wholeOf(sides.head), wholeOf(sides.base), rules) : [];
+}
+
+/** The comparing rules that can explain a failure of the upgrade. A workload that is left out never ran. */
+export function predictingRules(
+  findings: readonly LintFinding[],
+  { objects, leftOut = [] }: Source,
+): readonly string[] {
+  const deployed = objects.map(objectName);
+  const absent = leftOut
+    .filter(isWorkload)
+    .map(objectName)
+    .filter((name) => !deployed.includes(name));
+  return findings
+    .filter((one) => isComparison(one) && !absent.includes(one.fix.place.object))
+    .map(({ id }) => id);
 }
 
 /** The errors that an entry of an earlier change hides. A run may not show them, as for a client that is left out. */

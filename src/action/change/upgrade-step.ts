@@ -1,6 +1,5 @@
 import { reasonsOf } from '../../checker/compose.ts';
 import { evaluate } from '../../checker/evaluate.ts';
-import { isComparison } from '../../lint/catalogue.ts';
 import type { IgnoreEntry } from '../../lint/ignore-annotation.ts';
 import { ImageGoneError, UsageError } from '../../model/errors.ts';
 import { upgradeFault } from '../../model/fault.ts';
@@ -22,7 +21,7 @@ import { conclude, hasNoWarnings, type runStep, type StepResult } from '../run-s
 import { logText } from '../step-log.ts';
 import { addToSummary } from '../summary.ts';
 import { type BaseSetup, planFile, settingsOf } from './compare-with-base.ts';
-import type { LintedChange } from './lint-change.ts';
+import { type LintedChange, predictingRules } from './lint-change.ts';
 import type { NotTested } from './not-tested.ts';
 import { unreadSettings } from './unread-settings.ts';
 import { showWaiverLines, showWayThrough, wayAfter } from './waiver-line.ts';
@@ -191,7 +190,7 @@ function showWayAfter(
       'Fix the change. To waive the failure, first correct what lint could not read.',
     );
   }
-  const rules = [...linted.findings, ...linted.suppressed].filter(isComparison).map(({ id }) => id);
+  const rules = predictingRules([...linted.findings, ...linted.suppressed], linted.sides.head);
   const entries = entriesFor(unwaived, rules, wholeOf(linted.sides.base));
   return showWaiverLines(entries, wholeOf(linted.sides.head), linted);
 }

@@ -6,7 +6,7 @@ import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
-import { externalSecret, ignoring, server } from '../lint/releases.ts';
+import { cronJob, externalSecret, ignoring, server } from '../lint/releases.ts';
 import { type Files, pullRequest, redis } from './pull-request.ts';
 import { findingOf, reportOf } from './report.ts';
 
@@ -82,6 +82,25 @@ describe('a waiver', () => {
     expect(comment).toContain(`redis-k8s-chaos/lint-ignore: "${line}"`);
     const head = files(withAof, line.replaceAll('REASON', 'agreed'));
     expect((await pullRequest(files(redis), head, options)).outcome).toBe('success');
+  });
+
+  test.each([
+    ['covers no failure if its workload is left out', '', 'failure'],
+    ['covers what it predicts if its workload runs', ', include: [CronJob/clear]', 'success'],
+  ])('of a rule %s', async (_, include, expected) => {
+    const plan = { 'plan.yaml': `setup: {manifests: deploy, onlyRedis: true${include}}\n` };
+    const base = { ...files(redis), ...plan, 'deploy/clear.yaml': cronJob('redis-cli ping') };
+    const clear = cronJob('redis-cli flushall').replace(
+      '{name: clear}',
+      '{name: clear, annotations: {redis-k8s-chaos/lint-ignore: destructive-command-added}}',
+    );
+    const step = await pullRequest(
+      base,
+      { ...files(tuned), ...plan, 'deploy/clear.yaml': clear },
+      upgrading(failed('counter-continuity', 'counter-rolled-back')),
+    );
+    expect(step.outcome).toBe(expected);
+    expect(step.comment.includes('counter-continuity (REASON)')).toBe(expected === 'failure');
   });
 
   test('leaves a run on a busy machine inconclusive', async () => {
