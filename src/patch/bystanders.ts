@@ -5,8 +5,9 @@ import type { Goal } from '../remedy/goal.ts';
 import type { Correction, Proposal } from '../remedy/remedy.ts';
 import { serversOf } from '../source/server/server.ts';
 import type { Source } from '../source/source.ts';
-import { holds, objectFor } from './goals/read-goal.ts';
+import { holds, objectFor, readGoal } from './goals/read-goal.ts';
 import { type Reach, reachOf } from './reach.ts';
+import { fieldOf } from './side-effects.ts';
 
 /** One goal of a proposal, and what else is proposed for these objects. */
 export interface Purpose {
@@ -29,7 +30,12 @@ export function impactOf(
   after: Source,
   random: ReadonlySet<string>,
 ): Impact {
-  const { affected, restarted, changesSecret } = reachOf(before, after, random);
+  // A random word in a file that the goal may edit would hide that edit.
+  const editable = (random.size > 0 ? readGoal(goal, before.objects).mayChange : [])
+    .filter(({ object }) => object.kind === 'ConfigMap')
+    .map(fieldOf);
+  const ignored = new Set([...random].filter((field) => !editable.includes(field)));
+  const { affected, restarted, changesSecret } = reachOf(before, after, ignored);
   const isOther = (workload: KubeObject): boolean => !isFor(workload, proposal, goal, after);
   const others = affected.filter(isOther);
   const candidates = others.length > 0 ? [proposal, ...proposals()] : [];

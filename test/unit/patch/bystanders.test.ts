@@ -217,6 +217,13 @@ describe.skipIf(!(await findOnPath('helm', process.env)))('a chart', () => {
     expect(shared.added).not.toMatch(/appendfsync: "?everysec/);
   });
 
+  test('keeps a shared file that differs in every rendering', async () => {
+    const values = 'conf: |\n  appendonly yes\n  appendfsync no\n';
+    const own = configMap('# {{ randAlphaNum 9 }}', '{{- .Values.conf | nindent 4 }}') + store;
+    expect((await patched(chart(values, own))).added).toMatch(inFile);
+    expect((await patched(chart(values, own + workload('cache')))).added).not.toMatch(inFile);
+  });
+
   const secret = (entry: string): string =>
     `apiVersion: v1\nkind: Secret\nmetadata: { name: conf }\nstringData:\n  ${entry}\n`;
 
