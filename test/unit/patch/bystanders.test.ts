@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { type FixOptions, fix } from '../../../src/api.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
+import { drafted } from './drafted.ts';
 
 /** Goal: a patch changes only the workloads that its findings are about. Method: `fix --lint-only` on small repositories. */
 
@@ -141,12 +142,15 @@ describe('a setting in a shared ConfigMap', () => {
   test('does not give another server half of its correction', async () => {
     const forgetful = configMap('appendonly no', 'save ""') + store;
     const second = workload('second', { labels: 'app: store, part: second' });
-    const both = await patched({ 'all.yaml': forgetful + second });
-    expect(both.added).toMatch(/^\+ +appendonly yes$/m);
+    // Without lint's findings, which would object to this half too.
+    const diffWith = async (other: string): Promise<string> => {
+      const repository = drafted({ 'all.yaml': forgetful + other }, 'all.yaml');
+      return (await repository.patch(undefined, () => new Set())).diff;
+    };
+    expect(await diffWith(second)).toMatch(/^\+ +appendonly yes$/m);
     // Its data is in memory, so it cannot get the claim that its correction needs.
     const inMemory = workload('second', { labels: 'app: store, part: second', hasClaim: false });
-    const one = await patched({ 'all.yaml': forgetful + inMemory });
-    expect(one.added).not.toMatch(/^\+ +appendonly yes$/m);
+    expect(await diffWith(inMemory)).not.toMatch(/^\+ +appendonly yes$/m);
   });
 
   test('stays in the file where every reader has the finding', async () => {
@@ -238,15 +242,15 @@ describe.skipIf(!(await findOnPath('helm', process.env)))('a chart', () => {
   });
 
   test('keeps a switch that also changes a Secret', async () => {
-    const templates =
-      secret('mode: {{ .Values.appendfsync | upper | quote }}') + fromValue('store');
+    const server = fromValue('store').replace('emptyDir: {}', 'secret: { secretName: conf }');
+    const templates = secret('mode: {{ .Values.appendfsync | upper | quote }}') + server;
     const { diff } = await patched(chart('appendfsync: "no"\n', templates));
     expect(diff).not.toContain('values.yaml');
   });
 
   test("has no Secret's value in the context of its patch", async () => {
-    const values = 'greeting: "canary words"\ncolour: dark blue\nappendfsync: "no"\n';
-    const templates = secret('a: {{ .Values.greeting }}') + fromValue('store');
+    const values = 'notes: |\n  first\n  canary words\ncolour: dark blue\nappendfsync: "no"\n';
+    const templates = secret('a: {{ .Values.notes | quote }}') + fromValue('store');
     const { diff } = await patched(chart(values, templates));
     expect(diff).toContain('dark blue');
     expect(diff).not.toContain('canary');
