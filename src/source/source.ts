@@ -21,6 +21,7 @@ import { crlfWarnings } from './render/crlf-scripts.ts';
 import type { ProgramSearch } from './render/kustomize-program.ts';
 import { loadManifests, readManifests } from './render/manifests.ts';
 import { keptBeside, type Surroundings, selectForPlan } from './select/plan-selection.ts';
+import { withKeptSecrets } from './upgrade/drawn-secrets.ts';
 import { withFluxForce } from './upgrade/refused-updates.ts';
 
 /** Where the objects go if neither the plan nor the manifests name a namespace. */
@@ -121,7 +122,10 @@ async function usersObjects(
     path === null
       ? null
       : (where.chart ?? (await render(provider.namespace ?? (await chartNamespace()))));
-  const whole = rendered && context.isNext ? withSyncHooks(rendered) : rendered;
+  const whole =
+    rendered && where.previous
+      ? await withKeptSecrets(withSyncHooks(rendered), where.previous.objects, search.signal)
+      : rendered;
   const {
     beside,
     chart: selected,

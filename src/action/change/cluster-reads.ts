@@ -1,11 +1,11 @@
 /** What a chart may render only in an upgrade or on a cluster, so that no comparison of objects shows it. */
 import { basename } from 'node:path';
+import type { FileTexts } from '../../kube/helm/chart-files.ts';
 import { chartOriginOf } from '../../kube/manifest-source.ts';
 import { isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { destructiveCommands } from '../../source/select/left-out.ts';
 import { textsIn } from '../../source/select/source-index.ts';
-import type { FileTexts } from './chart-files.ts';
 
 const readsCluster = /(?<![\w.-])lookup\s|\.(IsUpgrade|IsInstall|Revision)\b/;
 /** A named template or a file whose name is computed may be any. */

@@ -1,4 +1,10 @@
 import { resolve } from 'node:path';
+import {
+  chartFiles,
+  type FileContext,
+  filesDigest,
+  pathDigest,
+} from '../../kube/helm/chart-files.ts';
 import { filesSet } from '../../kube/helm/chart-values.ts';
 import type { Release } from '../../kube/helm/release.ts';
 import { objectName } from '../../kube/manifest-source.ts';
@@ -19,7 +25,6 @@ import { destructiveWorkloads, relatedLeftOut } from '../../source/select/left-o
 import { textsIn } from '../../source/select/source-index.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
 import { isEncryptedSecret } from '../../source/stand-ins/declared-secrets.ts';
-import { chartFiles, type FileContext, filesDigest, pathDigest } from './chart-files.ts';
 import { clusterReads } from './cluster-reads.ts';
 
 export interface DigestContext extends FileContext {

@@ -2,8 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { readChartArchive } from '../../kube/helm/chart-archive.ts';
-import type { Release } from '../../kube/helm/release.ts';
+import { readChartArchive } from './chart-archive.ts';
+import type { Release } from './release.ts';
 
 export interface FileContext {
   /** The real path of the base's checkout, which is no part of a chart around it. */
