@@ -138,7 +138,11 @@ function ownNames(setup: OwnSetup): readonly Replacement[] {
     ['6379', data && String(data.port)],
     ...ordinals.map((at): Replacement => [`redis-${at}.redis`, host(data, at)]),
     ...ordinals.map((at): Replacement => [`sentinel-${at}.sentinel`, host(sentinel, at)]),
-    ['redis-server /conf/redis.conf', data?.start?.form === 'script' && data.start.line],
+    // The examples use "$@" for flags, and in a wrapper it is the whole command.
+    [
+      'redis-server /conf/redis.conf',
+      data?.start?.form === 'script' && !data.start.line?.includes('$@') && data.start.line,
+    ],
     ['/conf/redis.conf', data?.configPath],
     ['/data/nodes.conf', data?.nodesConf?.path],
     ['dir /data', data?.data?.isPersistent && `dir ${data.data.folder}`],

@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
 import type { WritesRefusedEvent } from '../../../model/event/counter.ts';
-import { redisConf, shell, yaml } from '../../../model/verdict/fix.ts';
+import { redisConf, shell } from '../../../model/verdict/fix.ts';
 import { atSetting, inConfig, inWorkload } from '../../fixes/advice.ts';
 import { patientProbes } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
@@ -102,7 +102,7 @@ export const startCauses = [
     fix: {
       summary:
         "Make the Service's selector fit the pods' labels, and its targetPort the port that they listen on; for a proxy, also check the hosts and the password of its backends",
-      snippet: yaml('# in the Service', 'ports:', '  - port: 6379', '    targetPort: 6379'),
+      snippet: null,
       at: [],
     },
   },

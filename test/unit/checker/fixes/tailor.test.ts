@@ -10,7 +10,7 @@ import { lintObjects } from '../../../../src/lint/findings.ts';
 import { fixWriter } from '../../../../src/lint/own-fix.ts';
 import { subjectsOf } from '../../../../src/lint/subject.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
-import { redisConf, type Snippet } from '../../../../src/model/verdict/fix.ts';
+import { redisConf, type Snippet, shell } from '../../../../src/model/verdict/fix.ts';
 import { serversOf } from '../../../../src/source/server/server.ts';
 import { factsOfServers } from '../../../../src/source/server-facts.ts';
 import { type Form, type OwnParts, ownSetup } from '../../../support/own-setup.ts';
@@ -139,6 +139,14 @@ test('with one replica, the write fence waits for a second', () => {
   expect(fix?.summary).toContain('two replicas');
   expect(textIn(cluster(), snippets.fence)).toBeUndefined();
   expect(textIn(watched(3), snippets.fence)).toMatch(/\nmin-replicas-to-write 1$/);
+});
+
+test('an example does not take a wrapper’s command, whose "$@" means something else', () => {
+  const example = shell('exec redis-server /conf/redis.conf "$@"');
+  const textFor = (script: string, ...args: string[]) =>
+    textIn({ container: { command: ['sh', '-c', script], args } }, example);
+  expect(textFor('exec redis-server --hz 20')).toBe('exec redis-server --hz 20 "$@"');
+  expect(textFor('exec "$@" --hz 20', 'sh', 'redis-server')).toBe(example.text);
 });
 
 test('the write fence also raises a lag of 0, which would switch it off', () => {
