@@ -19,9 +19,9 @@ import { phaseUs } from './phases.ts';
 import { type ClientEvidence, isExisting, type RunIndex } from './run-index.ts';
 import { assertOnlyFindings } from './structure/assert-only.ts';
 import { authFinding } from './structure/auth.ts';
-import { formedFinding } from './structure/formed.ts';
 import { masterServiceFinding, settingsFinding } from './structure/fresh-install.ts';
 import { metricsFinding } from './structure/metrics.ts';
+import { formedFinding } from './structure/start/formed.ts';
 
 /** What the checks can read while the load still runs. */
 interface LiveInput {

@@ -11,7 +11,7 @@ import type { Place } from '../model/verdict/fix.ts';
 import { isMasterServiceName } from '../rules/master-service.ts';
 import { exporterPorts } from './parts/exporters.ts';
 import { partLabel } from './parts/part.ts';
-import { roleServices } from './parts/role-services.ts';
+import { roleServices } from './parts/services/role-services.ts';
 import { workloadsOf } from './parts/wanted-pods.ts';
 import { crlfFiles } from './render/crlf-scripts.ts';
 import { spelledOut } from './server/likely.ts';

@@ -1,6 +1,7 @@
 import { UsageError } from '../model/errors.ts';
 import type { Report } from '../model/report.ts';
-import { type Comparison, compareReports, incomparable } from '../report/compare/compare.ts';
+import { type Comparison, compareReports } from '../report/compare/compare.ts';
+import { incomparable } from '../report/compare/differences.ts';
 import {
   areOtherProducts,
   otherFaults,

@@ -316,7 +316,7 @@ test('no code parses a message: causes match on symptoms', () => {
     'checker/data/one-owner.ts',
     'checker/data/stalled-read.ts',
     'checker/diagnostics/server-log.ts',
-    'checker/structure/start-symptoms.ts',
+    'checker/structure/start/start-symptoms.ts',
   ]);
 });
 

@@ -1,8 +1,8 @@
 import { formatMs } from '../../model/duration.ts';
 import { concurrentFaults, isOwnApp, type RunIndex, worldAt } from '../run-index.ts';
 import { convergenceFindings, recoveryOf, stabilityWindowMs } from '../structure/convergence.ts';
-import { objectionToStart } from '../structure/formed.ts';
 import { connectionShortfall } from '../structure/plain-clients.ts';
+import { objectionToStart } from '../structure/start/formed.ts';
 import { weighed } from './evidence-steps.ts';
 import { loadNeeds } from './load.ts';
 import { unpolledBefore } from './unpolled.ts';

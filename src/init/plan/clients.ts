@@ -4,7 +4,7 @@ import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import { type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { redactByPattern } from '../../model/text/secret-patterns.ts';
 import { isHeadless, portsOf, selects } from '../../source/parts/redis-service.ts';
-import { mayBeClient, serviceClients } from '../../source/parts/service-clients.ts';
+import { mayBeClient, serviceClients } from '../../source/parts/services/service-clients.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { indexWhole, type SplitSource } from '../../source/select/left-out.ts';
 import { namesHost, podTexts, variablesOf } from '../../source/select/pod-texts.ts';

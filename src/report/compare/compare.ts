@@ -1,13 +1,8 @@
-import { probeTargetText } from '../../model/application/probes/probe.ts';
-import { formatMs } from '../../model/duration.ts';
-import { faultsText, stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
-import { formatBytes } from '../../model/size.ts';
-import { hideSecretsOfUrls } from '../../model/text/hidden-values.ts';
 import { checkIds, type Finding } from '../../model/verdict/finding.ts';
 import type { CheckVerdict, Verdict } from '../../model/verdict/verdict.ts';
-import { topologyOf } from '../../topology/catalogue.ts';
 import { isAppFigure, isOfReadiness } from '../answers/app-outage.ts';
+import { awayText, conditionDifferences, dataText, hasPlainDelete } from './differences.ts';
 import { type Figure, figuresOf, isStarved } from './figures.ts';
 import { dependsOnPath, loadPathOf, pathChange } from './load-path.ts';
 
@@ -128,12 +123,6 @@ function differInPlainDelete(base: Report, head: Report): boolean {
   return haveFaults && hasPlainDelete(base) !== hasPlainDelete(head);
 }
 
-/** Only the default adds a plain delete to the held ones. */
-export function hasPlainDelete({ plan, faults }: Report): boolean {
-  const { failovers, hold, steps } = plan.faults;
-  return failovers === null && !steps?.length && faults.some((fault) => fault.hold !== hold);
-}
-
 function starvedNotes(base: readonly Report[], head: Report): readonly string[] {
   const count = base.filter(isStarved).length;
   const ofBase = base.length === 1 ? 'the base' : `${count} of ${base.length} base runs`;
@@ -152,57 +141,6 @@ function pathNotes(changes: readonly (string | null)[]): readonly string[] {
 function withoutSurvivingGap(report: Report): Report {
   const { longestSurvivingGap: _, ...operations } = report.operations;
   return { ...report, operations };
-}
-
-/** Why two reports cannot be compared; null when they can. */
-export function incomparable(base: Report, head: Report): string | null {
-  const other = planDifferences(base, head);
-  return other.length === 0
-    ? null
-    : other.map(([name, was, is]) => `${name} is ${was} there and ${is} here`).join(', ');
-}
-
-/** Something in which two runs differ, with its value in each. */
-export type Difference = readonly [name: string, was: string | number, is: string | number];
-
-/** How the questions that two runs asked differ. */
-export function planDifferences(base: Report, head: Report): readonly Difference[] {
-  const isSameCount = base.plan.faults.failovers === head.plan.faults.failovers;
-  const said = (report: Report) => {
-    const { faults, load } = report.plan;
-    return {
-      topology: report.environment.topology,
-      fault: faultsText(faults),
-      hold: faults.hold,
-      failovers: isSameCount ? '' : failoversText(report),
-      repetitions: String(faults.repetitions ?? 1),
-      minutes: String(faults.minutes ?? 'not set'),
-      rate: String(load.rate),
-    };
-  };
-  const [was, is] = [said(base), said(head)];
-  const other = (Object.keys(was) as (keyof typeof was)[]).filter((name) => was[name] !== is[name]);
-  return other.map((name) => [name, was[name], is[name]]);
-}
-
-/** The number of failovers that the plan asks for, with its default resolved. */
-function failoversText(report: Report): string {
-  const { failovers } = report.plan.faults;
-  if (failovers !== null) return String(failovers);
-  const usual = String(topologyOf(report.environment.topology).failovers);
-  return hasPlainDelete(report) ? 'the default' : usual;
-}
-
-function awayText({ plan }: Report): string {
-  return stepsOf(plan.faults)
-    .map(({ awayMs }) => (awayMs === null ? 'the default' : formatMs(awayMs)))
-    .join(', ');
-}
-
-/** The default set counts as one size, although a slow machine may write less of it. */
-function dataText({ plan, data }: Report): string {
-  if (!data?.keys) return 'none';
-  return plan.load.dataBytes === undefined ? 'the default set' : formatBytes(data.bytes);
 }
 
 /** A sync takes longer with more data, and so does an outage that ends by a restart. */
@@ -288,38 +226,6 @@ export function verdictOf(
   const shown = failed ?? open ?? found[0];
   if (!shown) return null;
   return { verdict: failed ? 'fail' : open ? 'inconclusive' : 'pass', observed: shown.observed };
-}
-
-/** How the conditions of two runs differ. */
-export function conditionDifferences(base: Report, head: Report): readonly Difference[] {
-  const [was, is] = [conditionsOf(base), conditionsOf(head)];
-  const other = (Object.keys(was) as (keyof typeof was)[]).filter((name) => was[name] !== is[name]);
-  return other.map((name) => [name, was[name], is[name]]);
-}
-
-export function conditionsOf(report: Report) {
-  const { environment, tool } = report;
-  return {
-    provider: environment.provider,
-    Redis: environment.redis,
-    Kubernetes: environment.kubernetes,
-    tool: tool.version,
-    processors: environment.host.cpus,
-    '--away': awayText(report),
-    'test data': dataText(report),
-    probes: probeTexts(report).join(', ') || 'none',
-  };
-}
-
-/** Each probe with what it tries, and its own budget. */
-export function probeTexts({ plan }: Report): readonly string[] {
-  return (plan.probes ?? [])
-    .map(({ name, target, outageBudgetMs }) => {
-      const budget = outageBudgetMs === null ? '' : `, budget ${formatMs(outageBudgetMs)}`;
-      // Earlier releases stored a URL's query.
-      return `${name} (${hideSecretsOfUrls(probeTargetText(target))}${budget})`;
-    })
-    .sort();
 }
 
 function differencesOf(base: Report, head: Report): readonly string[] {

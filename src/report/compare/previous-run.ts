@@ -1,5 +1,6 @@
 import type { Report } from '../../model/report.ts';
-import { type Comparison, compareReports, incomparable } from './compare.ts';
+import { type Comparison, compareReports } from './compare.ts';
+import { incomparable } from './differences.ts';
 
 /** By how many percent a figure may be worse than the base by default. */
 export const usualThresholdPercent = 20;

@@ -9,13 +9,8 @@ import { isOfReadiness } from '../answers/app-outage.ts';
 import { tallyText } from '../answers/tally.ts';
 import { faultCell } from '../tables/client-table.ts';
 import { probeOutageText } from '../tables/probe-table.ts';
-import {
-  conditionDifferences,
-  type Difference,
-  planDifferences,
-  verdictOf,
-  worst,
-} from './compare.ts';
+import { verdictOf, worst } from './compare.ts';
+import { conditionDifferences, type Difference, planDifferences } from './differences.ts';
 import { type Figure, figureName, figuresOf, isStarved } from './figures.ts';
 import { loadPathOf, pathChange } from './load-path.ts';
 

@@ -7,7 +7,7 @@ import type { Warning } from '../../model/verdict/warning.ts';
 import { type AppFigureId, appOutages } from '../answers/app-outage.ts';
 import { timedFaults } from '../attempts.ts';
 import { causesOf } from '../causes.ts';
-import { conditionsOf, hasPlainDelete, probeTexts } from '../compare/compare.ts';
+import { conditionsOf, hasPlainDelete, probeTexts } from '../compare/differences.ts';
 import {
   appSpreadMs,
   type Figure,

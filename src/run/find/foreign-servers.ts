@@ -2,8 +2,8 @@ import { findFault } from '../../fault/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { SentinelMaster } from '../../model/view.ts';
-import { anyProxyOf } from '../../source/parts/proxy.ts';
 import type { ServicePort } from '../../source/parts/redis-service.ts';
+import { anyProxyOf } from '../../source/parts/services/proxy.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
 

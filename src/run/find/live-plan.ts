@@ -15,7 +15,7 @@ import type { NodeView } from '../../model/view.ts';
 import { examineSentinel } from '../../pod/observer/sentinel-look.ts';
 import { examineDataServer } from '../../pod/observer/server-view.ts';
 import { openConnection } from '../../redis/open-connection.ts';
-import { proxyOf } from '../../source/parts/proxy.ts';
+import { proxyOf } from '../../source/parts/services/proxy.ts';
 import type { Setup } from '../../source/setup.ts';
 import { recognise, topologyOf } from '../../topology/catalogue.ts';
 import { advance, emptyWorld, type WorldState } from '../../topology/state.ts';

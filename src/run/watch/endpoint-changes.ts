@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { roleServices, servicesByRuntimeLabel } from '../../source/parts/role-services.ts';
+import { roleServices, servicesByRuntimeLabel } from '../../source/parts/services/role-services.ts';
 import { livePods } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
 

@@ -6,7 +6,7 @@ import { inEitherWorkload, startRefusal } from '../../diagnostics/server-log.ts'
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
-import { crashSymptom } from '../../structure/start-symptoms.ts';
+import { crashSymptom } from '../../structure/start/start-symptoms.ts';
 import { type Cause, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { lacks, ofServers } from '../declared.ts';

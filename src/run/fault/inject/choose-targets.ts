@@ -5,7 +5,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../../model/fault-step.ts';
 import type { TargetSpec } from '../../../model/target.ts';
-import { companionsOf, proxyOf } from '../../../source/parts/proxy.ts';
+import { companionsOf, proxyOf } from '../../../source/parts/services/proxy.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import type { AimedFault } from '../../injected-fault.ts';
 import { serverIn } from '../../watch/world.ts';

@@ -3,7 +3,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
 import { keySlot } from '../../../redis/slot.ts';
 import { operatorsIn } from '../../../source/parts/operators.ts';
-import { companionsOf } from '../../../source/parts/proxy.ts';
+import { companionsOf } from '../../../source/parts/services/proxy.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';

@@ -6,7 +6,7 @@ import { mapImages } from '../../../kube/images.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { companionsOf } from '../../../source/parts/proxy.ts';
+import { companionsOf } from '../../../source/parts/services/proxy.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 
 /**

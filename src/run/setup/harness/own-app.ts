@@ -4,13 +4,16 @@ import { changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { LoadPlan, TopologyName } from '../../../model/plan.ts';
 import { hasJobs } from '../../../model/schema/workloads.ts';
-import { type ChosenService, chooseService } from '../../../source/parts/choose-service.ts';
-import { clientsProxy, proxyService } from '../../../source/parts/proxy.ts';
 import {
   dataPort,
   type ServicePort,
   sentinelService,
 } from '../../../source/parts/redis-service.ts';
+import {
+  type ChosenService,
+  chooseService,
+} from '../../../source/parts/services/choose-service.ts';
+import { clientsProxy, proxyService } from '../../../source/parts/services/proxy.ts';
 
 /** What our hit-counter should connect to, from the manifests. */
 interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods' | 'workload'> {

@@ -6,7 +6,7 @@ import { declaredFacts } from '../../../source/declared-facts.ts';
 import { placesWithChartValues } from '../../../source/helm/proven-values.ts';
 import { preStopHooks } from '../../../source/parts/pre-stop-hooks.ts';
 import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
-import { serviceClients } from '../../../source/parts/service-clients.ts';
+import { serviceClients } from '../../../source/parts/services/service-clients.ts';
 import { recoveringWorkloads, workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { factsOfServers } from '../../../source/server-facts.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';

@@ -1,4 +1,4 @@
-import { unsettledSymptoms } from '../../../checker/structure/start-symptoms.ts';
+import { unsettledSymptoms } from '../../../checker/structure/start/start-symptoms.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError, InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { domainOf } from '../../../model/kube/placement.ts';

@@ -1,4 +1,4 @@
-import { unreadySymptoms } from '../../../checker/structure/start-symptoms.ts';
+import { unreadySymptoms } from '../../../checker/structure/start/start-symptoms.ts';
 import {
   DeadlineError,
   describeError,

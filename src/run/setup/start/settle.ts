@@ -1,6 +1,6 @@
 import { coverageOf, spansWithin } from '../../../checker/guards/coverage.ts';
 import { permanentCodes } from '../../../checker/structure/judgement.ts';
-import { unsettledSymptoms } from '../../../checker/structure/start-symptoms.ts';
+import { unsettledSymptoms } from '../../../checker/structure/start/start-symptoms.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';

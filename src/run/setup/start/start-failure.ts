@@ -1,4 +1,4 @@
-import { crashSymptom } from '../../../checker/structure/start-symptoms.ts';
+import { crashSymptom } from '../../../checker/structure/start/start-symptoms.ts';
 import { parseImageName } from '../../../kube/image-name.ts';
 import { ImageGoneError, InfrastructureError, podSubjects } from '../../../model/errors.ts';
 import type { SetupFailure } from '../../../model/event/lifecycle.ts';

@@ -1,4 +1,4 @@
-import { replySymptoms } from '../../../checker/structure/start-symptoms.ts';
+import { replySymptoms } from '../../../checker/structure/start/start-symptoms.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import { gotSentinel } from '../../../pod/observer/server-view.ts';

@@ -4,7 +4,7 @@ import * as errors from '../../../../src/checker/availability/outage/persistent-
 import * as promotion from '../../../../src/checker/availability/promotion.ts';
 import { weighed } from '../../../../src/checker/guards/evidence-steps.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
-import * as formed from '../../../../src/checker/structure/formed.ts';
+import * as formed from '../../../../src/checker/structure/start/formed.ts';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
 
 /** A check followed by the steps for host stalls and missing evidence, as a run applies them. */

@@ -3,11 +3,12 @@ import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { stepsOf } from '../../../../src/model/fault-step.ts';
 import type { Report } from '../../../../src/model/report.ts';
 import { buildReport } from '../../../../src/report/build.ts';
-import { compareReports, incomparable, worst } from '../../../../src/report/compare/compare.ts';
+import { compareReports, worst } from '../../../../src/report/compare/compare.ts';
 import {
   comparisonMarkdown,
   comparisonText,
 } from '../../../../src/report/compare/comparison-text.ts';
+import { incomparable } from '../../../../src/report/compare/differences.ts';
 import { type ScriptOptions, scriptRun } from '../../checker/script.ts';
 
 /**

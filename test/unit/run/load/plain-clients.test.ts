@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { SetupPlan } from '../../../../src/model/plan.ts';
 import { plainClients } from '../../../../src/run/load/plain-clients.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
-import { proxyOf } from '../../../../src/source/parts/proxy.ts';
+import { proxyOf } from '../../../../src/source/parts/services/proxy.ts';
 import { sentinelTopology as topology } from '../../../../src/topology/replication/replication.ts';
 import { plan } from '../../checker/script-plan.ts';
 import { worldOf } from '../../topology/replication-world.ts';

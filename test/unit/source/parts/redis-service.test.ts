@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
-import { proxyService } from '../../../../src/source/parts/proxy.ts';
 import { redisService, sentinelService } from '../../../../src/source/parts/redis-service.ts';
+import { proxyService } from '../../../../src/source/parts/services/proxy.ts';
 
 /** Goal: our app is pointed at the servers, not at what else a Service of the same pods may lead to. */
 const object = (kind: string, name: string, spec: object) =>

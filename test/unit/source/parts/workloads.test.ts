@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
-import { proxyService } from '../../../../src/source/parts/proxy.ts';
+import { proxyService } from '../../../../src/source/parts/services/proxy.ts';
 import { serverWorkloads } from '../../../../src/source/parts/workloads.ts';
 
 /** Goal: a page that is a shell script around redis-cli, in the server's image, is an app and no server. */

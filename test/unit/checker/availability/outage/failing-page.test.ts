@@ -5,7 +5,7 @@ import { failingBaseline } from '../../../../../src/checker/guards/failing-basel
 import { loadFinding } from '../../../../../src/checker/guards/load.ts';
 import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { Recovery } from '../../../../../src/checker/structure/convergence.ts';
-import { formedFinding } from '../../../../../src/checker/structure/formed.ts';
+import { formedFinding } from '../../../../../src/checker/structure/start/formed.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import { at, indexedFault } from '../../small-index.ts';
 import { withOpenEnd, withPersistentErrors } from '../../verdict/weighed-checks.ts';

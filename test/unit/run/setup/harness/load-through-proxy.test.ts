@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { hasOnlySupport } from '../../../../../src/run/applications/workloads/watch-workloads.ts';
 import { appService, connectionSettings } from '../../../../../src/run/setup/harness/own-app.ts';
-import { proxyOf } from '../../../../../src/source/parts/proxy.ts';
-import { roleServices } from '../../../../../src/source/parts/role-services.ts';
+import { proxyOf } from '../../../../../src/source/parts/services/proxy.ts';
+import { roleServices } from '../../../../../src/source/parts/services/role-services.ts';
 import { emptyWorld } from '../../../../../src/topology/state.ts';
 
 /** Goal: the load takes the proxy that clients take, so that a dead one cannot pass. Method: small set-ups. */

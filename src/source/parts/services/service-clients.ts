@@ -1,16 +1,16 @@
 /** Which Services of Redis the workloads of a source name, whether a run deploys them or not. */
 
-import { isCustomResource } from '../../kube/scope.ts';
-import type { ServiceClient } from '../../model/event/service-clients.ts';
-import { asList, asMap } from '../../model/json-value.ts';
-import { compareNames, type KubeObject } from '../../model/kube/kube-object.ts';
-import { serviceLabels } from '../../model/kube/label-selector.ts';
-import { indexWhole } from '../select/left-out.ts';
-import { namesHost, podTexts } from '../select/pod-texts.ts';
-import { isBatch, podSpecOf, redisWord, type SourceIndex } from '../select/source-index.ts';
-import { administration } from '../select/supporting-workloads.ts';
-import { imageWords, redisPort, sentinelPort } from '../server/signs.ts';
-import { dataPort, markedPart, maySelect, portsOf } from './redis-service.ts';
+import { isCustomResource } from '../../../kube/scope.ts';
+import type { ServiceClient } from '../../../model/event/service-clients.ts';
+import { asList, asMap } from '../../../model/json-value.ts';
+import { compareNames, type KubeObject } from '../../../model/kube/kube-object.ts';
+import { serviceLabels } from '../../../model/kube/label-selector.ts';
+import { indexWhole } from '../../select/left-out.ts';
+import { namesHost, podTexts } from '../../select/pod-texts.ts';
+import { isBatch, podSpecOf, redisWord, type SourceIndex } from '../../select/source-index.ts';
+import { administration } from '../../select/supporting-workloads.ts';
+import { imageWords, redisPort, sentinelPort } from '../../server/signs.ts';
+import { dataPort, markedPart, maySelect, portsOf } from '../redis-service.ts';
 
 export interface ClientSource {
   readonly objects: readonly KubeObject[];

@@ -1,6 +1,6 @@
-import type { WorldState } from '../../topology/state.ts';
-import { isLoginRefusal } from '../diagnostics/server-log.ts';
-import { ofKind, type RunIndex } from '../run-index.ts';
+import type { WorldState } from '../../../topology/state.ts';
+import { isLoginRefusal } from '../../diagnostics/server-log.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 
 /**
  * Whether a master refuses a replica's login, by the replica's latest log line, and nothing runs that

@@ -1,14 +1,14 @@
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
-import { type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
-import { indexWhole } from '../select/left-out.ts';
-import { namesHost, podTexts } from '../select/pod-texts.ts';
-import { podSpecOf } from '../select/source-index.ts';
-import { imageWords } from '../server/signs.ts';
-import type { Setup } from '../setup.ts';
-import { textOf } from './mentions.ts';
-import { namesServers, neighboursOf, servesNeighbours } from './neighbours.ts';
-import { partOf } from './part.ts';
+import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
+import { type KubeObject, sortedByName } from '../../../model/kube/kube-object.ts';
+import { indexWhole } from '../../select/left-out.ts';
+import { namesHost, podTexts } from '../../select/pod-texts.ts';
+import { podSpecOf } from '../../select/source-index.ts';
+import { imageWords } from '../../server/signs.ts';
+import type { Setup } from '../../setup.ts';
+import { textOf } from '../mentions.ts';
+import { namesServers, neighboursOf, servesNeighbours } from '../neighbours.ts';
+import { partOf } from '../part.ts';
 import {
   isHeadless,
   markedPart,
@@ -17,10 +17,10 @@ import {
   type ServicePort,
   selects,
   serviceOf,
-} from './redis-service.ts';
-import { redisPort } from './server-container.ts';
+} from '../redis-service.ts';
+import { redisPort } from '../server-container.ts';
+import { workloadsOf } from '../wanted-pods.ts';
 import { type ClientSource, mayAskSentinels, mayBeClient } from './service-clients.ts';
-import { workloadsOf } from './wanted-pods.ts';
 
 /**
  * The Service of a proxy: the first on Redis's port that selects a workload without a server, or

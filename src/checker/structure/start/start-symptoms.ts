@@ -1,6 +1,6 @@
-import type { ContainerState } from '../../model/kube/pod.ts';
-import type { StartSymptom } from '../../model/verdict/symptom.ts';
-import type { Violation } from '../../model/verdict/violation.ts';
+import type { ContainerState } from '../../../model/kube/pod.ts';
+import type { StartSymptom } from '../../../model/verdict/symptom.ts';
+import type { Violation } from '../../../model/verdict/violation.ts';
 
 type Crash = Extract<StartSymptom, { kind: 'crash-loop' }>['how'];
 

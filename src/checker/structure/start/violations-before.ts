@@ -1,13 +1,13 @@
-import type { Violation } from '../../model/verdict/violation.ts';
+import type { Violation } from '../../../model/verdict/violation.ts';
 import {
   type CheckViolation,
   isOfServers,
   livePods,
   type WorldState,
-} from '../../topology/state.ts';
-import { phaseUs } from '../phases.ts';
-import { isExisting, ofKind, type RunIndex, worldAt } from '../run-index.ts';
-import { violationSpans } from './violation-spans.ts';
+} from '../../../topology/state.ts';
+import { phaseUs } from '../../phases.ts';
+import { isExisting, ofKind, type RunIndex, worldAt } from '../../run-index.ts';
+import { violationSpans } from '../violation-spans.ts';
 
 /** A violation this short before the fault is a coincidence and not a broken set-up, ms. */
 const transientMs = 2000;

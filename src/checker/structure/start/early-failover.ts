@@ -1,5 +1,5 @@
-import { momentText } from '../../model/duration.ts';
-import { during, ofKind, type RunIndex } from '../run-index.ts';
+import { momentText } from '../../../model/duration.ts';
+import { during, ofKind, type RunIndex } from '../../run-index.ts';
 
 /**
  * Tells of replicas that replaced a master before the first fault; null when none did. It fails

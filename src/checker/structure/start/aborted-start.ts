@@ -1,0 +1,109 @@
+/** Why a run ended before its first fault. */
+
+import type { Span } from '../../../model/duration.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
+import { livePods } from '../../../topology/state.ts';
+import { failingBaseline } from '../../guards/failing-baseline.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
+import { onlyStopped } from '../pod-trouble.ts';
+import { isReplicaRefusedForGood } from './refused-replica.ts';
+import {
+  crashes,
+  crashSymptoms,
+  logLines,
+  otherPodCrashes,
+  startFailureSymptoms,
+  startFailures,
+} from './start-evidence.ts';
+import { failure, finding, mostOf, type StartPeriod } from './start-period.ts';
+import { logSymptoms } from './start-symptoms.ts';
+
+/** Null if the set-up did not end the run. */
+export function abortedStart(start: StartPeriod): Finding | null {
+  return refusingService(start) ?? refusingWrites(start) ?? refusingApp(start) ?? timedOut(start);
+}
+
+function refusingService(start: StartPeriod): Finding | null {
+  const [event] = ofKind(start.run.events, 'service-refuses');
+  if (!event) return null;
+  // On a starved machine a node's rules for the Service may be late.
+  return failure(start, true, [event.message], [{ kind: event.kind, service: event.service }]);
+}
+
+/** Redis itself refuses all writes. */
+function refusingWrites(start: StartPeriod): Finding | null {
+  const refused = ofKind(start.run.events, 'writes-refused');
+  if (refused.length === 0) return null;
+  return failure(
+    start,
+    // On a starved machine replicas lag, and then do not count for min-replicas-to-write.
+    refused.every(({ error }) => error === 'NOREPLICAS'),
+    refused.map(({ pod, message }) => `${pod} refuses all writes: ${message}`),
+    refused.map(({ kind, error }) => ({ kind, error })),
+  );
+}
+
+/** Redis refuses the app's commands, although it may take those of others. */
+function refusingApp({ run }: StartPeriod): Finding | null {
+  const [event] = ofKind(run.events, 'requests-refused');
+  const baseline = failingBaseline(run);
+  const error = event?.error ?? baseline?.refusal?.symptom.error;
+  if (error === undefined) return null;
+  const text = event?.message ?? baseline?.text ?? '';
+  return {
+    ...finding('fail', text, [text], [{ kind: 'requests-refused', error }]),
+    expected: "Redis serves the app's requests before any fault",
+    headline: `Redis refused the app's requests with ${error} before any fault`,
+  };
+}
+
+/** The run gave up waiting for the set-up. */
+function timedOut(start: StartPeriod): Finding | null {
+  const { run, untilUs, world } = start;
+  const broken = startFailures(run, untilUs);
+  if (broken.length === 0) return null;
+  const crashed = crashes(world);
+  const stopped = onlyStopped(livePods(world));
+  const isDeadline = broken.every(({ kind }) => kind === 'deadline');
+  const late = isDeadline ? crashed.length === 0 || stopped : stopped;
+  const texts = broken.map(({ text }) => text);
+  const evidence = [...texts, ...crashed, ...otherPodCrashes(world), ...logLines(run)];
+  const symptoms = startFailureSymptoms(run, untilUs);
+  // Servers that crash cannot be joined, so the crash is the more specific symptom.
+  const isUnspecific = symptoms.every(({ kind }) => kind === 'unformed');
+  const withCrashes = isUnspecific ? [...symptoms, ...crashSymptoms(world)] : symptoms;
+  const wait = lastWait(run);
+  const other = wait ? [mostOf(wait, 'before it was given up')] : [];
+  // A kind node may starve while this process does not, and no observer samples it yet.
+  if (wait && awaitsKubernetes(livePods(world))) {
+    other.push({ kind: 'cpu-pressure', period: wait, process: 'node' });
+  }
+  const isRefused =
+    symptoms.some(({ kind }) => kind === 'link-down') && isReplicaRefusedForGood(run, world);
+  const all = [...withCrashes, ...logSymptoms(logLines(run))];
+  return failure(start, late && !isRefused, evidence, all, other);
+}
+
+/**
+ * Whether only Kubernetes may have been slow: no kubelet has taken up a pod, or none has started. One
+ * that is being created beside others that run has a trouble of its own, such as a hook that hangs.
+ */
+function awaitsKubernetes(pods: readonly PodState[]): boolean {
+  const waits = ({ phase, containers }: PodState) =>
+    phase === 'Pending' &&
+    containers.every(({ state, restarts }) => state === 'waiting' && restarts === 0);
+  const waiting = pods.filter(waits);
+  return waiting.some(
+    ({ containers }) => containers.length === 0 || waiting.length === pods.length,
+  );
+}
+
+/** The last phase before the run gave up on the set-up. */
+function lastWait({ events }: RunIndex): Span | null {
+  const toUs = ofKind(events, 'broken')[0]?.atUs ?? 0;
+  const begun = ofKind(events, 'phase').findLast(
+    ({ edge, atUs }) => edge === 'begin' && atUs < toUs,
+  );
+  return begun ? { fromUs: begun.atUs, toUs } : null;
+}
