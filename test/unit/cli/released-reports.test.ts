@@ -10,14 +10,16 @@ import type { RunEvent } from '../../../src/model/event.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { reportJsonSchema } from '../../../src/model/schema/report.ts';
 import { checkIds } from '../../../src/model/verdict/finding.ts';
+import { parsePlan } from '../../../src/plan/parse.ts';
 import { compareFolders } from '../../../src/stored/compare-folders.ts';
-import { unpackReleased } from './released-fixture.ts';
+import { releasedFiles, unpackReleased } from './released-fixture.ts';
 
 /**
  * Reports that the releases wrote with `run --provider embedded --node-timeout 2s --rate 60 --seed 7`,
  * and of known-bad/no-persistence.yaml (`--hold none`) and hit-counter-retries.yaml; without logs,
  * manifests and page. That of 0e00f318 has `--fault partition`, and lost writes. That of bc32e25b is
- * the lock example's cure at `--rate 30`, with event lines.
+ * the lock example's cure at `--rate 30`, with event lines. That of 8d6c3605 is one failover of
+ * `sentinel` at `--rate 30`.
  */
 const releases = [
   ['aa341914', 0],
@@ -25,6 +27,7 @@ const releases = [
   ['11f00d1b', 0],
   ['0e00f318', 0],
   ['bc32e25b', 0],
+  ['8d6c3605', 0],
 ] as const;
 
 let dir: string;
@@ -154,6 +157,11 @@ describe('check', () => {
     );
     expect(judgeStored(folder).verdict).toBe('inconclusive');
   });
+});
+
+test.each(['11f00d1b', '0e00f318', 'bc32e25b', '8d6c3605'])('the plan of %s is read', (name) => {
+  const { values } = parsePlan(releasedFiles(name)['plan.yaml'] ?? '', 'plan.yaml');
+  expect(values.rate).toBe(stored(unpack(name)).plan.load.rate);
 });
 
 describe('compare and merge', () => {
