@@ -85,6 +85,8 @@ export interface CauseContext extends FixContext {
   readonly clusterDown: boolean;
   /** A replica accepts writes, and the app does not report which server handled a request. */
   readonly writableReplica: boolean;
+  /** The built-in app reaches the master through the user's proxy. */
+  readonly throughProxy?: boolean;
   /** A server has no `min-replicas-to-write`. */
   readonly unfenced: boolean;
   /** How the replicas that this fault promoted differed from their masters. */
@@ -178,6 +180,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     clusterDown: fault !== null && wasClusterDown(run, fault),
     writableReplica:
       ofKind(run.events, 'ledger').length === 0 && snapshots.some((one) => one.writableReplica),
+    throughProxy: ofKind(run.events, 'service-clients').some(({ isProxy }) => isProxy),
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
     restartedFromDisk: account !== undefined && restartedFromDisk(account),
     persistence: account ? persistenceOf(run, account) : null,

@@ -21,4 +21,6 @@ export interface ServiceClientsEvent {
   readonly clients: readonly ServiceClient[];
   /** The Service of the built-in app. Old versions did not record it. */
   readonly service?: string;
+  /** That Service leads to a proxy, which the run chose over the Sentinels. */
+  readonly isProxy?: true;
 }

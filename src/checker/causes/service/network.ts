@@ -54,3 +54,23 @@ export const appNeedsFastNetwork = {
     "Raise the app's timeouts, or make fewer round trips for a request, with a pipeline or MGET",
   ),
 } as const satisfies Cause;
+
+export const proxyMissesMaster = {
+  id: 'proxy-misses-master',
+  checks: ['outage-within-budget'],
+  evidence:
+    'The load went through a proxy, and kept failing although a master took writes and the servers were healthy',
+  explanation: 'The proxy led to the master too late, or not at all',
+  matches: (symptoms, context) =>
+    context.throughProxy === true &&
+    !hasFailed(context, 'topology-converged') &&
+    context.frequentErrors.every(({ name }) => name === 'READONLY') &&
+    (has(symptoms, 'persistent-errors', 'outage-until-return', 'outage-after-return') ||
+      context.findings.some(({ risks }) => risks?.some(({ id }) => id === 'slow-endpoint-switch'))),
+  fix: {
+    summary:
+      "Read the proxy's log. It must check the servers about once a second, look their names up again (HAProxy's resolvers), and close its connections to a replaced master (on-marked-down shutdown-sessions)",
+    snippet: null,
+    at: [],
+  },
+} as const satisfies Cause;

@@ -17,7 +17,7 @@ import { anySymptom, type Cause, has, hasFailed, symptomsOfKind } from '../cause
 import type { CauseContext } from '../context.ts';
 import { findWhatStops, lacksSetting, ofApp, without } from '../declared.ts';
 import { promotedReplicaCauses } from '../topology/promoted-replica.ts';
-import { clientGaveUp } from './network.ts';
+import { clientGaveUp, proxyMissesMaster } from './network.ts';
 import { refusedWith, serverErrorCauses } from './server-errors.ts';
 import { standStillCauses, withDiscovery } from './stand-still.ts';
 
@@ -184,6 +184,7 @@ export const outageCauses = [
     },
     fix: readySooner,
   },
+  proxyMissesMaster,
   clientGaveUp,
   {
     id: 'app-requests-hang',

@@ -53,6 +53,7 @@ export async function deploy(context: RunContext): Promise<void> {
       ({ isPlain, workload, service }) => (isPlain ? { workload, service } : []),
     ),
     ...(setup.redisService && { service: setup.redisService.name }),
+    ...(setup.redisService?.overSentinels && { isProxy: true }),
   });
   const names = (setup.standIns ?? []).flatMap(({ kind, name }) => (kind === 'secret' ? name : []));
   context.recorder.record({ kind: 'stand-in-secrets', names: [...new Set(names)] });

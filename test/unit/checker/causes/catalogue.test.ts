@@ -236,6 +236,18 @@ describe('the evidence decides the cause', () => {
       'killed-after-grace-period',
     ],
     [
+      'a proxy that never finds the returned master',
+      failed('outage-within-budget', { kind: 'outage-after-return' }),
+      { throughProxy: true },
+      'proxy-misses-master',
+    ],
+    [
+      'the same outage without a proxy',
+      failed('outage-within-budget', { kind: 'outage-after-return' }),
+      {},
+      'app-never-recovers',
+    ],
+    [
       'an app that its liveness probe restarts',
       failed('outage-within-budget'),
       { app: { kind: 'restarted', pod: 'web-1', exitCode: 137 } },
