@@ -86,7 +86,11 @@ export async function prepareSetup(
   );
   const standIns = standInFields(plan, [first.completed, next.completed]);
   const openings = bothOpenings(first.openings, next.openings);
-  const added = { given: next.credentials, objects: next.setup.objects };
+  const added = {
+    given: next.credentials,
+    objects: next.setup.objects,
+    before: first.setup.objects,
+  };
   const alsoProbed = plan.faults.fromBase ? next.source.objects : [];
   const assembleBoth = async (from: Credentials, to: Credentials) =>
     [await first.assemble(from, openings, alsoProbed), await next.assemble(to, openings)] as const;

@@ -1,4 +1,4 @@
-/** Carries the login that a fresh install accepted over to the upgrade that introduces it. */
+/** Finds the login that an upgrade introduces: the one that a fresh install accepted, or the only one. */
 
 import { UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
@@ -6,6 +6,7 @@ import type { Plan, SetupPlan } from '../../../model/plan.ts';
 import { type Candidates, candidatesOf } from '../../../source/login/candidates.ts';
 import type { Credentials } from '../../../source/login/credentials.ts';
 import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
+import { serversOf } from '../../../source/server/server.ts';
 
 type FoundLogin = NonNullable<SetupPlan['foundLogin']>;
 
@@ -27,17 +28,40 @@ export function placesOfLogin(found: Credentials, { passwords }: Candidates): Fo
   return { user, servers: placeOf(password), sentinels: placeOf(sentinelPassword) };
 }
 
+interface NextSetup {
+  /** What the plan names for it. */
+  readonly given: Credentials;
+  readonly objects: readonly KubeObject[];
+  /** The objects of the first set-up. */
+  readonly before: readonly KubeObject[];
+}
+
+/** The password that all new servers require, if the old ones had none and the manifests have just one. */
+function onlyNewPassword(
+  before: readonly KubeObject[],
+  objects: readonly KubeObject[],
+): string | null {
+  if (loginCandidates(before).passwords.length > 0) return null;
+  const [only, other] = loginCandidates(objects).passwords;
+  const servers = serversOf(objects).filter(
+    ({ kind, workload }) => kind === 'data' && markedPart(workload) === 'redis',
+  );
+  const isRequired =
+    servers.length > 0 && servers.every((one) => one.setting('requirepass').state === 'set');
+  return only && !other && isRequired ? only.value : null;
+}
+
 /**
  * Adds to the credentials after an upgrade the passwords that the first set-up does without.
- * @param given what the plan names for the new set-up
  * @throws UsageError for a password that exists only once the new set-up runs
  */
 export function withAddedLogin(
   { faults: { toLogin } }: Plan,
   followed: Credentials,
-  { given, objects }: { readonly given: Credentials; readonly objects: readonly KubeObject[] },
+  { given, objects, before }: NextSetup,
 ): Credentials {
-  if (!toLogin) return followed;
+  if (!toLogin)
+    return { ...followed, password: followed.password ?? onlyNewPassword(before, objects) };
   const { user = null, servers = null, sentinels = null } = toLogin.foundLogin ?? {};
   const valueAt = (where: FoundLogin['servers']): string | null => {
     if (where === null) return null;

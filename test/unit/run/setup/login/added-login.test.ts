@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import type { Plan } from '../../../../../src/model/plan.ts';
+import { withAddedLogin } from '../../../../../src/run/setup/login/added-login.ts';
+import type { Credentials } from '../../../../../src/source/login/credentials.ts';
+
+const servers = (...args: string[]) => [
+  {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'kv' },
+    spec: {
+      template: {
+        metadata: { labels: { 'redis-k8s-chaos/part': 'redis' } },
+        spec: { containers: [{ name: 'redis', image: 'redis:8', args: ['--hz', '10', ...args] }] },
+      },
+    },
+  },
+];
+const none = { password: null } as Credentials;
+const required = ['--requirepass', 'made-up'];
+
+test.each([
+  ['turns a password on', [], required, 'made-up'],
+  ['has two candidates', [], [...required, '--masterauth', 'other'], null],
+  ['requires none', [], ['--masterauth', 'made-up'], null],
+  ['may keep an old one, which the servers will show', required, required, null],
+])('the password of an upgrade that %s', (_, old, next, password) => {
+  const setups = { given: none, before: servers(...old), objects: servers(...next) };
+  expect(withAddedLogin({ faults: {} } as Plan, none, setups).password).toBe(password);
+});
