@@ -93,7 +93,7 @@ function inlinePasswords(value: unknown): readonly string[] {
 /** `[redis-server, --requirepass, X]`. */
 function optionValues(list: readonly unknown[]): readonly string[] {
   const words = list.filter((word) => typeof word === 'string');
-  return words.length === list.length ? valuesByPattern(words.join(' ')) : [];
+  return words.length === list.length ? valuesByPattern(words.map(withoutComments).join(' ')) : [];
 }
 
 function longLines(value: string): readonly string[] {

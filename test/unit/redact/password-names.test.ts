@@ -4,6 +4,7 @@ import type { ProbePlan } from '../../../src/model/application/probes/probe.ts';
 import { unifiedDiff } from '../../../src/patch/diff.ts';
 import { commandSecrets } from '../../../src/redact/command-secrets.ts';
 import { probeSecrets } from '../../../src/redact/probe-secrets.ts';
+import { secretsOf } from '../../../src/redact/secrets.ts';
 import { redactWeak } from '../../../src/redact/weak-passwords.ts';
 import { spelledPasswords } from '../../../src/source/server/passwords.ts';
 import { namesPassword } from '../../../src/source/stand-ins/secret-uses.ts';
@@ -90,4 +91,21 @@ test.each([
     spec: { containers: [{ name: 'kv', command: ['sh', '-c', script] }] },
   };
   expect(spelledPasswords([pod]).map(({ value }) => value)).toEqual(values);
+});
+
+test('a comment in a container’s script names no password', () => {
+  const known = (script: string) =>
+    secretsOf(
+      [
+        {
+          ...podWith('OTHER'),
+          spec: { containers: [{ name: 'kv', command: ['sh', '-c', script] }] },
+        },
+      ],
+      [],
+    );
+  expect(JSON.stringify(known('# Without masterauth, REPLICAOF fails\ntrue'))).not.toContain(
+    'REPLICAOF',
+  );
+  expect(JSON.stringify(known('redis-server --masterauth REPLICAOF'))).toContain('REPLICAOF');
 });

@@ -82,13 +82,13 @@ describe.skipIf(!hasKustomize)(
       });
       // The inner checkout is deeper than its copy, so only the copy has that base beside it.
       const outer = await checkoutOf({
-        'inner/.git/HEAD': '',
-        'inner/shared.yaml': configMap('shared'),
-        'inner/live/kustomization.yaml': {
-          resources: ['../shared.yaml', `../../../${basename(beside)}`],
+        'deep/inner/.git/HEAD': '',
+        'deep/inner/shared.yaml': configMap('shared'),
+        'deep/inner/live/kustomization.yaml': {
+          resources: ['../shared.yaml', `../../../../${basename(beside)}`],
         },
       });
-      const folder = join(outer, 'inner/live');
+      const folder = join(outer, 'deep/inner/live');
       await expect(loadManifests(folder)).rejects.toThrow('leads outside the repository');
     });
 
