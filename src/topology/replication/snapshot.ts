@@ -112,14 +112,20 @@ function unaskedSentinels(
  * pod. Null when the address leads to none of them, as far as is known.
  */
 function resolver(
-  { announced }: WorldState,
+  { announced, endpoints }: WorldState,
   live: readonly PodState[],
   seen: readonly ObservedServer[],
 ) {
+  // A Service over several servers leads each connection to any of them.
+  const isShared = (address: string): boolean => {
+    const listed = endpoints.get(/^[^.:]*/.exec(address)?.[0] ?? '') ?? [];
+    return live.filter(({ ips }) => ips.some((ip) => listed.includes(ip))).length > 1;
+  };
   const verified = new Map<string, PodState>();
   for (const { pod, server } of seen) {
     for (const dial of announced.get(pod.uid) ?? []) {
-      if (dial.answeredId === server.runId) verified.set(dial.announced, pod);
+      if (dial.answeredId === server.runId && !isShared(dial.announced))
+        verified.set(dial.announced, pod);
     }
   }
   return (address: Address): PodState | null =>

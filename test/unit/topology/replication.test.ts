@@ -427,6 +427,20 @@ describe('a replica of itself', () => {
       `redis-2 follows itself, at ${hostOf(2)}:6379`,
     );
   });
+  test.each([
+    [[2], true],
+    [[0, 1, 2], false],
+  ])('behind a Service of the pods %j, whether a dial shows that is %s', (pods, isShown) => {
+    const { server, ...view } = serverView(2, 0);
+    const replication = { ...server?.replication, masterHost: 'front' };
+    const views = [{ ...view, server: { ...server, replication } }];
+    const world = {
+      ...worldOf(0, { views, endpoints: { master: [ipOf(0)], front: pods.map(ipOf) } }),
+      announced: new Map([['uid-2', [{ announced: 'front:6379', answeredId: 'run-2' }]]]),
+    };
+    const kinds = sentinel.violations(world, expectation).map(({ violation }) => violation.kind);
+    expect(kinds.includes('follows-itself')).toBe(isShown);
+  });
 });
 
 describe('a single server', () => {
