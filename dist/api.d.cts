@@ -92,21 +92,6 @@ export type FixOptions = {
   readonly write?: boolean | undefined;
   /** Patches only lint's findings, and runs nothing. */
   readonly lintOnly?: boolean | undefined;
-  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
-  readonly signal?: AbortSignal | undefined;
-  /** The path of a plan file, which the other options override. */
-  readonly plan?: string | undefined;
-  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
-  readonly manifests?: ReadonlyArray<string> | string | undefined;
-  readonly chart?: string | undefined;
-  readonly repo?: string | undefined;
-  readonly chartVersion?: string | undefined;
-  readonly values?: ReadonlyArray<string> | string | undefined;
-  readonly set?: ReadonlyArray<string> | string | undefined;
-  /** Any other flag of the plan, without its dashes: `{ 'node-timeout': '2s' }`. */
-  readonly flags?: undefined | {
-    readonly [key: string]: ReadonlyArray<string> | boolean | number | string | undefined;
-  };
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
   readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
@@ -120,6 +105,21 @@ export type FixOptions = {
   readonly reportDir?: string | undefined;
   /** Gets each line of progress. If it throws, the run is stopped. */
   readonly onProgress?: ((line: string) => void) | undefined;
+  /** The path of a plan file, which the other options override. */
+  readonly plan?: string | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly manifests?: ReadonlyArray<string> | string | undefined;
+  readonly chart?: string | undefined;
+  readonly repo?: string | undefined;
+  readonly chartVersion?: string | undefined;
+  readonly values?: ReadonlyArray<string> | string | undefined;
+  readonly set?: ReadonlyArray<string> | string | undefined;
+  /** Any other flag of the plan, without its dashes: `{ 'node-timeout': '2s' }`. */
+  readonly flags?: undefined | {
+    readonly [key: string]: ReadonlyArray<string> | boolean | number | string | undefined;
+  };
+  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
+  readonly signal?: AbortSignal | undefined;
 };
 
 /** What `fix --json` prints. */
@@ -163,7 +163,7 @@ export type FixResult = {
       readonly template?: string | undefined;
       readonly value?: string | undefined;
     }>;
-    /** What else it changes in the servers' pods. */
+    /** What else it changes in the servers' pods, and which other pods it restarts. */
     readonly sideEffects: ReadonlyArray<string>;
     /** What had the finding without the patch, and does not have it with the patch. */
     readonly provedBy: "lint" | "nothing" | "run";
@@ -342,6 +342,7 @@ export type Report = {
       readonly port: number;
       readonly reason: string;
       readonly others?: ReadonlyArray<string> | undefined;
+      readonly overSentinels?: boolean | undefined;
     };
     readonly host: {
       readonly platform: string;
@@ -1064,6 +1065,10 @@ export type Report = {
       readonly check: string;
       readonly cause?: string | undefined;
     }> | undefined;
+    readonly migrations?: ReadonlyArray<{
+      readonly reason: string;
+      readonly steps: ReadonlyArray<string>;
+    }> | undefined;
     readonly verification?: undefined | {
       readonly verdict: "error" | "fail" | "inconclusive" | "pass";
       readonly reasons: ReadonlyArray<string>;
@@ -1105,8 +1110,6 @@ export type RunOptions = {
   readonly reportDir?: string | undefined;
   /** Gets each line of progress. If it throws, the run is stopped. */
   readonly onProgress?: ((line: string) => void) | undefined;
-  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
-  readonly signal?: AbortSignal | undefined;
   /** The path of a plan file, which the other options override. */
   readonly plan?: string | undefined;
   readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
@@ -1120,6 +1123,8 @@ export type RunOptions = {
   readonly flags?: undefined | {
     readonly [key: string]: ReadonlyArray<string> | boolean | number | string | undefined;
   };
+  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
+  readonly signal?: AbortSignal | undefined;
 };
 
 /** What is tested. Each option is the flag of its name; paths start at the working folder. */
