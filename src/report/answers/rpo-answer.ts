@@ -12,7 +12,10 @@ interface Rpo {
 
 /** The RPO on the first screen: what the load lost, and what `data-kept` says of all other keys. */
 export function writesLost(report: Report): Rpo {
-  const rpo = withPromise(report, withJobLoss(report, measuredLoss(report)));
+  const rpo = withPromise(
+    report,
+    withJobLoss(report, withOtherClients(report, measuredLoss(report))),
+  );
   return report.probes ? { ...rpo, more: `${rpo.more}; what probes wrote is not checked` } : rpo;
 }
 
@@ -29,6 +32,20 @@ function withPromise({ faults }: Report, answer: Rpo): Rpo {
     mode === 'promoted' ? `a replica took over; without one, ${promise}` : promise,
   ];
   return { ...answer, more: clauses.join('; ') };
+}
+
+/** The load may lose nothing while clients with one address write to a replaced master. */
+function withOtherClients({ checks }: Report, rpo: Rpo): Rpo {
+  const failed = checks.find(
+    ({ id, verdict }) =>
+      verdict === 'fail' && (id === 'single-master' || id === 'endpoint-follows-master'),
+  );
+  if (!failed || rpo.tone !== 'good') return rpo;
+  return {
+    answer: `${rpo.answer} of the load`,
+    tone: 'open',
+    more: `${rpo.more}; for other clients, see ${failed.id}`,
+  };
 }
 
 function withJobLoss(report: Report, rpo: Rpo): Rpo {

@@ -94,3 +94,11 @@ test('what a run left behind is in every summary, however many checks failed', (
   }
   expect(merged.reasons.join()).toContain(left);
 });
+
+test('the RPO speaks only for the load when other clients wrote to a replaced master', () => {
+  expect(writesLost(passed(0, { id: 'single-master' })).answer).toBe('None');
+  expect(writesLost(passed(0, { id: 'single-master', verdict: 'fail' }))).toMatchObject({
+    answer: 'None of the load',
+    more: expect.stringContaining('see single-master'),
+  });
+});
