@@ -18,10 +18,11 @@ export async function throwIfClientsRefused(context: TopologyContext): Promise<v
   const hasPods = (service: string): boolean =>
     Boolean(recorder.world.endpoints.get(service)?.length);
   // A Service for a role may be empty by right, and a client with a second address may not need it.
-  const needed = named.filter(
-    ({ service, workload, fitsNoPod }) =>
-      hasPods(service) ||
-      (fitsNoPod && !named.some((one) => one.workload === workload && hasPods(one.service))),
+  // One with pods that are not the source's is not dialled, because that sends the password.
+  const needed = named.filter(({ service, workload, fitsNoPod }) =>
+    fitsNoPod
+      ? !named.some((one) => one.workload === workload && hasPods(one.service))
+      : hasPods(service),
   );
   for (const service of setup.objects.filter((one) => one.kind === 'Service' && !isHeadless(one))) {
     const { name } = service.metadata;

@@ -25,11 +25,12 @@ import { type ClientSource, mayAskSentinels, mayBeClient } from './service-clien
 /**
  * The Service of a proxy: the first on Redis's port that selects a workload without a server, or
  * else one that leads to a known proxy program for these servers, on any port and also in their pods.
+ * @param among by default the Services that are not named for reads, because those may lead to replicas
  */
 export function proxyService(
   objects: readonly KubeObject[],
   servers: readonly KubeObject[],
-  among: readonly KubeObject[] = objects,
+  among: readonly KubeObject[] = objects.filter(({ metadata }) => !forReads.test(metadata.name)),
 ): ServicePort | null {
   const neighbours = neighboursOf(objects, servers);
   const others = objects.filter(
@@ -38,18 +39,13 @@ export function proxyService(
       ![...servers, ...neighbours].includes(object) &&
       !servesNeighbours(objects, object, servers),
   );
-  // A Service that is named for reads may lead to the replicas.
-  const forWrites =
-    among.length === 1 ? among : among.filter(({ metadata }) => !forReads.test(metadata.name));
-  const onPort = forWrites.filter((object) =>
-    portsOf(object).some(({ port }) => port === redisPort),
-  );
+  const onPort = among.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
   const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });
   if (found?.leads && found.port === redisPort) return { name: found.name, port: found.port };
   const holders = [...others, ...servers]
     .filter((one) => containersOf(one).some(isProxyProgram))
     .filter((one) => servers.includes(one) || namesServers(objects, one, servers));
-  const ports = sortedByName(forWrites)
+  const ports = sortedByName(among)
     .toSorted((a, b) => Number(isHeadless(a)) - Number(isHeadless(b)))
     .flatMap((service) => holders.flatMap((one) => writablePorts(service, one, servers)));
   return ports.find(({ port }) => port === redisPort) ?? ports[0] ?? null;

@@ -92,6 +92,7 @@ test.each([
   ['one port answers', asked({ 'front:6379': 'ECONNREFUSED' })],
   ['the connections time out', asked({ 'front:6379': 'timeout', 'front:6380': 'timeout' })],
   ['the server refuses too', asked({ ...dead, '10.0.0.1:6379': 'ECONNREFUSED' })],
+  ['its pods are those of others', asked(dead, 'front', ['10.0.0.9'], { app: 'other' })],
   ['no workload names it', asked(dead, 'elsewhere')],
   ['it waits for a role label', asked(dead, 'front', [], { app: 'kv', role: 'replica' })],
 ])('a Service is not blamed if %s', async (_, { events, context }) => {
