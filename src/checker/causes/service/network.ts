@@ -69,7 +69,7 @@ export const proxyMissesMaster = {
       context.findings.some(({ risks }) => risks?.some(({ id }) => id === 'slow-endpoint-switch'))),
   fix: {
     summary:
-      "Read the proxy's log. It must check the servers about once a second, look their names up again (HAProxy's resolvers), and close its connections to a replaced master (on-marked-down shutdown-sessions)",
+      "Read the proxy's log; it must check the servers about once a second, look their names up again (HAProxy's resolvers), and close its connections to a replaced master (on-marked-down shutdown-sessions)",
     snippet: null,
     at: [],
   },

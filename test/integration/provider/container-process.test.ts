@@ -5,12 +5,12 @@ import { afterAll, expect, test, vi } from 'vitest';
 import {
   startContainer,
   writeInitScript,
-} from '../../../../src/provider/embedded/agent/container/container-process.ts';
-import { nodeFolder } from '../../../../src/provider/embedded/agent/kubelet/node-files.ts';
+} from '../../../src/provider/embedded/agent/container/container-process.ts';
+import { nodeFolder } from '../../../src/provider/embedded/agent/kubelet/node-files.ts';
 
 /** Goal: only the container's own process has its arguments. Method: the real start script, without namespaces. */
 
-vi.mock('../../../../src/provider/embedded/agent/kubelet/node-files.ts', async () => {
+vi.mock('../../../src/provider/embedded/agent/kubelet/node-files.ts', async () => {
   const [{ mkdtempSync }, { tmpdir }] = [await import('node:fs'), await import('node:os')];
   return { nodeFolder: mkdtempSync(`${tmpdir()}/rkc-node-`) };
 });
