@@ -71,7 +71,7 @@ describe('shippedManifests', () => {
     const bare = theirs.filter(({ metadata }) => metadata.name !== 'redis-proxy');
     await expect(
       ownAppObjects({ ...setup, theirs: bare, topology: 'sentinel-proxy' }),
-    ).rejects.toThrow('there is no proxy for the hit-counter to use');
+    ).rejects.toThrow('no Service leads to a proxy');
   });
 
   it('has six pods, a claim each, both ports, and the documented names', async () => {
