@@ -16,7 +16,7 @@ const example = readFileSync(join(root, 'examples/sentinel.yaml'), 'utf8').repla
   'redis:7.0',
 );
 const moreReplicas = changeOf('service-of-one-server.yaml', 'replicas: 1', 'replicas: 3');
-const options = { tags: 'nightly', timeout: 600_000 } as const;
+const options = { tags: 'nightly' } as const;
 
 async function upgradeOf(change: ChangedManifests, verdict: 'pass' | 'fail') {
   using _slot = await takeRunSlot('few');

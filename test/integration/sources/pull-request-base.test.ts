@@ -32,7 +32,7 @@ async function passedUpgrade(manifests: string, moreProbes = '') {
   return readReport(join(step.dir, 'report', 'upgrade')).report;
 }
 
-test('a pull request turns a password on', { tags: 'nightly', timeout: 400_000 }, async () => {
+test('a pull request turns a password on', { tags: 'nightly' }, async () => {
   const report = await passedUpgrade(withPassword);
   expect(finding(report, 'upgrade-accepted').observed).toContain('accepts the new password');
   expect(JSON.stringify(report)).not.toContain(sitePassword);
@@ -40,7 +40,6 @@ test('a pull request turns a password on', { tags: 'nightly', timeout: 400_000 }
 
 test('a pull request adds a page and its probes', {
   tags: 'nightly',
-  timeout: 400_000,
 }, async () => {
   const { probes } = await passedUpgrade(
     withCart,
