@@ -123,6 +123,8 @@ export interface FixOptions extends RunOptions {
   readonly write?: boolean | undefined;
   /** Patches only lint's findings, and runs nothing. */
   readonly lintOnly?: boolean | undefined;
+  /** Patches only these: `cure`, and the ids of lint rules, causes and warnings. */
+  readonly only?: readonly string[] | undefined;
 }
 
 /**
@@ -130,13 +132,21 @@ export interface FixOptions extends RunOptions {
  * Resolves whatever the verdict, and rejects with a UsageError for bad input.
  */
 export async function fix(options: FixOptions): Promise<FixResult> {
-  const { onProgress: _, write = false, lintOnly = false, ...setup } = checked(options);
+  const {
+    onProgress: _,
+    write = false,
+    lintOnly = false,
+    only = null,
+    ...setup
+  } = checked(options);
   if (typeof write !== 'boolean' || typeof lintOnly !== 'boolean')
     throw new UsageError('options write and lintOnly: expected a boolean');
+  if (only !== null && !(Array.isArray(only) && only.every((id) => typeof id === 'string')))
+    throw new UsageError('option only: expected a list of strings');
   return withProgress(options, async (progress, signal) => {
     const fixer = await import('./fix/fix.ts');
     const { stateDir } = await import('./platform/state-dir.ts');
-    const request = { planPath: setup.plan ?? null, flags: flagsOf(setup), write, lintOnly };
+    const request = { planPath: setup.plan ?? null, flags: flagsOf(setup), write, lintOnly, only };
     return fixer.fix(request, { stateDir: stateDir(), progress, signal, keepsV8Flags: true });
   });
 }

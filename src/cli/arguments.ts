@@ -225,6 +225,11 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         command,
         planPath: operands[0] ?? null,
         flags: planSource(command, flags),
+        only: flags.has('only')
+          ? onceOf(flags, 'only', '')
+              .trim()
+              .split(/[\s,]+/)
+          : null,
         lintOnly: switchOf(flags, 'lint-only'),
         write: switchOf(flags, 'write'),
         ...output,

@@ -200,6 +200,13 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     summary: 'patch what lint and a run find, and verify the patch by running it',
     operands: [planFile],
     flags: [
+      {
+        ...own(
+          'only',
+          'patch only the cure of failures and errors, or the findings with these ids (a list)',
+        ),
+        placeholder: 'cure|IDS',
+      },
       own('write', 'edit the files, if the patch is verified and needs no migration'),
       own('lint-only', "write an unverified patch for lint's findings, without a cluster"),
       ...planFlags.filter(

@@ -1,9 +1,8 @@
 /** What shows that each change does its job. */
-import type { CauseId } from '../checker/causes/catalogue.ts';
 import type { Finding } from '../model/verdict/finding.ts';
-import { rulesBehind } from '../patch/patch.ts';
+import { answersCause } from '../patch/build.ts';
+import { changedWorkloads } from '../patch/migration/risks.ts';
 import type { LeftProposal, MadeChange } from '../patch/ports.ts';
-import { changedWorkloads } from '../patch/stated-migrations.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { FixChange } from './result.ts';
 import { confirmSetting, settingGoals } from './settings.ts';
@@ -11,11 +10,7 @@ import { failuresOf, type Objection, type Review, type Trial } from './trial.ts'
 
 /** Whether the change was made for the cause of this failure. */
 export function addresses({ proposals }: MadeChange, { cause }: Finding): boolean {
-  if (!cause) return false;
-  const rules = rulesBehind[cause.id as CauseId] ?? [];
-  return proposals.some(({ source, id }) =>
-    source === 'cause' ? id === cause.id : rules.includes(id),
-  );
+  return cause !== undefined && proposals.some((one) => answersCause(one, cause.id));
 }
 
 export interface ChangeEvidence {
@@ -31,7 +26,7 @@ export interface ChangeEvidence {
 export function reviewChange(
   made: MadeChange,
   { left, earlier, last, hasPassed }: ChangeEvidence,
-): Review & { readonly change: FixChange } {
+): Review & { readonly change: Omit<FixChange, 'isCure'> } {
   const { proposals, correction, written, sideEffects } = made;
   const [{ workload }] = proposals;
   const others = changedWorkloads(made).slice(1);

@@ -2,13 +2,19 @@
 import type { LintResult } from '../lint/result.ts';
 import { standInsOf } from '../model/report.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
+import { cureId } from '../patch/build.ts';
 import type { MadeChange } from '../patch/ports.ts';
 import { type Answer, answers } from '../report/answers/answers.ts';
 import { addresses, type ChangeEvidence, reviewChange } from './changes.ts';
-import type { FixPatch, FixResult, FixRun, LeftFinding } from './result.ts';
+import type { FixCure, FixPatch, FixResult, FixRun, LeftFinding } from './result.ts';
 import { failuresOf, type Review, type Trial } from './trial.ts';
 
-export interface FixEvidence extends ChangeEvidence {
+export interface FixEvidence
+  extends ChangeEvidence,
+    Pick<FixResult, 'questions' | 'only' | 'migrations' | 'procedure'> {
+  readonly cure: Omit<FixCure, 'isVerified'> | null;
+  /** The cure's changes come first. */
+  readonly cureCount: number;
   readonly changes: readonly MadeChange[];
   readonly patch: Omit<FixPatch, 'isVerified' | 'isHarmful' | 'isWritten'> | null;
   /** Of the patched files. */
@@ -20,11 +26,12 @@ export interface FixEvidence extends ChangeEvidence {
 const worstFirst: readonly Verdict[] = ['error', 'fail', 'inconclusive'];
 
 export function conclude(evidence: FixEvidence): FixResult {
-  const { patch, hasPassed, trials } = evidence;
+  const { patch, cure, cureCount, hasPassed, trials, questions, only, migrations, procedure } =
+    evidence;
   const changes = evidence.changes.map((made) => reviewChange(made, evidence));
   const reviews = [...evidence.reviews, ...changes];
   const objections = reviews.flatMap((one) => one.objections ?? []);
-  const migrations = reviews.flatMap((one) => one.migrations ?? []);
+  const isVerified = hasPassed && objections.length === 0;
   const left = leftFindings(evidence);
   const verdicts = objections.map(({ verdict }) => verdict);
   if (left.some(({ severity }) => severity === 'error')) verdicts.push('fail');
@@ -33,12 +40,16 @@ export function conclude(evidence: FixEvidence): FixResult {
     reasons: [...new Set(objections.map(({ reason }) => reason))],
     patch: patch && {
       ...patch,
-      isVerified: hasPassed && objections.length === 0,
+      isVerified,
       isHarmful: objections.some(({ isHarm }) => isHarm),
       isWritten: false,
     },
-    migrations: [...new Map(migrations.map((one) => [one.reason, one])).values()],
-    changes: changes.map(({ change }) => change),
+    cure: cure && { ...cure, isVerified: isVerified && cure.diff === patch?.diff },
+    questions,
+    only,
+    migrations,
+    procedure,
+    changes: changes.map(({ change }, index) => ({ ...change, isCure: index < cureCount })),
     left,
     runs: trials.map(runOf),
     notes: [...new Set([...reviews.flatMap((one) => one.notes ?? []), ...limitsOf(evidence)])],
@@ -69,7 +80,7 @@ function leftFindings(evidence: FixEvidence): readonly LeftFinding[] {
       severity: 'error',
       message: explanation ?? observed,
       ...(fix && { fix }),
-      ...(cause && !isAddressed && { whyLeft: 'No mechanical correction was found for it' }),
+      ...(cause && !isAddressed && { whyLeft: whyUnaddressed(cause.id, evidence.only) }),
     };
   });
   const ofLint = findings.map(
@@ -105,6 +116,12 @@ function leftFindings(evidence: FixEvidence): readonly LeftFinding[] {
     const whyLeft = (own ?? same[0])?.reason;
     return whyLeft ? { ...finding, whyLeft } : finding;
   });
+}
+
+function whyUnaddressed(cause: string, only: FixResult['only']): string {
+  return only && !only.includes(cureId) && !only.includes(cause)
+    ? '--only leaves it out'
+    : 'No mechanical correction was found for it';
 }
 
 function runOf({ name, reportDir, report }: Trial): FixRun {

@@ -1,21 +1,24 @@
 import { join } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
+import { costsOf } from '../patch/costs.ts';
 import { openDraft } from '../patch/draft.ts';
 import { withOwnPaths, withOwnPathsIn } from '../patch/draft-paths.ts';
+import { migrationEntries, migrationFile, migrationMarkdown } from '../patch/migration/text.ts';
 import type { Draft } from '../patch/ports.ts';
 import { redactError } from '../redact/redact.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
 import { conclude } from './conclude.ts';
+import { disposableQuestions } from './disposable.ts';
 import { type FixInput, type FixRequest, readInput } from './input.ts';
-import { restartNotes, strategyNotes } from './migrations.ts';
 import { Patching } from './patching.ts';
 import type { FixResult } from './result.ts';
+import { restartNotes, reviewComparisons, strategyNotes } from './rollout-notes.ts';
 import type { FixContext } from './runs.ts';
 import { objecting } from './trial.ts';
 import { generatedNotes, writeChanges } from './user-files.ts';
 import type { Verification } from './verify.ts';
 
-const patchFile = 'fix.patch';
+const [patchFile, cureFile] = ['fix.patch', 'cure.patch'];
 
 /**
  * Patches a private copy of the plan's files, verifies it, and writes the report folder.
@@ -51,24 +54,59 @@ async function fixDraft(
   const verification = lintOnly
     ? await patchOnly(patching)
     : await (await import('./verify.ts')).patchAndVerify(input, patching, context);
-  const { changes, left, diff } = patching;
+  const { changes, left, diff, cure } = patching;
+  const saved = (name: string, text: string): string => {
+    folder.write(name, text);
+    return join(reportDir, name);
+  };
   const reviews = [...verification.reviews];
+  const observed = reviews.flatMap(({ risks = [] }) => risks);
+  const migration = diff ? patching.migration(observed) : null;
   if (diff) {
-    folder.write(patchFile, diff);
     const { objects, chart } = input.source.read;
-    const notes = restartNotes(changes, objects, patching.source.objects);
+    reviews.push(reviewComparisons(patching.comparisons()), {
+      notes: generatedNotes(draft.changes()),
+    });
+    // A tested procedure replaces the servers' pods itself.
+    const replaced = migration?.isTested ? migration.workloads : [];
+    const rest = patching.source.objects;
     reviews.push(
-      patching.reviewMigrations(),
-      { notes },
-      { notes: strategyNotes(objects, patching.source.objects, chart?.release.namespace) },
-      { notes: generatedNotes(draft.changes()) },
+      { notes: restartNotes(changes, objects, rest, replaced) },
+      {
+        notes: strategyNotes(
+          objects,
+          rest.filter(({ metadata }) => !replaced.includes(metadata.name)),
+          chart?.release.namespace,
+        ),
+      },
     );
     if (!lintOnly) reviews.push(await patching.reviewOriginals(context.signal));
   }
   const files = draft.changes().map(({ path }) => path);
-  const patch = diff ? { path: join(reportDir, patchFile), root: draft.root, files, diff } : null;
-  const linted = await patching.lint(context.signal);
-  const concluded = conclude({ ...verification, reviews, changes, left, patch, linted });
+  const concluded = conclude({
+    ...verification,
+    reviews,
+    changes,
+    left,
+    only: input.only,
+    linted: await patching.lint(context.signal),
+    questions: disposableQuestions(patching, verification.trials[0]),
+    patch: diff ? { path: saved(patchFile, diff), root: draft.root, files, diff } : null,
+    cureCount: cure?.changes.length ?? 0,
+    cure: cure && {
+      path: saved(cureFile, cure.diff),
+      files: cure.files,
+      diff: cure.diff,
+      needsMigration: patching.migration(observed, cure) !== null,
+      costs: costsOf(patching.servers(cure.source)),
+    },
+    migrations: migration ? migrationEntries(migration) : [],
+    procedure: migration && {
+      path: saved(migrationFile, migrationMarkdown(migration)),
+      summary: migration.summary,
+      isTested: migration.isTested,
+    },
+  });
   context.signal.throwIfAborted();
   const result = withOwnPathsIn(write ? written(concluded, draft) : concluded);
   folder.write('fix.json', `${JSON.stringify(result, null, 2)}\n`);

@@ -1,6 +1,9 @@
+import { lintRules } from '../lint/catalogue.ts';
 import { type LintSource, readSource } from '../lint/lint.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
+import { didYouMean } from '../model/text/suggestion.ts';
+import { cureId } from '../patch/build.ts';
 import { emptySource, originError, type PlanSource } from '../plan/plan-source.ts';
 import type { PlanFieldId } from '../plan/plan-values.ts';
 import { targetFieldIds } from '../plan/upgrade.ts';
@@ -13,9 +16,11 @@ export interface FixRequest {
   readonly flags: PlanSource;
   readonly lintOnly: boolean;
   readonly write: boolean;
+  /** `cure`, and ids of rules, causes and warnings; null patches all findings. */
+  readonly only: readonly string[] | null;
 }
 
-export interface FixInput {
+export interface FixInput extends Pick<FixRequest, 'only'> {
   /** The plan file with the flags on top. */
   readonly settings: PlanSource;
   readonly source: LintSource;
@@ -25,7 +30,7 @@ export interface FixInput {
 
 /** @throws UsageError for a plan that has no files to patch, or whose pass would not verify a patch */
 export async function readInput(
-  { planPath, flags, lintOnly, write }: FixRequest,
+  { planPath, flags, lintOnly, write, only }: FixRequest,
   signal: AbortSignal,
 ): Promise<FixInput> {
   if (lintOnly && write) {
@@ -33,6 +38,7 @@ export async function readInput(
       '--write needs a verified patch, and --lint-only verifies none; apply its fix.patch with git apply',
     );
   }
+  if (only) await checkIds(only);
   const file = planPath === null ? emptySource : await readPlan(planPath, signal);
   const values = { ...file.values, ...flags.values };
   const settings = { values, origins: { ...file.origins, ...flags.origins } };
@@ -58,5 +64,20 @@ export async function readInput(
   const plan: Plan = lintOnly
     ? { ...source.plan, reportDir }
     : { ...(await planFrom(null, settings, 'auto')), keep: 'never' };
-  return { settings, source: { ...source, planPath, file, flags }, plan };
+  return { only, settings, source: { ...source, planPath, file, flags }, plan };
+}
+
+async function checkIds(ids: readonly string[]): Promise<void> {
+  const { causes } = await import('../checker/causes/catalogue.ts');
+  const { warningCatalogue } = await import('../checker/warnings/catalogue.ts');
+  const known = [
+    cureId,
+    ...[...lintRules, ...causes].map(({ id }) => id),
+    ...Object.keys(warningCatalogue),
+  ];
+  const unknown = ids.length === 0 ? '' : ids.find((id) => !known.includes(id));
+  if (unknown === undefined) return;
+  throw new UsageError(
+    `--only: expected ${cureId} or the ids of lint rules, causes and warnings, got ${JSON.stringify(unknown)}${didYouMean(unknown, known)}`,
+  );
 }

@@ -1,27 +1,30 @@
-import { withAllowedLoss } from '../lint/allowed-loss.ts';
-import { comparing, type LintContext, lintObjects } from '../lint/findings.ts';
+import { onlyForKeptData } from '../lint/allowed-loss.ts';
+import { type LintContext, lintObjects } from '../lint/findings.ts';
 import { lintSource, readSource } from '../lint/lint.ts';
-import { findingKeys, lintProposals } from '../lint/proposals.ts';
+import { comparisons, findingKeys, lintProposals } from '../lint/proposals.ts';
 import type { LintResult } from '../lint/result.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { buildPatch, type Proposer } from '../patch/build.ts';
 import { nullIfRefused } from '../patch/draft-files.ts';
-import { makePatch } from '../patch/engine.ts';
-import type { Draft, LeftProposal, MadeChange } from '../patch/ports.ts';
+import { type Migration, migrationFor } from '../patch/migration/procedure.ts';
+import type { Comparison, Risk } from '../patch/migration/risks.ts';
+import { type ServerChange, serverChanges } from '../patch/migration/servers.ts';
+import type { Draft, LeftProposal, MadeChange, PatchResult } from '../patch/ports.ts';
 import { randomFields } from '../patch/side-effects.ts';
 import { type Redact, redactor } from '../redact/redact.ts';
 import { secretsOf } from '../redact/secrets.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { Source } from '../source/source.ts';
 import type { FixInput } from './input.ts';
-import { reviewMigrations } from './migrations.ts';
 import { objecting, type Review } from './trial.ts';
 import { changedMeanwhile } from './user-files.ts';
 
-/** Writes the corrections that a run asks for, for the objects as they are by now. */
-export type Proposer = (objects: readonly KubeObject[]) => readonly Proposal[];
-
-/** One correction can make room for another. This ends two that keep undoing each other. */
-const maxPasses = 5;
+/** What a run asks of the patch. */
+export interface RunFindings {
+  readonly propose: Proposer;
+  /** Of its failed checks. */
+  readonly causes: readonly string[];
+}
 
 /** The patch as it grows over the rounds. */
 export class Patching {
@@ -33,6 +36,9 @@ export class Patching {
   diff = '';
   /** What the draft renders. */
   source: Source;
+  cure: PatchResult | null = null;
+  readonly #runs: RunFindings[] = [];
+  readonly #proposed = new WeakMap<readonly KubeObject[], readonly Proposal[]>();
   readonly #input: FixInput;
   readonly #context: LintContext;
 
@@ -50,31 +56,30 @@ export class Patching {
   }
 
   /**
-   * Makes the corrections of lint and of a run. Lint's come first, because they know the exact text.
-   * @returns whether the patch grew
+   * Makes the corrections of lint, of this run and of the earlier ones.
+   * @returns whether the patch changed
    */
-  async extend(ofRun: Proposer = () => []): Promise<boolean> {
-    const count = this.changes.length;
-    for (let pass = 0; pass < maxPasses; pass++) {
-      const { objects } = (await this.draft.render()) ?? this.source;
-      const { suppressed } = lintObjects(objects, this.#context);
-      const isWanted = ({ source, id }: Proposal): boolean =>
-        source === 'cause' || !suppressed.some((one) => one.id === id);
-      const made = await makePatch({
-        draft: this.draft,
-        proposals: [...this.#lintProposals(objects), ...ofRun(objects).filter(isWanted)],
-        earlier: this.changes,
-        findings: (some) => findingKeys(some, this.#context),
-        followUps: (some) => this.#lintProposals(some),
-        redact: this.redact,
-      });
-      this.changes = [...this.changes, ...made.changes];
-      this.left = made.left;
-      this.diff = made.diff;
-      this.source = made.source;
-      if (made.changes.length === 0) break;
-    }
-    return this.changes.length > count;
+  async extend(run?: RunFindings): Promise<boolean> {
+    if (run) this.#runs.push(run);
+    const { suppressed } = lintObjects(this.source.objects, this.#context);
+    const isWanted = ({ source, id }: Proposal): boolean =>
+      source === 'cause' || !suppressed.some((one) => one.id === id);
+    const built = await buildPatch({
+      draft: this.draft,
+      only: this.#input.only,
+      causes: this.#runs.flatMap(({ causes }) => causes),
+      ofLint: (objects) => this.#lintProposals(objects),
+      ofRuns: (objects) => this.#runs.flatMap(({ propose }) => propose(objects)).filter(isWanted),
+      findings: (objects) => findingKeys(objects, this.#context),
+      redact: this.redact,
+    });
+    const isChanged = built.diff !== this.diff;
+    this.changes = built.changes;
+    this.left = built.left;
+    this.diff = built.diff;
+    this.source = built.source;
+    this.cure = built.cure;
+    return isChanged;
   }
 
   /** What `lint` says of the patched files. */
@@ -84,12 +89,33 @@ export class Patching {
     return lintSource(this.changes.length > 0 ? patched : source, null, signal);
   }
 
-  reviewMigrations(): Review {
-    const context = { ...this.#context, ...comparing(this.source, this.#input.source.read) };
-    return reviewMigrations(
-      this.changes,
-      this.#asPlanned(lintObjects(this.source.objects, context)),
-    );
+  servers(patched: Source = this.source): readonly ServerChange[] {
+    const { read, plan } = this.#input.source;
+    return serverChanges(read.objects, patched.objects, plan.setup.selector);
+  }
+
+  comparisons(patched: Source = this.source): readonly Comparison[] {
+    const { read, plan } = this.#input.source;
+    return comparisons(read, patched, plan.setup.selector);
+  }
+
+  migration(
+    observed: readonly Risk[] = [],
+    { changes, source }: Pick<PatchResult, 'changes' | 'source'> = this,
+  ): Migration | null {
+    return migrationFor({
+      changes,
+      observed,
+      servers: this.servers(source),
+      comparisons: this.comparisons(source),
+      mayLoseData: this.mayLoseData,
+      namespace: source.chart?.release.namespace,
+      redact: this.redact,
+    });
+  }
+
+  get mayLoseData(): boolean {
+    return this.#input.settings.values.loss === 'any';
   }
 
   /** The runs say nothing of files that have been edited since, even if the patch does not touch them. */
@@ -109,13 +135,8 @@ export class Patching {
   }
 
   #lintProposals(objects: readonly KubeObject[]): readonly Proposal[] {
-    const { findings } = this.#asPlanned(lintObjects(objects, this.#context));
-    return lintProposals(objects, this.#context).filter(({ id }) =>
-      findings.some((one) => one.id === id),
-    );
-  }
-
-  #asPlanned(result: LintResult): LintResult {
-    return this.#input.settings.values.loss === 'any' ? withAllowedLoss(result) : result;
+    const all = this.#proposed.get(objects) ?? lintProposals(objects, this.#context);
+    this.#proposed.set(objects, all);
+    return all.filter(({ id }) => !(this.mayLoseData && onlyForKeptData.includes(id)));
   }
 }

@@ -20,6 +20,8 @@ export interface ChangedSetting {
 export interface FixChange {
   readonly title: string;
   readonly workload: string;
+  /** It answers a failed check or an error of lint, or such a change needs it. Otherwise it is hardening. */
+  readonly isCure: boolean;
   /** Its reasons. */
   readonly findings: readonly FixFinding[];
   readonly places: readonly Place[];
@@ -31,10 +33,30 @@ export interface FixChange {
   readonly settings: readonly ChangedSetting[];
 }
 
-/** Why the patch cannot simply be rolled out, and what to do. */
+/** Why the patch cannot simply be rolled out. The steps of all entries, in order, are one procedure. */
 export interface FixMigration {
   readonly reason: string;
   readonly steps: readonly string[];
+}
+
+export interface FixProcedure {
+  /** Of migration.md. */
+  readonly path: string;
+  readonly summary: string;
+  /** Otherwise its steps only take a copy. */
+  readonly isTested: boolean;
+}
+
+/** The part of the patch that answers the failed checks and lint's errors. */
+export interface FixCure {
+  readonly path: string;
+  readonly files: readonly string[];
+  readonly diff: string;
+  /** It ran without any hardening, and that patch is verified. */
+  readonly isVerified: boolean;
+  readonly needsMigration: boolean;
+  /** The pods, storage and memory that it adds, one line each. */
+  readonly costs: readonly string[];
 }
 
 export interface LeftFinding extends FixFinding {
@@ -78,7 +100,13 @@ export interface FixResult {
   /** Why the patch is not verified, or why a run did not decide. */
   readonly reasons: readonly string[];
   readonly patch: FixPatch | null;
+  readonly cure: FixCure | null;
+  /** What the owner should answer before reading the patch. */
+  readonly questions: readonly string[];
+  /** What `--only` named; null without it. */
+  readonly only: readonly string[] | null;
   readonly migrations: readonly FixMigration[];
+  readonly procedure: FixProcedure | null;
   readonly changes: readonly FixChange[];
   /** Errors and failures first. */
   readonly left: readonly LeftFinding[];

@@ -3,7 +3,7 @@ import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Finding } from '../model/verdict/finding.ts';
-import { copySteps } from '../patch/stated-migrations.ts';
+import { endsWithPod } from '../patch/migration/risks.ts';
 import {
   failuresOf,
   harm,
@@ -54,8 +54,7 @@ export async function reviewRollout(
       `the upgrade fails ${excused.id}, and only the plan's claims excuse that`,
     );
   if (!notJudged.some(({ type }) => type === 'loss-of-base')) return {};
-  const reason = 'the rollout replaces the only server, whose data ends with its pod';
-  return { migrations: [{ reason, steps: copySteps }] };
+  return { risks: [{ kind: 'files-left-behind', reason: endsWithPod, workloads: [] }] };
 }
 
 /** The old set-up is to blame only if a plain restart breaks it in the same way, and spares the new one. */
@@ -64,9 +63,11 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
   // This check has compared the servers with the fresh install already.
   if (failures.every(({ id, fix }) => id === 'settings-applied' && fix)) {
     return {
-      migrations: failures.map(({ observed, fix }) => ({
+      risks: failures.map(({ observed, fix }) => ({
+        kind: 'other',
         reason: observed,
-        steps: fix ? [fix.summary] : [],
+        workloads: [],
+        ...(fix && { trap: fix.summary }),
       })),
     };
   }
@@ -94,5 +95,5 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
     return { objections: [upgrade, next].flatMap((one) => requirePass(one).objections ?? []) };
   const ids = [...new Set(failures.map(({ id }) => id))].join(', ');
   const reason = `the rollout meets the old pods' defect once more: it fails ${ids}, as a plain restart does without the patch and does not with it`;
-  return { migrations: [{ reason, steps: copySteps }] };
+  return { risks: [{ kind: 'pod-replaced', reason, workloads: [] }] };
 }

@@ -6,7 +6,7 @@ import { runProposals } from '../patch/run-proposals.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { factsOfServers } from '../source/server-facts.ts';
 import { addresses } from './changes.ts';
-import type { Patching, Proposer } from './patching.ts';
+import type { Patching, RunFindings } from './patching.ts';
 import { compareRuns, missedFaults } from './same-faults.ts';
 import {
   failuresOf,
@@ -49,7 +49,7 @@ export async function runRounds(
 ): Promise<Rounds> {
   const earlier: Trial[] = [];
   let last = await run({ name: 'before', purpose: 'your files as they are' }, plans.original);
-  while (earlier.length < maxRounds && (await patch.extend(proposerOf(last)))) {
+  while (earlier.length < maxRounds && (await patch.extend(findingsOf(last)))) {
     earlier.push(last);
     if (last.report.verdict === 'error')
       return { earlier, last: null, reviews: [requirePass(last)] };
@@ -79,9 +79,10 @@ export async function runRounds(
   return { earlier, last, reviews };
 }
 
-function proposerOf({ report, reported }: Trial): Proposer {
+function findingsOf(trial: Trial): RunFindings {
+  const { report, reported } = trial;
   const { plan, warnings = [] } = report;
-  return (objects) => [
+  const propose: RunFindings['propose'] = (objects) => [
     ...runProposals(
       report,
       factsOfServers({ objects, selector: serverWorkloads(objects, plan.setup.selector).selector }),
@@ -91,11 +92,16 @@ function proposerOf({ report, reported }: Trial): Proposer {
       warnings.some((one) => one.id === id),
     ),
   ];
+  return { propose, causes: failuresOf(trial).flatMap(({ cause }) => cause?.id ?? []) };
 }
 
 /** A run adapts its faults to the set-up: it holds a StatefulSet's pod down, but not a Deployment's. */
 async function answer(trial: Trial, passed: Trial, patched: Plan, run: RunPlan): Promise<Review> {
   if (missedFaults(trial, passed).length === 0) return compareRuns(trial, passed);
+  if (failuresOf(trial).length === 0) {
+    const note = `${passed.name} met other faults than ${trial.name}, so their outages cannot be compared: only ${trial.name} had ${missedFaults(trial, passed).join(', ')}`;
+    return { ...compareRuns(trial, passed), notes: [note] };
+  }
   const again = await run(
     {
       name: `faults-of-${trial.name}`,

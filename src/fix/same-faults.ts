@@ -6,16 +6,16 @@ import { failuresOf, type Objection, type Review, type Trial } from './trial.ts'
 
 /** A patch must not pass by meeting a milder fault, or by taking something out of the checks' sight. */
 export function compareRuns(earlier: Trial, passed: Trial): Review {
-  const missed = missedFaults(earlier, passed).map((fault) =>
+  const hasFailed = failuresOf(earlier).length > 0;
+  const missed = (hasFailed ? missedFaults(earlier, passed) : []).map((fault) =>
     undecided(`${earlier.name} failed with ${fault}, which ${passed.name} did not inject`),
   );
   const ofChecks = earlier.report.checks.flatMap((check) => compareCheck(check, passed) ?? []);
   return { objections: [...missed, ...ofChecks] };
 }
 
-/** The faults of a failed run that the later run lacks. Pods and shards may have other names by then. */
+/** The faults of a run that the later run lacks. Pods and shards may have other names by then. */
 export function missedFaults(earlier: Trial, later: Trial): readonly string[] {
-  if (failuresOf(earlier).length === 0) return [];
   const faultsOf = ({ report }: Trial): readonly string[] =>
     report.faults.map(
       ({ id, name, hold, target: { role } }) =>

@@ -5,25 +5,35 @@ import { shellWord } from '../report/replay.ts';
 import { fixLines, placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
 import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
-import type {
-  FixChange,
-  FixMigration,
-  FixPatch,
-  FixResult,
-  FixRun,
-  LeftFinding,
-} from './result.ts';
+import type { FixChange, FixPatch, FixResult, FixRun, LeftFinding } from './result.ts';
 
 export function fixResultLines(result: FixResult): readonly Line[] {
-  const { verdict, reasons, migrations, changes, runs, left, notes, patch } = result;
+  const { verdict, reasons, questions, changes, runs, left, notes, patch, cure, only } = result;
+  const changesOf = (isCure: boolean): readonly Line[] =>
+    changes.flatMap((change, index) =>
+      change.isCure === isCure ? changeLines(change, index) : [],
+    );
+  const costs = (cure?.costs ?? []).flatMap((cost) => labelled('  cost: ', cost, { tone: 'open' }));
+  const isUnasked = ({ id, severity, whyLeft }: LeftFinding): boolean =>
+    only !== null && !only.includes(id) && severity !== 'error' && whyLeft === undefined;
   return [
-    ...section('Needs a migration where it already runs', migrations.flatMap(migrationLines)),
-    ...section('Changes', changes.flatMap(changeLines)),
-    ...section(patch ? 'Left, with the patch applied' : 'Left', left.flatMap(leftLines)),
+    ...section('Answer this first', questions.flatMap(questionLines)),
+    ...section('Cure', [...changesOf(true), ...costs]),
+    ...section(cure || !only ? 'Hardening' : 'Changes', changesOf(false)),
+    ...section('Needs a migration where it already runs', migrationLines(result)),
+    ...section(
+      patch ? 'Left, with the patch applied' : 'Left',
+      left.filter((one) => !isUnasked(one)).flatMap(leftLines),
+    ),
+    ...section(
+      'Warnings that --only leaves out',
+      left.filter(isUnasked).flatMap(({ id, message }) => labelled('  - ', `${id}: ${message}`)),
+    ),
     ...section('Runs', runLines(runs)),
     ...notes.flatMap((note) => labelled('note: ', note)),
     ...labelled(`${verdict.toUpperCase()}: `, headline(result), { tone: verdictTones[verdict] }),
     ...reasons.flatMap((reason) => labelled('  - ', reason)),
+    ...cureLines(result),
     ...(patch ? patchLines(patch) : []),
   ];
 }
@@ -32,7 +42,7 @@ function section(title: string, lines: readonly Line[]): readonly Line[] {
   return lines.length === 0 ? [] : [{ mark: title, tone: 'heading', rest: '' }, ...lines, ''];
 }
 
-function headline({ patch, changes, migrations, left }: FixResult): string {
+function headline({ patch, cure, changes, migrations, left }: FixResult): string {
   const errors = left.filter(({ severity }) => severity === 'error').length;
   const counts = [
     ...(errors > 0 ? [plural(errors, 'error')] : []),
@@ -44,14 +54,31 @@ function headline({ patch, changes, migrations, left }: FixResult): string {
   const needsMigration = migrations.length > 0;
   const verified = needsMigration ? 'verified on a fresh install' : 'verified';
   const state = patch.isVerified ? verified : 'not verified';
-  return `a patch with ${plural(changes.length, 'change')}, ${state}${needsMigration ? '; it needs a migration' : ''}${rest}`;
+  return `a ${cure?.diff === patch.diff ? 'cure' : 'patch'} with ${plural(changes.length, 'change')}, ${state}${needsMigration ? '; it needs a migration' : ''}${rest}`;
 }
 
-function migrationLines({ reason, steps }: FixMigration): readonly Line[] {
+/** A question's later lines are to be pasted, so they are not wrapped. */
+function questionLines(question: string): readonly Line[] {
+  const [text = '', ...code] = question.split('\n');
+  return [...labelled('  ', text), ...code.map((line) => `    ${line}`)];
+}
+
+function migrationLines({ migrations, procedure }: FixResult): readonly Line[] {
+  if (procedure === null) return [];
   return [
-    ...labelled('  ', reason),
-    ...steps.flatMap((step, index) => labelled(`    ${index + 1}. `, step)),
+    ...migrations.flatMap(({ reason }) => labelled('  - ', reason)),
+    ...labelled('  ', procedure.summary),
+    `  steps: ${procedure.path}`,
   ];
+}
+
+function cureLines({ cure, patch }: FixResult): readonly Line[] {
+  if (cure === null || cure.diff === patch?.diff || patch?.isWritten) return [];
+  const migration = cure.needsMigration ? ', and writes the migration that it needs' : '';
+  return labelled(
+    'cure:  ',
+    `${cure.path} has the cure alone, which has not run alone; --only cure verifies it${migration}`,
+  );
 }
 
 const proofTexts = {

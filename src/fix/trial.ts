@@ -4,7 +4,7 @@ import type { Report } from '../model/report.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
-import type { FixMigration } from './result.ts';
+import type { Risk } from '../patch/migration/risks.ts';
 
 /** One finished run of `fix`. */
 export interface Trial {
@@ -42,7 +42,7 @@ export function harm(reason: string): Objection {
 /** What one part of the verification found. */
 export interface Review {
   readonly objections?: readonly Objection[];
-  readonly migrations?: readonly FixMigration[];
+  readonly risks?: readonly Risk[];
   readonly notes?: readonly string[];
 }
 

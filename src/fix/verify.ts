@@ -27,7 +27,7 @@ export async function patchAndVerify(
 ): Promise<Verification> {
   const plans = { original: input.plan, patched: patching.draft.plan };
   const { run, runAhead, trials, notes, close } = await openRuns(input.plan, context);
-  const needsMigration = (): boolean => Boolean(patching.reviewMigrations().migrations?.length);
+  const needsMigration = (): boolean => patching.migration() !== null;
   // Any round may be the last, so its upgrade begins as soon as its fresh install stands.
   const upgradeOfRound: NextRun = async ({ freshInstall: installed, foundLogin }) => {
     const [before] = trials;

@@ -2,7 +2,7 @@ import { lossRuleIds } from '../model/setting-rules.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
 /** These only ask that data be kept. */
-const skipped: readonly string[] = [...lossRuleIds, 'claim-beside-data'];
+export const onlyForKeptData: readonly string[] = [...lossRuleIds, 'claim-beside-data'];
 
 /** These predict that a change empties the servers, which is worth a warning for a cache too. */
 const lowered = ['claims-left-behind', 'data-folder-changed', 'appendonly-switched-on'];
@@ -10,10 +10,10 @@ const lowered = ['claims-left-behind', 'data-folder-changed', 'appendonly-switch
 /** The result for a plan with `loss: any`. */
 export function withAllowedLoss(result: LintResult): LintResult {
   const findings = result.findings
-    .filter(({ id }) => !skipped.includes(id))
+    .filter(({ id }) => !onlyForKeptData.includes(id))
     .map((one): LintFinding => (lowered.includes(one.id) ? { ...one, severity: 'warning' } : one))
     .toSorted((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
-  const ids = skipped.filter((id) => result.findings.some((one) => one.id === id));
+  const ids = onlyForKeptData.filter((id) => result.findings.some((one) => one.id === id));
   const note = `the plan has loss: any, so lint leaves out ${ids.join(', ')}`;
   return { ...result, findings, ...(ids.length > 0 && { notes: [...(result.notes ?? []), note] }) };
 }

@@ -82,7 +82,8 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       const isIgnored = [object, server.workload].some((one) => ignored.get(one)?.includes(id));
       if (!isIgnored) propose?.(rule, problem, server);
       const proposal = proposed.pop();
-      if (proposal) onProposal?.(proposal);
+      const severity = severityFor(rule.severity, server);
+      if (proposal) onProposal?.({ ...proposal, isError: severity === 'error' });
       const key = [id, ...path, line, isIgnored].join();
       const keys = reported.get(object) ?? new Set();
       if (keys.has(key)) continue;
@@ -90,7 +91,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       const place = { ...placeOf(object, path, line), ...locate?.(origin) };
       const finding = {
         id,
-        severity: severityFor(rule.severity, server),
+        severity,
         message,
         fix: { ...fixFor(rule, problem, server), place },
         confirm: `${runCommand} ${confirm}`,

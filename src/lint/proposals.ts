@@ -1,8 +1,11 @@
 /** What lint gives to the making of a patch. */
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
+import type { Comparison } from '../patch/migration/risks.ts';
 import type { Proposal } from '../remedy/remedy.ts';
-import { type LintContext, lintObjects } from './findings.ts';
+import type { Source } from '../source/source.ts';
+import { isComparison } from './catalogue.ts';
+import { comparing, type LintContext, lintObjects } from './findings.ts';
 import { lintSettings } from './reported.ts';
 
 /** The corrections of lint's findings, in the order of the servers and the rules. */
@@ -44,4 +47,24 @@ export function findingKeys(
       same.map((id, index) => (index === 0 ? id : `${id} (${index + 1})`)),
     ),
   );
+}
+
+/** An annotation was written for an earlier change, so it suppresses nothing here. */
+export function comparisons(
+  before: Source,
+  after: Source,
+  selector: string | null,
+): readonly Comparison[] {
+  const { findings, suppressed } = lintObjects(after.objects, {
+    selector,
+    ...comparing(after, before),
+  });
+  return [...findings, ...suppressed]
+    .filter(isComparison)
+    .map(({ id, severity, message, fix }) => ({
+      id,
+      isError: severity === 'error',
+      message,
+      object: fix.place.object,
+    }));
 }

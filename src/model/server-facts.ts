@@ -156,8 +156,10 @@ export interface DataFacts {
   readonly volume: { readonly name: string; readonly size: string | null } | null;
   /** The claims that only the server writes to, and those that no container mounts. */
   readonly claims?: readonly string[];
-  /** A command before the start removes files in the folder, or files that are not known. */
+  /** A command before the start may remove the data files. */
   readonly mayBeCleared?: boolean;
+  /** A command before the start may put a snapshot into the folder. */
+  readonly mayBeRestored?: boolean;
 }
 
 /** Redis's default snapshots. Before 6.2 any argument ends them, and a line takes only one. */

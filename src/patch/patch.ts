@@ -1,6 +1,5 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CauseId } from '../checker/causes/catalogue.ts';
 import { canonicalJson } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../model/plan.ts';
@@ -11,18 +10,24 @@ import type { Redact } from '../redact/redact.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import { factsOfServers } from '../source/server-facts.ts';
 import type { Setup } from '../source/setup.ts';
-import type { Where } from '../source/source.ts';
+import type { Source, Where } from '../source/source.ts';
+import { answersCause, buildPatch, rulesBehind } from './build.ts';
+import { costsOf } from './costs.ts';
 import { openDraft } from './draft.ts';
-import { makePatch } from './engine.ts';
+import { migrationFor } from './migration/procedure.ts';
+import type { Comparison } from './migration/risks.ts';
+import { serverChanges } from './migration/servers.ts';
+import { migrationEntries, migrationFile, migrationMarkdown } from './migration/text.ts';
 import type { Draft } from './ports.ts';
 import { runProposals } from './run-proposals.ts';
-import { statedMigrations } from './stated-migrations.ts';
 import { writtenFix } from './written-fix.ts';
 
 export interface Patch {
   readonly report: PatchReport;
   /** The content of fix.patch. */
   readonly diff: string;
+  /** The content of migration.md; null if the patch needs none. */
+  readonly migration: string | null;
   /** The patched files. The caller removes it. */
   readonly draft: Draft;
 }
@@ -36,6 +41,7 @@ type Linting<T> = (
 export interface PatchLint {
   readonly lintProposals: Linting<readonly Proposal[]>;
   readonly findingKeys: Linting<ReadonlySet<string>>;
+  comparisons(before: Source, after: Source, selector: string | null): readonly Comparison[];
 }
 
 export interface FailedRun {
@@ -46,30 +52,6 @@ export interface FailedRun {
   readonly startedAtMs: number;
   readonly redact: Redact;
 }
-
-/** The lint rules that find the exact text behind a cause. */
-export const rulesBehind: Readonly<Partial<Record<CauseId, readonly string[]>>> = {
-  'container-crashes': [
-    'misspelt-directive',
-    'script-not-executable',
-    'script-has-crlf',
-    'nodes-conf-required-at-first-start',
-    'comment-after-directive',
-    'host-name-not-resolved',
-    'server-daemonizes',
-    'sentinel-file-read-only',
-  ],
-  'partial-address-rewrite': ['address-rewrite-wrong'],
-  'all-addresses-rewritten': ['address-rewrite-wrong'],
-  'placeholder-address': ['address-rewrite-wrong', 'variable-not-expanded'],
-  'peers-cannot-reach-announced-address': ['variable-not-expanded'],
-  'no-replicas': ['cluster-too-small'],
-  'replica-cannot-sync': ['masterauth-missing'],
-  'exporter-cannot-connect': ['exporter-without-password'],
-  'too-few-servers': ['cluster-too-small'],
-  'service-not-updated': ['labeller-misses-pods'],
-  'master-restarted-empty': ['persistence-off'],
-};
 
 /** The patch for the causes of the failed checks; null when none has a certain correction. */
 export async function patchFor(
@@ -102,21 +84,23 @@ async function patchIn(
   { plan, setup, checks, startedAtMs, redact }: FailedRun,
   lint: PatchLint,
 ): Promise<Patch | null> {
-  const objects = (await draft.render())?.objects ?? [];
+  const original = await draft.render();
+  if (original === null) return null;
   const context = { selector: plan.setup.selector };
-  const servers = factsOfServers({ objects, selector: setup.selector });
-  const ofLint = lint.lintProposals(objects, context);
-  const exact = [...new Set(checks.flatMap(({ cause }) => cause?.id ?? []))].flatMap((id) =>
-    ofLint
-      .filter((one) => rulesBehind[id as CauseId]?.includes(one.id))
-      .map((one): Proposal => ({ ...one, source: 'cause', id })),
-  );
-  const made = await makePatch({
+  const causes = [...new Set(checks.flatMap(({ cause }) => cause?.id ?? []))];
+  const causesOf = (one: Proposal): string[] => causes.filter((id) => answersCause(one, id));
+  const made = await buildPatch({
     draft,
-    proposals: [...exact, ...runProposals({ checks }, servers, plan.assert.outageBudgetMs)],
-    earlier: [],
-    findings: (all) => lint.findingKeys(all, context),
-    followUps: (all) => lint.lintProposals(all, context),
+    causes,
+    only: causes,
+    ofLint: (objects) => lint.lintProposals(objects, context),
+    ofRuns: (objects) =>
+      runProposals(
+        { checks },
+        factsOfServers({ objects, selector: setup.selector }),
+        plan.assert.outageBudgetMs,
+      ),
+    findings: (objects) => lint.findingKeys(objects, context),
     redact,
   });
   const { diff, files } = made;
@@ -128,29 +112,45 @@ async function patchIn(
   const changes = made.changes.map((change) => {
     const [first] = change.proposals;
     // What lint asks for follows the change that made it necessary.
-    if (first.source === 'cause') cause = first.id;
-    const isOwn = first.source === 'cause' && first.correction === change.correction;
+    const [own] = causesOf(first);
+    cause = own ?? cause;
+    const isOwn = own !== undefined && first.correction === change.correction;
     return {
       cause,
       summary: redact(change.correction.title ?? first.title),
       ...(isOwn && writtenFix(change, redact)),
     };
   });
-  const corrected = new Set(made.changes.flatMap(({ proposals }) => proposals.map(({ id }) => id)));
-  for (const { proposal } of made.left) corrected.delete(proposal.id);
+  const corrected = new Set(made.changes.flatMap(({ proposals }) => proposals.flatMap(causesOf)));
+  const unmade = made.left.filter(
+    ({ proposal: { correction } }) => correction.goals?.length || correction.question,
+  );
+  for (const id of unmade.flatMap(({ proposal }) => causesOf(proposal))) corrected.delete(id);
   const left = checks
     .filter((one) => !one.cause || !corrected.has(one.cause.id))
     .map((one) => ({ check: one.id, ...(one.cause && { cause: one.cause.id }) }));
-  const migrations = firstOfEach(statedMigrations(made.changes), ({ reason }) => reason).map(
-    ({ reason, steps }) => ({ reason: redact(reason), steps: steps.map((step) => redact(step)) }),
-  );
+  const servers = serverChanges(original.objects, made.source.objects, context.selector);
+  const migration = migrationFor({
+    changes: made.changes,
+    servers,
+    comparisons: lint.comparisons(original, made.source, context.selector),
+    observed: [],
+    mayLoseData: plan.assert.loss === 'any',
+    namespace: original.chart?.release.namespace,
+    redact,
+  });
+  const costs = costsOf(servers);
   const report = {
     ...{ file: 'fix.patch', files, diff },
     changes: firstOfEach(changes, (one) => `${one.cause} ${one.summary}`),
     notAddressed: firstOfEach(left, (one) => canonicalJson(one)),
-    ...(migrations.length > 0 && { migrations }),
+    ...(costs.length > 0 && { costs }),
+    ...(migration && {
+      migrations: migrationEntries(migration),
+      procedure: { file: migrationFile, summary: migration.summary, isTested: migration.isTested },
+    }),
   };
-  return { report, diff, draft };
+  return { report, diff, draft, migration: migration && migrationMarkdown(migration) };
 }
 
 function firstOfEach<T>(all: readonly T[], keyOf: (one: T) => string): T[] {

@@ -4,8 +4,8 @@ import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
 import type { Redact } from '../redact/redact.ts';
 import { questionNote } from '../remedy/forms.ts';
 import { showsSecret } from './diff.ts';
+import { migrationOf } from './migration/risks.ts';
 import type { MadeChange } from './ports.ts';
-import { migrationOf } from './stated-migrations.ts';
 import { documentsOf } from './yaml-edit.ts';
 import { blockYaml } from './yaml-splices.ts';
 
@@ -39,7 +39,7 @@ export function writtenFix(
   // This snippet takes the place of the remedy's, and so of its cautions.
   const migration = migrationOf(correction);
   const text = [
-    ...questionNote(correction.question),
+    ...questionNote(correction.question ?? correction.doubt),
     ...(migration ? [`# needs a migration where it already runs: ${migration.reason}`] : []),
     parts.map((part) => part.text).join('\n\n'),
   ].join('\n');

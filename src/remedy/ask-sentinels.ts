@@ -4,7 +4,7 @@ import { shell } from '../model/verdict/fix.ts';
 import { ownValue } from './directives.ts';
 import { cliFor, loginNote, sentinelOf, whichLogin } from './forms.ts';
 import { patientStartup } from './probes.ts';
-import { type Correction, type Migration, type OwnSetup, remedy, together } from './remedy.ts';
+import { type Correction, type Hazard, type OwnSetup, remedy, together } from './remedy.ts';
 import { atStart, headlessNote, monitoredPod, podHosts } from './script-forms.ts';
 
 interface Asking {
@@ -72,12 +72,10 @@ function firstRoleLines(server: ServerFacts, sentinel: ServerFacts): readonly st
   ];
 }
 
-const becomingReplicas: Migration = {
+const becomingReplicas: Hazard = {
+  kind: 'other',
   reason: 'a pod that is a master of its own today becomes a replica, and drops its keys',
-  steps: [
-    'Copy the keys that only such a pod has to the master that the Sentinels monitor',
-    'Apply the change',
-  ],
+  trap: 'Keys that only such a pod has must first reach the master that the Sentinels monitor',
 };
 
 /** A liveness probe would end the wait, which would begin again with each restart. */
@@ -85,10 +83,7 @@ function withTimeToWait(asking: Correction, setup: OwnSetup, waitSeconds: number
   const probe =
     setup.server.probes.startupSeconds > waitSeconds ? null : patientStartup.write(setup);
   if (!probe?.goals) return asking;
-  return {
-    ...together(asking, probe, `a startup probe must allow for a wait of ${waitSeconds} s`),
-    ...(probe.question && { question: probe.question }),
-  };
+  return together(asking, probe, `a startup probe must allow for a wait of ${waitSeconds} s`);
 }
 
 export const askSentinelsAtStart = remedy(

@@ -117,7 +117,7 @@ export function asFlags(
 }
 
 /** What a shell in the server's container expands to its password. */
-function passwordInShell({ password }: ServerFacts): string | null {
+export function passwordInShell({ password }: ServerFacts): string | null {
   if (password?.variable) return `$${password.variable}`;
   return password?.fileVariable ? `$(cat "$${password.fileVariable}")` : null;
 }

@@ -25,10 +25,22 @@ export interface PlacedSnippet extends Snippet {
   readonly destination?: Destination;
 }
 
-/** Why a change cannot simply be rolled out, and what to do. Texts have no final period. */
-export interface Migration {
+/** Why a change cannot simply be rolled out. Texts have no final period. */
+export interface Hazard {
+  /**
+   * Decides which migration fits. `pod-replaced`: the files stay, but the old pod may not save.
+   * No tested procedure covers `other`.
+   */
+  readonly kind:
+    | 'files-left-behind'
+    | 'pod-replaced'
+    | 'append-only'
+    | 'immutable-field'
+    | 'new-password'
+    | 'other';
   readonly reason: string;
-  readonly steps: readonly string[];
+  /** What is known to go wrong, for an owner who has to plan the steps. */
+  readonly trap?: string;
 }
 
 /** A remedy, written for one server. */
@@ -43,9 +55,11 @@ export interface Correction {
   readonly summary?: string;
   /** Is added to the fix's summary. */
   readonly caveat?: string;
-  readonly migration?: Migration;
+  readonly migration?: Hazard;
   /** What only the owner can decide. The goals then serve to find the place, and are not patched. */
   readonly question?: string;
+  /** A question, unless a run failed for this mistake: the run with the patch then answers it. */
+  readonly doubt?: string;
   /** The next best correction, for files in which these goals cannot be met. */
   readonly otherwise?: Correction;
 }
@@ -82,6 +96,8 @@ export interface Proposal {
   readonly source: 'lint' | 'cause' | 'warning';
   /** Of the lint rule, the cause or the warning. */
   readonly id: string;
+  /** Lint's finding is an error. */
+  readonly isError?: boolean;
   /** What is wrong, as the finding says it. */
   readonly reason: string;
   /** The name of the server's workload. */
@@ -95,6 +111,7 @@ export interface Proposal {
 export function together(main: Correction, second: Correction, also: string): Correction {
   if (!second.goals?.length) return main;
   return {
+    ...(second.question && { question: second.question }),
     ...main,
     goals: [...(main.goals ?? []), ...second.goals],
     caveat: main.caveat ? `${also}; ${main.caveat}` : also,

@@ -7,27 +7,29 @@ import { dataServerOf, into, podsOf } from './forms.ts';
 import type { Goal } from './goal.ts';
 import {
   type Correction,
-  type Migration,
+  type Hazard,
   nothingToPaste,
   type OwnSetup,
   remedy,
   together,
 } from './remedy.ts';
 import { atStart, headlessNote, monitoredPod } from './script-forms.ts';
-import { asStatefulSet, replicasOf } from './workload.ts';
+import { asStatefulSet, namedNamespace, replicasOf } from './workload.ts';
 
-function lowerQuorum(server: ServerFacts, majority: number): Correction {
+/** @param grows the patch adds Sentinels, of which the old quorum would be a minority */
+function majorityQuorum(server: ServerFacts, majority: number, grows: boolean): Correction {
   const shown = ownValue(server, 'sentinel monitor')?.split(' ');
   const words = shown ?? server.script?.monitor ?? [];
   // The goal keeps a word that a script computes, whatever stands for it here.
   const kept = words.slice(0, 3).map((word) => word ?? 'COMPUTED');
   const line = `sentinel monitor ${kept.join(' ')} ${majority}`;
-  if (Number(words[3]) <= majority) return nothingToPaste;
+  const quorum = Number(words[3]);
+  if (quorum === majority || (quorum < majority && !grows)) return nothingToPaste;
   if (shown?.length === 4) return directives(server, line);
   return {
     snippet: null,
     caveat: `the quorum is the last word of sentinel monitor, and ${majority} is a majority here`,
-    ...(Number(words[3]) > majority && { goals: [settingGoal(server, line)] }),
+    ...(quorum > 0 && { goals: [settingGoal(server, line)] }),
   };
 }
 
@@ -41,7 +43,7 @@ export const quorumOfTwo = remedy(
     const { server } = setup;
     const pods = podsOf(setup, 'sentinel');
     if (server.kind !== 'sentinel' || Number.isNaN(pods)) return null;
-    const quorum = lowerQuorum(server, majorityOf(Math.max(3, pods)));
+    const quorum = majorityQuorum(server, majorityOf(Math.max(3, pods)), pods < 3);
     if (pods >= 3) return quorum;
     const { goals, snippet } = replicasOf(server, Number(server.replicas) + 3 - pods);
     const three: Correction = {
@@ -61,27 +63,64 @@ const hostNameLines = [
   'sentinel announce-hostnames yes',
 ];
 
+/** The Sentinels give clients host names already, so the owner has chosen their form. */
+function announcesNames({ servers }: OwnSetup): boolean {
+  return servers.some((one) => ownValue(one, 'sentinel announce-hostnames') === 'yes');
+}
+
+/**
+ * The domain of the monitored pod, in a form that resolves wherever the Sentinels' answers do today.
+ * Null if that takes a namespace which the manifests do not name.
+ */
+function resolvableDomain(domain: string, server: ServerFacts, setup: OwnSetup): string | null {
+  if (domain.includes('.') || announcesNames(setup)) return domain;
+  const namespace = namedNamespace(server.workload.namespace);
+  return namespace && `${domain}.${namespace}.svc`;
+}
+
 /**
  * The name has the form of that in `sentinel monitor`, because a Sentinel compares the texts.
  * @param isFull a run has seen the fully qualified form, where a script computes that name
  */
-function announcedName(
-  server: ServerFacts,
-  { servers }: OwnSetup,
-  isFull: boolean,
-): Correction | null {
-  const [monitored] = servers.flatMap((one) => monitoredPod(one, server) ?? []);
-  const domain = monitored?.domain ?? server.podDomain?.name;
-  if (domain === undefined) return null;
+function announcedName(server: ServerFacts, setup: OwnSetup, isFull: boolean): Correction | null {
+  if (server.podDomain === null) return null;
+  const [monitored] = setup.servers.flatMap((one) => monitoredPod(one, server) ?? []);
+  const monitorsFullName = setup.servers.some(
+    ({ script }) => (script?.monitor?.[1]?.split('.').length ?? 0) > 2,
+  );
+  const domain = monitored
+    ? (resolvableDomain(monitored.domain, server, setup) ?? monitored.domain)
+    : announcesNames(setup) && !isFull && !monitorsFullName && server.podDomain.name;
   return atStart(server, {
     lines: headlessNote(server),
-    flags: `--replica-announce-ip "${isFull && !monitored ? '$(hostname -f)' : `$HOSTNAME.${domain}`}"`,
+    flags: `--replica-announce-ip "${domain ? `$HOSTNAME.${domain}` : '$(hostname -f)'}"`,
     overrides: 'replica-announce-ip',
   });
 }
 
+/** Adds the namespace to the name in a Sentinel's monitor line; null where that is needed and unknown. */
+function monitorGoals(sentinel: ServerFacts, setup: OwnSetup): readonly Goal[] | null {
+  for (const server of setup.servers) {
+    const monitored = monitoredPod(sentinel, server);
+    if (monitored === null) continue;
+    const domain = resolvableDomain(monitored.domain, server, setup);
+    if (domain === monitored.domain) return [];
+    const [master, , port, quorum] = sentinel.script?.monitor ?? [];
+    if (domain === null || !quorum) return null;
+    const words = [master ?? 'COMPUTED', `${monitored.pod}.${domain}`, port ?? 'COMPUTED', quorum];
+    return [settingGoal(sentinel, `sentinel monitor ${words.join(' ')}`)];
+  }
+  return [];
+}
+
+const whichNamespace =
+  'In which namespace does it run? Clients would be given host names, so add it to the name in sentinel monitor, as in POD.SERVICE.NAMESPACE.svc';
+
 /** The servers and the Sentinels change together, or the Sentinels would list a server twice. */
-function hostNameGoals(setup: OwnSetup, isFull = false): readonly Goal[] {
+function byHostNames(
+  setup: OwnSetup,
+  isFull = false,
+): { goals: readonly Goal[]; question?: string } {
   const data = setup.servers.filter(({ kind }) => kind === 'data');
   const sentinels = setup.servers.filter(({ kind }) => kind === 'sentinel');
   const watches = (sentinel: ServerFacts, server: ServerFacts) =>
@@ -95,23 +134,24 @@ function hostNameGoals(setup: OwnSetup, isFull = false): readonly Goal[] {
       ('replicaof' in server.settings || sentinels.some((one) => watches(one, server))),
   );
   // Such a server may go on announcing its IP address.
-  if (data.some((one) => one.hidesSettings && !byIp.includes(one))) return [];
+  if (data.some((one) => one.hidesSettings && !byIp.includes(one))) return { goals: [] };
   const haveNames = byIp.every((one) => one.podDomain?.isHeadless && one.script?.hasPodHostName);
-  if (sentinels.length === 0 || !sentinels.every(canUseNames) || !haveNames) return [];
-  return [
+  if (sentinels.length === 0 || !sentinels.every(canUseNames) || !haveNames) return { goals: [] };
+  const monitors = sentinels.map((one) => monitorGoals(one, setup));
+  const goals = [
+    ...monitors.flatMap((own) => own ?? []),
     ...sentinels.flatMap((one) => directives(one, ...hostNameLines).goals ?? []),
     ...byIp.flatMap((one) => announcedName(one, setup, isFull)?.goals ?? []),
   ];
+  return { goals, ...(monitors.includes(null) && { question: whichNamespace }) };
 }
 
 const byHostName = 'Let the Sentinels know each server by its host name alone';
 
-const forgettingAddresses: Migration = {
+const forgettingAddresses: Hazard = {
+  kind: 'other',
   reason: "running Sentinels keep the servers' IP addresses beside their new names",
-  steps: [
-    'Apply the change, and wait until all pods are replaced',
-    "Send SENTINEL RESET '*' to one Sentinel after the other, 30 s apart",
-  ],
+  trap: 'Each Sentinel lists the servers twice until it gets SENTINEL RESET, and no failover can begin while a majority has just been reset',
 };
 
 export const sentinelHostNames = remedy(
@@ -125,7 +165,7 @@ export const sentinelHostNames = remedy(
     return {
       snippet: directives(server, ...hostNameLines).snippet,
       caveat: `sentinel monitor must name a pod${host ? `, such as ${host},` : ''} and come after resolve-hostnames`,
-      goals: hostNameGoals(setup),
+      ...byHostNames(setup),
       migration: forgettingAddresses,
     };
   },
@@ -148,7 +188,7 @@ export const announceFullName = remedy(
 
 function announcing(setup: OwnSetup, isFull: boolean): Correction | null {
   const own = announcedName(setup.server, setup, isFull);
-  return own && { ...own, goals: hostNameGoals(setup, isFull), migration: forgettingAddresses };
+  return own && { ...own, ...byHostNames(setup, isFull), migration: forgettingAddresses };
 }
 
 export const resolveHostNames = remedy(
@@ -157,8 +197,8 @@ export const resolveHostNames = remedy(
   (setup) => {
     if (setup.server.kind !== 'sentinel') return null;
     const alone = directives(setup.server, resolveLine);
-    const goals = hostNameGoals(setup);
-    if (!alone.goals || goals.length <= 1) return alone;
+    const { goals, question } = byHostNames(setup);
+    if (!alone.goals || goals.length <= 1 || question) return alone;
     const caveat =
       "with sentinel announce-hostnames yes, and each server's host name as its replica-announce-ip, it knows each under one name";
     return { ...alone, goals, caveat, title: byHostName, otherwise: alone };

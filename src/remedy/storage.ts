@@ -5,9 +5,9 @@ import { advisedClaimGib } from '../rules/claim-size.ts';
 import { directives, ownValue } from './directives.ts';
 import { fieldLines, fields } from './fields.ts';
 import { inNamedContainer, inPodSpec, inSpecOf, into } from './forms.ts';
-import { type Correction, type Migration, nothingToPaste, remedy, together } from './remedy.ts';
+import { type Correction, type Hazard, nothingToPaste, remedy, together } from './remedy.ts';
 import { limitPerMaxmemory } from './settings.ts';
-import { asStatefulSet, beforeDeletion, renameNote, statefulSetSnippet } from './workload.ts';
+import { asStatefulSet, renameNote, statefulSetSnippet } from './workload.ts';
 
 export const claimRequest = (storage: string) => ({
   accessModes: ['ReadWriteOnce'],
@@ -33,19 +33,13 @@ function claimSize({ maxmemoryBytes, memoryLimitBytes, data }: ServerFacts): str
   );
 }
 
-export function movedData({ nodesConf }: ServerFacts, ...replace: readonly string[]): Migration {
+export function movedData({ nodesConf }: ServerFacts): Hazard {
   return {
+    kind: 'files-left-behind',
     reason: 'the data folder moves to a claim, and its files do not follow',
-    steps: [
-      'Stop the writers, and copy the data of each master with redis-cli --rdb',
-      ...replace,
-      `Apply the change${nodesConf?.isPersistent === false ? ', and form the cluster anew' : ''}`,
-      'Load each copy into a temporary server without appendonly, which would ignore it',
-      nodesConf
-        ? 'Move its keys with redis-cli --cluster import'
-        : 'Move its keys to the new master with MIGRATE',
-      'Compare DBSIZE, and start the writers',
-    ],
+    ...(nodesConf?.isPersistent === false && {
+      trap: 'nodes.conf stays behind too, so each replaced pod starts outside the cluster',
+    }),
   };
 }
 
@@ -71,8 +65,7 @@ function mountOwnClaim(
 
 function newClaim(server: ServerFacts, { folder, volume }: DataFacts): Correction {
   const { workload, container } = server;
-  const [name, ownSize] = [volume?.name ?? 'redis-data', claimSize(server)];
-  const size = ownSize ?? '1Gi';
+  const [name, size] = [volume?.name ?? 'redis-data', claimSize(server) ?? '1Gi'];
   const snippet = inSpecOf(
     'StatefulSet',
     ...renameNote(workload.name),
@@ -81,21 +74,11 @@ function newClaim(server: ServerFacts, { folder, volume }: DataFacts): Correctio
       : `# add to the volumeMounts of the container ${container}: { name: ${name}, mountPath: ${folder} }`,
     ...claimLines(server, name, size),
   );
-  const checkSize = ownSize
-    ? []
-    : [
-        'Check that the claim is three times as large as that copy, so that a rewrite fits beside the old files',
-      ];
   const claim = {
     title: `Keep ${folder} on a claim`,
     goals: [{ kind: 'claim', server, folder, name, size }],
     snippet: into(server, 'workload', snippet),
-    migration: movedData(
-      server,
-      ...checkSize,
-      ...beforeDeletion(workload),
-      `Delete the ${workload.kind} ${workload.name}`,
-    ),
+    migration: movedData(server),
   } satisfies Correction;
   if (workload.kind === 'StatefulSet')
     return { ...claim, caveat: 'check the size, and create an existing StatefulSet anew' };
@@ -130,9 +113,10 @@ export const dataClaim = remedy(
   ({ server }) => claimFor(server),
 );
 
-const movedNodesConf: Migration = {
+const movedNodesConf: Hazard = {
+  kind: 'other',
   reason: 'a node that starts without its nodes.conf is outside the cluster',
-  steps: ['In each pod, copy nodes.conf to its new path', 'Roll out the change'],
+  trap: 'A copy of nodes.conf has stale addresses as soon as another pod is replaced, and the last node then stays outside the cluster. Each pod needs its copy directly before its own restart, or CLUSTER MEET afterwards',
 };
 
 /** Moves the file to a data volume that outlives the pod, or else gives it one. */
@@ -160,15 +144,19 @@ const appendOnlyTitle = 'Turn on appendonly';
 
 function turnOnAppendOnly(server: ServerFacts): Correction {
   const note = '# on running servers first CONFIG SET appendonly yes, or they start empty';
-  const migration = {
+  const migration: Hazard = {
+    kind: 'append-only',
     reason: 'a server that restarts with appendonly and has no such file yet starts empty',
-    steps: [
-      'Run CONFIG SET appendonly yes on every server; where CONFIG is disabled, stop the writers and run BGREWRITEAOF',
-      'Wait until INFO persistence shows aof_rewrite_in_progress:0, aof_rewrite_scheduled:0 and aof_last_bgrewrite_status:ok',
-      'Roll out the change',
-    ],
   };
-  return { ...directives(server, note, 'appendonly yes'), title: appendOnlyTitle, migration };
+  const set = directives(server, note, 'appendonly yes');
+  const question =
+    'Does the start restore a snapshot? With appendonly, the server would ignore it and start empty';
+  return {
+    ...set,
+    title: appendOnlyTitle,
+    migration,
+    ...(set.goals && server.data?.mayBeRestored && { question }),
+  };
 }
 
 /** Whichever of the volume and the append-only file is missing. */
@@ -177,7 +165,7 @@ export const appendOnly = remedy(
   redisConf('appendonly yes'),
   ({ server }) => {
     const [claim, file] = [claimFor(server), turnOnAppendOnly(server)];
-    const question = 'Is the data meant to be kept? The start removes files';
+    const doubt = 'Is the data meant to be kept? The start may remove its files';
     return {
       ...(claim?.goals ? together(claim, file, 'set appendonly yes too') : file),
       ...(claim?.goals && file.goals && { title: `${claim.title}, and turn on appendonly` }),
@@ -185,7 +173,7 @@ export const appendOnly = remedy(
         ownValue(server, 'appendonly') !== 'yes' && {
           question: 'Is this a cache, as its eviction policy suggests? Then pass --loss any',
         }),
-      ...(server.data?.mayBeCleared && { question }),
+      ...(server.data?.mayBeCleared && { doubt }),
       // The file alone would be lost with the pod too.
       ...(claim === null &&
         server.hasClaim === false && {
@@ -214,6 +202,8 @@ export const waitForOldPod = remedy(
 /** The official images' user. Their entry point clears groups, so fsGroup alone would not do. */
 const imageUserId = 999;
 
+const whichIds = `Does your cluster allow the id ${imageUserId}, and does fsGroup reach the volume? OpenShift refuses that id, and a hostPath stays root's`;
+
 export const runAsImageUser = remedy(
   { id: 'run-as-image-user', title: "Start the server as the image's user, with an fsGroup" },
   inPodSpec('securityContext:', `  runAsUser: ${imageUserId}`, `  fsGroup: ${imageUserId}`),
@@ -231,11 +221,12 @@ export const runAsImageUser = remedy(
       ownVolume.write(setup) ?? nothingToPaste,
       `set fsGroup: ${setup.server.runAs.group || imageUserId} in the pod's securityContext too`,
     );
-    if (setup.server.start?.form === 'arguments') return both;
+    if (setup.server.start?.form === 'arguments') return { ...both, doubt: whichIds };
     // The script runs as root, and may write where the image's user cannot.
     const instead = `if the start script needs root, set only fsGroup, to the image's group (${imageUserId}, or 1000 on Alpine)`;
     return {
       ...both,
+      doubt: whichIds,
       question: 'Does the start script work without root?',
       caveat: both.caveat ? `${both.caveat}; ${instead}` : instead,
     };
@@ -247,7 +238,8 @@ export const ownVolume = remedy(
   inPodSpec('securityContext:', '  fsGroup: 999'),
   ({ server }) => {
     if (server.fields.includes('pod.securityContext.fsGroup')) return nothingToPaste;
-    const group = server.runAs.group || server.runAs.user || 999;
-    return fields(server, { of: 'pod' }, { path: ['securityContext', 'fsGroup'], value: group });
+    const own = server.runAs.group || server.runAs.user;
+    const field = { path: ['securityContext', 'fsGroup'], value: own || imageUserId };
+    return { ...fields(server, { of: 'pod' }, field), ...(!own && { doubt: whichIds }) };
   },
 );

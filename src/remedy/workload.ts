@@ -3,7 +3,7 @@ import type { ServerFacts } from '../model/server-facts.ts';
 import { yaml } from '../model/verdict/fix.ts';
 import { type Field, fieldLines, fields } from './fields.ts';
 import { inSpecOf, into, podsOf } from './forms.ts';
-import { type Correction, nothingToPaste, remedy } from './remedy.ts';
+import { type Correction, type Hazard, nothingToPaste, remedy } from './remedy.ts';
 
 /** A pod's revision label has 63 characters, for this name, a dash and a hash of up to ten. */
 const maxStatefulSetName = 52;
@@ -19,15 +19,6 @@ export function renameNote(name: string): readonly string[] {
     : [`# rename it: a StatefulSet's name has at most ${maxStatefulSetName} characters and no dot`];
 }
 
-/** The steps before a workload is deleted, so that a StatefulSet can take its place. */
-export function beforeDeletion({ kind }: ServerFacts['workload']): readonly string[] {
-  const references = `Correct what refers to the ${kind} by its kind, such as Flux's healthChecks`;
-  return [
-    ...(kind === 'StatefulSet' ? [] : [references]),
-    `Suspend Flux or Argo CD's self-heal until you apply the change, or it recreates the old ${kind}`,
-  ];
-}
-
 export const statefulSetSnippet = (service: string, ...notes: readonly string[]) =>
   yaml(
     '# in the Deployment; remove strategy and progressDeadlineSeconds from its spec',
@@ -36,6 +27,17 @@ export const statefulSetSnippet = (service: string, ...notes: readonly string[])
     'spec: # add to the existing one',
     `  serviceName: ${service}`,
   );
+
+const newDataWorkload: Hazard = {
+  kind: 'pod-replaced',
+  reason: 'the StatefulSet is a new object, whose pods would run beside those of the Deployment',
+};
+
+const newSentinelWorkload: Hazard = {
+  ...newDataWorkload,
+  kind: 'other',
+  trap: 'A new Sentinel believes its file. Unless the server in sentinel monitor is the master when the last old Sentinel ends, clients are sent to a replica',
+};
 
 export function asStatefulSet(server: ServerFacts): Correction {
   const { name } = server.workload;
@@ -46,15 +48,7 @@ export function asStatefulSet(server: ServerFacts): Correction {
       'workload',
       statefulSetSnippet(server.service ?? name, ...renameNote(name)),
     ),
-    migration: {
-      reason:
-        'the StatefulSet is a new object, whose pods would run beside those of the Deployment',
-      steps: [
-        ...beforeDeletion(server.workload),
-        `Delete the Deployment ${name} with --cascade=foreground, which waits for its pods to end`,
-        'Apply the change',
-      ],
-    },
+    migration: server.kind === 'data' ? newDataWorkload : newSentinelWorkload,
   };
 }
 
@@ -64,10 +58,14 @@ const recreateStrategy: Field = {
   note: 'null removes the old settings, except in a server-side apply',
 };
 
+/** Charts are rendered for `default` when nothing names a namespace, so that one is not known. */
+export function namedNamespace(namespace?: string | null): string | null {
+  return namespace && namespace !== 'default' ? namespace : null;
+}
+
 /** Server-side apply keeps the defaults of the old strategy, which Recreate forbids. */
 export function beforeRecreate(deployment: string, namespace?: string | null): string {
-  // Charts are rendered for `default` when nothing names a namespace, so that one is not known.
-  const known = namespace && namespace !== 'default' ? namespace : 'NAMESPACE';
+  const known = namedNamespace(namespace) ?? 'NAMESPACE';
   const patch = JSON.stringify({ spec: { strategy: recreateStrategy.value } });
   return `if you deploy with server-side apply (Flux, Helm 4), first run this, which restarts nothing, though a later helm rollback may need --force-conflicts: kubectl patch deployment ${deployment} -n ${known} -p '${patch}'`;
 }
@@ -90,12 +88,9 @@ export const parallelStart = remedy(
   inSpecOf('StatefulSet', 'podManagementPolicy: Parallel'),
   ({ server }) => {
     if (!server.startsInOrder) return null;
-    const migration = {
+    const migration: Hazard = {
+      kind: 'immutable-field',
       reason: 'podManagementPolicy is immutable',
-      steps: [
-        `Delete the StatefulSet ${server.workload.name} with --cascade=orphan, which keeps its pods`,
-        'Apply the change',
-      ],
     };
     return {
       ...fields(server, { of: 'workload' }, { path: ['podManagementPolicy'], value: 'Parallel' }),
@@ -112,12 +107,10 @@ export const sixPods = remedy(
   inSpecOf('StatefulSet', 'replicas: 6'),
   (setup) => {
     if (!(podsOf(setup, 'data') < 6)) return nothingToPaste;
-    const migration = {
+    const migration: Hazard = {
+      kind: 'other',
       reason: 'new pods do not join a running cluster by themselves',
-      steps: [
-        'Apply the change',
-        'Add each new pod with redis-cli --cluster add-node --cluster-slave',
-      ],
+      trap: 'A master has no replica until a new pod has been added to the cluster as one',
     };
     return { ...replicasOf(setup.server, 6), migration };
   },

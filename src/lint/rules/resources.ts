@@ -50,13 +50,8 @@ function largerClaim(origin: Origin, size: string): Correction {
     ),
     migration: {
       reason: isTemplate ? 'volumeClaimTemplates is immutable' : 'not every volume can be expanded',
-      steps: [
-        `Raise each existing claim to ${size}, which needs a StorageClass with allowVolumeExpansion`,
-        ...(isTemplate
-          ? ['Delete the StatefulSet with --cascade=orphan, which keeps its pods']
-          : []),
-        'Apply the change',
-      ],
+      kind: 'other',
+      trap: `An existing claim grows only if you raise its own request to ${size}, and if its StorageClass has allowVolumeExpansion`,
     },
   };
 }

@@ -51,8 +51,9 @@ function passedAsFlags(server: Server, facts: ServerFacts): Correction | null {
   const alike = goals.filter(({ variable }) => variable?.name === first.variable?.name);
   const migration = {
     reason: "the password changes from the variable's name to its value",
-    steps: ["Apply the change, and give all clients and replicas the variable's value with it"],
-  };
+    kind: 'new-password',
+    trap: 'Clients and replicas that still have the old password cannot log in',
+  } as const;
   return {
     title: `Pass ${goals.map(({ name }) => name).join(' and ')} in the arguments, where variables are expanded`,
     goals,

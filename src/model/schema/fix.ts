@@ -1,4 +1,4 @@
-import { closedSet, count, list, object, oneOf, optional, text } from './nodes.ts';
+import { closedSet, count, flag, list, object, oneOf, optional, text } from './nodes.ts';
 
 export const snippet = object(
   'Written for this set-up where its manifests show enough, and otherwise an example to adapt',
@@ -75,10 +75,21 @@ export const patch = object('The fixes that are mechanical edits of the manifest
     list(
       object('One migration', {
         reason: text('Why a plain rollout loses data or is refused'),
-        steps: list(text('One step, without a final period'), 'What to do, in order'),
+        steps: list(
+          text('One step, without a final period'),
+          'What to do; the steps of all entries, in order, are one procedure',
+        ),
       }),
       'What the patch needs where Redis already runs',
     ),
   ),
+  procedure: optional(
+    object('The one procedure for those migrations', {
+      file: text('The file in the report folder that has its steps'),
+      summary: text('One or two sentences'),
+      isTested: flag('Whether it is a tested procedure; otherwise its steps only take a copy'),
+    }),
+  ),
+  costs: optional(list(text('One line'), 'The pods, storage and memory that the patch adds')),
   verification: optional(verification),
 });

@@ -78,7 +78,8 @@ const outcomes = {
 
 /** Whether the patch works, in sentences. */
 function verificationText(verification: Verification | undefined): string {
-  if (!verification) return 'It is not tested; --verify-fix runs again on a patched copy.';
+  if (!verification)
+    return 'It is not tested; fix --only cure in place of run tests the cure and its rollout.';
   const { verdict, reasons, reportDir } = verification;
   const why = verdict === 'pass' || !reasons[0] ? '' : ` (${reasons[0]})`;
   return `${outcomes[verdict]}${why}.${reportDir ? ` Its report is in ${reportDir}/.` : ''}`;
@@ -97,16 +98,27 @@ export function patchTitle(patch: PatchReport): string {
 /** What to expect of the patch, in sentences. A migration comes first, because a plain rollout does harm. */
 export function patchOutlook(patch: PatchReport): string {
   const left = failuresLeft(patch);
-  const migrations = (patch.migrations ?? []).map(
-    ({ reason, steps }) =>
-      `It needs a migration where Redis already runs (${reason}): ${steps.map((step, at) => `${at + 1}. ${step}.`).join(' ')}`,
-  );
   const partial = `It does not address ${left.join(', ')}: the run will still fail, unless that only follows from what the patch corrects.`;
   return [
-    ...migrations,
+    ...migrationSentences(patch),
+    ...(patch.costs ? [`With it, ${patch.costs.join(', and ')}.`] : []),
     ...(left.length > 0 ? [partial] : []),
     verificationText(patch.verification),
   ].join(' ');
+}
+
+function migrationSentences({ migrations = [], procedure }: PatchReport): string[] {
+  const needs = (reason: string) => `It needs a migration where Redis already runs (${reason})`;
+  if (procedure) {
+    const content = procedure.isTested ? 'the steps' : 'the risks, but no tested procedure';
+    const reasons = migrations.map(({ reason }) => reason).join('; ');
+    return [`${needs(reasons)}: ${procedure.file} has ${content}.`];
+  }
+  // Reports of 1.2.0 have a list for each reason.
+  return migrations.map(
+    ({ reason, steps }) =>
+      `${needs(reason)}: ${steps.map((step, at) => `${at + 1}. ${step}.`).join(' ')}`,
+  );
 }
 
 const maxDiffLines = { terminal: 60, page: 300 };

@@ -6,6 +6,7 @@ import { remarkTexts } from '../../model/remark.ts';
 import type { Environment, Report } from '../../model/report.ts';
 import { withPatchedFixes } from '../../model/verdict/fix.ts';
 import { withOwnPathsIn } from '../../patch/draft-paths.ts';
+import { migrationFile } from '../../patch/migration/text.ts';
 import type { Patch } from '../../patch/patch.ts';
 import { formatPlan } from '../../plan/format.ts';
 import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';
@@ -47,7 +48,7 @@ interface PublishInput {
   readonly startedAt: string;
   readonly wallMs: () => number;
   readonly eventsFile: NdjsonWriter;
-  readonly patch?: Pick<Patch, 'report' | 'diff'>;
+  readonly patch?: Pick<Patch, 'report' | 'diff' | 'migration'>;
 }
 
 /**
@@ -116,6 +117,7 @@ async function writeAll(input: PublishInput, report: Report): Promise<readonly s
     ['summary.md', () => summaryMarkdown(report, { rates, lastTime })],
     [commentFile, () => runComment(report, lastTime)],
     ...(patch ? [[patch.report.file, () => patch.diff] as const] : []),
+    ...(patch?.migration ? [[migrationFile, () => patch.migration ?? ''] as const] : []),
     ['junit.xml', () => junitXml(report)],
     ['report.html', () => reportPage({ report, evidence, lastTime }, folder.path)],
   ];

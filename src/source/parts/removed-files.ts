@@ -91,7 +91,11 @@ function expansions(word: string, variables: Variables): readonly string[] {
 }
 
 /** A file's paths in all containers that mount its volume. */
-function pathsInPod(pod: readonly Container[], owner: string, file: string): readonly string[] {
+export function pathsInPod(
+  pod: readonly Container[],
+  owner: string,
+  file: string,
+): readonly string[] {
   const container = pod.find(({ name }) => name === owner);
   const volume = container && mountAt(container, file)?.name;
   const mountsIn = ({ spec }: Container) =>

@@ -9,13 +9,14 @@ import {
   type SettingFacts,
   secretSettings,
 } from '../../model/server-facts.ts';
+import { mayClearData, mayRestoreData } from './data-at-start.ts';
 import { likelyDataFolder, likelyLines, likelyNumber } from './likely.ts';
 import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
 import { type Container, isPersistent, mountAt } from './pod.ts';
 import { probesOf, probeWords } from './probe-facts.ts';
 import { scriptFacts } from './script-facts.ts';
 import { type Server, settingValue } from './server.ts';
-import { computed, podAddress } from './shell.ts';
+import { podAddress } from './shell.ts';
 import { fileName, hasShell, passwordFacts, plainWord, startFacts } from './start-facts.ts';
 import { environmentOf } from './trace.ts';
 import { hasRelease, needsSaveFlags } from './version.ts';
@@ -266,8 +267,6 @@ function dataOf(server: Server): DataFacts | null {
   const { container, workload } = server;
   const folder = plainWord(likelyDataFolder(server));
   if (!folder?.startsWith('/')) return null;
-  const mayBeInFolder = (word: string) =>
-    word.startsWith(folder) || word.includes(computed) || !/^[-/]/.test(word);
   const mount = mountAt(container, folder);
   const name = plainWord(mount?.name);
   const size = mount && asMap(asMap(fieldAt(workload, mount.origin.path)).emptyDir).sizeLimit;
@@ -276,9 +275,8 @@ function dataOf(server: Server): DataFacts | null {
     isPersistent: isPersistent(container, folder),
     volume: name === null ? null : { name, size: plainWord(size) },
     claims: claimsOf(server),
-    mayBeCleared: server.beforeStart.steps.some(
-      ({ program, words }) => program === 'rm' && words.slice(1).some(mayBeInFolder),
-    ),
+    mayBeCleared: mayClearData(server, folder),
+    mayBeRestored: mayRestoreData(server, folder),
   };
 }
 

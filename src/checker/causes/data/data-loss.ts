@@ -208,7 +208,7 @@ export const dataLossCauses = [
         'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly; a server that starts with appendonly newly on ignores its RDB file, so run CONFIG SET appendonly yes before the rollout',
       snippet: shell(
         'redis-cli config set appendonly yes',
-        "redis-cli info persistence | grep -E 'aof_rewrite_(in_progress|scheduled)' # roll out once both are 0",
+        "redis-cli info persistence | grep -E 'aof_enabled|aof_rewrite_(in_progress|scheduled)' # roll out only on 1, 0 and 0",
       ),
       at: inWorkload,
       inVictim: true,

@@ -18,6 +18,8 @@ export interface Persistence {
   /** A claim is known to hold the data directory. */
   readonly hasClaim: boolean;
   readonly lostPower: boolean;
+  /** The fault deleted the claim, and with it any file that a setting could have written. */
+  readonly lostClaim: boolean;
 }
 
 function masterVictims({ victims }: FaultAccount): FaultAccount['victims'] {
@@ -37,6 +39,7 @@ export function persistenceOf(run: RunIndex, account: FaultAccount): Persistence
     appendOnly: allHave('yes') ? true : allHave('no') ? false : null,
     hasClaim: profiles.every(({ container }) => container?.dataClaim != null),
     lostPower: traitsOf(account.fault.name).ends === 'power',
+    lostClaim: traitsOf(account.fault.name).takesClaim === true,
   };
 }
 
@@ -145,6 +148,14 @@ const syncEveryWrite: Advice = {
   inVictim: true,
 };
 
+const copyElsewhere: Advice = {
+  summary:
+    'Keep a copy outside this volume: a replica that can take over, or more frequent backups. No setting saves writes whose disk is lost',
+  snippet: null,
+  at: inWorkload,
+  inVictim: true,
+};
+
 /** Of the ways to keep data over a restart, those that the servers lack; null when that is unknown. */
 export function missingPersistence({
   persistence,
@@ -153,6 +164,7 @@ export function missingPersistence({
   readonly persistence: Persistence | null;
   readonly wiped: boolean;
 }): Advice | null {
+  if (persistence?.lostClaim) return copyElsewhere;
   if (persistence === null || persistence.appendOnly === null) return null;
   const { appendOnly, hasClaim, lostPower } = persistence;
   // A server that came back with part of its data has a volume, and loads its files.

@@ -1,0 +1,31 @@
+/** A server that nobody set up to keep its data may be a cache, whose cure is a line of the plan. */
+import { likelyLines } from '../source/server/likely.ts';
+import { hasDataVolume } from '../source/server/persistence.ts';
+import type { Patching } from './patching.ts';
+import type { Trial } from './trial.ts';
+
+/** @param before the run of the user's own files, whose servers tell what a script hides */
+export function disposableQuestions(patching: Patching, before?: Trial): readonly string[] {
+  if (patching.mayLoseData) return [];
+  const proposals = [
+    ...patching.changes.flatMap((change) => change.proposals),
+    ...patching.left.map(({ proposal }) => proposal),
+  ];
+  const toPersist = proposals.filter(({ correction: { goals = [] } }) =>
+    goals.some(
+      (goal) => goal.kind === 'claim' || (goal.kind === 'setting' && goal.name === 'appendonly'),
+    ),
+  );
+  return patching.servers().flatMap(({ name, isAlone, before: { server, facts } }) => {
+    if (!isAlone || facts.hasClaim || hasDataVolume(server)) return [];
+    const declared = (setting: string): string =>
+      likelyLines(server, setting).at(-1)?.words[0] ?? '';
+    const reported = before?.servers.find(({ workload }) => workload === name)?.settings;
+    const asksToPersist =
+      (reported?.appendonly ?? declared('appendonly')) === 'yes' ||
+      (reported?.save !== '' && /^\d/.test(declared('save')));
+    return asksToPersist || !toPersist.some(({ workload }) => workload === name)
+      ? []
+      : `Is the data of ${name} disposable, as in a cache? It has no claim, and none of its settings asks for persistence. If so, it needs no volume: pass --loss any, or add this line to the plan:\nassert: { loss: any }`;
+  });
+}

@@ -1,0 +1,54 @@
+/** What a change takes from the cluster: pods, storage and limits. */
+import { oneUnit, quantityOf } from '../kube/validation/quantity.ts';
+import { valueAt } from '../model/json-value.ts';
+import type { Goal } from '../remedy/goal.ts';
+import type { Correction } from '../remedy/remedy.ts';
+import type { ServerChange, Side } from './migration/servers.ts';
+
+const setsReplicas = (goal: Goal): boolean => 'path' in goal && goal.path.at(-1) === 'replicas';
+
+export function changesPodCount({ goals = [] }: Correction): boolean {
+  return goals.some(setsReplicas);
+}
+
+/** Undefined for a correction that asks for no more than the set-up has. */
+export function costQuestion({ goals = [] }: Correction): string | undefined {
+  const [cost] = goals.flatMap((goal) => {
+    if (goal.kind !== 'field' && goal.kind !== 'value') return [];
+    const { path, value } = goal;
+    if (setsReplicas(goal)) return `${value} pods`;
+    if (path.at(-1) === 'storage') return `a claim of ${value}`;
+    return path.at(-2) === 'limits' ? `a ${path.at(-1)} limit of ${value}` : [];
+  });
+  return cost && `Do your cluster and your budget allow ${cost}?`;
+}
+
+function sizeText(bytes: number): string {
+  const mib = Math.ceil(bytes / 2 ** 20);
+  return mib % 1024 === 0 ? `${mib / 1024}Gi` : `${mib}Mi`;
+}
+
+function claimBytes({ claims, facts }: Side): number {
+  const sizes = [...claims.values()].map(
+    (spec) => quantityOf(valueAt(spec, ['resources', 'requests', 'storage'])) ?? 0n,
+  );
+  return (facts.replicas ?? 1) * Number(sizes.reduce((sum, size) => sum + size, 0n) / oneUnit);
+}
+
+/** One line for each thing that grows. The rendered objects decide, so a chart's defaults count. */
+export function costsOf(servers: readonly ServerChange[]): readonly string[] {
+  const lines = servers.flatMap(({ name, before, after }) => {
+    const growth = (what: string, of: (side: Side) => number, text = sizeText): string[] =>
+      of(after) > of(before)
+        ? [
+            `${name} gets ${text(of(after))} ${what} in place of ${of(before) ? text(of(before)) : 'none'}`,
+          ]
+        : [];
+    return [
+      ...growth('pods', ({ facts }) => facts.replicas ?? 0, String),
+      ...growth('of claims', claimBytes),
+      ...growth('as its memory limit', ({ facts }) => facts.memoryLimitBytes ?? 0),
+    ];
+  });
+  return [...new Set(lines)];
+}

@@ -1,0 +1,219 @@
+/** Chooses the one procedure for all risks of a patch. */
+import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
+import { asMap } from '../../model/json-value.ts';
+import type { Redact } from '../../redact/redact.ts';
+import type { Hazard } from '../../remedy/remedy.ts';
+import { namedNamespace } from '../../remedy/workload.ts';
+import { likelyLines } from '../../source/server/likely.ts';
+import { hasDataVolume } from '../../source/server/persistence.ts';
+import type { MadeChange } from '../ports.ts';
+import { type Comparison, emptiedServers, getsNewPods, type Risk, risksOf } from './risks.ts';
+import type { ServerChange } from './servers.ts';
+import { accessLines } from './shell.ts';
+import type { Step } from './steps.ts';
+import * as steps from './steps.ts';
+
+export interface Migration {
+  /** The names of the workloads that the steps are for. */
+  readonly workloads: readonly string[];
+  readonly reasons: readonly string[];
+  readonly traps: readonly string[];
+  /** Otherwise the steps only take a copy. */
+  readonly isTested: boolean;
+  /** One or two sentences. */
+  readonly summary: string;
+  readonly steps: readonly Step[];
+  readonly wayBack: readonly Step[];
+}
+
+export interface MigrationInput {
+  readonly changes: readonly MadeChange[];
+  readonly servers: readonly ServerChange[];
+  readonly comparisons: readonly Comparison[];
+  /** What the runs have shown. */
+  readonly observed: readonly Risk[];
+  readonly mayLoseData: boolean;
+  /** Of objects that name none. */
+  readonly namespace: string | undefined;
+  readonly redact: Redact;
+}
+
+/** The servers at risk, with what the procedures ask about them. */
+interface Scope {
+  readonly servers: readonly [ServerChange, ...ServerChange[]];
+  readonly connect: readonly Step[];
+  has(kind: Hazard['kind'], server?: ServerChange): boolean;
+}
+
+type Procedure = Pick<Migration, 'summary' | 'steps' | 'wayBack'>;
+
+/** Null for a patch that can simply be rolled out. */
+export function migrationFor(input: MigrationInput): Migration | null {
+  const data = input.servers.filter(({ before }) => before.facts.kind === 'data');
+  const stated = risksOf(input.changes, input.comparisons);
+  const emptied = (input.mayLoseData ? [] : emptiedServers(data, input.changes)).filter(
+    ({ kind, workloads: [name = ''] }) =>
+      !stated.some((one) => one.workloads.includes(name) && one.kind === kind),
+  );
+  const risks = [...stated, ...emptied, ...input.observed];
+  if (risks.length === 0) return null;
+  const concerns = ({ workloads }: Risk, server?: ServerChange): boolean =>
+    !server || workloads.length === 0 || workloads.includes(server.name);
+  const has: Scope['has'] = (kind, server) =>
+    risks.some((risk) => risk.kind === kind && concerns(risk, server));
+  const namespaceOf = ({ before }: ServerChange): string | null =>
+    namedNamespace(before.facts.workload.namespace ?? input.namespace);
+  const atRisk = data.filter((one) => !one.isAlone || risks.some((risk) => concerns(risk, one)));
+  const groups = Map.groupBy(atRisk, (one) => [namespaceOf(one), ...accessLines(one)].join());
+  const scopes = [...groups.values()].flatMap(([first, ...rest]): Scope[] => {
+    if (!first || !canBeAsked(first)) return [];
+    const servers = [first, ...rest] as const;
+    const connect = steps.connect(servers, namespaceOf(first), has('new-password'));
+    return [{ servers, has, connect }];
+  });
+  const isCovered = ({ kind, workloads }: Risk): boolean =>
+    kind !== 'other' && workloads.every((name) => data.some((one) => one.name === name));
+  const [only] = groups.size === 1 && risks.every(isCovered) ? scopes : [];
+  const tested = only && (replaceServer(only) ?? rollInPlace(only));
+  const traps = risks.flatMap(({ kind, trap }) => [trap, tested ? undefined : generalTraps[kind]]);
+  return {
+    workloads: atRisk.map(({ name }) => name),
+    reasons: [...new Set(risks.map(({ reason }) => input.redact(reason)))],
+    traps: [...new Set(traps.filter((trap) => trap !== undefined))],
+    isTested: Boolean(tested),
+    ...(tested ?? copyOnly(scopes, scopes.length === groups.size && groups.size > 0)),
+  };
+}
+
+/** The tested procedures avoid these. */
+const generalTraps: Readonly<Partial<Record<Hazard['kind'], string>>> = {
+  'files-left-behind':
+    'A master that starts empty empties its replicas. A new claim stays Pending without its storage class. MIGRATE and DBSIZE act on one database and leave functions behind, so compare every database in INFO keyspace',
+  'pod-replaced':
+    'A server that gets no SIGTERM, or too little time, stops without saving its last writes',
+  'append-only':
+    'Each server needs appendonly turned on while it runs. Directly before its restart, INFO must show aof_enabled:1 and no rewrite in progress',
+  'immutable-field':
+    'The API server refuses the update. Deleting the workload stops all its pods at once, unless they are orphaned, and Flux or Argo CD recreates the old one unless it is suspended',
+};
+
+function renames({ before, after }: ServerChange, ...commands: readonly string[]): boolean {
+  return [before, after]
+    .flatMap(({ server }) => likelyLines(server, 'rename-command'))
+    .some(({ words: [name] }) => commands.includes(name?.toLowerCase() ?? ''));
+}
+
+function canBeAsked(server: ServerChange): boolean {
+  const { mayLackShell, hasOwnLogin } = server.before.facts;
+  return !mayLackShell && !hasOwnLogin && !renames(server, 'ping', 'info', 'bgsave');
+}
+
+function safeCopy({ before }: ServerChange): readonly Step[] {
+  return [steps.suspend, steps.stopWriters, steps.save, steps.copyOut(before), steps.checkQuiet];
+}
+
+/** The workload is deleted in every case, so that two servers never share the files. */
+function replaceServer({ servers, connect, has }: Scope): Procedure | null {
+  const [server, another] = servers;
+  const { before, after, isAlone } = server;
+  const { kind, spec } = before.server.workload;
+  if (another || !isAlone || asMap(spec).ordinals) return null;
+  if (kind !== 'Deployment' && kind !== 'StatefulSet') return null;
+  const canRestore = [before, after].every((side) =>
+    steps.hasDataMount(side)
+      ? !renames(server, 'save', 'shutdown')
+      : !renames(server, 'replicaof') && !side.facts.cli.includes('--tls'),
+  );
+  if (!canRestore) return null;
+  const restores =
+    has('files-left-behind') ||
+    !hasDataVolume(before.server) ||
+    (has('append-only') && renames(server, 'config'));
+  const addsAof = has('append-only') && !restores;
+  return {
+    summary: `Stop the writers, save and copy the data, ${addsAof ? 'turn on appendonly, ' : ''}replace the server, ${restores ? 'restore the copy, ' : ''}and compare every database. Redis is down meanwhile.`,
+    steps: [
+      ...connect,
+      ...steps.checkClasses(server),
+      steps.checkAlone,
+      ...safeCopy(server),
+      ...(addsAof ? [steps.turnOnAof, steps.checkAof] : []),
+      steps.deleteServer(before),
+      steps.apply(servers),
+      steps.awaitServer,
+      ...(restores ? [steps.checkEmpty, steps.restore(after)] : []),
+      steps.compare,
+      steps.resume,
+    ],
+    wayBack: [
+      steps.deleteServer(after),
+      steps.applyOld,
+      steps.awaitServer,
+      steps.restore(before),
+      steps.compare,
+      steps.resume,
+    ],
+  };
+}
+
+/** For several servers whose files stay on their claims. */
+function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
+  if (has('files-left-behind') || has('pod-replaced') || has('new-password')) return null;
+  const rolls = ({ before, after }: ServerChange): boolean =>
+    before.facts.replicas === after.facts.replicas &&
+    [before, after].every(
+      ({ server, facts }) =>
+        facts.workload.kind === 'StatefulSet' &&
+        hasDataVolume(server) &&
+        facts.nodesConf?.isPersistent !== false &&
+        rolloutObstacle(server.workload) === null,
+    );
+  const addsAof = has('append-only');
+  if (!servers.every(rolls)) return null;
+  if (addsAof && servers.some((one) => renames(one, 'config'))) return null;
+  const orphans = servers
+    .filter((one) => has('immutable-field', one))
+    .map(({ before }) => steps.orphan(before));
+  const rollout = [
+    steps.awaitRollout(
+      servers.map(({ after }) => after),
+      servers.flatMap((one) => (getsNewPods(one) ? [] : one.after)),
+    ),
+    ...(servers[0].after.facts.nodesConf ? [steps.awaitCluster] : []),
+    steps.compare,
+    steps.resume,
+  ];
+  return {
+    summary: `Stop the writers, save and copy the data, ${addsAof ? 'turn on appendonly, ' : ''}${orphans.length > 0 ? 'create the StatefulSet anew, ' : ''}roll the pods, and compare every database.`,
+    steps: [
+      ...connect,
+      steps.checkRoles,
+      ...safeCopy(servers[0]),
+      ...(addsAof ? [steps.turnOnAof, steps.checkAof] : []),
+      ...orphans,
+      steps.apply(servers),
+      ...rollout,
+    ],
+    wayBack: [...orphans, steps.applyOld, ...rollout],
+  };
+}
+
+function copyOnly(scopes: readonly Scope[], isComplete: boolean): Procedure {
+  const byHand: Step = {
+    title: 'Take a copy',
+    text: "The manifests do not show how to run commands in every server's pod. Take a snapshot of each master in the way of your backups, and keep it outside the cluster.",
+  };
+  return {
+    summary:
+      'No tested procedure covers this combination, so the steps only take a copy. Plan the rest yourself, and rehearse it outside production.',
+    steps: [
+      ...scopes.flatMap(({ connect, servers: [{ before }] }) => [
+        ...connect,
+        steps.save,
+        steps.copyOut(before),
+      ]),
+      ...(isComplete ? [] : [byHand]),
+    ],
+    wayBack: [],
+  };
+}

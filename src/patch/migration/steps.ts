@@ -1,0 +1,302 @@
+/** The steps from which the procedures are made. test/e2e/migration.test.ts runs them as printed. */
+import { asText } from '../../model/json-value.ts';
+import { passwordInShell } from '../../remedy/forms.ts';
+import { shellWord } from '../../report/replay.ts';
+import { mountAt } from '../../source/server/pod.ts';
+import type { ServerChange, Side } from './servers.ts';
+import { folderWord, functionLines, maxWaitSeconds, pathWord } from './shell.ts';
+
+export interface Step {
+  readonly title: string;
+  /** Whole sentences. */
+  readonly text: string;
+  /** Left out for a step that takes the owner's own commands. */
+  readonly commands?: readonly string[];
+  /** The last line that the commands print if the step has worked. */
+  readonly expected?: string;
+}
+
+/** Prints `expected` only if the last command succeeds. */
+function step(title: string, text: string, expected: string, ...lines: readonly string[]): Step {
+  const commands = [...lines.slice(0, -1), `${lines.at(-1)} && echo '${expected}'`];
+  return { title, text, expected, commands };
+}
+
+const timeout = `--timeout=${maxWaitSeconds}s`;
+
+export function connect(
+  servers: readonly [ServerChange, ...ServerChange[]],
+  namespace: string | null,
+  changesPassword: boolean,
+): readonly Step[] {
+  const { facts } = servers[0].before;
+  const where =
+    namespace === null
+      ? "Your files name no namespace, so add -n to the first line unless Redis is in your context's namespace."
+      : 'Check that the context of kubectl is the right cluster.';
+  const define = step(
+    'Define the helper functions',
+    `${where} The last line lists the pods. It finds none if production has other names than the tested files, as with another release name.`,
+    'pods found',
+    ...functionLines(servers, namespace),
+    'each echo',
+  );
+  const ask = step(
+    'Enter the password',
+    'Type the password that the server has today, or only Enter if it has none. It is not shown, and reaches the pod through standard input.',
+    'password read',
+    'IFS= read -rs password',
+  );
+  const isUnknown = facts.mayHideLogin || (facts.password && passwordInShell(facts) === null);
+  return isUnknown || changesPassword ? [define, ask] : [define];
+}
+
+export function checkClasses({ before, after }: ServerChange): readonly Step[] {
+  const added = [...after.claims].filter(([name]) => !before.claims.has(name));
+  const classes = new Set(added.map(([, spec]) => asText(spec.storageClassName)));
+  // An empty class asks for a volume that exists already.
+  classes.delete('');
+  return [...classes].map((name) =>
+    step(
+      'Check the storage class',
+      `Without ${name === null ? 'a default class' : 'its class'}, the new claim and its pod would stay Pending.`,
+      'the class exists',
+      name === null
+        ? "kube get storageclass | grep -F '(default)'"
+        : `kube get storageclass ${shellWord(name)}`,
+    ),
+  );
+}
+
+const showRole =
+  'role() { printf "%s " "$1"; cli "$1" info replication | grep -E "^(role|NOAUTH|NOPERM|ERR)"; }';
+const inSync = "'role:master|master_link_status:up'";
+
+export const checkAlone = step(
+  'Check who is master',
+  'These steps are only for a server without replicas.',
+  'one master, no replica',
+  showRole,
+  'each role && [ $(pods | wc -l) -eq 1 ] && each shows role:master connected_slaves:0 cluster_enabled:0',
+);
+
+export const checkRoles = step(
+  'Check who is master',
+  'A failover may have moved the master, so the later steps treat all pods alike.',
+  'every replica is linked',
+  showRole,
+  `each role && each shows ${inSync}`,
+);
+
+export const suspend: Step = {
+  title: 'Suspend Flux or Argo CD',
+  text: 'If one of them manages Redis or its writers, suspend its reconciliation or its automatic sync. It would undo these steps, or apply the change too early.',
+};
+
+export const stopWriters: Step = {
+  title: 'Stop the writers',
+  text: 'Stop everything that writes to Redis, including workers and CronJobs.',
+};
+
+/** SAVE would block the server, and a liveness probe might then kill it. */
+export const save = step(
+  'Save',
+  'A server may stop without saving, so it writes a snapshot now. Repeat this step if another save was still running.',
+  'saved',
+  'save() { cli "$1" bgsave | grep "saving started" && await shows "$1" rdb_bgsave_in_progress:0; }',
+  'each save && each shows rdb_last_bgsave_status:ok',
+);
+
+export function copyOut(side: Side): Step {
+  return step(
+    'Copy the data out of the cluster',
+    'The copy goes into a new folder in your home, which no later step writes to. Note its path: in a new terminal, define the functions again and set the variable copy to it.',
+    'copied',
+    'fetch() {',
+    `  local file=${pathWord(side, 'dbfilename')}`,
+    '  in_pod "$1" cat "$file" > "$copy/$1.rdb" && count "$1" > "$copy/$1.keys" &&',
+    `    [ "$(cksum < "$copy/$1.rdb")" = "$(in_pod "$1" sh -c 'cksum < "$0"' "$file")" ]`,
+    '}',
+    'copy=$(mktemp -d "$HOME/redis-copy.XXXXXX") && each fetch && chmod a-w "$copy"/* &&',
+    '  ls -lh "$copy"/*.rdb && cat "$copy"/*.keys',
+  );
+}
+
+export const checkQuiet = step(
+  'Check that nothing has been written since',
+  'If this fails, a writer is still running. Stop it, and go back to the step "Save".',
+  'no write since the save',
+  'each shows rdb_changes_since_last_save:0',
+);
+
+/** A server without an append-only file shows the last three fields too. */
+const hasAof =
+  'aof_enabled:1 aof_rewrite_in_progress:0 aof_rewrite_scheduled:0 aof_last_bgrewrite_status:ok';
+
+export const turnOnAof = step(
+  'Turn on appendonly in the running servers',
+  'With appendonly, a server ignores its snapshot at the start. So each one writes its append-only file now.',
+  'append-only files written',
+  `each cli config set appendonly yes && await each shows ${hasAof}`,
+);
+
+export const checkAof = step(
+  'Check that appendonly is still on',
+  'A server that has restarted meanwhile has turned it off again. If this fails, turn it on again as above.',
+  'appendonly is on',
+  `each shows ${hasAof}`,
+);
+
+function orphanCommand({ facts }: Side): string {
+  return `kube delete statefulset ${facts.workload.name} --cascade=orphan --ignore-not-found ${timeout}`;
+}
+
+export function orphan(side: Side): Step {
+  return step(
+    `Delete the StatefulSet ${side.facts.workload.name} without its pods`,
+    'The API server refuses to update it. Its pods and claims stay, and the next one adopts them.',
+    'deleted',
+    orphanCommand(side),
+  );
+}
+
+/** A retention policy would delete the claims with a StatefulSet, unless they are orphaned. */
+export function deleteServer(side: Side): Step {
+  const { kind, name } = side.facts.workload;
+  return step(
+    `Delete the ${kind} ${name}`,
+    'Redis is down from here until its next pod is ready. No claim is deleted.',
+    'deleted',
+    ...(kind === 'StatefulSet'
+      ? [`${orphanCommand(side)} &&`, `  kube delete pod ${name}-0 --ignore-not-found ${timeout}`]
+      : [`kube delete deployment ${name} --cascade=foreground --ignore-not-found ${timeout}`]),
+  );
+}
+
+const keepStopped =
+  'The writers must stay stopped: if they are part of the same release, deploy them with no replicas.';
+
+export function apply(servers: readonly ServerChange[]): Step {
+  const changesKind = servers.some(
+    ({ before, after }) => before.facts.workload.kind !== after.facts.workload.kind,
+  );
+  const references = changesKind
+    ? " Correct what refers to the workload by its kind, such as Flux's healthChecks."
+    : '';
+  return {
+    title: 'Apply the change',
+    text: `Deploy the patched files once, in your usual way. ${keepStopped}${references}`,
+  };
+}
+
+export const applyOld: Step = {
+  title: 'Apply the old files',
+  text: `Take the patch back, and deploy in your usual way. ${keepStopped}`,
+};
+
+const workloadWord = ({ facts: { workload } }: Side): string =>
+  `${workload.kind.toLowerCase()}/${workload.name}`;
+
+/** @param unrolled the workloads whose pods the change does not replace */
+export function awaitRollout(sides: readonly Side[], unrolled: readonly Side[]): Step {
+  return step(
+    'Wait for the rollout',
+    'Every pod is replaced, loads its data and finds its master.',
+    'rolled out',
+    ...unrolled.map((side) => `kube rollout restart ${workloadWord(side)} &&`),
+    ...sides.map((side) => `kube rollout status ${workloadWord(side)} ${timeout} &&`),
+    `await each shows loading:0 ${inSync}`,
+  );
+}
+
+export const awaitCluster = step(
+  'Wait for the cluster',
+  'Every node must see all slots served.',
+  'the cluster is up',
+  'serves() { cli "$1" cluster info | grep -x cluster_state:ok >/dev/null; }',
+  'await each serves',
+);
+
+export const awaitServer = step(
+  'Wait for the server',
+  'If this times out, kubectl describe pod and the log say why.',
+  'the server answers',
+  'await each shows loading:0',
+);
+
+export const checkEmpty = step(
+  'Check that the new server is empty',
+  'The next step replaces all its data. If keys are listed here, a writer has started or the volume had files. Stop any writer, and go on only if those keys may be lost.',
+  'empty',
+  'each cli info keyspace && if each shows "db[0-9].*"; then false; fi',
+);
+
+export function hasDataMount({ server, facts }: Side): boolean {
+  return facts.data ? mountAt(server.container, facts.data.folder) !== null : !!facts.hasClaim;
+}
+
+export function restore(side: Side): Step {
+  return hasDataMount(side) ? restoreFiles(side) : restoreBySync(side);
+}
+
+/**
+ * Redis reads a snapshot as the start of an append-only file, and from 7.0 on moves such a file into
+ * its folder. The server creates the snapshot first, so that the files have its owner.
+ */
+function restoreFiles(side: Side): Step {
+  return step(
+    'Restore the copy',
+    "The copy replaces the server's files, and its container restarts once to load them. That keeps every database, expiry and function.",
+    'restored',
+    'restore() {',
+    `  local file=${pathWord(side, 'dbfilename')}`,
+    `  cli "$1" save | grep -x OK && cat "$copy"/*.rdb | to_pod "$1" sh -c 'cat > "$0"' "$file" || return`,
+    `  [ "$(cat "$copy"/*.rdb | cksum)" = "$(in_pod "$1" sh -c 'cksum < "$0"' "$file")" ] || return`,
+    '  if shows "$1" aof_enabled:1; then',
+    `    in_pod "$1" cp -p "$file" ${pathWord(side, 'appendfilename')} &&`,
+    `      in_pod "$1" rm -rf ${pathWord(side, 'appenddirname')} || return`,
+    '  fi',
+    '  cli "$1" shutdown nosave 2>/dev/null',
+    '  await shows "$1" loading:0',
+    '}',
+    'each restore',
+  );
+}
+
+const sparePort = 16_390;
+
+/** Without a volume, a restart of the container would take the restored files with it. */
+function restoreBySync(side: Side): Step {
+  const [client = ''] = side.facts.cli.split(' ');
+  return step(
+    'Restore the copy',
+    "This pod has no volume for its data, so the server syncs from a temporary one on the pod's loopback address. Meanwhile the container needs memory for the data twice.",
+    'restored',
+    'restore() {',
+    `  local folder="${folderWord(side)}"`,
+    `  cat "$copy"/*.rdb | to_pod "$1" sh -c 'cat > "$0/copy.rdb"' "$folder" &&`,
+    `    in_pod "$1" ${client.replace('-cli', '-server')} --bind 127.0.0.1 --port ${sparePort} --dir "$folder" --dbfilename copy.rdb \\`,
+    '      --databases "$(setting "$1" databases 16)" --save "" --daemonize yes --pidfile "$folder/copy.pid" &&',
+    `    cli "$1" config set masterauth "" && cli "$1" replicaof 127.0.0.1 ${sparePort} &&`,
+    '    await shows "$1" master_link_status:up',
+    '  local result=$?',
+    '  cli "$1" replicaof no one',
+    `  in_pod "$1" sh -c 'kill "$(cat "$0/copy.pid")"; rm "$0/copy.rdb"' "$folder"`,
+    '  return $result',
+    '}',
+    'each restore',
+  );
+}
+
+export const compare = step(
+  'Compare every database',
+  'This compares the numbers of keys and functions with those of the copy. Keys with an expiry are not counted, but a database is missing here if all its keys have expired meanwhile. For any other difference, take the way back.',
+  'every database matches',
+  'counted() { count "$1" || echo "$1 does not answer"; }',
+  'diff <(sort "$copy"/*.keys) <(each counted | sort)',
+);
+
+export const resume: Step = {
+  title: 'Start the writers',
+  text: 'Start the writers again, and resume Flux or Argo CD once Git has the files that you deployed. Keep the copy until you are sure of the result, and then delete it, because it has all your data.',
+};
