@@ -5,6 +5,13 @@ import type { Plan } from '../model/plan.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { endsWithPod } from '../patch/migration/risks.ts';
 import {
+  afterFailover,
+  canFailOver,
+  endedWithFailover,
+  staysBrokenAfterFailover,
+  withoutFailover,
+} from './failover-first.ts';
+import {
   failuresOf,
   harm,
   objecting,
@@ -33,12 +40,45 @@ export function upgradeHead(freshInstall: FreshInstallEvent): RunHead {
   return { name: upgradeFault, purpose: 'from your files to the patched ones', freshInstall };
 }
 
+const notAfterFailover =
+  'the upgrade started from a fresh install, because your files do not recover from a failover. Check that production is healthy before you roll out';
+
+/** @param before the run of the user's own files */
+export function startsAfterFailover(before: Trial): boolean {
+  return canFailOver(before) && !staysBrokenAfterFailover(before);
+}
+
 export async function reviewRollout(
   plans: RolloutPlans,
+  before: Trial,
   freshInstall: FreshInstallEvent,
   run: RunPlan,
 ): Promise<Review> {
-  const upgrade = await run(upgradeHead(freshInstall), plans.upgrade);
+  const head = upgradeHead(freshInstall);
+  const fromFreshInstall = async (name: string): Promise<Review> => ({
+    ...(await reviewUpgrade(await run({ ...head, name }, plans.upgrade), plans, run)),
+    notes: canFailOver(before) ? [notAfterFailover] : [],
+  });
+  if (!startsAfterFailover(before)) return fromFreshInstall(head.name);
+  const runAfterFailover: RunPlan = (own, plan) => run(own, afterFailover(plan));
+  const whole = await runAfterFailover(head, plans.upgrade);
+  if (endedWithFailover(whole) && whole.report.verdict === 'fail')
+    return fromFreshInstall('upgrade-fresh');
+  if (endedWithFailover(whole))
+    return objecting(
+      'inconclusive',
+      'the run upgrade ended after its failover, before the rollout',
+    );
+  const upgrade = withoutFailover(whole);
+  const note =
+    'what the run upgrade fails in its failover does not count, because that came before the patch';
+  return {
+    ...(await reviewUpgrade(upgrade, plans, runAfterFailover)),
+    notes: upgrade === whole ? [] : [note],
+  };
+}
+
+async function reviewUpgrade(upgrade: Trial, plans: RolloutPlans, run: RunPlan): Promise<Review> {
   const { verdict, checks, notJudged = [] } = upgrade.report;
   if (!hasStarted(upgrade))
     return objecting(
@@ -71,9 +111,11 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
       })),
     };
   }
-  const old = await run(
-    { name: 'restart-before', purpose: 'whether your files fail any rollout' },
-    plans.restartOld,
+  const old = withoutFailover(
+    await run(
+      { name: 'restart-before', purpose: 'whether your files fail any rollout' },
+      plans.restartOld,
+    ),
   );
   const recurs = ({ id, client, probe }: Finding): boolean =>
     failuresOf(old).some((one) => one.id === id && one.client === client && one.probe === probe);

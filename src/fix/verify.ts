@@ -6,9 +6,10 @@ import type { Plan } from '../model/plan.ts';
 import { planOf } from '../run/suite/choice.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../run/upgrade-from-base.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
+import { afterFailover } from './failover-first.ts';
 import type { FixInput } from './input.ts';
 import type { Patching } from './patching.ts';
-import { hasStarted, reviewRollout, upgradeHead } from './rollout.ts';
+import { hasStarted, reviewRollout, startsAfterFailover, upgradeHead } from './rollout.ts';
 import { type Plans, type Rounds, runRounds } from './rounds.ts';
 import { type FixContext, type NextRun, openRuns } from './runs.ts';
 import { reviewOtherSettings } from './settings.ts';
@@ -35,9 +36,9 @@ export async function patchAndVerify(
     const setup = { ...plans.patched.setup, ...(foundLogin && { foundLogin }) };
     const patched = { ...plans.patched, setup };
     const upgrade = await planUpgrade(input, { ...plans, patched }, context.signal);
-    return typeof upgrade === 'string'
-      ? null
-      : { head: upgradeHead(installed), plan: upgrade.plan };
+    if (typeof upgrade === 'string') return null;
+    const plan = startsAfterFailover(before) ? afterFailover(upgrade.plan) : upgrade.plan;
+    return { head: upgradeHead(installed), plan };
   };
   const reviews: Review[] = [];
   let rounds: Rounds;
@@ -56,7 +57,7 @@ export async function patchAndVerify(
     if (before && last && hasPassed && !needsMigration()) {
       reviews.push(
         hasStarted(before)
-          ? await tryRollout(input, plans, last.reportDir, run, context.signal)
+          ? await tryRollout(input, plans, [before, last], run, context.signal)
           : {
               notes: [
                 'no upgrade was tested, because your files do not become healthy without the patch',
@@ -85,7 +86,7 @@ function planUpgrade(
 async function tryRollout(
   input: FixInput,
   { original, patched }: Plans,
-  freshRun: string,
+  [before, { reportDir: freshRun }]: readonly [Trial, Trial],
   run: RunPlan,
   signal: AbortSignal,
 ): Promise<Review> {
@@ -105,7 +106,7 @@ async function tryRollout(
       restartOld: restart(original),
       restartNew: restart(patched),
     };
-    const review = await reviewRollout(plans, freshInstall(readEvents(freshRun)), run);
+    const review = await reviewRollout(plans, before, freshInstall(readEvents(freshRun)), run);
     return {
       ...review,
       notes: [review.notes, upgrade.note, upgrade.hidden?.assumed].flatMap((one) => one ?? []),

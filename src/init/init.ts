@@ -209,7 +209,7 @@ function nextSteps(plans: readonly PlanFile[], defaultAction: string | null): st
     example.plan.needsKind
       ? `Try it with Docker or Podman, because embedded cannot run it: redis-k8s-chaos run ${example.path} --provider kind`
       : `Try it: redis-k8s-chaos run ${example.path}`,
-    `Get a verified patch for what they find: redis-k8s-chaos fix ${toRead(example)}${example.plan.needsKind ? ' --provider kind' : ''}`,
+    `Get a verified cure for what fails: redis-k8s-chaos fix ${toRead(example)} --only cure${example.plan.needsKind ? ' --provider kind' : ''}`,
     ...(defaultAction === null
       ? []
       : [`In the workflow, replace ${defaultAction} by the repository and commit that you trust.`]),

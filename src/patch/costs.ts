@@ -1,9 +1,7 @@
 /** What a change takes from the cluster: pods, storage and limits. */
-import { oneUnit, quantityOf } from '../kube/validation/quantity.ts';
-import { valueAt } from '../model/json-value.ts';
 import type { Goal } from '../remedy/goal.ts';
 import type { Correction } from '../remedy/remedy.ts';
-import type { ServerChange, Side } from './migration/servers.ts';
+import { claimBytes, type ServerChange, type Side } from './migration/servers.ts';
 
 const setsReplicas = (goal: Goal): boolean => 'path' in goal && goal.path.at(-1) === 'replicas';
 
@@ -26,13 +24,6 @@ export function costQuestion({ goals = [] }: Correction): string | undefined {
 function sizeText(bytes: number): string {
   const mib = Math.ceil(bytes / 2 ** 20);
   return mib % 1024 === 0 ? `${mib / 1024}Gi` : `${mib}Mi`;
-}
-
-function claimBytes({ claims, facts }: Side): number {
-  const sizes = [...claims.values()].map(
-    (spec) => quantityOf(valueAt(spec, ['resources', 'requests', 'storage'])) ?? 0n,
-  );
-  return (facts.replicas ?? 1) * Number(sizes.reduce((sum, size) => sum + size, 0n) / oneUnit);
 }
 
 /** One line for each thing that grows. The rendered objects decide, so a chart's defaults count. */

@@ -53,7 +53,9 @@ export function migrationFor(input: MigrationInput): Migration | null {
   const stated = risksOf(input.changes, input.comparisons);
   const emptied = (input.mayLoseData ? [] : emptiedServers(data, input.changes)).filter(
     ({ kind, workloads: [name = ''] }) =>
-      !stated.some((one) => one.workloads.includes(name) && one.kind === kind),
+      !stated.some(
+        (one) => one.workloads.includes(name) && (one.kind === kind || kind === 'pod-replaced'),
+      ),
   );
   const risks = [...stated, ...emptied, ...input.observed];
   if (risks.length === 0) return null;
@@ -108,8 +110,15 @@ function canBeAsked(server: ServerChange): boolean {
   return !mayLackShell && !hasOwnLogin && !renames(server, 'ping', 'info', 'bgsave');
 }
 
-function safeCopy({ before }: ServerChange): readonly Step[] {
-  return [steps.suspend, steps.stopWriters, steps.save, steps.copyOut(before), steps.checkQuiet];
+function safeCopy(server: ServerChange): readonly Step[] {
+  return [
+    steps.suspend,
+    steps.stopWriters,
+    steps.save,
+    steps.copyOut(server.before),
+    ...steps.checkRoom(server),
+    steps.checkQuiet,
+  ];
 }
 
 /** The workload is deleted in every case, so that two servers never share the files. */
@@ -194,7 +203,7 @@ function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
       steps.apply(servers),
       ...rollout,
     ],
-    wayBack: [...orphans, steps.applyOld, ...rollout],
+    wayBack: [...orphans, steps.applyOldInPlace, ...rollout],
   };
 }
 

@@ -1,5 +1,6 @@
-/** The data servers of a set-up, each before and after a patch. */
-import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+/** The servers of a set-up, each before and after a patch. */
+import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
@@ -62,4 +63,12 @@ function sideOf(server: Server | null, objects: readonly KubeObject[]): Side | n
         .map(({ spec }) => [String(name), asMap(spec)] as const),
     );
   return { server, facts, claims: new Map([...templates, ...named]) };
+}
+
+/** What the claims of all its pods request. */
+export function claimBytes({ claims, facts }: Side): number {
+  const sizes = [...claims.values()].map(
+    (spec) => quantityOf(valueAt(spec, ['resources', 'requests', 'storage'])) ?? 0n,
+  );
+  return (facts.replicas ?? 1) * Number(sizes.reduce((sum, size) => sum + size, 0n) / oneUnit);
 }

@@ -1,4 +1,4 @@
-/** The shell functions that the steps of a migration call. They run in Bash and zsh. */
+/** The Bash functions that the steps of a migration call. */
 import { passwordInShell } from '../../remedy/forms.ts';
 import { shellWord } from '../../report/replay.ts';
 import { type FileSetting, likelyFileName } from '../../source/server/data-at-start.ts';
@@ -51,7 +51,7 @@ export function functionLines(
     'each() {',
     '  local all pod action=$1; shift',
     '  all=$(pods) || { echo "no pod runs" >&2; return 1; }',
-    '  for pod in $(echo "$all"); do "$action" "$pod" "$@" || return; done',
+    '  for pod in $all; do "$action" "$pod" "$@" || return; done',
     '}',
     'shows() {',
     '  local info line; info=$(cli "$1" info); shift',

@@ -3,7 +3,7 @@ import { asText } from '../../model/json-value.ts';
 import { passwordInShell } from '../../remedy/forms.ts';
 import { shellWord } from '../../report/replay.ts';
 import { mountAt } from '../../source/server/pod.ts';
-import type { ServerChange, Side } from './servers.ts';
+import { claimBytes, type ServerChange, type Side } from './servers.ts';
 import { folderWord, functionLines, maxWaitSeconds, pathWord } from './shell.ts';
 
 export interface Step {
@@ -122,6 +122,19 @@ export function copyOut(side: Side): Step {
   );
 }
 
+export function checkRoom({ before, after }: ServerChange): readonly Step[] {
+  const added = claimBytes(after) - claimBytes(before);
+  if (added <= 0) return [];
+  return [
+    step(
+      'Check that the data fits the claim',
+      'The claim needs three times the size of the copy, so that a rewrite fits beside the old files. If this fails, request more in the patched files, and go on.',
+      'it fits',
+      `[ $((3 * $(cat "$copy"/*.rdb | wc -c))) -le ${added} ]`,
+    ),
+  ];
+}
+
 export const checkQuiet = step(
   'Check that nothing has been written since',
   'If this fails, a writer is still running. Stop it, and go back to the step "Save".',
@@ -192,6 +205,11 @@ export function apply(servers: readonly ServerChange[]): Step {
 export const applyOld: Step = {
   title: 'Apply the old files',
   text: `Take the patch back, and deploy in your usual way. ${keepStopped}`,
+};
+
+export const applyOldInPlace: Step = {
+  ...applyOld,
+  text: `${applyOld.text} The servers then load the files on their claims. If those are damaged, the copy has each pod's snapshot, but no tested steps load it into several servers.`,
 };
 
 const workloadWord = ({ facts: { workload } }: Side): string =>
@@ -290,7 +308,7 @@ function restoreBySync(side: Side): Step {
 
 export const compare = step(
   'Compare every database',
-  'This compares the numbers of keys and functions with those of the copy. Keys with an expiry are not counted, but a database is missing here if all its keys have expired meanwhile. For any other difference, take the way back.',
+  'This compares the numbers of keys and functions with those of the copy. Keys with an expiry are not counted, but a database is missing here if all its keys have expired meanwhile. For any other difference, keep the writers stopped, and see the way back.',
   'every database matches',
   'counted() { count "$1" || echo "$1 does not answer"; }',
   'diff <(sort "$copy"/*.keys) <(each counted | sort)',

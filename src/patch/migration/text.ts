@@ -7,7 +7,7 @@ import type { Step } from './steps.ts';
 export const migrationFile = 'migration.md';
 
 const howToFollow =
-  'Paste the commands into one Bash or zsh, step by step. **Go on only if a step ends with its expected line.**';
+  'Paste the commands into one Bash shell, step by step. **Go on only if a step ends with its expected line.**';
 const whenToGoBack =
   'These steps return to the old files, with the data as it was saved above. If the writers have run since, first repeat the steps from "Suspend Flux or Argo CD" to the check after the copy.';
 

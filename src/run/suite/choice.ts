@@ -108,7 +108,7 @@ function canFailOverFirst(base: Plan, facts: SetupFacts): boolean {
  * A held delete of the master, and then the plan's fault. A commanded failover would not do: with
  * Sentinels it loses writes, which the row would then show.
  */
-function withFailoverFirst(plan: Plan): Plan {
+export function withFailoverFirst(plan: Plan): Plan {
   const [own] = stepsOf(plan.faults);
   const steps = [{ ...own, fault: defaultFault, hold: 'auto' as const }, own];
   return { ...plan, faults: { ...plan.faults, name: defaultFault, failovers: null, steps } };

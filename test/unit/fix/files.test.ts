@@ -60,26 +60,26 @@ test('--lint-only writes an unverified patch, and none once that is applied', as
   expect(readdirSync(join(root, 'report'))).not.toContain('fix.patch');
 });
 
-test('a migration comes first, and a cache gets no persistence', async () => {
+test('the cure comes first and then its migration, and a cache gets no persistence', async () => {
   const { lintOnly } = repository('save ""');
   const result = await lintOnly();
   expect(result.migrations).toHaveLength(1);
-  expect(plainText(fixResultLines(result))).toMatch(/^Needs a migration.*CONFIG SET appendonly/s);
+  expect(plainText(fixResultLines(result))).toMatch(/^Cure.*Needs a migration.*migration\.md/s);
   expect((await lintOnly({ loss: 'any' })).patch).toBeNull();
 });
 
 test.each([
-  ['kind: ConfigMap', '$&\nimmutable: true', 'Delete the ConfigMap redis'],
-  ['dir /data', '$&\n    maxmemory 1gb', 'Raise each existing claim'],
-])(
-  'an immutable field after %s gets one migration, which keeps the change',
-  async (from, to, step) => {
-    const { manifests, lintOnly } = repository(...neverSynced);
-    writeFileSync(manifests, readFileSync(manifests, 'utf8').replace(from, to));
-    const { migrations } = await lintOnly();
-    expect(migrations.map(({ steps }) => steps[0])).toEqual([expect.stringContaining(step)]);
-  },
-);
+  ['kind: ConfigMap', '$&\nimmutable: true', 'ConfigMap redis has to be deleted'],
+  ['dir /data', '$&\n    maxmemory 1gb', 'An existing claim grows only if'],
+])('an immutable field after %s gets its trap, and no untested step', async (from, to, step) => {
+  const { manifests, lintOnly } = repository(...neverSynced);
+  writeFileSync(manifests, readFileSync(manifests, 'utf8').replace(from, to));
+  const { migrations, procedure } = await lintOnly({
+    only: ['aof-never-synced', 'claim-too-small'],
+  });
+  expect(migrations.flatMap(({ steps }) => steps)[0]).toContain(step);
+  expect(procedure.isTested).toBe(false);
+});
 
 test.each([
   ['OnDelete', true],
@@ -113,6 +113,9 @@ test.each<[FixOptions, string]>([
   [{ flags: { existing: true } }, 'not a running set-up'],
   [{ manifests: undefined }, 'a set-up of your own'],
   [{ manifests: '-' }, 'standard input'],
+  [{ only: ['curre'] }, 'did you mean'],
+  [{ only: [] }, 'expected cure or'],
+  [{ only: 'cure' }, 'a list of strings'],
   [{ write: true }, 'needs a verified patch'],
   [{ flags: { 'to-manifests': 'next' } }, 'without an upgrade'],
   [{ lintOnly: false, flags: { 'must-fail': 'data-kept' } }, 'cannot verify'],

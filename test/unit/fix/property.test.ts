@@ -63,8 +63,8 @@ describe.each(sources)('the patch for $form', ({ firstSeed, design: form, canRen
     const flags = { values: { ...source, reportDir: join(root, 'report') }, origins: {} };
     const fixed = () =>
       fix(
-        { planPath: null, flags, lintOnly: true, write: false },
-        { signal: new AbortController().signal },
+        { planPath: null, flags, lintOnly: true, write: false, only: null },
+        { progress: { say() {} }, signal: new AbortController().signal },
       );
 
     const before = await lint(null, flags);

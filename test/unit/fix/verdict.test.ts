@@ -5,6 +5,7 @@ import { runRounds } from '../../../src/fix/rounds.ts';
 import { confirmSetting, reviewOtherSettings } from '../../../src/fix/settings.ts';
 import type { RunPlan, Trial } from '../../../src/fix/trial.ts';
 import type { ServerSettings } from '../../../src/model/event/settings.ts';
+import { stepsOf } from '../../../src/model/fault-step.ts';
 import type { Report } from '../../../src/model/report.ts';
 import type { ServerFacts } from '../../../src/model/server-facts.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
@@ -183,16 +184,102 @@ test.each<[string, Outcomes, string]>([
     'migration',
   ],
 ])('an upgrade that %s', async (_, outcomes, expected) => {
-  const plans = { upgrade: plan, restartOld: plan, restartNew: plan };
-  const { objections = [], migrations = [] } = await withRuns(outcomes, (run) =>
-    reviewRollout(plans, { kind: 'fresh-install', servers: [], routes: [] }, run),
+  expect((await rollout(outcomes)).result).toBe(expected);
+});
+
+async function rollout(outcomes: Outcomes, first: Outcome = {}) {
+  const trial = await withRuns({ before: first }, (run) => run({ name: 'before' }));
+  const withFault = (name) => ({ ...plan, faults: { ...plan.faults, name, steps: [] } });
+  const restart = withFault('rolling-restart');
+  const plans = { upgrade: withFault('upgrade'), restartOld: restart, restartNew: restart };
+  const faults = [];
+  const {
+    objections = [],
+    risks = [],
+    notes,
+  } = await withRuns(outcomes, (run) =>
+    reviewRollout(plans, trial, { kind: 'fresh-install', servers: [], routes: [] }, (head, own) => {
+      faults.push(
+        stepsOf(own.faults)
+          .map(({ fault }) => fault)
+          .join(),
+      );
+      return run(head, own);
+    }),
   );
-  expect(
-    [
-      ...objections.map(({ verdict, isHarm }) => (isHarm ? 'harm' : verdict)),
-      ...migrations.map(() => 'migration'),
-    ].join(),
-  ).toBe(expected);
+  const result = [
+    ...objections.map(({ verdict, isHarm }) => (isHarm ? 'harm' : verdict)),
+    ...risks.map(() => 'migration'),
+  ].join();
+  return { result, faults, notes: notes?.join() };
+}
+
+describe('the upgrade of a cluster', () => {
+  const cluster = { servers: [server({}), server({}, { role: 'replica' })] };
+  const both = { faults: [faultOf({}), { ...faultOf({}), id: 'f2', name: 'upgrade' }] };
+  const failsIn = (faultId) => ({ ...both, ...failing({ faultId }) });
+
+  test('starts after a failover, as do its controls', async () => {
+    const runs = { upgrade: failsIn('f2'), 'restart-before': failsIn('f2'), 'restart-after': both };
+    expect(await rollout(runs, cluster)).toMatchObject({
+      result: 'migration',
+      faults: [
+        'master-delete,upgrade',
+        'master-delete,rolling-restart',
+        'master-delete,rolling-restart',
+      ],
+    });
+  });
+
+  test('is neither blamed nor excused by what the old files fail in that failover', async () => {
+    expect((await rollout({ upgrade: failsIn('f1') }, cluster)).result).toBe('');
+    const runs = { upgrade: failsIn('f2'), 'restart-before': failsIn('f1') };
+    expect((await rollout(runs, cluster)).result).toBe('harm,fail');
+  });
+
+  test('does not pass without its rollout', async () => {
+    expect((await rollout({ upgrade: {} }, cluster)).result).toBe('inconclusive');
+  });
+
+  test('starts from a fresh install if the old files do not recover, and says so', async () => {
+    const broken = failing({ id: 'ip-rewrite', faultId: 'f1' });
+    const notes = expect.stringContaining('do not recover from a failover');
+    expect(await rollout({ upgrade: {} }, { ...cluster, ...broken })).toEqual({
+      result: '',
+      faults: ['upgrade'],
+      notes,
+    });
+    expect(await rollout({ upgrade: broken, 'upgrade-fresh': {} }, cluster)).toEqual({
+      result: '',
+      faults: ['master-delete,upgrade', 'upgrade'],
+      notes,
+    });
+  });
+});
+
+test.each([
+  ['none', true],
+  [faultOf({}).hold, false],
+])('a pass with the hold %s gets a note on unlike faults: %s', async (hold, isUnlike) => {
+  let calls = 0;
+  const patching = { changes: [change], extend: async () => calls++ < 1 };
+  const runs = { before: { faults: [{ ...faultOf({}), hold }] }, 'round-1': {} };
+  const { reviews } = await withRuns(runs, (run) =>
+    runRounds({ original: plan, patched: plan }, patching, run),
+  );
+  expect(JSON.stringify(reviews).includes('cannot be compared')).toBe(isUnlike);
+});
+
+test.each([
+  ['cure', true],
+  ['cure and hardening', false],
+])('with a verified patch of the %s, the cure is verified: %s', (diff, isVerified) => {
+  const linted = { servers: [], findings: [], suppressed: [] };
+  const evidence = { linted, reviews: [], left: [], trials: [], changes: [], hasPassed: true };
+  expect(conclude({ ...evidence, patch: { diff }, cure: { diff: 'cure' } })).toMatchObject({
+    patch: { isVerified: true },
+    cure: { isVerified },
+  });
 });
 
 test.each([

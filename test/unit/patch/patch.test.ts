@@ -315,7 +315,10 @@ test('a patch that a plain rollout turns into data loss gives its migration firs
   const verification = { verdict: 'pass', reasons: [] } as const;
   const report = patch ? { ...patch.report, verification } : undefined;
   for (const shown of [patchLines(report, 'r').join('\n'), patchMarkdown(report)])
-    expect(shown).toMatch(/needs a migration.*CONFIG SET appendonly yes.*works on a fresh install/);
+    expect(shown).toMatch(
+      /needs a migration.*migration.md has the steps.*works on a fresh install/,
+    );
+  expect(patch?.migration).toMatch(/config set appendonly yes.*aof_enabled:1.*Apply the change/s);
   const other = await patchedRepository({ 'a.yaml': text }, notAnnounced);
   expect(other.patch?.report).not.toHaveProperty('migrations');
 });

@@ -52,10 +52,12 @@ test("the tutorial's plan deploys only Redis, and its patch removes the mistake 
 
   const { changes, migrations, left, patch } = await patchByLint(shop);
   expect(patch?.diff).toContain(tutorialBlocks('fix-a-failure', 'diff')[0]);
-  expect([...migrations, ...left]).toEqual([]);
+  expect(migrations).toEqual([]);
   const shown = tutorialBlocks('fix-a-failure', 'text')[1];
   expect(shown).toContain(`1. redis: ${changes[0]?.title}`);
-  expect(shown).toContain(`a patch with ${changes.length} changes`);
+  expect(shown).toContain(
+    `a cure with ${changes.length} change, verified; ${left.length} warnings left`,
+  );
   expect(await outputOf('lint')).not.toContain('address-not-announced');
 });
 

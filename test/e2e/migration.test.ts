@@ -1,0 +1,336 @@
+/** Follows migration.md as an owner would: each command as printed, in one Bash, with kubectl. */
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { fix } from '../../src/api.ts';
+import {
+  orderedClusterWithoutAof,
+  password,
+  printedSteps,
+  sentinelsWithoutAof,
+  singleServer,
+} from '../support/migration-setups.ts';
+import { failedFor, patchedRepository } from '../unit/patch/repository.ts';
+import { findLab, type LabCluster, openLabCluster } from './lab.ts';
+
+const lab = findLab();
+const slowly = { timeout: 180_000, interval: 1000 };
+const nightly = { tags: 'nightly' };
+let cluster: LabCluster;
+let folder: string;
+let sites = 0;
+
+/** A namespace with the set-up, and a home whose kubeconfig points at it. */
+function deploy({ manifest, pod, cli = 'redis-cli', oldPassword = password }) {
+  const namespace = `migration-${++sites}`;
+  const home = join(folder, namespace);
+  mkdirSync(home);
+  const env = {
+    PATH: `${folder}:${process.env.PATH}`,
+    HOME: home,
+    KUBECONFIG: join(home, 'config'),
+  };
+  writeFileSync(env.KUBECONFIG, readFileSync(cluster.kubeconfig), { mode: 0o600 });
+  const options = { env, encoding: 'utf8', timeout: 300_000 };
+  const kubectl = (words, input = '') =>
+    execFileSync('kubectl', words.split(' '), { ...options, input, stdio: 'pipe' });
+  kubectl(`config set-context --current --namespace ${namespace}`);
+  kubectl(`create namespace ${namespace}`);
+  onTestFinished(() => kubectl(`delete namespace ${namespace} --wait=false`));
+  kubectl('apply -f -', manifest);
+  const site = {
+    home,
+    env,
+    kubectl,
+    password: oldPassword,
+    ask(commands, target = pod ?? 'service/kv') {
+      const script = `read -r REDISCLI_AUTH; export REDISCLI_AUTH; ${cli} -c`;
+      const input = `${[site.password, ...commands].join('\n')}\n`;
+      return spawnSync('kubectl', ['exec', '-i', target, '-c', 'redis', '--', 'sh', '-c', script], {
+        ...options,
+        input,
+      })
+        .stdout.split(/\r?\n/)
+        .filter((line) => line !== '' && !line.startsWith('-> Redirected'));
+    },
+  };
+  return site;
+}
+
+const library = String.raw`FUNCTION LOAD "#!lua name=shop\nredis.register_function{function_name='answer', callback=function() return 42 end, flags={'no-writes'}}"`;
+
+/** Each row has a write, the read that shows it, and the reply to that read. */
+function dataRows({ isCluster, hasFunctions = true }) {
+  const keys = (prefix) =>
+    Array.from({ length: 30 }, (_, at) => [
+      `SET ${prefix}${at} v${at}`,
+      `GET ${prefix}${at}`,
+      `v${at}`,
+    ]);
+  return [
+    ...(hasFunctions ? [[library, 'FCALL_RO answer 0', '42']] : []),
+    ...keys('a'),
+    [String.raw`SET "bin\x00\xff" binary`, String.raw`GET "bin\x00\xff"`, 'binary'],
+    ['SET session s EX 90000', `EVAL "return redis.call('ttl', KEYS[1]) > 80000" 1 session`, '1'],
+    ...(isCluster ? [] : [['SELECT 1', 'SELECT 1', 'OK'], ...keys('b')]),
+  ];
+}
+
+/** With `causes`, the patch is that of a failed run. */
+async function patchOf({ manifest, causes, only }, home) {
+  if (causes) {
+    const { patch, applied } = await patchedRepository(
+      { 'redis.yaml': manifest },
+      failedFor(...causes),
+    );
+    return { markdown: patch.migration, patched: (await applied())['redis.yaml'] };
+  }
+  const manifests = join(home, 'redis.yaml');
+  writeFileSync(manifests, manifest);
+  execFileSync('git', ['init', '-q', home]);
+  const { procedure, patch } = await fix({
+    manifests,
+    only,
+    lintOnly: true,
+    reportDir: join(home, 'report'),
+  });
+  execFileSync('git', ['-C', home, 'apply', patch.path]);
+  return {
+    markdown: readFileSync(procedure.path, 'utf8'),
+    patched: readFileSync(manifests, 'utf8'),
+  };
+}
+
+function openTerminal(env) {
+  const bash = spawn('bash', [], { env, detached: true });
+  onTestFinished(() => process.kill(-bash.pid));
+  const lines = createInterface({ input: bash.stdout })[Symbol.asyncIterator]();
+  bash.stdin.write('exec 2>&1\n');
+  return async (commands) => {
+    bash.stdin.write(`${commands}\necho END-OF-STEP\n`);
+    const output = [];
+    for (
+      let line = await lines.next();
+      !line.done && !line.value.endsWith('END-OF-STEP');
+      line = await lines.next()
+    )
+      output.push(line.value);
+    return output;
+  };
+}
+
+async function prepare(setup) {
+  const site = deploy(setup);
+  const { markdown, patched } = await patchOf(setup, site.home);
+  expect(markdown).not.toContain(password);
+  await expect.poll(() => site.ask(['PING']), slowly).toEqual(['PONG']);
+  const master = await setup.failOver?.(site);
+  // An old snapshot is there, as in production.
+  site.ask(['SAVE'], master);
+  const rows = dataRows(setup);
+  site.ask(
+    rows.map(([write]) => write),
+    master,
+  );
+  const read = () =>
+    site.ask(
+      rows.map((row) => row[1]),
+      master,
+    );
+  const data = rows.map((row) => row[2]);
+  expect(read()).toEqual(data);
+  const paste = openTerminal(site.env);
+  const { oldPassword = password } = setup;
+  /** @returns the steps that did not end with their line, each with its output */
+  const follow = async (steps, { goesOn = false } = {}) => {
+    const failed = [];
+    for (const { title, commands, expected, isWayBack } of steps) {
+      if (title.startsWith('Apply')) {
+        site.kubectl('apply -f -', isWayBack ? setup.manifest : patched);
+        site.password = isWayBack ? oldPassword : password;
+      }
+      if (commands === undefined) continue;
+      const output = await paste(
+        title === 'Enter the password' ? `${commands}\n${oldPassword}` : commands,
+      );
+      expect(output.join()).not.toContain(password);
+      if (output.at(-1) !== expected) failed.push({ title, output });
+      if (failed.length > 0 && !goesOn) break;
+    }
+    return failed;
+  };
+  const { forward, back } = Object.groupBy(printedSteps(markdown), (one) =>
+    one.isWayBack ? 'back' : 'forward',
+  );
+  const copies = () =>
+    globSync(join(site.home, 'redis-copy.*/*.rdb')).map((file) => readFileSync(file, 'latin1'));
+  return { site, forward, back, follow, read, data, copies };
+}
+
+/** @returns the promoted pod */
+async function promote(site, pods, command) {
+  const linked = () =>
+    pods.filter((pod) => site.ask(['INFO replication'], pod).includes('master_link_status:up'));
+  const count = pods.length === 6 ? 3 : 2;
+  await expect.poll(linked, slowly).toHaveLength(count);
+  const replicas = linked();
+  await expect.poll(() => command(replicas[0]), slowly).toContain('OK');
+  const promoted = () => replicas.find((pod) => site.ask(['ROLE'], pod)[0] === 'master');
+  await expect.poll(promoted, slowly).toBeDefined();
+  await expect.poll(linked, slowly).toHaveLength(count);
+  return promoted();
+}
+
+const podsOf = (name, count) => Array.from({ length: count }, (_, at) => `${name}-${at}`);
+const sentinels = {
+  manifest: sentinelsWithoutAof(),
+  only: ['persistence-off'],
+  pod: 'redis-0',
+  failOver: (site) =>
+    promote(site, podsOf('redis', 3), () =>
+      site.kubectl('exec redis-1 -c sentinel -- redis-cli -p 26379 sentinel failover mymaster'),
+    ),
+};
+const underShell = {
+  command: ['sh', '-c', 'echo starting\nredis-server /conf/redis.conf --requirepass "$PASS"\n'],
+  args: undefined,
+};
+const onEmptyDir = (image, ...config) =>
+  singleServer({ kind: 'StatefulSet', image, volume: 'emptyDir', config });
+const [restore, turnOnAof] = ['Restore the copy', 'Turn on appendonly in the running servers'];
+
+/** `protection` is the step without which the data is lost, and `guard` the first check to notice. */
+const setups = [
+  {
+    name: 'a Deployment without a volume gets a claim',
+    manifest: singleServer({ config: ['appendonly yes'] }),
+    protection: restore,
+    guard: 'Compare every database',
+    isInCi: true,
+  },
+  {
+    name: 'a Deployment whose shell keeps SIGTERM becomes a StatefulSet',
+    manifest: singleServer({ volume: 'claim', config: ['save 900 1'], container: underShell }),
+    protection: 'Save',
+    guard: 'Check that nothing has been written since',
+  },
+  {
+    name: 'a single server gets appendonly',
+    manifest: singleServer({ kind: 'StatefulSet', volume: 'claim', config: ['save ""'] }),
+    protection: turnOnAof,
+    guard: 'Check that appendonly is still on',
+  },
+  {
+    name: 'a server gets its real password and still no volume',
+    manifest: singleServer({
+      config: ['requirepass $(PASS)'],
+      container: { args: ['/conf/redis.conf'] },
+    }),
+    oldPassword: '$(PASS)',
+    protection: restore,
+    guard: 'Compare every database',
+  },
+  {
+    name: 'Redis 6.0 gets a claim',
+    manifest: onEmptyDir('redis:6.0', 'appendonly yes'),
+    hasFunctions: false,
+  },
+  {
+    name: 'Redis 7.0 without CONFIG gets a claim',
+    manifest: onEmptyDir(
+      'redis:7.0',
+      'save 900 1',
+      'dbfilename kv.rdb',
+      'rename-command CONFIG ""',
+    ),
+  },
+  {
+    name: 'Valkey gets a claim',
+    manifest: onEmptyDir('valkey/valkey:8.1', 'appendonly yes'),
+    cli: 'valkey-cli',
+  },
+  { name: 'servers with Sentinels get appendonly', ...sentinels },
+  {
+    name: 'a cluster gets appendonly and a parallel start',
+    manifest: orderedClusterWithoutAof(),
+    causes: ['ordered-start-deadlock', 'master-restarted-empty'],
+    isCluster: true,
+    pod: 'redis-cluster-0',
+    failOver: (site) =>
+      promote(site, podsOf('redis-cluster', 6), (pod) => site.ask(['CLUSTER FAILOVER'], pod)),
+    protection: turnOnAof,
+    guard: 'Check that appendonly is still on',
+  },
+];
+
+describe.skipIf(lab.missing !== null)(
+  `a printed migration${lab.missing ? `: ${lab.missing}` : ''}`,
+  () => {
+    beforeAll(async () => {
+      cluster = await openLabCluster(lab);
+      folder = mkdtempSync(join(tmpdir(), 'rkc-migration-'));
+      const node = `${cluster.context.replace(/^kind-/, '')}-control-plane`;
+      const program = execFileSync('docker', ['exec', node, 'sh', '-c', 'command -v kubectl'], {
+        encoding: 'utf8',
+      });
+      execFileSync('docker', ['cp', '-L', `${node}:${program.trim()}`, join(folder, 'kubectl')]);
+    });
+    afterAll(async () => {
+      await cluster?.close();
+      if (folder) rmSync(folder, { recursive: true });
+    });
+
+    for (const setup of setups) {
+      test(
+        `keeps all data, also on the way back: ${setup.name}`,
+        setup.isInCi ? {} : nightly,
+        async () => {
+          const { forward, back, follow, read, data, copies } = await prepare(setup);
+          const copied = forward.findIndex(({ title }) => title.startsWith('Copy')) + 1;
+          expect(await follow(forward.slice(0, copied))).toEqual([]);
+          const taken = copies();
+          for (const steps of [forward.slice(copied), back]) {
+            expect(await follow(steps)).toEqual([]);
+            expect(read()).toEqual(data);
+          }
+          expect(taken.join()).toContain('binary');
+          expect(copies()).toEqual(taken);
+        },
+      );
+    }
+
+    for (const setup of setups.filter(({ protection }) => protection)) {
+      test(
+        `loses data without "${setup.protection}", and says so: ${setup.name}`,
+        nightly,
+        async () => {
+          const { site, forward, follow, read } = await prepare(setup);
+          const failed = await follow(
+            forward.filter(({ title }) => title !== setup.protection),
+            { goesOn: true },
+          );
+          expect(failed[0]?.title).toBe(setup.guard);
+          expect(site.ask(['PING'])).toEqual(['PONG']);
+          expect(read().filter((reply) => /^v\d+$/.test(reply)).length).toBeLessThan(30);
+        },
+      );
+    }
+
+    test('only takes a copy of each pod where no procedure fits', nightly, async () => {
+      const manifest = sentinels.manifest.replace(
+        'podManagementPolicy',
+        'updateStrategy: {type: OnDelete}\n  $&',
+      );
+      const { forward, back, follow, read, data, copies } = await prepare({
+        ...sentinels,
+        manifest,
+      });
+      expect(await follow(forward)).toEqual([]);
+      expect([back, read()]).toEqual([undefined, data]);
+      expect(copies().map((copy) => copy.includes('binary'))).toEqual([true, true, true]);
+    });
+  },
+);
