@@ -1,8 +1,5 @@
-import { isCollection, isMap, isPair, isScalar, isSeq, type Node, visit } from 'yaml';
-import { suggestsSecret } from '../kube/helm/chart-values.ts';
-import { redactionMark } from '../model/text/hidden-values.ts';
-import { cautiousPasswordWord } from '../model/text/password-names.ts';
 import type { Redact } from '../redact/redact.ts';
+import { isSecretLine, secretNodes } from '../redact/secret-lines.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
 import { contentOf } from '../source/select/pod-texts.ts';
 import { textsIn } from '../source/select/source-index.ts';
@@ -127,80 +124,16 @@ function diffLines(before: string, after: string, redact: Redact): readonly Line
   );
 }
 
-const secretName = new RegExp(`${cautiousPasswordWord}|[_-]key$`, 'i');
-const secretOption = new RegExp(String.raw`^-(a|-[\w-]*${cautiousPasswordWord})$`);
-const secretAssignment = /(token|secret|_key)["']?\s*[=:][ \t]*["']?[^\s"'${[]/i;
-
-/** Secrets under any name: a key as a URL's user, a command's new name, a random value, a webhook and base64. */
-const secretForms = [
-  /\bhttps?:\/\/[\w.~%-]+@/,
-  /\brename-command\s+\S+\s+\\?["']?\w/i,
-  /[:=]\s*["']?(?=[\w+-]*[a-z])(?=[\w+-]*[A-Z])(?=(?:[A-Za-z_+-]*\d){2})[\w+-]{20,}=*["']?\s*(#.*\s*)?$/,
-  /\bhttps?:\/\/\S+\/(?=\w*[a-z])(?=\w*[A-Z])[A-Za-z\d]{20}/,
-  /[:=]\s*["']?(?=\S*\d)[A-Za-z\d+/]{80,}=*["']?\s*$/,
-];
-
 function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
   const ranges = rootsOf(text).flatMap(secretNodes).map(rangeOf);
   const lines = text === '' ? [] : text.split(/(?<=\n)/);
   let end = 0;
   return lines.map((line, index) => {
-    const start = end;
-    end += line.length;
-    const isInSecret = ranges.some(([from, to]) => from < end && to > start);
-    const isAssigned = secretAssignment.test(line) && !/: (true|false)\s*$/.test(line);
+    const [start, stop] = [end, end + line.length];
+    end = stop;
     // The redaction leaves out passwords that are common words, so their place counts too.
-    const isSecret = () =>
-      isInSecret ||
-      isAssigned ||
-      secretForms.some((form) => form.test(line)) ||
-      isRedacted(lines, index, redact);
+    const isSecret = (): boolean =>
+      ranges.some(([from, to]) => from < stop && to > start) || isSecretLine(lines, index, redact);
     return { sign, text: line, isSecret };
   });
-}
-
-/** The name that shows a value to be a password may stand on the line before or after it. */
-function isRedacted(lines: readonly string[], index: number, redact: Redact): boolean {
-  const [before = '', line = '', after = ''] = [-1, 0, 1].map((offset) =>
-    // A short password may be part of a field's name, as `temp` is of `template`.
-    lines[index + offset]?.replace(/(?<=^[ -]*)[a-z][A-Za-z]*(?=:\s)/, (key) =>
-      [key, redactionMark].includes(redact(key)) || secretName.test(key) ? key : 'field',
-    ),
-  );
-  return (
-    redact(line) !== line ||
-    !redact(before + line).endsWith(line) ||
-    !redact(line + after).startsWith(line)
-  );
-}
-
-/** Secrets and private keys as a whole, and the values of keys, variables and options with a telling name. */
-function secretNodes(root: Node): readonly Node[] {
-  const found: Node[] = [];
-  const addLiteral = (node: unknown) => {
-    if (isScalar(node) && !/^\$\(\w+\)$/.test(String(node.value))) found.push(node);
-  };
-  visit(root, (_, node) => {
-    if (isMap(node) && node.get('kind') === 'Secret') found.push(node);
-    if (isMap(node) && secretName.test(String(node.get('name'))))
-      addLiteral(node.get('value', true));
-    if (isScalar(node) && String(node.value).includes('PRIVATE KEY-----')) found.push(node);
-    if (isPair(node) && holdsSecret(String(node.key), node.value)) found.push(node.value as Node);
-    if (!isSeq(node)) return;
-    for (const [index, item] of node.items.entries())
-      if (isScalar(item) && secretOption.test(String(item.value)))
-        addLiteral(node.items[index + 1]);
-  });
-  return found;
-}
-
-/** `topologyKey` and `existingSecretPasswordKey` name a key, and do not hold one. */
-function holdsSecret(key: string, value: unknown): boolean {
-  if (isCollection(value))
-    return /^secrets$|(passwords|credentials)$/i.test(key) && value.items.length > 0;
-  if (!isScalar(value) || /^\$\(\w+\)$/.test(String(value.value))) return false;
-  if (/password$/i.test(key)) return true;
-  const isKey = /(?<=[a-z])Key$|[_-]key$/.test(key) && !/^(topology|existing)/.test(key);
-  const isTelling = isKey || suggestsSecret(key) || /^authorization$/i.test(key);
-  return isTelling && typeof value.value === 'string' && value.value !== '';
 }

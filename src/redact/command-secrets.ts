@@ -38,22 +38,48 @@ export function secretFields(text: string): readonly string[] {
   );
 }
 
+/** The credentials of an HTTP request. Unlike an option's name, these forms do not occur in prose. */
+const requestPositions: readonly RegExp[] = [
+  String.raw`(${curl}(?:(?:-[a-z]*u|--user|--proxy-user)[ \t]+|-[fiklsv]*u)["']?[^\s:"']*:)${word}`,
+  String.raw`(${curl}(?:--oauth2-bearer[ \t]+|(?:-b|--cookie)[ \t]+(?=\S+=(?!\$))))${word}`,
+  String.raw`(\b(?:authorization|cookie|x-${secretName}):[ \t]*(?:${scheme}+)?)(?![\s$]|${scheme})([^"'\n]+)`,
+  // Without the option, such a name may be that of a host or a Redis key. A number is a host's port.
+  String.raw`(${headerOption}["']${secretHeader}[ \t]*(?:${scheme}+)?)(?![\s$]|${scheme})([^"'\n]+)`,
+  String.raw`(${headerOption}${secretHeader})(?!\d{1,5}\b)${word}`,
+].map((source) => new RegExp(source, 'gi'));
+
 /** Each has two groups: what stands before the secret, and the secret. */
 const positions: readonly RegExp[] = [
   String.raw`((?<![\w-])--?(?!-?no-)${secretName}[ \t]+)${word}`,
   String.raw`((?<![\w.?-]|(?<!&)&)${secretName}=)${word}`,
   String.raw`(${redisCli}[ \t](?:-a|auth(?:[ \t]+[\w.-]+(?=[ \t]+[^\s;&|<>]))?)[ \t]+)${word}`,
-  String.raw`(${curl}(?:(?:-[a-z]*u|--user|--proxy-user)[ \t]+|-[fiklsv]*u)["']?[^\s:"']*:)${word}`,
-  String.raw`(${curl}(?:--oauth2-bearer[ \t]+|(?:-b|--cookie)[ \t]+(?=\S+=(?!\$))))${word}`,
   // Other programs take USER:PASSWORD too. Two numbers are a user's and a group's id.
   String.raw`([ \t](?:-u|--user|--auth)[ \t=]+["']?(?!\d+:\d+\b)[\w.@-]+:(?!//))${word}`,
-  String.raw`(\b(?:authorization|cookie|x-${secretName}):[ \t]*(?:${scheme}+)?)(?![\s$]|${scheme})([^"'\n]+)`,
-  // Without the option, such a name may be that of a host or a Redis key. A number is a host's port.
-  String.raw`(${headerOption}["']${secretHeader}[ \t]*(?:${scheme}+)?)(?![\s$]|${scheme})([^"'\n]+)`,
-  String.raw`(${headerOption}${secretHeader})(?!\d{1,5}\b)${word}`,
 ]
   .map((source) => new RegExp(source, 'gi'))
-  .concat(fields);
+  .concat(requestPositions, fields);
+
+/** Hides a request's credentials in any text, also where they are common words. */
+export function hideRequestSecrets(text: string): string {
+  return requestPositions.reduce(
+    (rest, position) =>
+      rest.replace(position, (whole, before: string, value: string) =>
+        isLiteral(value) ? `${before}${redactionMark}` : whole,
+      ),
+    text,
+  );
+}
+
+/** Scripts and templates put a secret together from references, as in `AUTH="-a $PASSWORD"`. */
+function isLiteral(value: string): boolean {
+  return !/^[\s\\"']*(-[\w-]+[\s=\\"']*)*($|\$[\w{(]|\{\{|%s\b|\(|\*{6}[\\"']*$)/.test(value);
+}
+
+/** The secrets that a script, or a container's list of arguments, spells out. */
+export function scriptSecrets(script: ProbeCommand): readonly string[] {
+  const joined = typeof script === 'string' ? script.replaceAll(/\\\r?\n/g, ' ') : script;
+  return commandSecrets(joined).filter(isLiteral);
+}
 
 function hideInLine(line: string): string {
   return positions

@@ -1,6 +1,7 @@
 import type { EventBody } from '../model/event.ts';
 import { hideSecretsOfUrls, redactionMark } from '../model/text/hidden-values.ts';
 import { escaped, redactByPattern } from '../model/text/secret-patterns.ts';
+import { hideRequestSecrets } from './command-secrets.ts';
 import { mapFields, sentenceFields } from './event-fields.ts';
 import { encodingsOf, escapesPattern } from './secret-encodings.ts';
 import type { Secrets } from './secrets.ts';
@@ -30,7 +31,9 @@ export function redactor({ anywhere, asWords, weak = [] }: Secrets): Redact {
   return (text) => {
     const whole = punctuated === null ? text : text.replace(punctuated, hideEarly);
     const byPattern = hideWeak(redactByPattern(whole));
-    return pattern === null ? byPattern : byPattern.replace(pattern, redactionMark);
+    return hideRequestSecrets(
+      pattern === null ? byPattern : byPattern.replace(pattern, redactionMark),
+    );
   };
 }
 

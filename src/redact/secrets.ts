@@ -1,8 +1,9 @@
-import { asMap } from '../model/json-value.ts';
+import { asList, asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { valuesByPattern } from '../model/text/secret-patterns.ts';
 import { spelledPasswords } from '../source/server/passwords.ts';
 import { withoutComments } from '../source/server/texts.ts';
+import { scriptSecrets } from './command-secrets.ts';
 import type { WeakPassword } from './weak-passwords.ts';
 
 /** The values that a run must not reveal. */
@@ -79,7 +80,10 @@ function secretValues(secret: KubeObject): readonly string[] {
 /** Passwords found by pattern in the object's strings and in `name: X_PASSWORD, value: …`. */
 function inlinePasswords(value: unknown): readonly string[] {
   // The stock redis.conf has prose after `requirepass`. A password in a comment is hidden by its place.
-  if (typeof value === 'string') return valuesByPattern(withoutComments(value));
+  if (typeof value === 'string') {
+    const text = withoutComments(value);
+    return [...valuesByPattern(text), ...scriptSecrets(text)];
+  }
   if (Array.isArray(value)) return [...value.flatMap(inlinePasswords), ...optionValues(value)];
   const map = asMap(value);
   const { name, value: given } = map as { name?: unknown; value?: unknown };
@@ -87,7 +91,8 @@ function inlinePasswords(value: unknown): readonly string[] {
     typeof name === 'string' && typeof given === 'string'
       ? valuesByPattern(`${name}=${given}`)
       : [];
-  return [...variable, ...Object.values(map).flatMap(inlinePasswords)];
+  const command = [map.command, map.args].flatMap(asList).map(String).map(withoutComments);
+  return [...variable, ...scriptSecrets(command), ...Object.values(map).flatMap(inlinePasswords)];
 }
 
 /** `[redis-server, --requirepass, X]`. */
