@@ -140,15 +140,30 @@ export function plainText(file: string): string | null {
   return bytes && isUtf8(bytes) && !bytes.includes(0) ? bytes.toString('utf8') : null;
 }
 
-/** Whether a real path, which need not exist, is one that the owners of `root` edit by hand. */
-export function isOwnFile(root: string, file: string): boolean {
+/** Why the owners of `root` do not edit a real path by hand; null if they do. It need not exist. */
+export function whyNotOwn(root: string, file: string): string | null {
   const path = confinedPath(root, file);
-  if (path === null || (checkoutsAround(file)[0] ?? root) !== root) return false;
+  if (path === null) return 'is outside the repository';
+  const [checkout = root] = checkoutsAround(file);
+  if (checkout !== root)
+    return isSubmodule(checkout) ? 'is in a Git submodule' : 'is in another Git repository';
   const macros = filterRules(root, []).flatMap((one) => /^\[attr\](.+)/.exec(one)?.[1] ?? []);
-  return foldersAbove(path).every((above) => {
+  for (const above of foldersAbove(path)) {
     const [folder, rest] = [join(root, above), relative(above, path)];
-    return !isDownloaded(folder, rest) && !isFiltered(folder, rest, macros);
-  });
+    if (isDownloaded(folder, rest)) return 'belongs to a downloaded chart';
+    if (isFiltered(folder, rest, macros)) return 'has a Git filter and may be stored encrypted';
+  }
+  return null;
+}
+
+/** A worktree or a clone may lie within another checkout too, but .gitmodules does not list it. */
+export function isSubmodule(checkout: string): boolean {
+  const [outer] = checkoutsAround(dirname(checkout));
+  if (outer === undefined) return false;
+  const modules = plainText(join(outer, '.gitmodules')) ?? '';
+  return [...modules.matchAll(/^\s*path\s*=\s*"?(.*?)"?\s*$/gm)].some(
+    ([, path = '']) => resolve(outer, path) === checkout,
+  );
 }
 
 /** `helm dependency update` overwrites a subchart that comes from anywhere else. */

@@ -11,7 +11,7 @@ import { checkoutsAround } from '../source/gitops/repository.ts';
 import { prepareSteps } from '../source/prepare-steps.ts';
 import { releaseName } from '../source/render/chart.ts';
 import { objectsOf, type Source, type Where } from '../source/source.ts';
-import { isOwnFile, Mirror, nullIfRefused, plainText } from './draft-files.ts';
+import { isSubmodule, Mirror, nullIfRefused, plainText, whyNotOwn } from './draft-files.ts';
 import { draftFolderPrefix } from './draft-paths.ts';
 import type { Draft, FileChange, Texts } from './ports.ts';
 
@@ -87,7 +87,10 @@ async function copied<T extends Part>(
 /** A patch is for one repository: the one that the user is in, if the plan reads from it. */
 function rootOf({ setup }: Plan): string {
   // As it is spelled, so that a link does not make another repository the user's.
-  const around = (path: string) => checkoutsAround(resolve(path)).map(realPathOf)[0];
+  const around = (path: string) =>
+    checkoutsAround(resolve(path))
+      .map(realPathOf)
+      .find((one) => !isSubmodule(one));
   const here = around('.') ?? realpathSync('.');
   const roots = [setup, ...(setup.steps ?? [])]
     .flatMap(({ values, manifests, chart }) => [
@@ -112,14 +115,19 @@ interface Home {
   remove(): void;
 }
 
+interface Original {
+  /** A file's first text; null for a new one, and for one that must not be edited. */
+  readonly text: string | null;
+  readonly whyReadOnly?: string;
+}
+
 class FolderDraft implements Draft {
   readonly plan: Plan;
   readonly root: string;
   readonly remove: () => void;
   texts: Texts = new Map();
   readonly #home: Home;
-  /** A file's first text; null for a new one, and false for one that must not be edited. */
-  readonly #originals = new Map<string, string | null | false>();
+  readonly #originals = new Map<string, Original>();
   readonly #rendered = new Map<string, Promise<Source | null>>();
   #onDisk: Texts = new Map();
   #lastRendering: Promise<unknown> = Promise.resolve();
@@ -164,8 +172,11 @@ class FolderDraft implements Draft {
 
   read(path: string): string | null {
     const real = realPathOf(resolve(path));
-    const text = this.texts.get(real) ?? this.#original(real);
-    return text === false ? null : text;
+    return this.texts.get(real) ?? this.#original(real).text;
+  }
+
+  whyReadOnly(path: string): string | null {
+    return this.#original(realPathOf(resolve(path))).whyReadOnly ?? null;
   }
 
   render(trial: Texts = new Map(), setup?: Partial<Plan['setup']>): Promise<Source | null> {
@@ -187,14 +198,11 @@ class FolderDraft implements Draft {
   }
 
   changes(trial: Texts = new Map()): readonly FileChange[] {
-    return [...(this.#checked([...this.texts, ...trial]) ?? [])].map(([file, after]) => {
-      const before = this.#original(file);
-      return {
-        path: relative(this.root, this.originalOf(file)),
-        before: before === false ? null : before,
-        after,
-      };
-    });
+    return [...(this.#checked([...this.texts, ...trial]) ?? [])].map(([file, after]) => ({
+      path: relative(this.root, this.originalOf(file)),
+      before: this.#original(file).text,
+      after,
+    }));
   }
 
   originalOf(path: string): string {
@@ -227,11 +235,11 @@ class FolderDraft implements Draft {
   /** By their real paths, because git does not patch through a symbolic link. */
   #checked(texts: readonly (readonly [string, string])[]): Texts | null {
     const real = [...new Map(texts.map(([path, text]) => [realPathOf(resolve(path)), text]))];
-    if (real.some(([path]) => this.#original(path) === false)) return null;
-    return new Map(real.filter(([path, text]) => this.#original(path) !== text));
+    if (real.some(([path]) => this.#original(path).whyReadOnly)) return null;
+    return new Map(real.filter(([path, text]) => this.#original(path).text !== text));
   }
 
-  #original(path: string): string | null | false {
+  #original(path: string): Original {
     const known = this.#originals.get(path);
     if (known !== undefined) return known;
     const original = this.#firstText(path);
@@ -239,18 +247,29 @@ class FolderDraft implements Draft {
     return original;
   }
 
-  #firstText(path: string): string | null | false {
+  #firstText(path: string): Original {
+    const readOnly = (whyReadOnly: string): Original => ({ text: null, whyReadOnly });
     const own = this.originalOf(path);
-    if (own === path || realPathOf(own) !== own || !isOwnFile(this.root, own)) return false;
-    if (!existsSync(path)) return lstatSync(own, { throwIfNoEntry: false }) ? false : null;
+    const foreign = whyNotOwn(this.root, own);
+    if (foreign !== null) return readOnly(foreign);
+    const isNew = !existsSync(path);
+    if (
+      own === path ||
+      realPathOf(own) !== own ||
+      (isNew && lstatSync(own, { throwIfNoEntry: false }))
+    )
+      return readOnly('is not among the files that the plan reads');
+    if (isNew) return { text: null };
     const text = plainText(path);
-    return text !== null && text === plainText(own) && !encrypted.test(text) && text;
+    if (text === null) return readOnly('has another encoding than UTF-8');
+    if (text !== plainText(own)) return readOnly('has changed since it was read');
+    return encrypted.test(text) ? readOnly('is encrypted') : { text };
   }
 
   #write(texts: Texts): void {
     for (const path of new Set([...this.#onDisk.keys(), ...texts.keys()])) {
       if (this.#onDisk.get(path) === texts.get(path)) continue;
-      const text = texts.get(path) ?? this.#original(path);
+      const text = texts.get(path) ?? this.#original(path).text;
       rmSync(path, { force: true }); // It is read-only if its original is.
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       if (typeof text === 'string') writeFileSync(path, text);

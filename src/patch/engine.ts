@@ -1,6 +1,7 @@
 /** Turns proposals into changes of a draft. Writers only guess; what the files then render decides. */
+
 import { isAbsolute, relative } from 'node:path';
-import { chartOriginOf, objectName } from '../kube/manifest-source.ts';
+import { objectName } from '../kube/manifest-source.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Place } from '../model/verdict/fix.ts';
 import type { Goal } from '../remedy/goal.ts';
@@ -11,7 +12,9 @@ import { impactOf, type Purpose, patchableGoals, sharingQuestion } from './bysta
 import { diffOf } from './diff.ts';
 import { applyEdits } from './edits.ts';
 import { holds, readGoal } from './goals/read-goal.ts';
+import { whyNoCandidate } from './no-candidate.ts';
 import type { Draft, LeftProposal, MadeChange, PatchInput, PatchResult, Writer } from './ports.ts';
+import { newlyRepeatedKey } from './repeated-keys.ts';
 import { randomFields, sideEffectsOf } from './side-effects.ts';
 import { kustomizeWriter } from './writers/kustomize.ts';
 import { manifestWriter } from './writers/manifests.ts';
@@ -27,6 +30,7 @@ const allWriters: readonly Writer[] = [
   parentChartWriter,
 ];
 const maxFollowUpDepth = 2;
+const maxNamedEffects = 4;
 
 /** Why a correction was not made. */
 type Refusal = string;
@@ -43,6 +47,7 @@ export async function makePatch(
   /** What the draft rendered after each of `changes`. */
   const stages: Source[] = [];
   for (const proposal of input.proposals) {
+    input.onProposal?.(proposal);
     const { goals = [], question, caveat } = proposal.correction;
     const isMetIn = (source: Source) => goals.every((goal) => holds(goal, source));
     if (question !== undefined || goals.length === 0) {
@@ -180,16 +185,20 @@ async function meet(
   });
   const holding = earlier.filter((one) => holds(one, source));
   let refusal: Refusal | undefined;
+  const task = { draft, source, goal, edits };
   for (const writer of writers) {
-    for await (const { texts, ...written } of writer({ draft, source, goal, edits })) {
+    for await (const { texts, sideEffects: ofFiles = [], ...written } of writer(task)) {
       const after = await draft.render(texts);
       if (after === null || !holds(goal, after)) continue;
-      const isExact = sideEffectsOf(goal, source, after, new Set())?.length === 0;
+      const plain = sideEffectsOf(goal, source, after, new Set());
+      const isExact = plain.accepted.length + plain.refused.length === 0;
       const random = isExact ? new Set<string>() : await randomIn(draft);
-      const sideEffects = isExact ? [] : sideEffectsOf(goal, source, after, random);
+      const { accepted, refused } = isExact ? plain : sideEffectsOf(goal, source, after, random);
       const impact = impactOf(purpose, source, after, random);
-      if (sideEffects === null)
-        refusal ??= 'The only edit that was found changes or removes other things too';
+      const repeated = newlyRepeatedKey(source, after);
+      if (repeated !== null) refusal ??= `The chart would render the key ${repeated} twice`;
+      else if (refused.length > 0)
+        refusal ??= `The only edit that was found also ${firstFew(refused)}`;
       else if (impact.bystanders.length > 0) refusal ??= sharingQuestion(impact.bystanders);
       else if (impact.changesSecret) refusal ??= 'The only edit that was found changes a Secret';
       else if (!holding.every((one) => holds(one, after)))
@@ -202,23 +211,18 @@ async function meet(
         const restarts = impact.restarted.map((one) => `restarts the pods of ${objectName(one)}`);
         return {
           written: { ...written, place },
-          sideEffects: [...sideEffects, ...restarts],
+          sideEffects: [...accepted, ...restarts, ...ofFiles],
           shared: impact.shared,
         };
       }
     }
   }
-  if (refusal !== undefined) return refusal;
-  const origins = source.objects.flatMap((object) => chartOriginOf(object) ?? []);
-  if (origins.some((one) => one.templateFile === null && one.valuesFile(null) === null))
-    return 'Give --values FILE, which may be empty, for the patch to go into';
-  const { set = [], setString = [], setFile = [] } = draft.plan.setup;
-  if (source.chart && [set, setString, setFile].flat().length > 0)
-    return 'No value was found that makes this change; one that --set, --set-string or --set-file gives wins over every file';
-  if (source.chart) return 'No value was found that makes this change';
-  return edits
-    ? 'No file that may be edited was found for this change'
-    : 'The manifests do not show for certain where this change belongs';
+  return refusal ?? whyNoCandidate(task);
+}
+
+function firstFew(all: readonly string[]): string {
+  const more = all.length - maxNamedEffects;
+  return [...all.slice(0, maxNamedEffects), ...(more > 0 ? [`and ${more} more`] : [])].join(', ');
 }
 
 const randomOfDrafts = new WeakMap<Draft, ReadonlySet<string>>();

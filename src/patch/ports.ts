@@ -29,6 +29,8 @@ export interface Draft {
   readonly texts: Texts;
   /** Null for a file that is absent or must not be edited: encrypted, downloaded, outside the repository. */
   read(path: string): string | null;
+  /** Why a file must not be edited, such as `is encrypted`; null if it may be. */
+  whyReadOnly(path: string): string | null;
   /** The objects with `trial` on top of what is kept; null when they are refused. Keeps nothing. Equal arguments share a rendering. */
   render(
     trial?: Texts,
@@ -59,6 +61,8 @@ export interface Candidate {
   readonly place: Place;
   /** What to paste at that place, where the remedy's own snippet does not fit it. */
   readonly snippet?: Snippet;
+  /** What the owner should know of it that the rendered objects do not show. */
+  readonly sideEffects?: readonly string[];
 }
 
 /** Yields the best candidate first, and none for files of another form. The engine renders and judges. */
@@ -74,6 +78,8 @@ export interface PatchInput {
   /** Lint's proposals. Those for the findings that a change brings are made together with it. */
   followUps(objects: readonly KubeObject[]): readonly Proposal[];
   readonly redact: Redact;
+  /** Called before each of `proposals` is attempted, also one that then needs no edit. */
+  onProposal?(proposal: Proposal): void;
 }
 
 export interface MadeChange {
@@ -82,8 +88,8 @@ export interface MadeChange {
   /** That of the first proposal, or one of its `otherwise`. */
   readonly correction: Correction;
   /** In the user's own files. */
-  readonly written: readonly Omit<Candidate, 'texts'>[];
-  /** What else it changes in the servers' pods, and which other pods it restarts, one line each. */
+  readonly written: readonly Omit<Candidate, 'texts' | 'sideEffects'>[];
+  /** What else it changes in the servers' workloads, which other pods it restarts and which overlays it misses, one line each. */
   readonly sideEffects: readonly string[];
 }
 

@@ -43,20 +43,25 @@ export function fieldOf({ object, path }: Origin): string {
     : [idOf(object), ...path.filter((step) => typeof step === 'string')].join();
 }
 
-/**
- * One line for each change in the servers' pods that the goal does not need; null if anything else
- * changes, or if anything is lost. The lines have no values, which may be secret.
- */
+/** One line for each change that the goal does not need. They have no values, which may be secret. */
+export interface SideEffects {
+  /** Those within the servers' workloads that lose nothing. */
+  readonly accepted: readonly string[];
+  readonly refused: readonly string[];
+}
+
+const none: SideEffects = { accepted: [], refused: [] };
+
 export function sideEffectsOf(
   goal: Goal,
   before: Objects,
   after: Objects,
   random: ReadonlySet<string>,
-): readonly string[] | null {
+): SideEffects {
   const since = (objects: readonly KubeObject[]) =>
     differences({ ...before, objects }, after).filter((one) => !random.has(fieldOf(one)));
-  const { edits, mayChange } = readGoal(goal, before.objects);
-  if (edits && since(applyEdits(before.objects, edits)).length === 0) return [];
+  const { edits, mayChange, mayFollow = [] } = readGoal(goal, before.objects);
+  if (edits && since(applyEdits(before.objects, edits)).length === 0) return none;
   const allowed = [...mayChange, ...readGoal(goal, after.objects).mayChange];
   const { inside = [], outside = [] } = Object.groupBy(since(before.objects), (one) =>
     isAllowed(one, allowed) ? 'inside' : 'outside',
@@ -65,9 +70,15 @@ export function sideEffectsOf(
     goal.kind === 'setting' &&
     (losesMoreThan(goal.name, inside) || !keepsOthers(goal, before, after))
   )
-    return null;
-  if ((goal.kind === 'entry' || goal.kind === 'spread') && inside.some(isRemoval)) return null;
-  if (outside.length === 0) return [];
+    return {
+      accepted: [],
+      refused: [
+        `changes other settings than ${goal.name}, in ${[...inside, ...outside].map(placeText).join(', ')}`,
+      ],
+    };
+  if ((goal.kind === 'entry' || goal.kind === 'spread') && inside.some(isRemoval))
+    return { accepted: [], refused: inside.filter(isRemoval).map(effectText) };
+  if (outside.length === 0) return none;
   // A chart may turn persistence off for as long as it has no claim.
   const isLoss = (one: Difference) =>
     isRemoval(
@@ -91,15 +102,25 @@ export function sideEffectsOf(
         .filter(({ object, path }) => object.kind === 'Service' && !path.length)
         .map(({ object }) => ({ object, path: [] })),
     );
-  if (outside.some((one) => isLoss(one) || one.path.at(-1) === 'image' || !isAllowed(one, pods)))
-    return null;
-  return outside.map(({ object, path, before: old }) => {
-    const field = path
-      .map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
-      .join('')
-      .slice(1);
-    return `${old === undefined ? 'adds' : 'changes'} ${field && `${field} of `}${objectName(object)}`;
+  const { accepted = [], refused = [] } = Object.groupBy(outside, (one) => {
+    const isHarmless = !isLoss(one) && one.path.at(-1) !== 'image' && isAllowed(one, pods);
+    return isHarmless || isAllowed(one, mayFollow) ? 'accepted' : 'refused';
   });
+  return { accepted: accepted.map(effectText), refused: refused.map(effectText) };
+}
+
+function effectText(one: Difference): string {
+  if (one.before === undefined) return `adds ${placeText(one)}`;
+  if (one.after === undefined) return `removes ${placeText(one)}`;
+  return `${isRemoval(one) ? 'removes lines from' : 'changes'} ${placeText(one)}`;
+}
+
+function placeText({ object, path }: Origin): string {
+  const field = path
+    .map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
+    .join('')
+    .slice(1);
+  return `${field && `${field} of `}${objectName(object)}`;
 }
 
 function isAllowed(one: Difference, origins: readonly Origin[]): boolean {

@@ -2,10 +2,11 @@ import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
-import type { BudgetGoal, SpreadGoal } from '../../remedy/goal.ts';
+import type { BudgetGoal, Goal, SpreadGoal, ValueGoal } from '../../remedy/goal.ts';
 import { preferApart } from '../../remedy/pod.ts';
 import { below } from '../../source/server/pod.ts';
 import { namespacesIn, type Server } from '../../source/server/server.ts';
+import { readValue } from './fields.ts';
 import { type Reading, stateOf } from './reading.ts';
 
 export function readSpread(
@@ -53,5 +54,26 @@ export function readBudget(
     state: stateOf(own.length === 1 && letsOneGo),
     edits: overlaps || isTaken ? null : [{ kind: 'create', object, beside: workload }],
     mayChange: own.map((one) => ({ object: one, path: [] })),
+  };
+}
+
+/** Whether a goal sets how many pods an existing budget lets go. */
+export function limitsBudget(goal: Goal): boolean {
+  return (
+    goal.kind === 'value' &&
+    goal.object.kind === 'PodDisruptionBudget' &&
+    goal.path.join() === 'spec,maxUnavailable' &&
+    goal.value !== undefined
+  );
+}
+
+/** The API server refuses a budget with both numbers, so one edit has to exchange them. */
+export function readBudgetLimit(goal: ValueGoal, budget: KubeObject): Reading {
+  const other = { ...goal, path: ['spec', 'minAvailable'], value: undefined };
+  const both = [goal, other].map((one) => readValue(one, budget));
+  return {
+    state: stateOf(both.every(({ state }) => state === 'met')),
+    edits: both.flatMap(({ edits }) => edits ?? []),
+    mayChange: both.flatMap(({ mayChange }) => mayChange),
   };
 }

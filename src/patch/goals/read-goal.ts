@@ -6,7 +6,7 @@ import type { Source } from '../../source/source.ts';
 import { applyEdits, type Edit } from '../edits.ts';
 import { readField, readLine, readValue } from './fields.ts';
 import { readPeers } from './peers.ts';
-import { readBudget, readSpread } from './placement.ts';
+import { limitsBudget, readBudget, readBudgetLimit, readSpread } from './placement.ts';
 import { type Reading, unreachable } from './reading.ts';
 import { readScript } from './script.ts';
 import { readSetting } from './setting.ts';
@@ -24,7 +24,8 @@ export function readGoal(
   if (goal.kind === 'value' || goal.kind === 'line') {
     const object = objectFor(goal.object, objects);
     if (object === null) return unreachable;
-    return goal.kind === 'value' ? readValue(goal, object) : readLine(goal, object);
+    if (goal.kind === 'line') return readLine(goal, object);
+    return limitsBudget(goal) ? readBudgetLimit(goal, object) : readValue(goal, object);
   }
   const server = serverFor(goal.server, objects);
   if (server === null) return unreachable;

@@ -12,6 +12,8 @@ export interface Reading {
    * Take those of the readings before and after a change, so that new objects are among them.
    */
   readonly mayChange: readonly Origin[];
+  /** What a chart may change or remove along with it. The owner is told of these. */
+  readonly mayFollow?: readonly Origin[];
 }
 
 export function stateOf(isMet: boolean): Reading['state'] {

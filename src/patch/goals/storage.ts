@@ -32,6 +32,7 @@ export function readClaim(
   const claims = objects.filter(
     ({ kind, metadata }) => kind === 'PersistentVolumeClaim' && metadata.name === claimName,
   );
+  const hasClaimTemplates = asList(asMap(workload.spec).volumeClaimTemplates).length > 0;
   // Pods must not share one claim, and a new one must be among the objects.
   const isOwn = !claimName || (server.replicas === 1 && (goal.size === null || claims.length > 0));
   return {
@@ -42,6 +43,11 @@ export function readClaim(
       below(container.podOrigin, 'volumes'),
       ...containers.map(({ origin }) => below(origin, 'volumeMounts')),
       ...claims.map((object) => ({ object, path: [] })),
+    ],
+    // These say how a claim is handed over and kept. A policy for other claims must stay.
+    mayFollow: [
+      inSpec(server, 'strategy'),
+      ...(hasClaimTemplates ? [] : [inSpec(server, 'persistentVolumeClaimRetentionPolicy')]),
     ],
   };
 }

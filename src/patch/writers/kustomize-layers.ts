@@ -1,4 +1,4 @@
-import { basename, dirname, resolve } from 'node:path';
+import { basename, dirname, relative, resolve } from 'node:path';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import { Repository } from '../../source/gitops/repository.ts';
 import { referencesOf } from '../../source/render/kustomize-tree.ts';
@@ -25,6 +25,8 @@ export interface Layers {
   isShared(file: string): boolean;
   /** Whether an overlay that builds on the tested one, or one of its patches, has this word. */
   isNamedAbove(word: string): boolean;
+  /** The folders of the overlays that use one of these paths, but do not build on the tested one. */
+  othersUsing(paths: readonly string[]): readonly string[];
 }
 
 export async function layersOf(draft: Draft, folder: string): Promise<Layers> {
@@ -47,7 +49,14 @@ export async function layersOf(draft: Draft, folder: string): Promise<Layers> {
     [...layersAbove(draft, own(folder))]
       .flatMap(({ file, patches }) => [file, ...patches])
       .some((file) => plainText(file)?.includes(word));
-  return { all, isShared: (file) => shared.has(own(file)), isNamedAbove };
+  const othersUsing = (paths: readonly string[]): readonly string[] => {
+    const above = layersAbove(draft, own(folder));
+    return [...new Set(paths.flatMap((path) => [...layersAbove(draft, own(path))]))]
+      .filter((one) => !above.has(one) && !files.includes(one.file))
+      .map(({ file }) => relative(draft.root, dirname(file)) || '.')
+      .sort();
+  };
+  return { all, isShared: (file) => shared.has(own(file)), isNamedAbove, othersUsing };
 }
 
 function layersAbove(draft: Draft, folder: string): ReadonlySet<Layer> {

@@ -42,10 +42,7 @@ export async function* kustomizeWriter({
   const groups = [...Map.groupBy(edits ?? [], (edit) => originOf(edit).object)];
   const object = groups[0]?.[0];
   if (!object || groups.some(([{ kind }]) => kind === 'Secret')) return;
-  const folder = [draft.plan.setup, ...(draft.plan.setup.steps ?? [])]
-    .flatMap(({ manifests }) => manifests?.split('\n') ?? [])
-    .map((path) => (kustomizationNames.includes(basename(path)) ? dirname(path) : path))
-    .find((path) => positionOf(object)?.file.endsWith(` ${path}`));
+  const folder = overlayOf(draft, object);
   const layers = folder === undefined ? null : await layersOf(draft, folder);
   const top = layers?.all[0];
   if (!layers || !top) return;
@@ -53,6 +50,7 @@ export async function* kustomizeWriter({
   const changesKind = edits?.some((edit) => originOf(edit).path.join() === 'kind');
   if (changesKind && layers.isNamedAbove(object.kind)) return;
   const expected = { objects: applyEdits(source.objects, edits ?? []) };
+  const sideEffects = missedOverlays({ ...layers, draft, top, texts: new Map() }, object);
   const ways = [inHolders, inOverlay(true), inOverlay(false)];
   // A later patch may override what an earlier way wrote.
   for (const start of ways.keys()) {
@@ -76,8 +74,37 @@ export async function* kustomizeWriter({
     )
       continue;
     const { snippet, ...place } = first;
-    yield { texts, place: { object: objectName(object), ...place }, ...(snippet && { snippet }) };
+    yield {
+      texts,
+      place: { object: objectName(object), ...place },
+      sideEffects,
+      ...(snippet && { snippet }),
+    };
   }
+}
+
+/** The folder of the plan's kustomization that built an object. */
+export function overlayOf({ plan }: Draft, object: KubeObject): string | undefined {
+  return [plan.setup, ...(plan.setup.steps ?? [])]
+    .flatMap(({ manifests }) => manifests?.split('\n') ?? [])
+    .map((path) => (kustomizationNames.includes(basename(path)) ? dirname(path) : path))
+    .find((path) => positionOf(object)?.file.endsWith(` ${path}`));
+}
+
+/** The other overlays with this object. They are not built, since that may download their bases. */
+function missedOverlays(work: Work, object: KubeObject): readonly string[] {
+  const declaring = holdersIn(
+    work,
+    work.all.flatMap(({ resources }) => resources),
+    object,
+  ).map(({ file }) => file);
+  // An object without a file comes from a generator, a chart or a remote base of some layer.
+  const others = work.othersUsing(
+    declaring.length > 0 ? declaring : work.all.map(({ file }) => dirname(file)),
+  );
+  return others.length > 0
+    ? [`leaves the shared base as it is, so a defect there stays in ${others.join(', ')}`]
+    : [];
 }
 
 function textOf({ texts }: Work, file: string): string {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { isOwnFile } from '../../../src/patch/draft-files.ts';
+import { whyNotOwn } from '../../../src/patch/draft-files.ts';
 import type { Writer } from '../../../src/patch/ports.ts';
 import { drafted, serverWithClaim as server } from './drafted.ts';
 
@@ -112,5 +112,5 @@ test.each([
   ['d/**', '.d/a.yaml', true],
 ])('with git-crypt on %s, whether %s may be edited is %s', (glob, path, isOwn) => {
   const { root } = drafted({ '.gitattributes': `${glob} filter=git-crypt\n` }, '.');
-  expect(isOwnFile(root, join(root, path))).toBe(isOwn);
+  expect(whyNotOwn(root, join(root, path)) === null).toBe(isOwn);
 });

@@ -1,4 +1,5 @@
 /** Which lines of a template likely wrote an object. Only a rendering can prove an edit of them. */
+import type { FetchedChart } from '../../../kube/helm/chart-source.ts';
 import { chartOriginOf } from '../../../kube/manifest-source.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import {
@@ -10,6 +11,7 @@ import type { Draft } from '../../ports.ts';
 
 export interface Layout {
   readonly file: string;
+  readonly chart: FetchedChart;
   /** The object's document in the template. */
   readonly lines: readonly TemplateLine[];
   /** The same as Helm wrote it. */
@@ -20,14 +22,20 @@ export interface Layout {
 
 /** Null for an object that no template of the user's wrote. */
 export function layoutOf(object: KubeObject, draft: Draft): Layout | null {
-  const { templateFile: file, output: all = [] } = chartOriginOf(object) ?? {};
+  const { templateFile: file, output: all = [], release } = chartOriginOf(object) ?? {};
   const text = file ? draft.read(file) : null;
-  if (!file || text === null) return null;
+  if (!file || !release || text === null) return null;
   const output = all.slice(1, all.findLastIndex((line) => !/^(---)?\s*$/.test(line)) + 1);
   const kindAt = output.findIndex((line) => line.startsWith('kind:'));
   const found = ({ sources }: Layout) => sources.filter((at) => at >= 0).length;
   const layouts = templateDocuments(text)
-    .map((lines) => ({ file, lines, output, sources: matched(lines, output) }))
+    .map((lines) => ({
+      file,
+      chart: release.chart,
+      lines,
+      output,
+      sources: matched(lines, output),
+    }))
     .filter(({ sources }) => (sources[kindAt] ?? -1) >= 0);
   return layouts.toSorted((a, b) => found(b) - found(a))[0] ?? null;
 }

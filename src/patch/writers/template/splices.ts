@@ -1,6 +1,8 @@
 /** Carries a change of Helm's output over to the template, so that other values still render. */
+
 import type { TemplateLine } from '../../../source/helm/template-line.ts';
 import type { Gap } from '../../alignment.ts';
+import { keyOf, mayWriteKey } from './keys.ts';
 import { depthOf, type Layout, linesUnder, literalsOf, writtenDepth } from './layout.ts';
 
 export interface Splice {
@@ -13,10 +15,12 @@ export interface Splice {
 /** Null where the place is not plain text. */
 export function splicesFor(
   layout: Layout,
-  { start, removed }: Gap,
+  gap: Gap,
   added: readonly string[],
 ): readonly Splice[] | null {
+  const { start, removed } = gap;
   if (added.some((line) => line.includes('{{'))) return null;
+  if (mayRepeatKey(layout, gap, added)) return null;
   if (removed === 0) {
     const line = insertionAt(layout, start, added)?.number;
     return line === undefined ? null : [{ line, removed, added }];
@@ -62,28 +66,46 @@ function withActions(
   return added.length === 0 ? [] : text.split('\n');
 }
 
+/** The depth of new lines, and the index of the template's line that they go below, or -1. */
+function parentOf(
+  { sources, output }: Layout,
+  start: number,
+  added: readonly string[],
+): { readonly depth: number; readonly parentAt: number } {
+  const depth = added.map(depthOf).find((one) => one !== null) ?? 0;
+  const isParent = (line: string) =>
+    depth === 0 ? line.startsWith('kind:') : (depthOf(line) ?? depth) < depth;
+  return { depth, parentAt: sources[output.slice(0, start).findLastIndex(isParent)] ?? -1 };
+}
+
+/** Whether other values may render one of the new keys too. */
+function mayRepeatKey(layout: Layout, { start, removed }: Gap, added: readonly string[]): boolean {
+  const old = layout.output.slice(start, start + removed);
+  let outermost = Infinity;
+  return added.some((line) => {
+    const [key, depth] = [keyOf(line), depthOf(line) ?? Infinity];
+    outermost = Math.min(outermost, depth);
+    // A key below another new line is in a new map.
+    if (key === undefined || depth > outermost) return false;
+    if (old.some((one) => depthOf(one) === depth && keyOf(one) === key)) return false;
+    const { parentAt } = parentOf(layout, start, [line]);
+    return parentAt >= 0 && mayWriteKey(layout, parentAt, depth, key);
+  });
+}
+
 const isWithin = (inner: TemplateLine | undefined, outer: TemplateLine) =>
   outer.branches.every((branch) => inner?.branches.includes(branch));
 
 /** The line before which new lines belong to their parent under any values. */
 function insertionAt(
-  { lines, sources, output }: Layout,
+  layout: Layout,
   start: number,
   added: readonly string[],
 ): TemplateLine | undefined {
-  const head = added.find((line) => depthOf(line) !== null) ?? '';
-  const depth = depthOf(head) ?? 0;
-  const isParent = (line: string) =>
-    depth === 0 ? line.startsWith('kind:') : (depthOf(line) ?? depth) < depth;
-  const parentAt = sources[output.slice(0, start).findLastIndex(isParent)] ?? -1;
+  const { lines, sources, output } = layout;
+  const { depth, parentAt } = parentOf(layout, start, added);
   const parent = lines[parentAt];
   if (!parent) return undefined;
-  // Other values may render a key of the same name.
-  const keys = added.flatMap(
-    (line) => (depthOf(line) === depth && /^ *\w+:/.exec(line)?.[0]) || [],
-  );
-  if (linesUnder(lines, parentAt).some(({ text }) => keys.some((key) => text.startsWith(key))))
-    return undefined;
   const before = sources.slice(0, start).findLast((at) => at >= 0) ?? 0;
   const after = sources.slice(start).find((at) => at >= 0) ?? lines.length - 1;
   const between = lines.slice(before + 1, after + 1);

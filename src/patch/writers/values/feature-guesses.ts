@@ -29,7 +29,7 @@ export function statefulSetGuesses(names: ChartNames): readonly Guess[] {
 }
 
 /** A budget may have only one of its two numbers, and some templates can write only one. */
-export function budgetGuesses(names: ChartNames, replicas: number): readonly Guess[] {
+export function budgetGuesses(names: ChartNames, replicas: number | null): readonly Guess[] {
   return named(names, /^(pdb|(pod)?disruptionbudget)$/).flatMap(({ path, value }) => {
     if (value === false) return [leaves(path, true)];
     const own = asMap(value);
@@ -39,7 +39,7 @@ export function budgetGuesses(names: ChartNames, replicas: number): readonly Gue
     ];
     return [
       ...[null, ''].map((none) => only('maxUnavailable', 1, 'minAvailable', none)),
-      only('minAvailable', replicas - 1, 'maxUnavailable', null),
+      ...(replicas === null ? [] : [only('minAvailable', replicas - 1, 'maxUnavailable', null)]),
     ];
   });
 }

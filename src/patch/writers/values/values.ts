@@ -1,4 +1,5 @@
 /** Meets a goal with a chart's values. It ranks guesses by name; the engine renders and judges each. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { assignments, replaces } from '../../../kube/helm/chart-values.ts';
 import { type ChartOrigin, chartOriginOf, objectName } from '../../../kube/manifest-source.ts';
@@ -17,6 +18,7 @@ import {
 } from '../../../source/gitops/values.ts';
 import type { Server } from '../../../source/server/server.ts';
 import { alignment } from '../../alignment.ts';
+import { limitsBudget } from '../../goals/placement.ts';
 import { readGoal, serverFor } from '../../goals/read-goal.ts';
 import type { Candidate, Writer, WriterTask } from '../../ports.ts';
 import { blockYaml } from '../../yaml-splices.ts';
@@ -108,6 +110,9 @@ async function* guessesFor(
       return yield* statefulSetGuesses(names);
     case 'budget':
       return yield* budgetGuesses(names, server?.replicas ?? 1);
+    case 'value':
+      if (limitsBudget(goal)) yield* budgetGuesses(names, null);
+      break;
     case 'claim':
       yield* claimGuesses(names, goal);
       break;
