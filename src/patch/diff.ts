@@ -1,3 +1,5 @@
+import { cachedByText } from '../model/text/text-cache.ts';
+import { documentTexts, maxCachedLength } from '../model/yaml/document.ts';
 import type { Redact } from '../redact/redact.ts';
 import { isSecretLine, secretNodes } from '../redact/secret-lines.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
@@ -84,20 +86,27 @@ export function unifiedDiff(
     if (last && from <= last.to) last.to = to;
     else hunks.push({ from, to });
   }
+  const [inOld, inNew] = [countsWithout(lines, '+'), countsWithout(lines, '-')];
   const body = hunks.flatMap(({ from, to }) => {
-    const range = (without: Line['sign']) => {
-      const count = (part: readonly Line[]) => part.filter(({ sign }) => sign !== without).length;
-      const length = count(lines.slice(from, to));
-      return `${count(lines.slice(0, from)) + Math.min(length, 1)},${length}`;
+    const range = (counts: readonly number[]): string => {
+      const [start = 0, end = 0] = [counts[from], counts[to]];
+      return `${start + Math.min(end - start, 1)},${end - start}`;
     };
     const shown = lines.slice(from, to).map(({ sign, text }) => {
       return `${sign}${text}${text.endsWith('\n') ? '' : '\n\\ No newline at end of file\n'}`;
     });
-    return [`@@ -${range('+')} +${range('-')} @@\n`, ...shown];
+    return [`@@ -${range(inOld)} +${range(inNew)} @@\n`, ...shown];
   });
   const [a, b] = ['a', 'b'].map((side) => quoted(`${side}/${path}`));
   const old = before === null ? 'new file mode 100644\n--- /dev/null' : `--- ${a}`;
   return [`diff --git ${a} ${b}\n${old}\n+++ ${b}\n`, ...body].join('');
+}
+
+/** For each index, how many lines before it have another sign. */
+function countsWithout(lines: readonly Line[], without: Line['sign']): readonly number[] {
+  const counts = [0];
+  for (const { sign } of lines) counts.push((counts.at(-1) ?? 0) + Number(sign !== without));
+  return counts;
 }
 
 export function showsSecret(text: string, redact: Redact): boolean {
@@ -124,16 +133,32 @@ function diffLines(before: string, after: string, redact: Redact): readonly Line
   );
 }
 
+const partReaders = new WeakMap<Redact, (text: string) => readonly Omit<Line, 'sign'>[]>();
+
+/** Each candidate asks about the same documents again. */
 function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
+  const read =
+    partReaders.get(redact) ??
+    cachedByText(2 * maxCachedLength, (part) => linesOfDocument(part, redact));
+  partReaders.set(redact, read);
+  return documentTexts(text)
+    .flatMap(read)
+    .map(({ text, isSecret }) => ({ sign, text, isSecret }));
+}
+
+function linesOfDocument(text: string, redact: Redact): readonly Omit<Line, 'sign'>[] {
   const ranges = rootsOf(text).flatMap(secretNodes).map(rangeOf);
   const lines = text === '' ? [] : text.split(/(?<=\n)/);
   let end = 0;
   return lines.map((line, index) => {
-    const [start, stop] = [end, end + line.length];
-    end = stop;
+    const start = end;
+    end += line.length;
     // The redaction leaves out passwords that are common words, so their place counts too.
-    const isSecret = (): boolean =>
-      ranges.some(([from, to]) => from < stop && to > start) || isSecretLine(lines, index, redact);
-    return { sign, text: line, isSecret };
+    let answer = ranges.some(([from, to]) => from < end && to > start) ? true : null;
+    const isSecret = (): boolean => {
+      answer ??= isSecretLine(lines, index, redact);
+      return answer;
+    };
+    return { text: line, isSecret };
   });
 }

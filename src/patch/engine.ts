@@ -3,6 +3,7 @@
 import { isAbsolute, relative } from 'node:path';
 import { objectName } from '../kube/manifest-source.ts';
 import { UsageError } from '../model/errors.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Place } from '../model/verdict/fix.ts';
 import type { Goal } from '../remedy/goal.ts';
 import type { Correction, Proposal } from '../remedy/remedy.ts';
@@ -13,7 +14,16 @@ import { diffOf } from './diff.ts';
 import { applyEdits } from './edits.ts';
 import { holds, readGoal } from './goals/read-goal.ts';
 import { whyNoCandidate } from './no-candidate.ts';
-import type { Draft, LeftProposal, MadeChange, PatchInput, PatchResult, Writer } from './ports.ts';
+import type {
+  Draft,
+  FileChange,
+  LeftProposal,
+  MadeChange,
+  PatchInput,
+  PatchResult,
+  Texts,
+  Writer,
+} from './ports.ts';
 import { newlyRepeatedKey } from './repeated-keys.ts';
 import { randomFields, sideEffectsOf } from './side-effects.ts';
 import { kustomizeWriter } from './writers/kustomize.ts';
@@ -41,6 +51,11 @@ export async function makePatch(
   writers: readonly Writer[] = allWriters,
 ): Promise<PatchResult> {
   const { draft, redact } = input;
+  // What one correction leaves is what the next one starts from.
+  const [findings, followUps] = [
+    oncePerRendering(input.findings),
+    oncePerRendering(input.followUps),
+  ];
   const changes: MadeChange[] = [];
   const left: LeftProposal[] = [];
   const first = await rendered(draft);
@@ -59,7 +74,7 @@ export async function makePatch(
       else left.push({ proposal, reason: 'The files have this correction already' });
     } else {
       const made = await correct(
-        { ...input, writers, earlier: [...input.earlier, ...changes] },
+        { ...input, findings, followUps, writers, earlier: [...input.earlier, ...changes] },
         proposal,
         0,
       );
@@ -78,6 +93,15 @@ export async function makePatch(
     source: stages.at(-1) ?? first,
     diff: diffOf(files, redact, stages.at(-1) ?? first) ?? '',
     files: files.map(({ path }) => path),
+  };
+}
+
+function oncePerRendering<T>(read: (objects: readonly KubeObject[]) => T): typeof read {
+  const results = new WeakMap<readonly KubeObject[], T>();
+  return (objects) => {
+    const result = results.get(objects) ?? read(objects);
+    results.set(objects, result);
+    return result;
   };
 }
 
@@ -183,7 +207,6 @@ async function meet(
     const edited = { ...source, objects: applyEdits(source.objects, way) };
     return impactOf(purpose, source, edited, new Set()).bystanders.length === 0;
   });
-  const holding = earlier.filter((one) => holds(one, source));
   let refusal: Refusal | undefined;
   const task = { draft, source, goal, edits };
   for (const writer of writers) {
@@ -201,9 +224,9 @@ async function meet(
         refusal ??= `The only edit that was found also ${firstFew(refused)}`;
       else if (impact.bystanders.length > 0) refusal ??= sharingQuestion(impact.bystanders);
       else if (impact.changesSecret) refusal ??= 'The only edit that was found changes a Secret';
-      else if (!holding.every((one) => holds(one, after)))
+      else if (earlier.some((one) => !holds(one, after) && holds(one, source)))
         refusal ??= 'It would undo another correction';
-      else if (diffOf(draft.changes(texts), redact, after) === null)
+      else if (diffOf(changesIn(draft, texts), redact, after) === null)
         refusal ??= 'The patch would show a line with a secret';
       else {
         const place = usersPlace(draft, written.place);
@@ -218,6 +241,12 @@ async function meet(
     }
   }
   return refusal ?? whyNoCandidate(task);
+}
+
+/** The files that a candidate edits, with their earlier changes. */
+function changesIn(draft: Draft, texts: Texts): readonly FileChange[] {
+  const edited = [...texts.values()];
+  return draft.changes(texts).filter(({ after }) => edited.includes(after));
 }
 
 function firstFew(all: readonly string[]): string {

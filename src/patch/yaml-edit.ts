@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { isCollection, type Node, parseAllDocuments } from 'yaml';
 import { UsageError } from '../model/errors.ts';
 import { asList, asMap, canonicalJson, fieldAt } from '../model/json-value.ts';
-import { parseYaml, type YamlPath } from '../model/yaml/document.ts';
+import { documentTexts, parseYaml, type YamlPath } from '../model/yaml/document.ts';
 import { blockYaml, lineBreakOf, rewritten } from './yaml-splices.ts';
 
 /** A new value for one path of a document. */
@@ -31,6 +32,29 @@ export function rootsOf(text: string): readonly Node[] {
   );
 }
 
+/** One of those trees. Blanks stand in for the documents before it, so that its offsets hold. */
+function rootAt(text: string, document: number): Node | undefined {
+  let [offset, rest] = [0, document];
+  for (const part of documentTexts(text)) {
+    const count = documentsOf(part)?.length ?? 0;
+    if (rest < count) return rootsOf(offset > 0 ? '\n'.padStart(offset) + part : part)[rest];
+    offset += part.length;
+    rest -= count;
+  }
+  return undefined;
+}
+
+function hasDocuments(text: string, expected: readonly unknown[]): boolean {
+  const documents = documentsOf(text);
+  return (
+    documents?.length === expected.length &&
+    documents.every(
+      (one, at) =>
+        isDeepStrictEqual(one, expected[at]) || canonicalJson(one) === canonicalJson(expected[at]),
+    )
+  );
+}
+
 /**
  * The text with one value changed and every other character as it was. Null when the result would
  * mean anything else, as it does when an alias shares the value.
@@ -42,13 +66,13 @@ export function editYaml(text: string, edit: YamlEdit): string | null {
   if (documents === null) return null;
   const old = documents[edit.document];
   const now = withValue(old, edit.path, edit.value);
-  const expected = canonicalJson(documents.toSpliced(edit.document, 1, now));
-  const root = rootsOf(text)[edit.document];
+  const expected = documents.toSpliced(edit.document, 1, now);
+  const root = rootAt(text, edit.document);
   for (const keepsFolding of [true, false]) {
     const edited = root
       ? rewritten({ text, root, keepsFolding }, old, now)
       : withDocument(text, now, documents.length === 0);
-    if (edited !== null && canonicalJson(documentsOf(edited)) === expected) return edited;
+    if (edited !== null && hasDocuments(edited, expected)) return edited;
   }
   return null;
 }
@@ -67,7 +91,7 @@ export function withValue(old: unknown, [step, ...rest]: YamlPath, value: unknow
 /** The text with a new document directly before or after another one. */
 export function withDocumentBeside(text: string, document: number, value: unknown): string | null {
   const documents = documentsOf(text) ?? [];
-  const [start = 0] = rootsOf(text)[document]?.range ?? [];
+  const [start = 0] = rootAt(text, document)?.range ?? [];
   const markers = [...text.matchAll(/^---\s/gm)].map(({ index }) => index);
   const next = markers.find((index) => index > start);
   // A line break after the last line could become part of its value.
@@ -80,7 +104,7 @@ export function withDocumentBeside(text: string, document: number, value: unknow
         `---\n${blockYaml(value, text)}\n`.replaceAll('\n', lineBreakOf(text)) +
         text.slice(at);
   const expected = documents.toSpliced(document + Number(isAfter || at === undefined), 0, value);
-  return canonicalJson(documentsOf(edited)) === canonicalJson(expected) ? edited : null;
+  return hasDocuments(edited, expected) ? edited : null;
 }
 
 function withDocument(text: string, value: unknown, isFirst: boolean): string {

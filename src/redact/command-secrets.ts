@@ -72,7 +72,8 @@ export function hideRequestSecrets(text: string): string {
 
 /** Scripts and templates put a secret together from references, as in `AUTH="-a $PASSWORD"`. */
 function isLiteral(value: string): boolean {
-  return !/^[\s\\"']*(-[\w-]+[\s=\\"']*)*($|\$[\w{(]|\{\{|%s\b|\(|\*{6}[\\"']*$)/.test(value);
+  const rest = value.replace(/^[\s\\"'(]*((-[a-z]|--[a-z-]+)([\s=][\s\\"']*|$))?/, '');
+  return !/^($|\$[\w{(]|\{\{|%s\b|\*{6}[\\"']*$)/.test(rest);
 }
 
 /** The secrets that a script, or a container's list of arguments, spells out. */

@@ -12,6 +12,8 @@ import {
   type Tags,
 } from 'yaml';
 import { describeError, type Position, UsageError } from '../errors.ts';
+import { inputLimits } from '../input-limits.ts';
+import { cachedByText } from '../text/text-cache.ts';
 import { type ExpandedSize, expandAliases } from './aliases.ts';
 import { type Refuse, syntaxTree } from './tokens.ts';
 
@@ -48,6 +50,73 @@ const maxMessageLength = 200;
  * an alias without its anchor or inside it, and a file beyond `inputLimits`
  */
 export function parseYaml(text: string, file: string, dialect: YamlDialect): YamlDocument[] {
+  const isCached = dialect !== 'core' && text.length <= maxCachedLength;
+  return (isCached ? parseParts(text, file, dialect) : null) ?? parseWhole(text, file, dialect);
+}
+
+/** A patch reads its files again after each edit, which changes one document of many. */
+export const maxCachedLength = 2 ** 18;
+
+/** A text cut before each `---`, which ends a document wherever it stands. */
+export function documentTexts(text: string): readonly string[] {
+  // A directive belongs to the document after it.
+  return /^%/m.test(text) ? [text] : text.split(/(?<=\n)(?=---[ \t\r\n])/);
+}
+
+function partParser(
+  dialect: YamlDialect,
+): (text: string) => readonly [YamlDocument[], ExpandedSize] {
+  return cachedByText(maxCachedLength, (text) => {
+    const size = noSize();
+    return [parseWhole(text, '', dialect, size), size];
+  });
+}
+
+const partParsers = { kubernetes: partParser('kubernetes'), helm: partParser('helm') };
+
+/** Null for a text with an error, whose position and limits are those of the whole file. */
+function parseParts(
+  text: string,
+  file: string,
+  dialect: keyof typeof partParsers,
+): YamlDocument[] | null {
+  const all: YamlDocument[] = [];
+  let [lines, values, characters] = [0, 0, 0];
+  try {
+    for (const part of documentTexts(normalized(text))) {
+      const [documents, size] = partParsers[dialect](part);
+      values += size.values;
+      characters += size.characters;
+      if (values > inputLimits.values || characters > inputLimits.fileBytes) return null;
+      for (const document of documents) all.push(placedAfter(document, file, lines));
+      lines += part.split('\n').length - 1;
+    }
+  } catch (error) {
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+  return all;
+}
+
+function placedAfter(document: YamlDocument, file: string, lines: number): YamlDocument {
+  const moved = (at: Position): Position => ({ ...at, file, line: at.line + lines });
+  return {
+    value: structuredClone(document.value),
+    positionOf: (path, textLine) => moved(document.positionOf(path, textLine)),
+    positionOfKey: (path) => moved(document.positionOfKey(path)),
+  };
+}
+
+function noSize(): ExpandedSize {
+  return { values: 0, characters: 0, hasAliases: false };
+}
+
+function parseWhole(
+  text: string,
+  file: string,
+  dialect: YamlDialect,
+  size: ExpandedSize = noSize(),
+): YamlDocument[] {
   const lineCounter = new LineCounter();
   const at = (offset: number): Position => {
     const { line, col } = lineCounter.linePos(offset);
@@ -67,7 +136,6 @@ export function parseYaml(text: string, file: string, dialect: YamlDialect): Yam
       : { version: '1.1', schema: 'yaml-1.1', customTags: goTags }),
   });
   const documents: YamlDocument[] = [];
-  const size: ExpandedSize = { values: 0, characters: 0, hasAliases: false };
   const tree = syntaxTree(normalized(text), lineCounter.addNewLine, refuse);
   // A document is forced, because errors outside of any document would be lost.
   for (const document of composer.compose(tree, true)) {

@@ -73,8 +73,20 @@ export function objectFor(ref: ObjectRef, objects: readonly KubeObject[]): KubeO
   return alike.find(isSame) ?? null;
 }
 
+/** Every earlier goal is read against each candidate, and a server has many goals. */
+const serversRead = new WeakMap<readonly KubeObject[], Map<string, Server | null>>();
+
 /** The server that these facts were taken from, as the objects have it now. */
 export function serverFor(facts: ServerFacts, objects: readonly KubeObject[]): Server | null {
+  const servers = serversRead.get(objects) ?? new Map<string, Server | null>();
+  const { kind, name, namespace } = facts.workload;
+  const key = [kind, name, namespace, facts.kind, facts.container].join();
+  const server = servers.get(key) ?? readServer(facts, objects);
+  serversRead.set(objects, servers.set(key, server));
+  return server;
+}
+
+function readServer(facts: ServerFacts, objects: readonly KubeObject[]): Server | null {
   const workload = objectFor(facts.workload, objects);
   if (workload === null) return null;
   const known = new Map(facts.kind === 'data' ? [[workload, facts.container]] : []);

@@ -1,7 +1,9 @@
 import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { findingKeys, lintProposals } from '../../../src/lint/proposals.ts';
 import { whyNotOwn } from '../../../src/patch/draft-files.ts';
+import { makePatch } from '../../../src/patch/engine.ts';
 import type { Writer } from '../../../src/patch/ports.ts';
 import { drafted, serverWithClaim as server } from './drafted.ts';
 
@@ -40,12 +42,35 @@ describe('which files are edited', () => {
     expect((await drafted({ [file]: server, ...more }, file).patch()).files).toEqual(expected);
   });
 
+  const checkout = { 'charts/.git': 'gitdir: ../.git/modules/charts\n' };
+
+  test.each([
+    ['is in a Git submodule', { ...checkout, '.gitmodules': '[submodule "a"]\n\tpath = charts\n' }],
+    ['belongs to a downloaded chart', dependency('oci://example.test')],
+    ['is encrypted', { [file]: `#ENC[AES256_GCM,data:x]\n${server}` }],
+  ])('the reason says that a file %s', async (why, more) => {
+    expect(await drafted({ [file]: server, ...more }, file).patch()).toMatchObject({
+      diff: '',
+      left: [{ reason: `${file} ${why}, so it is not edited` }],
+    });
+  });
+
+  test('one in a nested checkout that is no submodule', async () => {
+    const draft = await drafted({ [file]: server, ...checkout }, file).open();
+    expect(draft.read(draft.plan.setup.manifests ?? '')).toBe(server);
+  });
+
   test('not one in UTF-16', async () => {
     const { root, patch } = drafted({}, 'a.yaml');
     writeFileSync(join(root, 'a.yaml'), `\ufeff${server}`, 'utf16le');
     expect(await patch()).toMatchObject({
       files: [],
-      left: [{ proposal: { id: 'persistence-off' } }],
+      left: [
+        {
+          proposal: { id: 'persistence-off' },
+          reason: 'a.yaml has another encoding than UTF-8, so it is not edited',
+        },
+      ],
     });
   });
 
@@ -56,7 +81,10 @@ describe('which files are edited', () => {
       const [own, other] = [drafted(files, path), drafted(files, path)];
       for (const { root } of [own, other])
         symlinkSync(join(own.root, 'real.yaml'), join(root, 'k8s/a.yaml'));
-      expect((await other.patch()).files).toEqual([]);
+      expect(await other.patch()).toMatchObject({
+        files: [],
+        left: [{ reason: expect.stringContaining('real.yaml is outside the repository') }],
+      });
       expect((await own.patch()).files).toEqual(['real.yaml']);
     },
   );
@@ -82,6 +110,33 @@ describe('the engine', () => {
     ['changes the image', '7.4', '7.2'],
   ])('refuses a candidate that %s', async (_, from, to) => {
     expect(await given().patch([alsoReplacing(from, to)])).toMatchObject({ diff: '', left: [{}] });
+  });
+
+  test('names the fields of a refused side effect, and no value', async () => {
+    const { left } = await given().patch([alsoReplacing('one', 'two')]);
+    expect(left[0]?.reason).toBe(
+      'The only edit that was found also changes data.a of ConfigMap web',
+    );
+  });
+
+  test('announces each proposal before its edit, and lints each rendering once', async () => {
+    const draft = await drafted(
+      { 'a.yaml': server, 'b.yaml': server.replaceAll('store', 'queue') },
+      '.',
+    ).open();
+    const edited: number[] = [];
+    const findings = vi.fn(findingKeys);
+    await makePatch({
+      draft,
+      proposals: lintProposals((await draft.render())?.objects ?? []),
+      earlier: [],
+      findings,
+      followUps: lintProposals,
+      redact: (text) => text,
+      onProposal: () => edited.push(draft.texts.size),
+    });
+    expect(edited).toEqual([0, 1]);
+    expect(findings).toHaveBeenCalledTimes(3);
   });
 
   test('names what else a candidate adds to the pods', async () => {

@@ -37,7 +37,8 @@ export function drafted(files: Readonly<Record<string, string>>, path: string) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);
   }
-  const flags = { values: { manifests: join(root, path) }, origins: {} };
+  const form = join(path, 'Chart.yaml') in files ? 'chart' : 'manifests';
+  const flags = { values: { [form]: join(root, path) }, origins: {} };
   const { signal } = new AbortController();
   const open = async () => {
     const { plan, where } = await readSource(null, flags, signal, 'kind');
@@ -74,4 +75,9 @@ export function drafted(files: Readonly<Record<string, string>>, path: string) {
 export const serverWithClaim = `${server}          volumeMounts: [{ name: data, mountPath: /data }]
       volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]
   strategy: { type: Recreate }
+`;
+
+/** Six nodes of a cluster. */
+export const cluster = `${server.replace('Deployment', 'StatefulSet').replace(/args: .*/, 'args: [--cluster-enabled, "yes"]')}  replicas: 6
+  serviceName: store
 `;

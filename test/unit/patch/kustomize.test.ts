@@ -49,6 +49,26 @@ describe.skipIf(program === null)('a kustomization', () => {
   });
 
   test.each([
+    [
+      'another overlay of its base',
+      shared,
+      ['leaves the shared base as it is, so a defect there stays in dev'],
+    ],
+    [
+      'no overlay that builds on it',
+      { ...alone, 'dev/kustomization.yaml': 'resources: [../prod]\n' },
+      [],
+    ],
+    [
+      'no overlay of another base',
+      { ...alone, 'dev/kustomization.yaml': 'resources: [../web]\n' },
+      [],
+    ],
+  ])('names %s as keeping the defect', async (_, files, expected) => {
+    expect((await drafted(files, 'prod').patch()).changes[0]?.sideEffects).toEqual(expected);
+  });
+
+  test.each([
     ['a base of its own', alone, ['base/store.yaml']],
     ['a shared base', shared, newPatch],
     ['a patch that holds the field', { ...alone, ...patched }, ['prod/own.yaml']],

@@ -9,12 +9,15 @@ import { readSource } from '../../../src/lint/lint.ts';
 import { findingKeys, lintProposals } from '../../../src/lint/proposals.ts';
 import { openDraft } from '../../../src/patch/draft.ts';
 import { makePatch } from '../../../src/patch/engine.ts';
+import type { Writer } from '../../../src/patch/ports.ts';
 import { withNames, withNamespace } from '../../../src/patch/writers/template/names.ts';
 import { templateWriter } from '../../../src/patch/writers/template/template.ts';
+import { valuesWriter } from '../../../src/patch/writers/values/values.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { redactor } from '../../../src/redact/redact.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
 import { templateDocuments } from '../../../src/source/helm/template-line.ts';
+import { cluster, drafted, server, serverWithClaim } from './drafted.ts';
 
 /** Goal: a patched template is right under another release name, namespace and values. */
 
@@ -122,6 +125,100 @@ describe.skipIf(!hasHelm)('the own template', () => {
       spec: { selector: { matchLabels: { app: 'kv', release: 'live' } } },
     });
     expect(render('isOff=true').trim()).toBe('');
+  });
+
+  const helpers = `{{- define "outer" }}{{ include "inner" . }}{{ end }}
+{{- define "inner" -}}
+{{- with .Values.affinity }}
+affinity: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- define "other" -}}
+nodeSelector:
+  affinity: none
+{{- end }}
+`;
+
+  test.each([
+    ['{{- include "inner" . | nindent 6 }}', false],
+    ['{{- include "outer" . | nindent 6 }}', false],
+    ['{{- toYaml .Values.pod | nindent 6 }}', false],
+    ['{{- with .Values.pod }}{{ toYaml . | nindent 6 }}{{ end }}', false],
+    ['{{- include "other" . | nindent 6 }}', true],
+    ['tolerations:\n      {{- toYaml .Values.tolerations | nindent 6 }}', true],
+  ])('beside %j, whether it gets affinity is %s', async (line, isPatched) => {
+    const { diff } = await patched(
+      helpers + template.replace('hostname: kv', line),
+      'pods-not-spread',
+    );
+    expect(diff.includes('+      affinity:')).toBe(isPatched);
+  });
+
+  const chartWith = (text: string, values: string = '') =>
+    drafted(
+      {
+        'kv/Chart.yaml': 'apiVersion: v2\nname: kv\nversion: 1.0.0\n',
+        'kv/values.yaml': values,
+        'kv/templates/kv.yaml': text,
+      },
+      'kv',
+    );
+
+  test.each([
+    [
+      'a new',
+      serverWithClaim,
+      ['The chart would render the key strategy of Deployment store twice'],
+    ],
+    ['no old', `${serverWithClaim}  strategy: { type: Recreate }\n`, []],
+  ])('is refused for %s repeated key, whichever writer edits it', async (_, text, reasons) => {
+    const edited = `${serverWithClaim.replace('"no"', '"yes"')}  strategy: { type: Recreate }\n`;
+    const writer: Writer = ({ draft }) => [
+      {
+        texts: new Map([[`${draft.plan.setup.chart}/templates/kv.yaml`, edited]]),
+        place: { object: '' },
+      },
+    ];
+    expect((await chartWith(text).patch([writer])).left.map(({ reason }) => reason)).toEqual(
+      reasons,
+    );
+  });
+
+  test.each([
+    ['persistentVolumeClaimRetentionPolicy', '{ whenDeleted: Delete }', true],
+    ['minReadySeconds', '5', false],
+  ])('names the %s that its persistence value removes', async (field, value, isPatched) => {
+    const text = `${server.replace('Deployment', 'StatefulSet').replace('"no"', '"yes"')}          volumeMounts: [{ name: data, mountPath: /data }]
+{{- if .Values.persistence.enabled }}
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+{{- else }}
+      volumes: [{ name: data, emptyDir: {} }]
+  ${field}: ${value}
+{{- end }}
+  serviceName: store
+`;
+    const { diff, changes, left } = await chartWith(text, 'persistence:\n  enabled: false\n').patch(
+      [valuesWriter],
+    );
+    expect(diff.includes('+  enabled: true')).toBe(isPatched);
+    expect(changes[0]?.sideEffects[0] ?? left[0]?.reason).toContain(`removes spec.${field} of`);
+  });
+
+  test.each([
+    ['its text', 'minAvailable: 2'],
+    ['a value', '{{- toYaml .Values.pdb | nindent 2 }}'],
+  ])('gets one number for a loose budget in %s', async (_, line) => {
+    const budget = `apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata:\n  name: kv\nspec:\n  ${line}\n  selector: { matchLabels: { app: store } }\n`;
+    const { source } = await chartWith(
+      `${cluster}---\n${budget}`,
+      'pdb:\n  minAvailable: 2\n',
+    ).patch();
+    expect(source.objects.find(({ kind }) => kind === 'PodDisruptionBudget')?.spec).toEqual({
+      maxUnavailable: 1,
+      selector: { matchLabels: { app: 'store' } },
+    });
   });
 
   test.each([
