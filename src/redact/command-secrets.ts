@@ -9,7 +9,6 @@ import {
 } from '../model/text/hidden-values.ts';
 import { cautiousPasswordWord } from '../model/text/password-names.ts';
 import { valuesByPattern } from '../model/text/secret-patterns.ts';
-import type { Redact } from './redact.ts';
 
 /** A short word does not count as the end of a longer one, as in `--bypass`. */
 const secretName = String.raw`(?:[\w.-]{0,64}${cautiousPasswordWord}(?<![a-z](?:pass|pwd|auth)))`;
@@ -119,7 +118,10 @@ function prefixOf(index: number, all: readonly string[]): string {
   return all.slice(0, index).some((one) => /(^|\/)curl$/.test(one)) ? 'curl ' : '';
 }
 
-export function hideCommandSecrets(command: ProbeCommand, redact: Redact): ProbeCommand {
+export function hideCommandSecrets(
+  command: ProbeCommand,
+  redact: (text: string) => string,
+): ProbeCommand {
   if (typeof command === 'string') return hideInLine(redact(command));
   return command.map((argument, index) => {
     if (isSecretArgument(argument, index, command)) return redactionMark;

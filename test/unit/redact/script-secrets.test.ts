@@ -34,7 +34,7 @@ test('a secret in a list of arguments is not shown', () => {
 test.each([
   'curl -u "backup:$PW" "$URL"',
   'curl -H "Authorization: Bearer $TOKEN" "$URL"',
-  'AUTH="-a $PW"',
+  'wget --password {{ .Values.pw }}',
   'AUTH=""',
 ])('%j has no secret', (script) => {
   for (const text of shown(['sh', '-c', `${script}\n`])) expect(text).toContain(script);

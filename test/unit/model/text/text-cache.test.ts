@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { cachedByText } from '../../../src/model/text/text-cache.ts';
-import { parseYaml } from '../../../src/model/yaml/document.ts';
+import { cachedByText } from '../../../../src/model/text/text-cache.ts';
+import { parseYaml } from '../../../../src/model/yaml/document.ts';
 
 test('a full cache drops the text that was used longest ago', () => {
   const computed: string[] = [];
