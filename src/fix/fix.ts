@@ -49,7 +49,7 @@ async function fixDraft(
   const { reportDir } = input.plan;
   const folder = openReportFolder(reportDir);
   folder.useReserve();
-  const patching = new Patching(input, draft);
+  const patching = new Patching(input, draft, (line) => context.progress.say(line));
   // Loading the code of a run would take much of the time of --lint-only.
   const verification = lintOnly
     ? await patchOnly(patching)

@@ -38,17 +38,18 @@ export class Patching {
   source: Source;
   cure: PatchResult | null = null;
   readonly #runs: RunFindings[] = [];
-  readonly #proposed = new WeakMap<readonly KubeObject[], readonly Proposal[]>();
+  readonly #say: (line: string) => void;
   readonly #input: FixInput;
   readonly #context: LintContext;
 
-  constructor(input: FixInput, draft: Draft) {
+  constructor(input: FixInput, draft: Draft, say: (line: string) => void = () => {}) {
     const { read, plan } = input.source;
     const { objects, leftOut = [], chart } = read;
     this.draft = draft;
     this.source = read;
     this.redact = redactor(secretsOf([...objects, ...leftOut], chart?.release.passwords ?? []));
     this.#input = input;
+    this.#say = say;
     this.#context = {
       selector: plan.setup.selector,
       rest: { leftOut, namespace: chart?.release.namespace },
@@ -64,6 +65,7 @@ export class Patching {
     const { suppressed } = lintObjects(this.source.objects, this.#context);
     const isWanted = ({ source, id }: Proposal): boolean =>
       source === 'cause' || !suppressed.some((one) => one.id === id);
+    const announced = new Set<string>();
     const built = await buildPatch({
       draft: this.draft,
       only: this.#input.only,
@@ -72,6 +74,11 @@ export class Patching {
       ofRuns: (objects) => this.#runs.flatMap(({ propose }) => propose(objects)).filter(isWanted),
       findings: (objects) => findingKeys(objects, this.#context),
       redact: this.redact,
+      onProposal: ({ workload, id }) => {
+        const line = `fix: looking for a change of ${workload} for ${id}`;
+        if (!announced.has(line)) this.#say(line);
+        announced.add(line);
+      },
     });
     const isChanged = built.diff !== this.diff;
     this.changes = built.changes;
@@ -135,8 +142,8 @@ export class Patching {
   }
 
   #lintProposals(objects: readonly KubeObject[]): readonly Proposal[] {
-    const all = this.#proposed.get(objects) ?? lintProposals(objects, this.#context);
-    this.#proposed.set(objects, all);
-    return all.filter(({ id }) => !(this.mayLoseData && onlyForKeptData.includes(id)));
+    return lintProposals(objects, this.#context).filter(
+      ({ id }) => !(this.mayLoseData && onlyForKeptData.includes(id)),
+    );
   }
 }

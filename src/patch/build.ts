@@ -59,7 +59,12 @@ export interface BuiltPatch extends PatchResult {
 const maxPasses = 5;
 
 /** Begins with the user's own files each time, so that every change fits the final number of pods. */
-export async function buildPatch(input: BuildInput): Promise<BuiltPatch> {
+export async function buildPatch(given: BuildInput): Promise<BuiltPatch> {
+  const input = {
+    ...given,
+    findings: oncePerRendering(given.findings),
+    ofLint: oncePerRendering(given.ofLint),
+  };
   const { draft, ofLint, ofRuns, causes, only } = input;
   const causesOf = (one: Proposal): string[] => causes.filter((id) => answersCause(one, id));
   const isCure = (one: Proposal): boolean => one.isError === true || causesOf(one).length > 0;
@@ -113,6 +118,16 @@ export async function buildPatch(input: BuildInput): Promise<BuiltPatch> {
     return doubt && question ? { proposal, reason: question } : [];
   });
   return { ...patch, left: [...uncured, ...patch.left, ...doubted], cure };
+}
+
+/** What one correction leaves is what the next one starts from. */
+function oncePerRendering<T>(read: (objects: readonly KubeObject[]) => T): typeof read {
+  const results = new WeakMap<readonly KubeObject[], T>();
+  return (objects) => {
+    const result = results.get(objects) ?? read(objects);
+    results.set(objects, result);
+    return result;
+  };
 }
 
 /** A run's finding does not go with its correction, and a remedy that doubles a value would go on. */

@@ -3,7 +3,6 @@
 import { isAbsolute, relative } from 'node:path';
 import { objectName } from '../kube/manifest-source.ts';
 import { UsageError } from '../model/errors.ts';
-import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Place } from '../model/verdict/fix.ts';
 import type { Goal } from '../remedy/goal.ts';
 import type { Correction, Proposal } from '../remedy/remedy.ts';
@@ -51,11 +50,6 @@ export async function makePatch(
   writers: readonly Writer[] = allWriters,
 ): Promise<PatchResult> {
   const { draft, redact } = input;
-  // What one correction leaves is what the next one starts from.
-  const [findings, followUps] = [
-    oncePerRendering(input.findings),
-    oncePerRendering(input.followUps),
-  ];
   const changes: MadeChange[] = [];
   const left: LeftProposal[] = [];
   const first = await rendered(draft);
@@ -74,7 +68,7 @@ export async function makePatch(
       else left.push({ proposal, reason: 'The files have this correction already' });
     } else {
       const made = await correct(
-        { ...input, findings, followUps, writers, earlier: [...input.earlier, ...changes] },
+        { ...input, writers, earlier: [...input.earlier, ...changes] },
         proposal,
         0,
       );
@@ -93,15 +87,6 @@ export async function makePatch(
     source: stages.at(-1) ?? first,
     diff: diffOf(files, redact, stages.at(-1) ?? first) ?? '',
     files: files.map(({ path }) => path),
-  };
-}
-
-function oncePerRendering<T>(read: (objects: readonly KubeObject[]) => T): typeof read {
-  const results = new WeakMap<readonly KubeObject[], T>();
-  return (objects) => {
-    const result = results.get(objects) ?? read(objects);
-    results.set(objects, result);
-    return result;
   };
 }
 

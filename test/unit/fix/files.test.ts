@@ -44,7 +44,9 @@ const neverSynced = ['appendonly yes', 'appendfsync no'];
 
 test('--lint-only writes an unverified patch, and none once that is applied', async () => {
   const { root, lintOnly } = repository(...neverSynced);
-  const result = await lintOnly();
+  const progress = [];
+  const result = await lintOnly({ onProgress: (line) => progress.push(line) });
+  expect(progress).toEqual([expect.stringContaining('redis for aof-never-synced')]);
   expect(result).toMatchObject({
     verdict: 'pass',
     patch: { isVerified: false },
