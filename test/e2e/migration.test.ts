@@ -187,7 +187,7 @@ async function promote(site, pods, command) {
 const podsOf = (name, count) => Array.from({ length: count }, (_, at) => `${name}-${at}`);
 const sentinels = {
   manifest: sentinelsWithoutAof(),
-  only: ['persistence-off'],
+  only: ['persistence-off', 'pods-not-spread'],
   pod: 'redis-0',
   failOver: (site) =>
     promote(site, podsOf('redis', 3), () =>

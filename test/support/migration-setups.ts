@@ -93,6 +93,8 @@ export function sentinelsWithoutAof() {
   const pod = objects.find(({ kind }) => kind === 'StatefulSet').spec.template.spec;
   // The other sidecars need the code that only a run supplies.
   pod.containers = pod.containers.slice(0, 2);
+  // The patch adds it again, and so changes the pod template.
+  pod.affinity = undefined;
   pod.volumes = pod.volumes.filter(({ name }) => name !== 'app');
   return asYaml([secret('redis-sentinel-auth'), ...objects]);
 }

@@ -1,6 +1,6 @@
 /** Chooses the one procedure for all risks of a patch. */
 import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
-import { asMap } from '../../model/json-value.ts';
+import { asMap, valueAt } from '../../model/json-value.ts';
 import type { Redact } from '../../redact/redact.ts';
 import type { Hazard } from '../../remedy/remedy.ts';
 import { namedNamespace } from '../../remedy/workload.ts';
@@ -75,7 +75,10 @@ export function migrationFor(input: MigrationInput): Migration | null {
   });
   const isCovered = ({ kind, workloads }: Risk): boolean =>
     kind !== 'other' && workloads.every((name) => data.some((one) => one.name === name));
-  const [only] = groups.size === 1 && risks.every(isCovered) ? scopes : [];
+  const rollsSentinels = input.servers.some(
+    (one) => getsNewPods(one) && !data.some(({ name }) => name === one.name),
+  );
+  const [only] = groups.size === 1 && !rollsSentinels && risks.every(isCovered) ? scopes : [];
   const tested = only && (replaceServer(only) ?? rollInPlace(only));
   const traps = risks.flatMap(({ kind, trap }) => [trap, tested ? undefined : generalTraps[kind]]);
   return {
@@ -165,6 +168,9 @@ function replaceServer({ servers, connect, has }: Scope): Procedure | null {
   };
 }
 
+/** Applying a manifest with this field would end the hold of the rollout. */
+const partitionPath = ['spec', 'updateStrategy', 'rollingUpdate', 'partition'];
+
 /** For several servers whose files stay on their claims. */
 function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
   if (has('files-left-behind') || has('pod-replaced') || has('new-password')) return null;
@@ -175,35 +181,36 @@ function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
         facts.workload.kind === 'StatefulSet' &&
         hasDataVolume(server) &&
         facts.nodesConf?.isPersistent !== false &&
-        rolloutObstacle(server.workload) === null,
+        rolloutObstacle(server.workload) === null &&
+        valueAt(server.workload, partitionPath) === undefined,
     );
   const addsAof = has('append-only');
   if (!servers.every(rolls)) return null;
   if (addsAof && servers.some((one) => renames(one, 'config'))) return null;
-  const orphans = servers
-    .filter((one) => has('immutable-field', one))
-    .map(({ before }) => steps.orphan(before));
+  // A new StatefulSet replaces the pods before anything can hold its rollout.
+  if (servers.some((one) => has('immutable-field', one) && getsNewPods(one))) return null;
+  const prepare = servers.flatMap((one) => {
+    if (has('immutable-field', one)) return steps.orphan(one.before);
+    return getsNewPods(one) ? steps.holdRollout(one) : [];
+  });
   const rollout = [
-    steps.awaitRollout(
-      servers.map(({ after }) => after),
-      servers.flatMap((one) => (getsNewPods(one) ? [] : one.after)),
-    ),
+    ...servers.map(steps.rollSlowly),
     ...(servers[0].after.facts.nodesConf ? [steps.awaitCluster] : []),
     steps.compare,
     steps.resume,
   ];
   return {
-    summary: `Stop the writers, save and copy the data, ${addsAof ? 'turn on appendonly, ' : ''}${orphans.length > 0 ? 'create the StatefulSet anew, ' : ''}roll the pods, and compare every database.`,
+    summary: `Stop the writers, save and copy the data, ${addsAof ? 'turn on appendonly, ' : ''}${has('immutable-field') ? 'create the StatefulSet anew, ' : ''}replace the pods one by one, and compare every database.`,
     steps: [
       ...connect,
       steps.checkRoles,
       ...safeCopy(servers[0]),
       ...(addsAof ? [steps.turnOnAof, steps.checkAof] : []),
-      ...orphans,
+      ...prepare,
       steps.apply(servers),
       ...rollout,
     ],
-    wayBack: [...orphans, steps.applyOldInPlace, ...rollout],
+    wayBack: [...prepare, steps.applyOldInPlace, ...rollout],
   };
 }
 

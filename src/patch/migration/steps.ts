@@ -3,6 +3,7 @@ import { asText } from '../../model/json-value.ts';
 import { passwordInShell } from '../../remedy/forms.ts';
 import { shellWord } from '../../report/replay.ts';
 import { mountAt } from '../../source/server/pod.ts';
+import { getsNewPods } from './risks.ts';
 import { claimBytes, type ServerChange, type Side } from './servers.ts';
 import { folderWord, functionLines, maxWaitSeconds, pathWord } from './shell.ts';
 
@@ -212,18 +213,37 @@ export const applyOldInPlace: Step = {
   text: `${applyOld.text} The servers then load the files on their claims. If those are damaged, the copy has each pod's snapshot, but no tested steps load it into several servers.`,
 };
 
-const workloadWord = ({ facts: { workload } }: Side): string =>
-  `${workload.kind.toLowerCase()}/${workload.name}`;
+/** Above any ordinal, so that no pod is replaced. */
+const allPods = 9999;
+const setPartition = String.raw`partition() { kube patch statefulset "$1" -p "{\"spec\":{\"updateStrategy\":{\"rollingUpdate\":{\"partition\":$2}}}}"; }`;
 
-/** @param unrolled the workloads whose pods the change does not replace */
-export function awaitRollout(sides: readonly Side[], unrolled: readonly Side[]): Step {
+export function holdRollout({ name }: ServerChange): Step {
   return step(
-    'Wait for the rollout',
-    'Every pod is replaced, loads its data and finds its master.',
+    `Hold the rollout of ${name}`,
+    'A later step replaces the pods one by one, so do not let your deployment wait for them.',
+    'held',
+    setPartition,
+    `partition ${name} ${allPods}`,
+  );
+}
+
+export function rollSlowly(server: ServerChange): Step {
+  const { name } = server;
+  return step(
+    `Replace the pods of ${name} one by one`,
+    'A plain rollout can replace the master before anything knows its replicas: a Sentinel looks for them only every 10 s. So this pauses after each pod.',
     'rolled out',
-    ...unrolled.map((side) => `kube rollout restart ${workloadWord(side)} &&`),
-    ...sides.map((side) => `kube rollout status ${workloadWord(side)} ${timeout} &&`),
-    `await each shows loading:0 ${inSync}`,
+    setPartition,
+    'roll() {',
+    `  local next; next=$(kube get statefulset ${name} -o jsonpath='{.spec.replicas}') || return`,
+    '  while [ $((next--)) -gt 0 ]; do',
+    `    partition ${name} $next && kube rollout status statefulset/${name} ${timeout} &&`,
+    `      await each shows loading:0 ${inSync} && sleep 15 || return`,
+    '  done',
+    '}',
+    getsNewPods(server)
+      ? 'roll'
+      : `partition ${name} ${allPods} && kube rollout restart statefulset/${name} && roll`,
   );
 }
 
