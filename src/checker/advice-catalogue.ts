@@ -1,6 +1,6 @@
 import type { Anchor } from '../model/event/places.ts';
 import { causes } from './causes/catalogue.ts';
-import { type Advice, type Variant, variants, wholeParts } from './fixes/advice.ts';
+import { type Advice, type Variant, variants } from './fixes/advice.ts';
 import { warningCatalogue } from './warnings/catalogue.ts';
 
 /** The advice of every cause and warning, with its variants. */
@@ -9,7 +9,8 @@ export const everyAdvice: readonly Advice[] = [...causes, ...Object.values(warni
   .flatMap((one) => [one, ...Object.keys(variants).flatMap((name) => one[name as Variant] ?? [])]);
 
 /** A run records the places of these. */
-export const anchorsInUse: ReadonlySet<Anchor> = new Set([
+export const anchorsInUse: ReadonlySet<Anchor> = new Set<Anchor>([
   ...everyAdvice.flatMap(({ at }) => at),
-  ...wholeParts,
+  // Only the advice for a line of a Sentinel's log has it.
+  'sentinel-command',
 ]);

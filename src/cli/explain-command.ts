@@ -1,5 +1,6 @@
 import { causes } from '../checker/causes/catalogue.ts';
 import { type Advice, variants } from '../checker/fixes/advice.ts';
+import { exampleFix } from '../checker/fixes/tailor.ts';
 import { type WarningId, warningCatalogue } from '../checker/warnings/catalogue.ts';
 import { builtFaults, findFault } from '../fault/catalogue.ts';
 import { faultLimits } from '../fault/limits.ts';
@@ -83,7 +84,7 @@ function topics(): readonly Topic[] {
       return {
         id,
         kind: 'lint rule',
-        lines: [...lines, ...limitLines(ruleLimits[id]), '', ...fixLines(fix)],
+        lines: [...lines, ...limitLines(ruleLimits[id]), '', ...fixLines(exampleFix(fix))],
       };
     }),
     ...verdictStepIds.map((id): Topic => {
@@ -111,8 +112,7 @@ function limitLines(limits: readonly string[] | undefined): readonly string[] {
 }
 
 function adviceLines(general: Advice): readonly string[] {
-  const linesOf = ({ summary, snippet }: Advice, indent = '') =>
-    fixLines({ summary, ...(snippet && { snippet }) }, indent);
+  const linesOf = (advice: Advice, indent = '') => fixLines(exampleFix(advice), indent);
   const special = Object.entries(variants).flatMap(([name, title]) => {
     const advice = general[name as keyof typeof variants];
     return advice ? ['', `${title}:`, ...linesOf(advice, '  ')] : [];

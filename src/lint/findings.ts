@@ -2,6 +2,7 @@ import { objectName } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
+import type { FixTask } from '../patch/written-fix.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import { declaredServer } from '../source/parts/declared-servers.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
@@ -32,8 +33,8 @@ export interface LintContext {
   readonly previousRest?: ReleaseRest;
   /** Gets the correction of each finding that is not suppressed, once for each of its servers. */
   readonly onProposal?: (proposal: Proposal) => void;
-  /** Gets each such finding with the correction for its first server. */
-  readonly onFinding?: (finding: LintFinding, proposal: Proposal) => void;
+  /** Gets each finding that has goals, whose snippet is still to be written. */
+  readonly onFinding?: (finding: LintFinding, task: FixTask) => void;
   /** The file for an object that is in none of the user's. */
   readonly locate?: (origin: Origin) => Pick<Place, 'file' | 'line'> | null;
 }
@@ -45,7 +46,7 @@ export function comparing(source: Source, previous: Source): LintContext {
 }
 
 /**
- * Applies every rule to every server.
+ * Applies every rule to every server. `lintWithFixes` also writes the snippets for the set-up.
  * @throws UsageError for an annotation that names no rule
  */
 export function lintObjects(given: readonly KubeObject[], context: LintContext = {}): LintResult {
@@ -63,8 +64,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
   const before = new Map(oldSubjects.map((one) => [keyOf(one), one]));
   const fixFor = fixWriter(subjects);
   const { onProposal, onFinding } = context;
-  const proposed: Proposal[] = [];
-  const propose = (onProposal ?? onFinding) && fixWriter(subjects, (one) => proposed.push(one));
+  const proposalsAt = new Map<KubeObject, Map<string, Proposal[]>>();
   const findings: LintFinding[] = [];
   const suppressed: LintFinding[] = [];
   // Servers share pods and ConfigMaps, and one place needs one finding.
@@ -80,23 +80,25 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       const { origin, message, confirm = rule.confirm } = problem;
       const { object, path, line } = origin;
       const isIgnored = [object, server.workload].some((one) => ignored.get(one)?.includes(id));
-      if (!isIgnored) propose?.(rule, problem, server);
-      const proposal = proposed.pop();
+      const { fix, proposal } = fixFor(rule, problem, server);
       const severity = severityFor(rule.severity, server);
-      if (proposal) onProposal?.({ ...proposal, isError: severity === 'error' });
+      if (proposal && !isIgnored) onProposal?.({ ...proposal, isError: severity === 'error' });
       const key = [id, ...path, line, isIgnored].join();
-      const keys = reported.get(object) ?? new Set();
-      if (keys.has(key)) continue;
-      reported.set(object, keys.add(key));
+      const byKey = proposalsAt.get(object) ?? new Map<string, Proposal[]>();
+      const [isReported, proposals = []] = [byKey.has(key), byKey.get(key)];
+      proposalsAt.set(object, byKey.set(key, proposals));
+      if (proposal) proposals.push(proposal);
+      if (isReported) continue;
       const place = { ...placeOf(object, path, line), ...locate?.(origin) };
       const finding = {
         id,
         severity,
         message,
-        fix: { ...fixFor(rule, problem, server), place },
+        fix: { ...fix, place },
         confirm: `${runCommand} ${confirm}`,
       };
-      if (proposal) onFinding?.(finding, proposal);
+      if (proposal?.correction.goals?.length)
+        onFinding?.(finding, { fix: finding.fix, proposals, hasOwnSnippet: 'snippet' in problem });
       (isIgnored ? suppressed : findings).push(finding);
     }
   }

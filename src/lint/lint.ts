@@ -29,12 +29,12 @@ import { withFluxForce } from '../source/upgrade/refused-updates.ts';
 import { withAllowedLoss } from './allowed-loss.ts';
 import { capabilitiesFor } from './capabilities.ts';
 import { isComparison, isOfRelease } from './catalogue.ts';
-import { type FixFinder, lintWithChartValues } from './chart-values.ts';
 import type { LintInput } from './confirm-command.ts';
 import { confirmWriter } from './confirm-fit.ts';
 import { comparing, type LintContext } from './findings.ts';
 import { targetValues, withNextRelease } from './next-release.ts';
 import type { LintFinding, LintResult } from './result.ts';
+import { lintWithFixes } from './with-fixes.ts';
 
 /**
  * Lints what `run` would deploy with this plan file and these flags. It asks no cluster, runs no
@@ -107,8 +107,7 @@ export async function lintSource(
     setup.steps?.some(({ chart }) => chart) ||
     kustomizationsOf(plan).length > 0;
   const canWrite = isBuilt && !setup.manifests?.split('\n').includes(standardInput);
-  const findFixes: FixFinder = async (proposals) =>
-    (await import('./written-fixes.ts')).writtenFixes({ plan, where, read }, proposals, signal);
+  const files = canWrite ? { plan, where, signal } : undefined;
   const context: LintContext = {
     runCommand: '',
     locate: locatorOf(plan),
@@ -116,7 +115,7 @@ export async function lintSource(
     rest: { leftOut, namespace: read.chart?.release.namespace },
     ...(base && { ...comparing(read, base.read), previousSelector: base.plan.setup.selector }),
   };
-  const linted = await lintWithChartValues(objects, context, canWrite ? findFixes : undefined);
+  const linted = await lintWithFixes({ ...read, objects }, context, files);
   const commandFor = confirmWriter(input, plan, objects);
   const withCommand = (finding: LintFinding) => {
     if (isOfRelease(finding)) return finding;

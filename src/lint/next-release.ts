@@ -15,9 +15,9 @@ import { objectsOf, type Source, type Where } from '../source/source.ts';
 import { objectsAfter } from '../source/upgrade/rollout.ts';
 import { hasUpgrade, upgradedPlan } from '../source/upgrade/upgraded-plan.ts';
 import { isComparison, isOfRelease } from './catalogue.ts';
-import { lintWithChartValues } from './chart-values.ts';
 import { comparing, type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
+import { lintWithFixes } from './with-fixes.ts';
 
 /** The fault that applies --to-image. */
 const imageFault = builtFaults.find((name) => findFault(name).rollsTo === 'to-images');
@@ -55,11 +55,13 @@ export async function withNextRelease(
   const { plan, source, result } = first;
   const next = await readNext(first, signal);
   if (next === null) return result;
-  const compared = await lintWithChartValues(next.objects, {
+  const context = {
     ...comparing(next, source),
     selector: plan.setup.selector,
     locate: locatorOf(next.plan),
-  });
+  };
+  const files = next.chart ? { plan: next.plan, where: first.where, signal } : undefined;
+  const compared = await lintWithFixes(next, context, files, (one) => one.severity === 'error');
   const names = compared.servers.map(({ workload }) => workload);
   const gone = result.servers.find(({ workload }) => !names.includes(workload));
   const known = new Set([...result.findings, ...result.suppressed].map(defectOf));

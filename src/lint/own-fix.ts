@@ -1,36 +1,38 @@
-import { fixFrom, tailored } from '../checker/fixes/tailor.ts';
+import { tailored } from '../checker/fixes/tailor.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import type { Fix } from '../model/verdict/fix.ts';
-import { isRemedy, type OwnSetup, type Proposal } from '../remedy/remedy.ts';
+import { withCautions } from '../remedy/cautions.ts';
+import type { OwnSetup, Proposal } from '../remedy/remedy.ts';
 import { isResourceCap, serverFacts } from '../source/server-facts.ts';
 import { type LintRule, type Problem, wordsOf } from './rule.ts';
 import type { Subject } from './subject.ts';
 
-/** Returns what writes a rule's fix for one of these servers, as the report of a run does. */
+export interface OwnFix {
+  /** Its snippet is still the example, unless the problem has its own. */
+  readonly fix: Fix;
+  readonly proposal: Proposal | null;
+}
+
+/** Returns what writes a rule's fix for one of these servers. */
 export function fixWriter(
   subjects: readonly Subject[],
-  onProposal?: (proposal: Proposal) => void,
-): (rule: LintRule, problem: Problem, server: Subject) => Omit<Fix, 'place'> {
+): (rule: LintRule, problem: Problem, server: Subject) => OwnFix {
   const setupOf = setupReader(subjects);
-  return ({ id, fix }, problem, subject) => {
-    const { snippet = fix.snippet, message: reason } = problem;
+  return ({ id, fix: general }, problem, subject) => {
+    const { remedy = general.remedy ?? null, snippet, message: reason } = problem;
     const setup = setupOf(subject);
-    const remedy = isRemedy(snippet) ? snippet : null;
     const own =
       typeof problem.correction === 'function'
         ? setup && problem.correction(setup)
         : problem.correction;
-    const correction = own ?? (onProposal && setup && remedy?.write(setup));
-    if (correction) {
-      const [workload, title] = [subject.workload.metadata.name, remedy?.title ?? fix.summary];
-      onProposal?.({ source: 'lint', id, reason, workload, title, correction });
-    }
-    if (own) return fixFrom(fix.summary, own);
-    // A plain snippet of a problem has the set-up's own names already.
-    return tailored(
-      { ...fix, snippet: snippet ?? null },
-      problem.snippet && !remedy ? null : setup,
-    );
+    const correction = own ?? (setup && remedy?.write(setup)) ?? null;
+    const [workload, title] = [subject.workload.metadata.name, remedy?.title ?? general.summary];
+    const fix = tailored({ ...general, remedy }, setup, correction);
+    const ownText = snippet && { snippet: withCautions(snippet, correction ? [correction] : []) };
+    return {
+      fix: snippet === undefined ? fix : { summary: fix.summary, ...ownText },
+      proposal: correction && { source: 'lint', id, reason, workload, title, correction },
+    };
   };
 }
 

@@ -1,6 +1,6 @@
 /** What lint gives to the making of a patch. */
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import type { ReportedSettings } from '../model/setting-rules.ts';
+import { isSettingRule, type ReportedSettings } from '../model/setting-rules.ts';
 import type { Comparison } from '../patch/migration/risks.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { Source } from '../source/source.ts';
@@ -23,9 +23,10 @@ export function settingProposals(
   objects: readonly KubeObject[],
   reports: readonly ReportedSettings[],
 ): readonly Proposal[] {
-  const proposals: Proposal[] = [];
-  lintSettings(objects, reports, (one) => proposals.push({ ...one, source: 'warning' }));
-  return proposals;
+  // Lint proposes for the other rules itself, and no run proves those corrections.
+  return lintSettings(objects, reports).flatMap(({ id, proposal }): Proposal[] =>
+    proposal && isSettingRule(id) ? [{ ...proposal, source: 'warning' }] : [],
+  );
 }
 
 /** A key for each finding and for each server with hidden settings. A patch may add none. */

@@ -1,13 +1,8 @@
 /** The rules about settings, applied to what the running servers report. */
 import { placeOf } from '../kube/place.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import {
-  isRunRule,
-  isSettingRule,
-  type ReportedSettings,
-  type SettingFinding,
-} from '../model/setting-rules.ts';
-import type { Proposal } from '../remedy/remedy.ts';
+import { isRunRule, isSettingRule, type ReportedSettings } from '../model/setting-rules.ts';
+import type { ProposedFinding } from '../remedy/remedy.ts';
 import type { Setting } from '../source/server/settings.ts';
 import { serverRules } from './catalogue.ts';
 import { ignoreEntries } from './ignore-annotation.ts';
@@ -22,10 +17,8 @@ const defaultSaves = ['3600 1 300 100 60 10000', '900 1 300 10 60 10000'];
 export function lintSettings(
   objects: readonly KubeObject[],
   reports: readonly ReportedSettings[],
-  onProposal?: (proposal: Proposal) => void,
-): readonly SettingFinding[] {
+): readonly ProposedFinding[] {
   const subjects = subjectsOf(objects, dataContainers(objects, reports));
-  const propose = onProposal && fixWriter(subjects, onProposal);
   const fixFor = fixWriter(subjects);
   const sentinels = subjects.filter(
     (one) => one.kind === 'sentinel' && reportsOf(one, reports).length > 0,
@@ -34,7 +27,7 @@ export function lintSettings(
     const report = decisive(reportsOf(declared, reports));
     if (!report) return [];
     const running = asRunning(declared, report, reports, sentinels);
-    return serverRules.flatMap((rule): SettingFinding[] => {
+    return serverRules.flatMap((rule): ProposedFinding[] => {
       const { id, of, check } = rule;
       const applies = of === 'both' || of === declared.kind;
       if (!isRunRule(id) || !applies || (isSettingRule(id) && check(declared) !== null)) return [];
@@ -52,14 +45,14 @@ export function lintSettings(
       // The master that a Sentinel reports is an address of this run.
       const setting = (name: string) =>
         (name === 'sentinel monitor' ? declared : running).setting(name);
-      // Lint proposes for the other rules itself, and no run proves those corrections.
-      if (isSettingRule(id)) propose?.(rule, problem, { ...running, setting });
+      const server = isSettingRule(id) ? { ...running, setting } : declared;
+      const { fix, proposal } = fixFor(rule, problem, server);
       const evidence = [...asked].flatMap((name) => {
         const words = report.settings[name];
         return words ? `${report.pod} reports ${name} ${words.join(' ') || '""'}` : [];
       });
-      const fix = { ...fixFor(rule, problem, declared), place: placeOf(object, path, line) };
-      return [{ id, message: problem.message, evidence, fix }];
+      const place = placeOf(object, path, line);
+      return [{ id, message: problem.message, evidence, fix: { ...fix, place }, proposal }];
     });
   });
 }

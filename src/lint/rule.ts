@@ -1,6 +1,7 @@
+import type { GeneralFix } from '../checker/fixes/advice.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import type { Fix, Snippet } from '../model/verdict/fix.ts';
-import type { Correction, Template } from '../remedy/remedy.ts';
+import type { Snippet } from '../model/verdict/fix.ts';
+import type { Correction, Remedy } from '../remedy/remedy.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
 import type { Origin } from '../source/server/pod.ts';
 import type { Server } from '../source/server/server.ts';
@@ -14,10 +15,12 @@ export interface Problem {
   readonly message: string;
   /** Replaces the rule's `confirm`, where the flags depend on the server. */
   readonly confirm?: string;
-  /** Replaces the rule's snippet, where it depends on what was found; null for none. */
+  /** Text for a change that no edits can show, such as a command to run; null for none. */
   readonly snippet?: Snippet | null;
+  /** The rule's remedy does not fit what was found. */
+  readonly remedy?: null;
   /** Replaces the rule's remedy, where the goals depend on what was found. */
-  readonly correction?: Correction | Template['write'];
+  readonly correction?: Correction | Remedy['write'];
 }
 
 export interface LintRule {
@@ -26,7 +29,7 @@ export interface LintRule {
   readonly severity: Severity | ConditionalSeverity;
   /** What it finds, in one line. */
   readonly description: string;
-  readonly fix: Omit<Fix, 'place'>;
+  readonly fix: GeneralFix;
   /** The flags of the `run` that would show the effect. */
   readonly confirm: string;
   /** Which servers it applies to. */
@@ -50,7 +53,8 @@ export interface ReleaseProblem extends Pick<Problem, 'origin' | 'message'> {
 }
 
 /** A rule that compares a whole release with the one before. */
-export interface ReleaseRule extends Pick<LintRule, 'id' | 'description' | 'fix'> {
+export interface ReleaseRule extends Pick<LintRule, 'id' | 'description'> {
+  readonly fix: Pick<GeneralFix, 'summary'>;
   readonly severity: Severity | Pick<ConditionalSeverity, 'errorWhen'>;
   /** A whole command for the live set-up, because a run does not show the effect. */
   readonly confirm: string;

@@ -1,6 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { exampleFix } from '../checker/fixes/tailor.ts';
 import { describeError, UsageError } from '../model/errors.ts';
 import { manualLink } from '../model/text/manual-link.ts';
 import type { Place } from '../model/verdict/fix.ts';
@@ -15,7 +16,7 @@ export function sarifOf({ findings }: LintResult, root: string): object {
     id,
     shortDescription: { text: description },
     fullDescription: { text: `${description}. ${fix.summary}.` },
-    help: { text: fixLines(fix).join('\n') },
+    help: { text: fixLines(exampleFix(fix)).join('\n') },
     helpUri: manualLink('lint rule', id),
     defaultConfiguration: { level: severity === 'error' ? 'error' : 'warning' },
   }));

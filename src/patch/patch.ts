@@ -118,7 +118,7 @@ async function patchIn(
     return {
       cause,
       summary: redact(change.correction.title ?? first.title),
-      ...(isOwn && writtenFix(change, redact)),
+      ...(isOwn && writtenFix([change], redact)),
     };
   });
   const corrected = new Set(made.changes.flatMap(({ proposals }) => proposals.flatMap(causesOf)));

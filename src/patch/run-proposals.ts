@@ -13,6 +13,7 @@ export function runProposals(
   }: { readonly checks: readonly Finding[]; readonly warnings?: readonly Warning[] },
   servers: readonly ServerFacts[],
   outageBudgetMs: number | null,
+  victimWorkloads: readonly string[] = [],
 ): readonly Proposal[] {
   const proposalsOf = (
     finding: Pick<Proposal, 'source' | 'id' | 'reason'>,
@@ -25,7 +26,7 @@ export function runProposals(
         (one) => one.workload.name === workload && one.container === container,
       );
       return named.flatMap((server) => {
-        const correction = remedy?.write({ server, servers, victimWorkloads: [], outageBudgetMs });
+        const correction = remedy?.write({ server, servers, victimWorkloads, outageBudgetMs });
         if (!remedy || !correction) return [];
         const key = [finding.id, remedy.id, server.workload.kind, workload, container].join();
         return [[key, { ...finding, workload, title: remedy.title, correction }] as const];

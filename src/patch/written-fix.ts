@@ -1,27 +1,69 @@
 import { isDeepStrictEqual } from 'node:util';
+import { chartOriginOf } from '../kube/manifest-source.ts';
 import { isMap } from '../model/json-value.ts';
-import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { type Fix, type Snippet, yaml } from '../model/verdict/fix.ts';
 import type { Redact } from '../redact/redact.ts';
-import { questionNote } from '../remedy/forms.ts';
+import { withCautions } from '../remedy/cautions.ts';
+import type { Goal } from '../remedy/goal.ts';
+import type { Correction, Proposal } from '../remedy/remedy.ts';
 import { showsSecret } from './diff.ts';
+import { objectFor } from './goals/read-goal.ts';
 import { migrationOf } from './migration/risks.ts';
 import type { MadeChange } from './ports.ts';
+import { goalsSnippet } from './snippet/goals-snippet.ts';
 import { documentsOf } from './yaml-edit.ts';
 import { blockYaml } from './yaml-splices.ts';
 
-export interface WrittenFix {
-  readonly place: Place;
-  /** Left out where the remedy's own fits the place. */
-  readonly snippet?: Snippet;
+/** A fix whose snippet is still to be written, with its correction for each server. */
+export interface FixTask {
+  readonly fix: Fix;
+  readonly proposals: readonly Proposal[];
+  /** The rule has its own text for the rendered objects, or wants none. */
+  readonly hasOwnSnippet?: boolean;
 }
 
-/** Where a change was made, and what to paste there by hand; null if that would show a secret. */
-export function writtenFix(
-  { written, correction }: Pick<MadeChange, 'written' | 'correction'>,
+/** The fix with the edits of the rendered objects as its snippet, where the user can make those. */
+export function renderedFix(
+  { fix, proposals, hasOwnSnippet }: FixTask,
+  objects: readonly KubeObject[],
   redact: Redact,
-): WrittenFix | null {
+): Fix {
+  const { snippet: _, ...bare } = fix;
+  const corrections = proposals.map(({ correction }) => correction);
+  const goals = corrections.flatMap((one) => one.goals ?? []);
+  if (isInForeignChart(goals, objects)) return bare;
+  if (hasOwnSnippet) return fix;
+  const snippet = goalsSnippet(goals, objects, redact);
+  return snippet ? { ...bare, snippet: cautioned(snippet, corrections) } : bare;
+}
+
+/** Whether a template that the user does not have renders what a goal is about. */
+export function isInForeignChart(goals: readonly Goal[], objects: readonly KubeObject[]): boolean {
+  return goals.some((goal) => {
+    const object = objectFor('server' in goal ? goal.server.workload : goal.object, objects);
+    return object !== null && chartOriginOf(object)?.templateFile === null;
+  });
+}
+
+function cautioned(snippet: Snippet, corrections: readonly Correction[]): Snippet {
+  return withCautions(
+    snippet,
+    corrections.map((one) => {
+      const migration = migrationOf(one);
+      return migration ? { ...one, migration } : one;
+    }),
+  );
+}
+
+/** Where the writers made the changes, and their text to paste there if they have one for each. */
+export function writtenFix(
+  changes: readonly Pick<MadeChange, 'written' | 'correction'>[],
+  redact: Redact,
+): Pick<Fix, 'place' | 'snippet'> {
+  const written = changes.flatMap((change) => change.written);
   const place = written[0]?.place;
-  if (place === undefined) return null;
+  if (place === undefined) return {};
   // A part of the change must not pass for the whole.
   if (written.some(({ snippet }) => snippet === undefined)) return { place };
   const parts: Snippet[] = [];
@@ -35,15 +77,15 @@ export function writtenFix(
         at.file === place.file ? snippet : { ...snippet, text: `# in ${at.file}\n${snippet.text}` },
       );
   }
-  if (parts.some(({ text }) => showsSecret(text, redact))) return null;
-  // This snippet takes the place of the remedy's, and so of its cautions.
-  const migration = migrationOf(correction);
-  const text = [
-    ...questionNote(correction.question ?? correction.doubt),
-    ...(migration ? [`# needs a migration where it already runs: ${migration.reason}`] : []),
-    parts.map((part) => part.text).join('\n\n'),
-  ].join('\n');
-  return { place, snippet: { language: parts[0]?.language ?? 'yaml', text } };
+  if (parts.some(({ text }) => showsSecret(text, redact))) return { place };
+  const whole = yaml(parts.map(({ text }) => text).join('\n\n'));
+  return {
+    place,
+    snippet: cautioned(
+      whole,
+      changes.map(({ correction }) => correction),
+    ),
+  };
 }
 
 /** Two maps with the same key cannot be pasted one after the other. */

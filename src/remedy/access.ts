@@ -3,9 +3,9 @@ import { canonicalJson } from '../model/json-value.ts';
 import type { PasswordFacts } from '../model/server-facts.ts';
 import { redisConf, sentinelConf } from '../model/verdict/fix.ts';
 import { directives, whichVariable } from './directives.ts';
-import { type Field, fieldLines, fields } from './fields.ts';
+import { exampleLines, type Field, fields } from './fields.ts';
 import { dataServerOf, inContainer } from './forms.ts';
-import { nothingToPaste, remedy } from './remedy.ts';
+import { nothingToChange, remedy } from './remedy.ts';
 import { settingRemedy } from './settings.ts';
 
 const passwordLines = ['requirepass PASSWORD', 'masterauth PASSWORD'];
@@ -28,7 +28,6 @@ export const samePassword = remedy(
 
 export const replicaUser = settingRemedy(
   { id: 'replica-user', title: 'Give the replicas a user of their own' },
-  '# PASSWORD is that of masterauth',
   'user replica on >PASSWORD +psync +replconf +ping',
   'masteruser replica',
   'masterauth PASSWORD',
@@ -38,7 +37,6 @@ const fromSecret = (name: string, secret: PasswordFacts['secret'] = null): Field
   kind: 'entry',
   path: ['env'],
   value: { name, valueFrom: { secretKeyRef: secret ?? { name: 'redis-auth', key: 'password' } } },
-  ...(secret === null && { note: "first put the servers' password in this Secret" }),
 });
 
 export const sentinelPassword = remedy(
@@ -68,15 +66,14 @@ const exporterVariable = 'REDIS_PASSWORD';
 
 export const exporterPassword = remedy(
   { id: 'exporter-password', title: "Give the exporter the servers' password from their Secret" },
-  inContainer(...fieldLines(null, 'container', [fromSecret(exporterVariable)])),
+  inContainer(...exampleLines(fromSecret(exporterVariable))),
   ({ server }) => {
     const { exporter, password } = server;
     if (exporter === null) return null;
-    if (exporter.hasPassword) return nothingToPaste;
-    const beside = { ...server, fields: exporter.hasEnv ? ['container.env'] : [] };
+    if (exporter.hasPassword) return nothingToChange;
     return {
       ...fields(
-        beside,
+        server,
         { of: 'container', container: exporter.container },
         fromSecret(exporterVariable, password?.secret),
       ),

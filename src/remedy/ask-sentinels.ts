@@ -5,7 +5,7 @@ import { ownValue } from './directives.ts';
 import { cliFor, loginNote, sentinelOf, whichLogin } from './forms.ts';
 import { patientStartup } from './probes.ts';
 import { type Correction, type Hazard, type OwnSetup, remedy, together } from './remedy.ts';
-import { atStart, headlessNote, monitoredPod, podHosts } from './script-forms.ts';
+import { atStart, headlessNote, monitoredPod, podHosts, whetherHeadless } from './script-forms.ts';
 
 interface Asking {
   readonly hosts: string;
@@ -124,7 +124,7 @@ export const askSentinelsAtStart = remedy(
     const login = loginNote(server, sentinel);
     const firstRole = firstRoleLines(server, sentinel);
     const asking = atStart(server, {
-      lines: [...unnamed, ...login, ...firstRole, ...lines],
+      lines: [...firstRole, ...lines],
       addsArguments: true,
     });
     if (asking === null) return null;
@@ -133,17 +133,18 @@ export const askSentinelsAtStart = remedy(
       'replicaof' in server.settings ||
       monitoredPod(sentinel, server) !== null ||
       all.some(({ workload }) => workload.name === server.workload.name);
-    const { snippet } = asking;
-    if (unnamed.length > 0 || server.script?.asksPeers) return { snippet };
+    if (server.script?.asksPeers) return { showsExample: true };
+    const whole = withTimeToWait(asking, setup, waitSeconds);
     if (!isWatched) {
       const { kind, name } = server.workload;
       const question = `Does the ${kind} ${name} belong to these Sentinels? sentinel monitor names none of its pods; if it does not, test it by itself`;
-      return { snippet, question };
+      return { ...whole, question };
     }
     return {
-      ...withTimeToWait(asking, setup, waitSeconds),
+      ...whole,
       ...(firstRole.length > 0 && Number(server.replicas) > 1 && { migration: becomingReplicas }),
       ...(login.length > 0 && { question: whichLogin }),
+      ...(unnamed.length > 0 && { question: whetherHeadless }),
     };
   },
 );

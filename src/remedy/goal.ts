@@ -108,7 +108,7 @@ export interface ValueGoal {
   readonly value: unknown;
 }
 
-/** A text has other lines in place of one. Only this goal may quote a secret, so it is never shown. */
+/** A text has other lines in place of one. Only this goal may quote a secret. */
 export interface LineGoal {
   readonly kind: 'line';
   readonly object: ObjectRef;

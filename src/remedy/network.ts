@@ -18,7 +18,5 @@ export const admitPeers = remedy(
   ),
   ({ servers }) => ({
     goals: servers.map((server) => ({ kind: 'peers', server, peers: servers })),
-    // The example would isolate pods that only lack egress.
-    snippet: null,
   }),
 );

@@ -1,9 +1,9 @@
 /** Remedies for the resources and the placement of a server's pods. */
 import type { ServerFacts } from '../model/server-facts.ts';
 import { yaml } from '../model/verdict/fix.ts';
-import { type Field, fieldLines, fields, yamlLines } from './fields.ts';
+import { exampleLines, type Field, fields, yamlLines } from './fields.ts';
 import { inContainer, inPodSpec } from './forms.ts';
-import { type Correction, nothingToPaste, type Remedy, remedy } from './remedy.ts';
+import { type Correction, nothingToChange, type Remedy, remedy } from './remedy.ts';
 import { limitPerMaxmemory } from './settings.ts';
 
 /** A missing request would rise with the limit, and the pod might then fit no node. */
@@ -42,10 +42,16 @@ export const memoryForFork = remedy(
     const { maxmemoryBytes, memoryLimitBytes } = server;
     const bytes = limitPerMaxmemory * (maxmemoryBytes ?? 0);
     // Without maxmemory, any size of ours could be below the set-up's own.
-    if (memoryLimitBytes === null || bytes <= memoryLimitBytes) return nothingToPaste;
+    if (memoryLimitBytes === null || bytes <= memoryLimitBytes) return nothingToChange;
     return raisedLimit(server, 'memory', memoryQuantity(memoryLimitBytes), memoryQuantity(bytes));
   },
 );
+
+const preferredTerms = [
+  'affinity',
+  'podAntiAffinity',
+  'preferredDuringSchedulingIgnoredDuringExecution',
+];
 
 /**
  * It binds nothing, so that a cluster with few nodes still runs every pod. A spread constraint would
@@ -53,7 +59,7 @@ export const memoryForFork = remedy(
  */
 export const preferApart = (topologyKey: string, matchLabels: ServerFacts['labels']): Field => ({
   kind: 'entry',
-  path: ['affinity', 'podAntiAffinity', 'preferredDuringSchedulingIgnoredDuringExecution'],
+  path: preferredTerms,
   value: { weight: 100, podAffinityTerm: { topologyKey, labelSelector: { matchLabels } } },
 });
 
@@ -61,30 +67,23 @@ const topologyKeys = { nodes: 'kubernetes.io/hostname', zones: 'topology.kuberne
 
 function spreadOver(...domains: readonly (keyof typeof topologyKeys)[]): Remedy {
   const keys = domains.map((domain) => topologyKeys[domain]);
-  const snippetFor = (server: ServerFacts | null, wanted: readonly string[]) =>
-    inPodSpec(
-      ...fieldLines(
-        server,
-        'pod',
-        wanted.map((key) => preferApart(key, server?.labels ?? { app: 'redis' })),
-      ),
-    );
+  const terms = keys.map((key) => preferApart(key, { app: 'redis' }).value);
+  const example = inPodSpec(...exampleLines({ path: preferredTerms, value: terms }));
   const name = {
     id: `spread-over-${domains.join('-and-')}`,
     title: `Let the pods prefer different ${domains.join(' and ')}`,
   };
-  return remedy(name, snippetFor(null, keys), ({ server }) => {
+  return remedy(name, example, ({ server }) => {
     const missing = keys.filter((key) => !server.spreadKeys.includes(key));
     if (missing.length === 0) {
       return {
-        snippet: null,
         caveat:
           'the pods have such rules, which bind only if they are required and there are enough nodes',
       };
     }
     const goals = missing.map((topologyKey) => ({ kind: 'spread', server, topologyKey }) as const);
     // A single pod has none of its own labels to keep away from.
-    return { snippet: snippetFor(server, missing), ...(Number(server.replicas) > 1 && { goals }) };
+    return Number(server.replicas) > 1 ? { goals } : { showsExample: true };
   });
 }
 
@@ -104,9 +103,6 @@ export const disruptionBudget = remedy(
   yaml('# a new object', ...yamlLines(budget('redis', null, { app: 'redis' }))),
   ({ server }) => {
     const object = budget(server.workload.name, server.workload.namespace, server.labels);
-    return {
-      goals: [{ kind: 'budget', server, object }],
-      snippet: yaml('# a new object', ...yamlLines(object)),
-    };
+    return { goals: [{ kind: 'budget', server, object }] };
   },
 );

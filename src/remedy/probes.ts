@@ -1,15 +1,8 @@
 /** Remedies for a server's probes. None makes a probe less patient than it is. */
 import type { ServerFacts } from '../model/server-facts.ts';
-import { fieldLines, fields } from './fields.ts';
-import {
-  cliFor,
-  inContainer,
-  inNamedContainer,
-  loginNote,
-  questionNote,
-  whichLogin,
-} from './forms.ts';
-import { nothingToPaste, type Remedy, remedy } from './remedy.ts';
+import { exampleLines, fields } from './fields.ts';
+import { cliFor, inContainer, loginNote, whichLogin } from './forms.ts';
+import { nothingToChange, type Remedy, remedy } from './remedy.ts';
 
 interface Probe {
   readonly field: string;
@@ -35,23 +28,17 @@ function probeValue({ field, script, timing }: Probe, server: ServerFacts | null
 function probeRemedy(id: string, title: string, probe: Probe): Remedy {
   const example = inContainer(
     '# with a password, set REDISCLI_AUTH in env',
-    ...fieldLines(null, 'container', [probeValue(probe, null)]),
+    ...exampleLines(probeValue(probe, null)),
   );
   return remedy({ id, title }, example, ({ server }) => {
     const isAlsoMet = (now: ServerFacts) => probe.isThere(now, server);
-    if (isAlsoMet(server)) return nothingToPaste;
+    if (isAlsoMet(server)) return nothingToChange;
     const field = { ...probeValue(probe, server), isAlsoMet };
     const question = doubtAbout(probe, server);
-    const snippet = inNamedContainer(
-      server.container,
-      ...questionNote(question),
-      ...fieldLines(server, 'container', [field]),
-    );
     if (probe.corrects?.every((name) => !server.fields.includes(`container.${name}`)))
-      return { snippet };
+      return { showsExample: true };
     return {
       ...fields(server, { of: 'container' }, field),
-      snippet,
       ...(question && { question }),
     };
   });

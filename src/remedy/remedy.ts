@@ -1,5 +1,5 @@
-import type { Anchor } from '../model/event/places.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
+import type { SettingFinding } from '../model/setting-rules.ts';
 import type { Snippet } from '../model/verdict/fix.ts';
 import type { Goal } from './goal.ts';
 
@@ -12,17 +12,6 @@ export interface OwnSetup {
   /** The workloads of the fault's victims. */
   readonly victimWorkloads: readonly string[];
   readonly outageBudgetMs: number | null;
-}
-
-/** Where a snippet goes. The workload itself is the last anchor. */
-export interface Destination {
-  readonly workload: string;
-  readonly at: readonly Anchor[];
-}
-
-/** It has a destination if the set-up decides its form, so that the catalogue cannot know it. */
-export interface PlacedSnippet extends Snippet {
-  readonly destination?: Destination;
 }
 
 /** Why a change cannot simply be rolled out. Texts have no final period. */
@@ -47,8 +36,8 @@ export interface Hazard {
 export interface Correction {
   /** A patch meets all of them or none. Without any, there is nothing to patch. */
   readonly goals?: readonly Goal[];
-  /** The goals as text to paste; null where the set-up has all that it would propose. */
-  readonly snippet: PlacedSnippet | null;
+  /** The manifests show too little for goals, so the fix has the remedy's example. */
+  readonly showsExample?: true;
   /** What the goals change, where the remedy's title does not say it. */
   readonly title?: string;
   /** Replaces the fix's summary. */
@@ -56,21 +45,12 @@ export interface Correction {
   /** Is added to the fix's summary. */
   readonly caveat?: string;
   readonly migration?: Hazard;
-  /** What only the owner can decide. The goals then serve to find the place, and are not patched. */
+  /** What only the owner can decide. The goals then give the snippet and its place, and are not patched. */
   readonly question?: string;
   /** A question, unless a run failed for this mistake: the run with the patch then answers it. */
   readonly doubt?: string;
   /** The next best correction, for files in which these goals cannot be met. */
   readonly otherwise?: Correction;
-}
-
-/** An example, and how to write it for a set-up; null where the manifests show too little for that. */
-export interface Template extends Snippet {
-  write(setup: OwnSetup): Correction | null;
-}
-
-export function template(example: Snippet, write: Template['write']): Template {
-  return { ...example, write };
 }
 
 export interface RemedyName {
@@ -81,10 +61,15 @@ export interface RemedyName {
 }
 
 /** The one correction of a mistake. It has no goals for a server without that mistake. */
-export interface Remedy extends Template, RemedyName {}
+export interface Remedy extends RemedyName {
+  /** For `explain`, and for a set-up whose manifests show too little. */
+  readonly example: Snippet;
+  /** Null where the manifests show too little. */
+  write(setup: OwnSetup): Correction | null;
+}
 
-export function remedy(name: RemedyName, example: Snippet, write: Template['write']): Remedy {
-  return { ...name, ...example, write };
+export function remedy(name: RemedyName, example: Snippet, write: Remedy['write']): Remedy {
+  return { ...name, example, write };
 }
 
 export function isRemedy(value: unknown): value is Remedy {
@@ -107,7 +92,12 @@ export interface Proposal {
   readonly correction: Correction;
 }
 
-/** Both at once. Only one snippet can be shown, so `also` says in words what the second one does. */
+/** A goal may quote a secret, so a run records the finding without its proposal. */
+export interface ProposedFinding extends SettingFinding {
+  readonly proposal: Proposal | null;
+}
+
+/** Both at once. `also` adds the second correction to the fix's summary. */
 export function together(main: Correction, second: Correction, also: string): Correction {
   if (!second.goals?.length) return main;
   return {
@@ -119,8 +109,4 @@ export function together(main: Correction, second: Correction, also: string): Co
   };
 }
 
-export function written(snippet: Snippet | null): Correction | null {
-  return snippet && { snippet };
-}
-
-export const nothingToPaste: Correction = { snippet: null };
+export const nothingToChange: Correction = {};

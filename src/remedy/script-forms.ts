@@ -1,8 +1,6 @@
 /** The forms that commands take in a server's start. */
 import { defaultSaveLines, type ServerFacts } from '../model/server-facts.ts';
-import { shell } from '../model/verdict/fix.ts';
-import { inNamedContainer, into, quoted, replaced } from './forms.ts';
-import type { Correction, PlacedSnippet } from './remedy.ts';
+import type { Correction } from './remedy.ts';
 import type { StartChange } from './script-goal.ts';
 
 /** They follow a command that starts the server in the background. */
@@ -43,69 +41,14 @@ export function scriptedStart(
   return { lines: ['set --', ...lines], command: `${command} "$@"` };
 }
 
-function snippetOf(
-  server: ServerFacts,
-  change: StartChange,
-  notes: readonly string[],
-): PlacedSnippet | null {
-  const { start, configPath: oldPath, needsSaveFlags = false } = server;
-  const { lines, flags, addsArguments, configPath } = change;
-  if (start === null) return null;
-  const moveNote = (command: string | readonly string[]) =>
-    configPath && !command.includes(configPath)
-      ? [`# give the server ${configPath} in place of ${oldPath}`]
-      : [];
-  if (start.form === 'arguments') {
-    const command = start.command?.map((word) => (word === oldPath && configPath) || word);
-    if (!command) return null;
-    const snippet = inNamedContainer(
-      server.container,
-      ...notes,
-      ...moveNote(command),
-      replaced(server, 'container.command'),
-      '  - sh',
-      '  - -c',
-      '  - |',
-      ...wrapperScript(change, needsSaveFlags).map((line) => `    ${line}`),
-      '  - sh',
-      ...command.map((word) => `  - ${quoted(word)}`),
-    );
-    return into(server, 'command', snippet);
-  }
-  const inScript = (where: string, ...body: readonly string[]) =>
-    into(
-      server,
-      'script',
-      shell(`# in ${start.script}, ${where} the command that starts the server`, ...notes, ...body),
-    );
-  if (!flags && !addsArguments && !configPath) return inScript('before', ...lines);
-  const own = `exec ${start.line ?? 'COMMAND'}`;
-  const changed = scriptedStart(own, change, oldPath, needsSaveFlags);
-  return (
-    changed &&
-    inScript(
-      'in place of',
-      ...(start.line === null ? ['# COMMAND stands for that command'] : []),
-      ...moveNote(changed.command),
-      ...changed.lines,
-      changed.command,
-    )
-  );
-}
-
-/** Commands that run before the server starts. */
-export function beforeStart(server: ServerFacts, lines: readonly string[]): PlacedSnippet | null {
-  return snippetOf(server, { lines }, []);
-}
-
-/** The goal and the snippet of a change. `notes` are comments for the snippet alone. */
-export function atStart(
-  server: ServerFacts,
-  change: StartChange,
-  notes: readonly string[] = [],
-): Correction | null {
-  const snippet = snippetOf(server, change, notes);
-  return snippet && { snippet, goals: [{ kind: 'script', server, ...change }] };
+/** Null where the manifests do not show a start that can take the change. */
+export function atStart(server: ServerFacts, change: StartChange): Correction | null {
+  const { start } = server;
+  const canChange =
+    start?.form === 'script'
+      ? scriptedStart(start.line ?? '', change, null, false)
+      : start?.command;
+  return canChange ? { goals: [{ kind: 'script', server, ...change }] } : null;
 }
 
 /** The pod of `server` that a Sentinel's file names as the master, and the rest of that host name. */
@@ -134,3 +77,6 @@ export function headlessNote({ podDomain }: ServerFacts): readonly string[] {
     ? [`# the pods have these names only if the Service ${podDomain.name} has clusterIP: None`]
     : [];
 }
+
+export const whetherHeadless =
+  "Can the StatefulSet's Service have clusterIP: None? Only then do its pods have host names";

@@ -4,39 +4,29 @@ import { shell } from '../model/verdict/fix.ts';
 import { modulesFolder } from '../rules/image-modules.ts';
 import { ownValue, settingGoal } from './directives.ts';
 import { fields } from './fields.ts';
-import {
-  asFlags,
-  cliFor,
-  envComment,
-  inContainer,
-  loginNote,
-  podIp,
-  podIpEntry,
-  whichLogin,
-} from './forms.ts';
+import { cliFor, inContainer, loginNote, podIp, whichLogin } from './forms.ts';
 import { variableMark } from './goal.ts';
-import { nothingToPaste, remedy } from './remedy.ts';
-import { atStart, headlessNote, passSignalLines, podHosts } from './script-forms.ts';
+import { nothingToChange, remedy } from './remedy.ts';
+import { atStart, headlessNote, podHosts, whetherHeadless } from './script-forms.ts';
 import { settingRemedy } from './settings.ts';
 
 export const announcePodIp = remedy(
   { id: 'announce-pod-ip', title: "Announce the pod's IP address at every start" },
   inContainer(
     'env:',
-    `  - ${podIpEntry}`,
+    '  - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }',
     'args: # after those that it has',
     '  - --cluster-announce-ip',
     "  - '$(POD_IP)'",
   ),
   ({ server }) => {
-    if (server.announcesPodIp) return nothingToPaste;
+    if (server.announcesPodIp) return nothingToChange;
     const line = `cluster-announce-ip ${variableMark}`;
-    const snippet = asFlags(server, [line], podIp(server));
+
     const fixed = ownValue(server, 'cluster-announce-ip') ?? '';
     const mayBeMeant = fixed.includes('.') && !fixed.startsWith('127.') && fixed !== '0.0.0.0';
     return (
-      snippet && {
-        snippet,
+      server.start && {
         goals: [settingGoal(server, line, podIp(server))],
         ...(mayBeMeant && { question: `Can all clients do without the address ${fixed}?` }),
       }
@@ -53,11 +43,6 @@ export function rewriteCommand(variable: string, nodesConf: string): string {
   return String.raw`sed -i -E "/myself/s/^([^ ]+) [^ ,]*:([0-9]+)/\1 $${variable}:\2/" ${nodesConf}`;
 }
 
-const rewriteLines = (variable: string, nodesConf: string) => [
-  `[ ! -s ${nodesConf} ] ||`,
-  `  ${rewriteCommand(variable, nodesConf)}`,
-];
-
 /** Corrects the rewrite that a set-up has. One without it announces the address. */
 export const rewriteOwnAddress = remedy(
   {
@@ -66,7 +51,8 @@ export const rewriteOwnAddress = remedy(
   },
   shell(
     '# before the server starts; POD_IP is status.podIP',
-    ...rewriteLines('POD_IP', '/data/nodes.conf'),
+    '[ ! -s /data/nodes.conf ] ||',
+    `  ${rewriteCommand('POD_IP', '/data/nodes.conf')}`,
   ),
   (setup) => {
     const { server } = setup;
@@ -77,7 +63,7 @@ export const rewriteOwnAddress = remedy(
     if (!nodesConf.isRewritten || isWrong) {
       const announced = announcePodIp.write(setup);
       const summary = "Pass the pod's address as cluster-announce-ip, as an argument";
-      return announced?.snippet ? { ...announced, summary, title: announcePodIp.title } : announced;
+      return announced?.goals ? { ...announced, summary, title: announcePodIp.title } : announced;
     }
     const variable = podIp(server);
     const { name, fieldPath } = variable;
@@ -88,11 +74,6 @@ export const rewriteOwnAddress = remedy(
         ...(fieldPath ? defined.goals : []),
         { kind: 'rewrite', server, command: rewriteCommand(name, nodesConf.path) },
       ],
-      snippet: shell(
-        `# in place of the command that edits ${nodesConf.path}`,
-        ...envComment(variable),
-        ...rewriteLines(name, nodesConf.path),
-      ),
     };
   },
 );
@@ -123,9 +104,10 @@ export const meetPeers = remedy(
     if (hosts === null || server.nodesConf === null) return null;
     const lines = meetLines(cliFor(server), hosts, server.port, server.nodesConf.path);
     const [unnamed, login] = [headlessNote(server), loginNote(server)];
-    const meeting = atStart(server, { lines }, [...unnamed, ...login]);
+    const meeting = atStart(server, { lines });
     if (meeting === null) return null;
-    if (unnamed.length > 0 || server.script?.meetsPeers) return { snippet: meeting.snippet };
+    if (server.script?.meetsPeers) return { showsExample: true };
+    if (unnamed.length > 0) return { ...meeting, question: whetherHeadless };
     return { ...meeting, ...(login.length > 0 && { question: whichLogin }) };
   },
 );
@@ -136,19 +118,14 @@ export const execServer = remedy(
   ({ server }) => {
     const { start, script } = server;
     if (start === null) return null;
-    if (start.form === 'arguments' || !start.staysAsParent) return nothingToPaste;
+    if (start.form === 'arguments' || !start.staysAsParent) return nothingToChange;
     const goals = [{ kind: 'signal', server }] as const;
-    const where = (side: string) =>
-      `# in ${start.script}, ${side} the command that starts the server`;
     if (script?.isInBackground) {
       const title = 'Pass SIGTERM on to the server';
       const summary = `${title}, in a script that ends with wait`;
-      return { goals, title, summary, snippet: shell(where('after'), ...passSignalLines) };
+      return { goals, title, summary };
     }
-    return {
-      goals,
-      snippet: start.line ? shell(where('in place of'), `exec ${start.line}`) : null,
-    };
+    return { goals };
   },
 );
 

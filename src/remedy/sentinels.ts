@@ -3,12 +3,12 @@ import { majorityOf, type ServerFacts } from '../model/server-facts.ts';
 import { sentinelConf, shell } from '../model/verdict/fix.ts';
 import { directives, ownValue, settingGoal } from './directives.ts';
 import { fields } from './fields.ts';
-import { dataServerOf, into, podsOf } from './forms.ts';
+import { dataServerOf, podsOf } from './forms.ts';
 import type { Goal } from './goal.ts';
 import {
   type Correction,
   type Hazard,
-  nothingToPaste,
+  nothingToChange,
   type OwnSetup,
   remedy,
   together,
@@ -24,10 +24,9 @@ function majorityQuorum(server: ServerFacts, majority: number, grows: boolean): 
   const kept = words.slice(0, 3).map((word) => word ?? 'COMPUTED');
   const line = `sentinel monitor ${kept.join(' ')} ${majority}`;
   const quorum = Number(words[3]);
-  if (quorum === majority || (quorum < majority && !grows)) return nothingToPaste;
+  if (quorum === majority || (quorum < majority && !grows)) return nothingToChange;
   if (shown?.length === 4) return directives(server, line);
   return {
-    snippet: null,
     caveat: `the quorum is the last word of sentinel monitor, and ${majority} is a majority here`,
     ...(quorum > 0 && { goals: [settingGoal(server, line)] }),
   };
@@ -45,11 +44,10 @@ export const quorumOfTwo = remedy(
     if (server.kind !== 'sentinel' || Number.isNaN(pods)) return null;
     const quorum = majorityQuorum(server, majorityOf(Math.max(3, pods)), pods < 3);
     if (pods >= 3) return quorum;
-    const { goals, snippet } = replicasOf(server, Number(server.replicas) + 3 - pods);
+    const { goals } = replicasOf(server, Number(server.replicas) + 3 - pods);
     const three: Correction = {
       title: 'Run three Sentinels',
       goals,
-      snippet: into(server, 'workload', snippet),
       ...(server.mustBeApart && { caveat: 'their anti-affinity needs room for three pods' }),
     };
     return together(three, quorum, 'set the quorum to 2');
@@ -57,11 +55,7 @@ export const quorumOfTwo = remedy(
 );
 
 const resolveLine = 'sentinel resolve-hostnames yes';
-const hostNameLines = [
-  '# needs Redis 6.2; each server sets replica-announce-ip to its host name too',
-  resolveLine,
-  'sentinel announce-hostnames yes',
-];
+const hostNameLines = [resolveLine, 'sentinel announce-hostnames yes'];
 
 /** The Sentinels give clients host names already, so the owner has chosen their form. */
 function announcesNames({ servers }: OwnSetup): boolean {
@@ -117,10 +111,7 @@ const whichNamespace =
   'In which namespace does it run? Clients would be given host names, so add it to the name in sentinel monitor, as in POD.SERVICE.NAMESPACE.svc';
 
 /** The servers and the Sentinels change together, or the Sentinels would list a server twice. */
-function byHostNames(
-  setup: OwnSetup,
-  isFull = false,
-): { goals: readonly Goal[]; question?: string } {
+function byHostNames(setup: OwnSetup, isFull = false): Correction {
   const data = setup.servers.filter(({ kind }) => kind === 'data');
   const sentinels = setup.servers.filter(({ kind }) => kind === 'sentinel');
   const watches = (sentinel: ServerFacts, server: ServerFacts) =>
@@ -134,9 +125,11 @@ function byHostNames(
       ('replicaof' in server.settings || sentinels.some((one) => watches(one, server))),
   );
   // Such a server may go on announcing its IP address.
-  if (data.some((one) => one.hidesSettings && !byIp.includes(one))) return { goals: [] };
+  if (data.some((one) => one.hidesSettings && !byIp.includes(one)))
+    return { goals: [], showsExample: true };
   const haveNames = byIp.every((one) => one.podDomain?.isHeadless && one.script?.hasPodHostName);
-  if (sentinels.length === 0 || !sentinels.every(canUseNames) || !haveNames) return { goals: [] };
+  if (sentinels.length === 0 || !sentinels.every(canUseNames) || !haveNames)
+    return { goals: [], showsExample: true };
   const monitors = sentinels.map((one) => monitorGoals(one, setup));
   const goals = [
     ...monitors.flatMap((own) => own ?? []),
@@ -156,14 +149,17 @@ const forgettingAddresses: Hazard = {
 
 export const sentinelHostNames = remedy(
   { id: 'sentinel-host-names', title: byHostName },
-  sentinelConf(...hostNameLines, 'sentinel monitor mymaster redis-0.redis 6379 2'),
+  sentinelConf(
+    '# needs Redis 6.2; each server sets replica-announce-ip to its host name too',
+    ...hostNameLines,
+    'sentinel monitor mymaster redis-0.redis 6379 2',
+  ),
   (setup) => {
     const { server } = setup;
     if (server.kind !== 'sentinel') return null;
     const first = dataServerOf(setup);
     const host = first?.podDomain && `${first.workload.name}-0.${first.podDomain.name}`;
     return {
-      snippet: directives(server, ...hostNameLines).snippet,
       caveat: `sentinel monitor must name a pod${host ? `, such as ${host},` : ''} and come after resolve-hostnames`,
       ...byHostNames(setup),
       migration: forgettingAddresses,
@@ -197,7 +193,7 @@ export const resolveHostNames = remedy(
   (setup) => {
     if (setup.server.kind !== 'sentinel') return null;
     const alone = directives(setup.server, resolveLine);
-    const { goals, question } = byHostNames(setup);
+    const { goals = [], question } = byHostNames(setup);
     if (!alone.goals || goals.length <= 1 || question) return alone;
     const caveat =
       "with sentinel announce-hostnames yes, and each server's host name as its replica-announce-ip, it knows each under one name";
@@ -208,10 +204,6 @@ export const resolveHostNames = remedy(
 const stateFolder = '/run/sentinel';
 const stateFile = `${stateFolder}/sentinel.conf`;
 const stateVolume = 'sentinel-state';
-const volumeNotes = (container: string) => [
-  `# add to the pod's volumes: { name: ${stateVolume}, emptyDir: {} }`,
-  `# add to the volumeMounts of the container ${container}: { name: ${stateVolume}, mountPath: ${stateFolder} }`,
-];
 
 /** Each start copies the file anew, so that changes arrive. Unlike cp, cat copies no read-only mode. */
 function fromCopy(server: ServerFacts, lines: readonly string[]): Correction | null {
@@ -226,12 +218,11 @@ function fromCopy(server: ServerFacts, lines: readonly string[]): Correction | n
     ...(mayChangeUser ? [`chmod a+w ${stateFile}`] : []),
   ];
   const change = { lines: [...copy, ...lines], configPath: stateFile };
-  const copied = atStart(server, change, volumeNotes(server.container));
+  const copied = atStart(server, change);
   const entry = (of: 'pod' | 'container', field: string, more: object) =>
     fields(server, { of }, { kind: 'entry', path: [field], value: { name: stateVolume, ...more } });
   return (
     copied && {
-      ...copied,
       goals: [
         ...entry('pod', 'volumes', { emptyDir: {} }).goals,
         ...entry('container', 'volumeMounts', { mountPath: stateFolder }).goals,
@@ -246,7 +237,8 @@ export const writableSentinelConf = remedy(
   { id: 'writable-sentinel-conf', title: 'Start the Sentinel from a writable copy of its file' },
   shell(
     '# in place of the command that starts the Sentinel',
-    ...volumeNotes('sentinel'),
+    `# add to the pod's volumes: { name: ${stateVolume}, emptyDir: {} }`,
+    `# add to the container's volumeMounts: { name: ${stateVolume}, mountPath: ${stateFolder} }`,
     `cat /conf/sentinel.conf > ${stateFile}`,
     `exec redis-sentinel ${stateFile}`,
   ),
@@ -277,16 +269,15 @@ export const stableSentinelId = remedy(
       ? `${writableSentinelConf.title}, with an id from the name of its pod`
       : idFromName;
     if (workload.kind === 'StatefulSet') return derived && { ...derived, goals, title };
-    const snippet = derived?.snippet ?? null;
     const caveat = `run the Sentinels as a StatefulSet, because the pods of a ${workload.kind} change their names`;
     const hasData = servers.some(
       (one) => one.kind === 'data' && one.workload.name === workload.name,
     );
-    if (workload.kind !== 'Deployment' || hasData || goals.length === 0) return { snippet, caveat };
+    if (workload.kind !== 'Deployment' || hasData || goals.length === 0)
+      return { showsExample: true, caveat };
     const named = asStatefulSet(server);
     return {
       ...named,
-      snippet,
       caveat,
       title: `${title}, in a StatefulSet`,
       goals: [...goals, ...(named.goals ?? [])],

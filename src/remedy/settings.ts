@@ -8,15 +8,9 @@ import {
 } from '../model/server-facts.ts';
 import { redisConf, type Snippet, sentinelConf } from '../model/verdict/fix.ts';
 import { directiveName, directives, missingLines, ownValue } from './directives.ts';
-import { inSpecOf, into, podsOf } from './forms.ts';
-import {
-  nothingToPaste,
-  type OwnSetup,
-  type Remedy,
-  type RemedyName,
-  remedy,
-  template,
-} from './remedy.ts';
+import { podsOf } from './forms.ts';
+import { nothingToChange, type OwnSetup, type Remedy, type RemedyName, remedy } from './remedy.ts';
+import { replicasOf } from './workload.ts';
 
 /** For directives that have one right value. */
 export function settingRemedy(name: RemedyName, ...lines: readonly string[]): Remedy {
@@ -66,7 +60,7 @@ export const fence = remedy(
         ...(Number(ownValue(server, 'min-replicas-to-write')) > 0 ? [] : [fenceLine]),
         ...(ownValue(server, 'min-replicas-max-lag') === '0' ? ['min-replicas-max-lag 10'] : []),
       ];
-      if (lines.length === 0) return nothingToPaste;
+      if (lines.length === 0) return nothingToChange;
       const question =
         'Can the probes do without their write? A master without a replica would fail them';
       return { ...directives(server, ...lines), ...(server.probes.writes && { question }) };
@@ -74,9 +68,7 @@ export const fence = remedy(
     // More pods of a workload that has only the master would be further masters.
     const isOneWorkload = pods === 2 && server.replicas === pods && server.nodesConf === null;
     return {
-      snippet: isOneWorkload
-        ? into(server, 'workload', inSpecOf(server.workload.kind, 'replicas: 3'))
-        : null,
+      ...(isOneWorkload && replicasOf(server, 3)),
       question: 'Can each master have two replicas? A write fence needs them',
       caveat:
         'first give each master two replicas: with fewer, min-replicas-to-write stops all writes after each failover',
@@ -85,12 +77,13 @@ export const fence = remedy(
 );
 
 /** The policy is never proposed on its own: it decides whether a cache evicts or refuses writes. */
-export const sameMaxmemory = template(
+export const sameMaxmemory = remedy(
+  { id: 'same-maxmemory', title: "Give every server the master's maxmemory and its policy" },
   redisConf(
     "# on every server: the master's own size, and its maxmemory-policy too",
     'maxmemory 1gb',
   ),
-  ({ servers, victimWorkloads }) => {
+  ({ server, servers, victimWorkloads }) => {
     const data = servers.filter(({ kind }) => kind === 'data');
     const master = data.find(({ workload }) => victimWorkloads.includes(workload.name));
     if (!master) return null;
@@ -98,13 +91,13 @@ export const sameMaxmemory = template(
     const values = names.map((name) => ownValue(master, name));
     if (values.includes(null)) return null;
     const lines = names.map((name, index) => `${name} ${values[index]}`);
-    const [other, another] = data.filter((one) => missingLines(one, lines).length > 0);
-    if (!other) {
+    if (data.every((one) => missingLines(one, lines).length === 0)) {
       const caveat = 'the manifests give them the same, so look for CONFIG SET in jobs and scripts';
-      return { snippet: null, caveat };
+      return { caveat };
     }
-    const note = `# for ${another ? 'every other server' : `${other.workload.kind} ${other.workload.name}`}: what ${master.workload.name} has`;
-    return another ? { snippet: redisConf(note, ...lines) } : directives(other, note, ...lines);
+    if (missingLines(server, lines).length === 0) return nothingToChange;
+    const question = `Does every server have the memory for the maxmemory of ${master.workload.name}?`;
+    return { ...directives(server, ...lines), question };
   },
 );
 
@@ -116,9 +109,8 @@ export const maxmemoryForLimit = remedy(
   redisConf('# for a limit of 2Gi', 'maxmemory 1gb'),
   ({ server }) => {
     const mib = Math.floor((server.memoryLimitBytes ?? 0) / limitPerMaxmemory / 2 ** 20);
-    const note = '# at this size writes are refused, unless maxmemory-policy evicts';
     const question = `Does the data fit into ${mib} MiB, and should a full server evict keys or refuse writes?`;
-    return mib > 0 ? { ...directives(server, note, `maxmemory ${mib}mb`), question } : null;
+    return mib > 0 ? { ...directives(server, `maxmemory ${mib}mb`), question } : null;
   },
 );
 
@@ -131,7 +123,7 @@ function detectSooner(
     const [start, timeoutMs] = [directive(setup), fittingTimeoutMs(setup.outageBudgetMs)];
     if (start === null) return null;
     const ownMs = Number(ownValue(setup.server, directiveName(start))?.split(' ').at(-1));
-    if (timeoutMs === null || ownMs <= timeoutMs) return nothingToPaste;
+    if (timeoutMs === null || ownMs <= timeoutMs) return nothingToChange;
     return {
       ...directives(setup.server, `${start} ${timeoutMs}`),
       title: `Lower ${name} to ${timeoutMs}`,

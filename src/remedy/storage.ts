@@ -1,27 +1,18 @@
 /** Remedies that keep a server's files over the end of its pod. */
 import type { DataFacts, ServerFacts } from '../model/server-facts.ts';
-import { redisConf } from '../model/verdict/fix.ts';
+import { redisConf, yaml } from '../model/verdict/fix.ts';
 import { advisedClaimGib } from '../rules/claim-size.ts';
 import { directives, ownValue } from './directives.ts';
-import { fieldLines, fields } from './fields.ts';
-import { inNamedContainer, inPodSpec, inSpecOf, into } from './forms.ts';
-import { type Correction, type Hazard, nothingToPaste, remedy, together } from './remedy.ts';
+import { fields, yamlLines } from './fields.ts';
+import { inPodSpec, inSpecOf } from './forms.ts';
+import { type Correction, type Hazard, nothingToChange, remedy, together } from './remedy.ts';
 import { limitPerMaxmemory } from './settings.ts';
-import { asStatefulSet, renameNote, statefulSetSnippet } from './workload.ts';
+import { asStatefulSet, nameLimit } from './workload.ts';
 
 export const claimRequest = (storage: string) => ({
   accessModes: ['ReadWriteOnce'],
   resources: { requests: { storage } },
 });
-
-const claimLines = (server: ServerFacts | null, name: string, size: string) =>
-  fieldLines(server, 'workload', [
-    {
-      kind: 'entry',
-      path: ['volumeClaimTemplates'],
-      value: { metadata: { name }, spec: claimRequest(size) },
-    },
-  ]);
 
 /** Room for both kinds of file. Null where the manifests have no figure to go by. */
 function claimSize({ maxmemoryBytes, memoryLimitBytes, data }: ServerFacts): string | null {
@@ -43,41 +34,20 @@ export function movedData({ nodesConf }: ServerFacts): Hazard {
   };
 }
 
-function mountOwnClaim(
-  server: ServerFacts,
-  { folder, volume }: DataFacts,
-  name: string,
-): Correction {
-  const snippet = inNamedContainer(
-    server.container,
-    ...(volume ? [`# remove any other mount at ${folder}`] : []),
-    ...fieldLines(server, 'container', [
-      { kind: 'entry', path: ['volumeMounts'], value: { name, mountPath: folder } },
-    ]),
-  );
+function mountOwnClaim(server: ServerFacts, { folder }: DataFacts, name: string): Correction {
   return {
     title: `Mount the claim ${name} at ${folder}`,
     goals: [{ kind: 'claim', server, folder, name, size: null }],
-    snippet: into(server, 'workload', snippet),
     migration: movedData(server),
   };
 }
 
 function newClaim(server: ServerFacts, { folder, volume }: DataFacts): Correction {
-  const { workload, container } = server;
+  const { workload } = server;
   const [name, size] = [volume?.name ?? 'redis-data', claimSize(server) ?? '1Gi'];
-  const snippet = inSpecOf(
-    'StatefulSet',
-    ...renameNote(workload.name),
-    volume
-      ? `# remove the volume ${name} from the pod's volumes`
-      : `# add to the volumeMounts of the container ${container}: { name: ${name}, mountPath: ${folder} }`,
-    ...claimLines(server, name, size),
-  );
   const claim = {
     title: `Keep ${folder} on a claim`,
     goals: [{ kind: 'claim', server, folder, name, size }],
-    snippet: into(server, 'workload', snippet),
     migration: movedData(server),
   } satisfies Correction;
   if (workload.kind === 'StatefulSet')
@@ -86,7 +56,7 @@ function newClaim(server: ServerFacts, { folder, volume }: DataFacts): Correctio
     ...claim,
     title: `Run the server in a StatefulSet, with ${folder} on a claim`,
     goals: [{ kind: 'stateful-set', server }, ...claim.goals],
-    caveat: `first turn the ${workload.kind} into a StatefulSet`,
+    caveat: `first turn the ${workload.kind} into a StatefulSet${nameLimit(workload.name)}`,
     otherwise: claim,
   };
 }
@@ -94,7 +64,7 @@ function newClaim(server: ServerFacts, { folder, volume }: DataFacts): Correctio
 function claimFor(server: ServerFacts): Correction | null {
   const { data } = server;
   if (data === null) return null;
-  if (data.isPersistent) return nothingToPaste;
+  if (data.isPersistent) return nothingToChange;
   const [own, another] = data.claims ?? [];
   if (own === undefined) return newClaim(server, data);
   const question = `Which of the claims ${data.claims?.join(' and ')} is meant for the data?`;
@@ -104,7 +74,9 @@ function claimFor(server: ServerFacts): Correction | null {
 const exampleClaim = inSpecOf(
   'StatefulSet',
   '# mounted at dir, in place of any emptyDir of that name',
-  ...claimLines(null, 'data', '1Gi'),
+  ...yamlLines({
+    volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimRequest('1Gi') }],
+  }),
 );
 
 export const dataClaim = remedy(
@@ -126,7 +98,7 @@ export const keepNodesConf = remedy(
   ({ server }) => {
     const { nodesConf, data } = server;
     if (nodesConf === null || data === null) return null;
-    if (nodesConf.isPersistent) return nothingToPaste;
+    if (nodesConf.isPersistent) return nothingToChange;
     const line = `cluster-config-file ${data.folder}/${nodesConf.path.split('/').at(-1)}`;
     const moved = directives(server, line);
     if (data.isPersistent) {
@@ -143,12 +115,11 @@ export const keepNodesConf = remedy(
 const appendOnlyTitle = 'Turn on appendonly';
 
 function turnOnAppendOnly(server: ServerFacts): Correction {
-  const note = '# on running servers first CONFIG SET appendonly yes, or they start empty';
   const migration: Hazard = {
     kind: 'append-only',
     reason: 'a server that restarts with appendonly and has no such file yet starts empty',
   };
-  const set = directives(server, note, 'appendonly yes');
+  const set = directives(server, 'appendonly yes');
   const question =
     'Does the start restore a snapshot? With appendonly, the server would ignore it and start empty';
   return {
@@ -187,9 +158,14 @@ export const appendOnly = remedy(
 /** With an append-only file the pods may still overlap, but the new one needs no last snapshot. */
 export const waitForOldPod = remedy(
   { id: 'wait-for-old-pod', title: 'Run the server in a StatefulSet with the same claim' },
-  statefulSetSnippet('redis'),
+  yaml(
+    '# in the Deployment; remove strategy and progressDeadlineSeconds from its spec',
+    'kind: StatefulSet',
+    'spec: # add to the existing one',
+    '  serviceName: redis',
+  ),
   ({ server }) => {
-    if (server.workload.kind !== 'Deployment') return nothingToPaste;
+    if (server.workload.kind !== 'Deployment') return nothingToChange;
     const question = 'Should each pod have a claim of its own, or should only one pod run?';
     return {
       ...asStatefulSet(server),
@@ -218,7 +194,7 @@ export const runAsImageUser = remedy(
     );
     const both = together(
       user,
-      ownVolume.write(setup) ?? nothingToPaste,
+      ownVolume.write(setup) ?? nothingToChange,
       `set fsGroup: ${setup.server.runAs.group || imageUserId} in the pod's securityContext too`,
     );
     if (setup.server.start?.form === 'arguments') return { ...both, doubt: whichIds };
@@ -237,7 +213,7 @@ export const ownVolume = remedy(
   { id: 'fs-group', title: "Set the pod's fsGroup" },
   inPodSpec('securityContext:', '  fsGroup: 999'),
   ({ server }) => {
-    if (server.fields.includes('pod.securityContext.fsGroup')) return nothingToPaste;
+    if (server.fields.includes('pod.securityContext.fsGroup')) return nothingToChange;
     const own = server.runAs.group || server.runAs.user;
     const field = { path: ['securityContext', 'fsGroup'], value: own || imageUserId };
     return { ...fields(server, { of: 'pod' }, field), ...(!own && { doubt: whichIds }) };

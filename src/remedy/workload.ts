@@ -1,9 +1,8 @@
 /** Remedies for the kind of a workload, the number of its pods and the order of their starts. */
 import type { ServerFacts } from '../model/server-facts.ts';
-import { yaml } from '../model/verdict/fix.ts';
-import { type Field, fieldLines, fields } from './fields.ts';
-import { inSpecOf, into, podsOf } from './forms.ts';
-import { type Correction, type Hazard, nothingToPaste, remedy } from './remedy.ts';
+import { exampleLines, type Field, fields } from './fields.ts';
+import { inSpecOf, podsOf } from './forms.ts';
+import { type Correction, type Hazard, nothingToChange, remedy } from './remedy.ts';
 
 /** A pod's revision label has 63 characters, for this name, a dash and a hash of up to ten. */
 const maxStatefulSetName = 52;
@@ -13,20 +12,11 @@ export function fitsStatefulSet(name: string): boolean {
 }
 
 /** For a workload that is to become a StatefulSet. */
-export function renameNote(name: string): readonly string[] {
+export function nameLimit(name: string): string {
   return fitsStatefulSet(name)
-    ? []
-    : [`# rename it: a StatefulSet's name has at most ${maxStatefulSetName} characters and no dot`];
+    ? ''
+    : `, whose name has at most ${maxStatefulSetName} characters and no dot`;
 }
-
-export const statefulSetSnippet = (service: string, ...notes: readonly string[]) =>
-  yaml(
-    '# in the Deployment; remove strategy and progressDeadlineSeconds from its spec',
-    ...notes,
-    'kind: StatefulSet',
-    'spec: # add to the existing one',
-    `  serviceName: ${service}`,
-  );
 
 const newDataWorkload: Hazard = {
   kind: 'pod-replaced',
@@ -43,11 +33,7 @@ export function asStatefulSet(server: ServerFacts): Correction {
   const { name } = server.workload;
   return {
     goals: [{ kind: 'stateful-set', server }],
-    snippet: into(
-      server,
-      'workload',
-      statefulSetSnippet(server.service ?? name, ...renameNote(name)),
-    ),
+    ...(!fitsStatefulSet(name) && { caveat: `rename it for the StatefulSet${nameLimit(name)}` }),
     migration: server.kind === 'data' ? newDataWorkload : newSentinelWorkload,
   };
 }
@@ -55,7 +41,6 @@ export function asStatefulSet(server: ServerFacts): Correction {
 const recreateStrategy: Field = {
   path: ['strategy'],
   value: { type: 'Recreate', rollingUpdate: null },
-  note: 'null removes the old settings, except in a server-side apply',
 };
 
 /** Charts are rendered for `default` when nothing names a namespace, so that one is not known. */
@@ -72,7 +57,7 @@ export function beforeRecreate(deployment: string, namespace?: string | null): s
 
 export const recreate = remedy(
   { id: 'recreate', title: 'Stop the old pod first, with the strategy Recreate' },
-  inSpecOf('Deployment', ...fieldLines(null, 'workload', [recreateStrategy])),
+  inSpecOf('Deployment', ...exampleLines(recreateStrategy)),
   // It would stop several pods all at once.
   ({ server }) =>
     server.workload.kind === 'Deployment' && server.replicas === 1
@@ -106,7 +91,7 @@ export const sixPods = remedy(
   { id: 'six-pods', title: 'Run six pods, so that each of three masters can have a replica' },
   inSpecOf('StatefulSet', 'replicas: 6'),
   (setup) => {
-    if (!(podsOf(setup, 'data') < 6)) return nothingToPaste;
+    if (!(podsOf(setup, 'data') < 6)) return nothingToChange;
     const migration: Hazard = {
       kind: 'other',
       reason: 'new pods do not join a running cluster by themselves',
@@ -122,6 +107,6 @@ export const oneServer = remedy(
   ({ server }) => {
     const question =
       'Is one server enough, and may the keys that only the other pods have be lost?';
-    return Number(server.replicas) > 1 ? { ...replicasOf(server, 1), question } : nothingToPaste;
+    return Number(server.replicas) > 1 ? { ...replicasOf(server, 1), question } : nothingToChange;
   },
 );

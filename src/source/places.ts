@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { anchorsInUse } from '../checker/advice-catalogue.ts';
-import { chartOriginOf, objectName } from '../kube/manifest-source.ts';
-import { placeInChart, placeOf } from '../kube/place.ts';
+import { objectName } from '../kube/manifest-source.ts';
+import { placeOf } from '../kube/place.ts';
 import { podTemplatePath } from '../kube/pod-template.ts';
 import type { Anchor, AnchoredPlace } from '../model/event/places.ts';
 import { asMap, fieldAt, valueAt } from '../model/json-value.ts';
@@ -30,18 +30,15 @@ type Deployed = Pick<Setup, 'objects' | 'before' | 'selector' | 'app' | 'shipped
 type Found = readonly [Anchor, Origin | null | undefined];
 
 /** Where an anchor is in the objects: the path and line that an edit would start from. */
-export interface AnchoredOrigin {
+interface AnchoredOrigin {
   readonly anchor: Anchor;
   readonly workload: string;
   readonly origin: Origin;
 }
 
 /** The evidence from which the checker gives each fix its place. */
-export function placesOf(
-  setup: Deployed,
-  chartValueOf: (anchored: AnchoredOrigin) => string | null = () => null,
-): readonly AnchoredPlace[] {
-  const placeAt = ({ object, path, line }: Origin, value: string | null): Place => {
+export function placesOf(setup: Deployed): readonly AnchoredPlace[] {
+  const placeAt = ({ object, path, line }: Origin): Place => {
     // The shipped manifests are no files of the user's.
     if (setup.shipped) return { object: objectName(object) };
     // An operator would undo a change to what it made, so the place is its custom resource.
@@ -50,14 +47,9 @@ export function placesOf(
         (one) => one.kind === kind && one.name === metadata.name,
       ),
     );
-    if (owner) return placeOf(owner);
-    const chart = chartOriginOf(object);
-    return chart ? placeInChart(object, chart, value, path, line) : placeOf(object, path, line);
+    return owner ? placeOf(owner) : placeOf(object, path, line);
   };
-  const all = originsOf(setup).map((anchored) => {
-    const { origin, ...rest } = anchored;
-    return { ...rest, place: placeAt(origin, chartValueOf(anchored)) };
-  });
+  const all = originsOf(setup).map(({ origin, ...rest }) => ({ ...rest, place: placeAt(origin) }));
   return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }
 
@@ -71,7 +63,7 @@ export function serversUnderTest({ objects, selector }: Pick<Setup, 'objects' | 
 }
 
 /** Every anchor that a fix may ask for and that the set-up has. */
-export function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
+function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
   // After steps the objects come from the cluster, and only those that were applied have a file.
   const applied = new Map(setup.before?.map((object) => [objectName(object), object]));
   const objects = setup.objects.map((object) => applied.get(objectName(object)) ?? object);
@@ -196,7 +188,6 @@ function ofDataServer(server: Server): readonly Found[] {
   return [
     ['server-config', whole(settings.fileOrigin)],
     ['server-script', whole(launch?.origin)],
-    ['server-command', commandOf(origin)],
     ['server-liveness-probe', field(origin, 'livenessProbe')],
     ['server-startup-probe', field(origin, 'startupProbe')],
     ['server-readiness-delay', longestProbeWait(server)],

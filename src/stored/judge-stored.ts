@@ -5,7 +5,7 @@ import type { Evidence } from '../checker/run-index.ts';
 import { describeError, InfrastructureError, UsageError } from '../model/errors.ts';
 import type { Report } from '../model/report.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
-import { withPatchedFixes } from '../model/verdict/fix.ts';
+import { withFixesOf } from '../model/verdict/fix.ts';
 import { hideProbeSecrets, probeSecrets, redactProbeQueries } from '../redact/probe-secrets.ts';
 import { type Redact, redactEvent, redactor } from '../redact/redact.ts';
 import { secretsOf } from '../redact/secrets.ts';
@@ -51,7 +51,8 @@ export function judgeAgain(reportDir: string, stored: Report): Report {
       ...report,
       ...decided,
       plan: shown.plan,
-      checks: report.patch ? withPatchedFixes(findings, report.patch) : findings,
+      checks: withFixesOf(report.checks, findings),
+      warnings: withFixesOf(report.warnings ?? [], decided.warnings),
       reasons: [...decided.reasons, ...remarks],
     };
   } catch (cause) {

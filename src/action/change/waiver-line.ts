@@ -14,11 +14,12 @@ import {
   reasonPlaceholder,
 } from '../../lint/ignore-annotation.ts';
 import type { LintFinding, LintResult } from '../../lint/result.ts';
-import { valueAt } from '../../model/json-value.ts';
+import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type Place, type Snippet, yaml } from '../../model/verdict/fix.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import type { FailOn } from '../../model/verdict/warning.ts';
+import { owningChart } from '../../patch/writers/values/names.ts';
 import { escapedCell } from '../../report/markdown.ts';
 import { placeText, snippetMarkdown } from '../../report/text/fix-text.ts';
 import { commentNote } from '../comment.ts';
@@ -93,7 +94,14 @@ export async function showWaiverLines(
   });
   for (const [object, own] of Map.groupBy(placed, (one) => one.object)) {
     const added = own.map(({ entry }) => entry);
-    const { keys, path, place, note } = await spotFor(object);
+    const spot = await spotFor(object);
+    if (spot === null) {
+      await showWayThrough(
+        `Fix the change. No value of the chart was found that annotates ${objectName(object)}, and accepting the change takes this annotation there: ${ignoreLine(added)}`,
+      );
+      continue;
+    }
+    const { keys, path, place, note } = spot;
     const lines = [
       ...keys.map((key) => `${key}:`),
       ignoreLine([...entriesAt(object, path), ...added]),
@@ -118,7 +126,8 @@ interface Spot {
   readonly note: string;
 }
 
-async function spotFor(object: KubeObject): Promise<Spot> {
+/** Null where only a template of somebody else's chart could have the line. */
+async function spotFor(object: KubeObject): Promise<Spot | null> {
   const [own = [], ...ofPods] = annotationPaths(object);
   const inObject = {
     keys: own.slice(0, -1),
@@ -142,9 +151,7 @@ async function spotFor(object: KubeObject): Promise<Spot> {
     const note = path === own ? '' : ' A new annotation of the pods restarts them.';
     return { keys: value.split('.'), path, place, note };
   }
-  const note =
-    ' No value of the chart was found that annotates this object, so look for one in that template.';
-  return isEditable ? inObject : { ...inObject, note };
+  return isEditable ? inObject : null;
 }
 
 /** Each try is a run of Helm. */
@@ -157,10 +164,12 @@ async function valueThatAnnotates(
   object: KubeObject,
   path: readonly string[],
 ): Promise<string | null> {
-  // Helm does not show the default values of a subchart.
-  const subchart = [...chart.template.matchAll(/\/charts\/([^/]+)/g)].map(([, name]) => `${name}.`);
-  const declared = [...chart.values.keys()].filter((name) => /^[\w.-]*annotations$/i.test(name));
-  const names = [...new Set([...declared, ...usualValues.map((one) => subchart.join('') + one)])];
+  // `chart.values` lacks the defaults of a subchart.
+  const { prefix, defaults, references } = owningChart(chart);
+  const ofChart = [...references.own, ...references.shared, ...namesIn(defaults), ...usualValues];
+  const names = [
+    ...new Set([...chart.values.keys(), ...ofChart.map((name) => [...prefix, name].join('.'))]),
+  ].filter((name) => /^[\w.-]*annotations$/i.test(name));
   // One rendering with all of them decides, unless the chart's schema refuses one.
   for (const tried of [names, ...names.slice(0, maxTries).map((name) => [name])]) {
     const rendered = await chart.renderWith(
@@ -171,4 +180,11 @@ async function valueThatAnnotates(
     if (found || (same && tried === names)) return found ?? null;
   }
   return null;
+}
+
+function namesIn(values: unknown): readonly string[] {
+  return Object.entries(asMap(values)).flatMap(([key, inner]) => [
+    key,
+    ...namesIn(inner).map((name) => `${key}.${name}`),
+  ]);
 }

@@ -49,7 +49,7 @@ export function without(
   summary: string,
 ): NonNullable<Cause['narrow']> {
   return (context, { at }, symptoms) =>
-    lacks(context, feature, owners(context, symptoms)) ? { summary, snippet: null, at } : null;
+    lacks(context, feature, owners(context, symptoms)) ? { summary, at } : null;
 }
 
 export const findWhatStops =

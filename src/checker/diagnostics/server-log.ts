@@ -1,5 +1,6 @@
 /** The reasons that Redis logs when it refuses to start or to sync, each with its own remedy. */
 import { redisConf } from '../../model/verdict/fix.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import {
   type Advice,
   atSentinelSetting,
@@ -8,7 +9,6 @@ import {
   inSentinelScript,
   inWorkload,
 } from '../fixes/advice.ts';
-import * as snippets from '../fixes/snippets.ts';
 
 export interface LoggedReason {
   /** What the log says, as the end of a sentence about the server: `refuses the directive x`. */
@@ -38,7 +38,7 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       'Keep a server version that is at least that of the one which wrote the data; Redis cannot load the files of a newer RDB format, so a downgrade needs an export or an empty volume';
     return {
       text: `cannot load its data, which has the newer RDB format ${version}`,
-      advice: { summary, snippet: null, at: inWorkload },
+      advice: { summary, at: inWorkload },
     };
   }
   if (lines.some((line) => /Unexpected end of file reading the append only file/.test(line))) {
@@ -47,7 +47,7 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       advice: {
         summary:
           'Set aof-load-truncated yes, so that the server drops the incomplete command and starts by itself',
-        snippet: redisConf('aof-load-truncated yes'),
+        remedy: remedies.loadTruncated,
         at: atSetting('aof-load-truncated'),
       },
     };
@@ -57,7 +57,7 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       'Copy the file and repair it with redis-check-aof --fix, which drops everything after the damage, or restore it from a replica or a backup';
     return {
       text: 'cannot load its append-only file, which is damaged',
-      advice: { summary, snippet: null, at: inWorkload },
+      advice: { summary, at: inWorkload },
     };
   }
   if (lines.some((line) => deniedDataFile.test(line))) {
@@ -65,7 +65,7 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       text: 'may not open the files in its data folder',
       advice: {
         summary: "Let the server's user own the volume, with runAsUser and fsGroup together",
-        snippet: snippets.runAsImageUser,
+        remedy: remedies.runAsImageUser,
         at: inWorkload,
       },
     };
@@ -75,7 +75,7 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
     const summary = `Mount the configuration at ${path}, or correct that path in the command`;
     return {
       text: `does not find its configuration file ${path}`,
-      advice: { summary, snippet: null, at: inEitherWorkload },
+      advice: { summary, at: inEitherWorkload },
     };
   }
   if (lines.some((line) => /Can't resolve instance hostname/.test(line))) {
@@ -84,7 +84,7 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       advice: {
         summary:
           'Set sentinel resolve-hostnames yes; if it is set, let the start script wait until the name resolves',
-        snippet: snippets.resolveHostNames,
+        remedy: remedies.resolveHostNames,
         at: atSentinelSetting('monitor'),
       },
     };
@@ -96,7 +96,7 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       advice: {
         summary:
           "Start the Sentinel from a copy of the file that its user may write to; a ConfigMap's or Secret's file is always read-only",
-        snippet: snippets.writableSentinelConf,
+        remedy: remedies.writableSentinelConf,
         at: ['sentinel-command', 'sentinel-workload'],
       },
     };
@@ -107,7 +107,6 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       advice: {
         summary:
           'Write each sentinel monitor line once: a start script that appends it must leave alone a file that has it, since the file outlives the container',
-        snippet: null,
         at: atSentinelSetting('monitor'),
       },
     };
@@ -118,7 +117,6 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       advice: {
         summary:
           'Let the script that writes sentinel monitor wait until it has found the master, because the Sentinels may start before the servers',
-        snippet: null,
         at: inSentinelScript,
       },
     };
@@ -130,7 +128,6 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
     text: `refuses the directive ${directive}`,
     advice: {
       summary: `Correct the name or the arguments of ${directive}, as the log says, or remove it if this version does not have it`,
-      snippet: null,
       at: [
         `directive ${directive}`,
         // A Sentinel may share its pod with a server.
@@ -164,7 +161,7 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
       text: 'sends a password, and its master has none',
       advice: {
         summary: 'Set requirepass on every server to the password of masterauth, or remove both',
-        snippet: snippets.samePassword,
+        remedy: remedies.samePassword,
         at: inConfig,
       },
     };
@@ -175,7 +172,7 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
       advice: {
         summary:
           "Give masterauth the master's password on every server, and masteruser its user if that is not default",
-        snippet: snippets.samePassword,
+        remedy: remedies.samePassword,
         at: ['directive masterauth', ...inConfig],
       },
     };
@@ -185,7 +182,7 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
       text: 'does not log in to its master, which requires a password',
       advice: {
         summary: 'Set masterauth on every server to the password of requirepass',
-        snippet: snippets.samePassword,
+        remedy: remedies.samePassword,
         at: ['requirepass-without-masterauth', ...inWorkload],
       },
     };
@@ -205,7 +202,6 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
     text: 'cannot load the newer RDB format of its master',
     advice: {
       summary: 'Let no replica run an older server version than its master',
-      snippet: null,
       at: inWorkload,
     },
   };

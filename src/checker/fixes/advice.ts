@@ -1,5 +1,6 @@
 import type { Anchor } from '../../model/event/places.ts';
 import type { Place, Snippet } from '../../model/verdict/fix.ts';
+import type { Remedy } from '../../remedy/remedy.ts';
 
 /** The kinds of set-up that may need advice of their own, with their titles. */
 export const variants = {
@@ -13,13 +14,18 @@ export type Variant = keyof typeof variants;
 
 export type SuggestedFlag = '--probe' | '--only-redis' | '--data' | '--beside';
 
-/** A fix as the catalogue has it, before a run gives it a place. */
-export interface Advice extends Readonly<Partial<Record<Variant, Advice>>> {
+/** A fix as a catalogue has it, for any set-up. */
+export interface GeneralFix {
   /** One sentence without a final period. */
   readonly summary: string;
-  /** Null where no example fits, as for a change in the app's code. */
-  readonly snippet: Snippet | null;
-  /** Where to make the change, the most exact first; empty when that is not in the manifests. */
+  readonly remedy?: Remedy | null;
+  /** An example to adapt, for a change that has no remedy. */
+  readonly snippet?: Snippet | null;
+}
+
+/** The fix of a cause or a warning, before a run gives it a place. */
+export interface Advice extends GeneralFix, Readonly<Partial<Record<Variant, Advice>>> {
+  /** Where to make a change that has no edits, the most exact first; empty when that is not in the manifests. */
   readonly at: readonly Anchor[];
   /** The object that the evidence names, in place of `at`. */
   readonly place?: Place;
@@ -32,11 +38,6 @@ export interface Advice extends Readonly<Partial<Record<Variant, Advice>>> {
   /** The summary for a run that already had the flag which the usual one suggests. */
   readonly ifGiven?: { readonly flag: SuggestedFlag; readonly summary: string };
 }
-
-/** The parts of a server that a snippet can go into, as opposed to single lines in them. */
-export const wholeParts: readonly Anchor[] = (['server', 'sentinel'] as const).flatMap((kind) =>
-  (['config', 'script', 'command', 'workload'] as const).map((part) => `${kind}-${part}` as const),
-);
 
 export const inConfig = ['server-config', 'server-workload'] as const;
 export const inScript = ['server-script', 'server-workload'] as const;

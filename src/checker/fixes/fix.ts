@@ -8,8 +8,8 @@ import { supportingWorkloads } from '../applications/connections/reconnections.t
 import { workloadsServingProbe } from '../applications/probes/serving-workloads.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
-import { type Advice, type SuggestedFlag, type Variant, wholeParts } from './advice.ts';
-import { destinationsOf, type RecordedSetup, remedyOf, tailoredAdvice } from './tailor.ts';
+import type { Advice, SuggestedFlag, Variant } from './advice.ts';
+import { type RecordedSetup, remedyOf, tailoredAdvice } from './tailor.ts';
 import { forLibraryInUse, type LibraryUser } from './timeout-advice.ts';
 
 /** What a run adds to the catalogue's advice. */
@@ -21,8 +21,8 @@ export interface FixContext extends RecordedSetup {
   readonly hasJobs: boolean;
   readonly places: readonly AnchoredPlace[];
   readonly declared?: DeclaredFacts | undefined;
-  /** The workloads of the fault's victims. */
-  readonly victimWorkloads: readonly string[];
+  /** The set-up is the new one of an upgrade. */
+  readonly upgraded?: true | undefined;
   /** The user's workloads that were connected to a master before the fault. */
   readonly libraryUsers?: readonly LibraryUser[];
   /** The workloads that take the tries of a probe. */
@@ -38,7 +38,7 @@ export function fixContext(
   atUs = fault?.endUs ?? Infinity,
 ): FixContext {
   const topology = run.topologyName === 'unknown' ? null : run.topology;
-  const { places = [], servers = [], declared } = setupAt(run, atUs) ?? {};
+  const { places = [], servers = [], declared, upgraded } = setupAt(run, atUs) ?? {};
   const supporting = supportingWorkloads(run);
   return {
     hasPassword: hasPassword(run),
@@ -52,6 +52,7 @@ export function fixContext(
     places,
     servers,
     declared,
+    upgraded,
     outageBudgetMs: run.plan.assert.outageBudgetMs,
     victimWorkloads: (fault?.targets ?? []).flatMap(({ uid }) => {
       const pod = fault?.before.pods.get(podUidOf(uid))?.pod;
@@ -95,20 +96,11 @@ export function fixOf(general: Advice, context: FixContext): Fix {
     general;
   const { ifGiven } = advice;
   const { summary } = ifGiven && context.given?.[ifGiven.flag] ? ifGiven : advice;
-  const place = advice.place ?? placeOfChange(advice, context);
+  const place = advice.place ?? placeOf(advice, context);
   const mode = topologyVariant ? modeOfVariant[topologyVariant] : 'single';
   const tuned = forLibraryInUse({ ...advice, summary }, context.libraryUsers ?? [], mode);
   const remedy = remedyOf(advice, context);
   return { ...tailoredAdvice(tuned, context), ...(place && { place }), ...(remedy && { remedy }) };
-}
-
-/** The place that the snippet changes. The advice's own line wins only if it is in that object. */
-function placeOfChange(advice: Advice, context: FixContext): Place | null {
-  const changed = destinationsOf(advice, context).flatMap((one) => placeOf(one, context) ?? []);
-  if (changed.length === 0 || advice.at.length === 0) return placeOf(advice, context);
-  const at = advice.at.filter((anchor) => !wholeParts.includes(anchor));
-  const line = placeOf({ ...advice, at }, context);
-  return changed.some(({ object }) => object === line?.object) ? line : onlyPlace(changed);
 }
 
 function onlyPlace(places: readonly Place[]): Place | null {
@@ -117,10 +109,7 @@ function onlyPlace(places: readonly Place[]): Place | null {
 }
 
 /** The first anchor that the set-up has in exactly one place: of several, any might be wrong. */
-function placeOf(
-  { at, inVictim, workload: only }: Pick<Advice, 'at' | 'inVictim' | 'workload'>,
-  context: FixContext,
-): Place | null {
+function placeOf({ at, inVictim, workload: only }: Advice, context: FixContext): Place | null {
   const { victimWorkloads } = context;
   const places = context.places.filter(({ workload }) => workload === (only ?? workload));
   const ofVictims = places.filter(({ workload }) => victimWorkloads.includes(workload));

@@ -1,5 +1,6 @@
 /** Advice that entries in several files share. */
 import { redisConf } from '../../model/verdict/fix.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import {
   type Advice,
   atSentinelSetting,
@@ -13,7 +14,7 @@ import * as snippets from './snippets.ts';
 
 export const rewriteAddress: Advice = {
   summary: "Pass the pod's address as cluster-announce-ip at each start",
-  snippet: snippets.announcePodIp,
+  remedy: remedies.announcePodIp,
   at: ['address-rewrite', ...inScript],
   inVictim: true,
 };
@@ -24,23 +25,20 @@ export const addReplica: Advice = {
   at: inWorkload,
   inCluster: {
     summary: 'Give every master a replica, and wait until it is in sync',
-    snippet: snippets.inSpecOf(
-      'StatefulSet',
-      'replicas: 6 # three masters, created with --cluster-replicas 1',
-    ),
+    remedy: remedies.podsForReplicas,
     at: ['server-replicas', ...inWorkload],
   },
 };
 
 export const spreadSentinels: Advice = {
   summary: 'Spread the Sentinels over at least three nodes and zones',
-  snippet: snippets.spreadOverNodesAndZones,
+  remedy: remedies.spreadOverNodesAndZones,
   at: sentinelWorkload,
 };
 
 export const useHostNames: Advice = {
   summary: 'Let the Sentinels know the servers by host names, which survive a restart',
-  snippet: snippets.sentinelHostNames,
+  remedy: remedies.sentinelHostNames,
   at: atSentinelSetting('announce-hostnames'),
 };
 
@@ -53,33 +51,33 @@ export const routeBySentinels: Advice = {
 
 /** A change in the app's code, which depends on its language and client library. */
 export function inAppCode(summary: string): Advice {
-  return { summary, snippet: null, at: inApp };
+  return { summary, at: inApp };
 }
 
 export const persist: Advice = {
   summary:
     'Mount a volume that outlives the pod at the data directory, turn on appendonly or let the server save when it stops (no save "" or SHUTDOWN NOSAVE), and keep the files at the start',
-  snippet: snippets.appendOnly,
+  remedy: remedies.appendOnly,
   at: ['ephemeral-data-volume', 'appendonly-off', ...inWorkload],
   inVictim: true,
 };
 
 export const raiseMemoryLimit: Advice = {
   summary: 'Raise the memory limit until it has room for a fork, or lower maxmemory',
-  snippet: snippets.memoryForFork,
+  remedy: remedies.memoryForFork,
   at: ['server-memory-limit', ...inWorkload],
 };
 
 export const raiseMaxmemory: Advice = {
   summary: 'Raise maxmemory and the memory limit with it, or spread the data over more shards',
-  snippet: redisConf('# the size is an example', 'maxmemory 4gb'),
+  remedy: remedies.moreMemory,
   at: ['setting maxmemory', ...inConfig],
 };
 
 export const patientProbes: Advice = {
   summary:
     'Let the liveness probe accept LOADING, or add a startup probe that allows for the longest load',
-  snippet: snippets.patientStartup,
+  remedy: remedies.patientStartup,
   at: ['server-startup-probe', 'server-liveness-probe', ...inWorkload],
   inVictim: true,
 };

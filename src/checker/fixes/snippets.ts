@@ -1,21 +1,9 @@
-/**
- * The snippets that several fixes and lint rules share. A plain one is written with the names of the
- * example set-up, which tailor.ts replaces; a template writes itself.
- */
+/** Examples that several fixes share. tailor.ts replaces the names of the example set-up. */
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { inContainer, inSpecOf } from '../../remedy/forms.ts';
 
 // biome-ignore lint/performance/noBarrelFile: a fix names its snippet without knowing its form
-export * from '../../remedy/access.ts';
-export * from '../../remedy/ask-sentinels.ts';
 export { inContainer, inPodSpec, inSpecOf } from '../../remedy/forms.ts';
-export * from '../../remedy/pod.ts';
-export * from '../../remedy/probes.ts';
-export * from '../../remedy/scripts.ts';
-export * from '../../remedy/sentinels.ts';
-export * from '../../remedy/settings.ts';
-export * from '../../remedy/storage.ts';
-export * from '../../remedy/workload.ts';
 
 export const askForMaster = shell(
   'redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name mymaster',

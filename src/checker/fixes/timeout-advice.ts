@@ -19,7 +19,7 @@ const anyLibrary = "its library's tuned options (docs/clients.md)";
  */
 export function timeoutAdvice(client: string, more?: string): Advice {
   const summary = `Give ${client} ${anyLibrary}, so that it leaves a dead server for the current master`;
-  return { summary: more ? `${summary}; ${more}` : summary, snippet: null, at: [], tunes: true };
+  return { summary: more ? `${summary}; ${more}` : summary, at: [], tunes: true };
 }
 
 /** Puts the library and its options into a `timeoutAdvice`, where its workloads all use the same. */

@@ -1,4 +1,4 @@
-import { redisConf } from '../../model/verdict/fix.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { type Advice, atSetting, inWorkload } from '../fixes/advice.ts';
 import { growingConnections, unevictableKeys } from '../profile/growth.ts';
 import { dataAgainstClaims, filesAgainstClaim, projected } from '../profile/projected-limits.ts';
@@ -7,7 +7,6 @@ import type { WarningEntry } from './warning.ts';
 const enlargeClaim: Advice = {
   summary:
     'Request more storage; for a running StatefulSet, expand each claim and recreate the StatefulSet with --cascade=orphan, because its claim templates cannot change',
-  snippet: null,
   at: inWorkload,
 };
 
@@ -19,7 +18,6 @@ export const capacityWarnings = {
     fix: {
       summary:
         'Share one client or a bounded pool in each process, and close every client that a request creates',
-      snippet: null,
       at: [],
     },
   },
@@ -30,7 +28,7 @@ export const capacityWarnings = {
     fix: {
       summary:
         'Give every cached key an expiry, or let Redis evict any key if it holds nothing but a cache',
-      snippet: redisConf('maxmemory-policy allkeys-lru'),
+      remedy: remedies.evictAnyKey,
       at: atSetting('maxmemory-policy'),
     },
   },

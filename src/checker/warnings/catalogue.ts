@@ -1,5 +1,6 @@
 import { shell } from '../../model/verdict/fix.ts';
 import type { Risk } from '../../model/verdict/warning.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { howToShareLogin, uncomparedPasswords } from '../applications/assumed-logins.ts';
 import { missingConnections } from '../applications/connections/rows.ts';
 import { evictionBeforeFault } from '../data/data-set.ts';
@@ -59,7 +60,6 @@ const entries = {
     detect: persistenceWithAnyLoss,
     fix: {
       summary: "If the data matters, remove --loss any, or the plan's loss: any",
-      snippet: null,
       at: [],
     },
   },
@@ -69,7 +69,6 @@ const entries = {
     detect: lossOfBase,
     fix: {
       summary: 'If the present data matters, copy it out before the rollout and restore it after',
-      snippet: null,
       at: [],
     },
   },
@@ -77,14 +76,14 @@ const entries = {
     summary:
       "a stand-in gave a client the servers' password, and the source does not show that the real ones are equal",
     detect: uncomparedPasswords,
-    fix: { summary: `Let the client ${howToShareLogin}`, snippet: null, at: [] },
+    fix: { summary: `Let the client ${howToShareLogin}`, at: [] },
   },
   'no-automatic-failover': {
     summary: 'the master has replicas, but no Sentinel watches it and nothing else promoted one',
     detect: unpromotableReplicas,
     fix: {
       summary: 'Run three Sentinels beside the servers, or use cluster mode',
-      snippet: snippets.sentinelHostNames,
+      remedy: remedies.sentinelHostNames,
       at: inWorkload,
     },
   },
@@ -95,7 +94,6 @@ const entries = {
     fix: {
       summary:
         "If the workload writes, give it a Service that selects only the master, or the host name of the master's pod",
-      snippet: null,
       at: [],
       withSentinels: {
         ...routeBySentinels,
@@ -109,7 +107,6 @@ const entries = {
     detect: clientsOfEmptyServices,
     fix: {
       summary: "Make the Service's selector match the labels of the servers' pods",
-      snippet: null,
       at: [],
     },
   },
@@ -126,7 +123,6 @@ const entries = {
     fix: {
       summary:
         "Correct what the hook's output names; running it by hand in a test pod shows all of it",
-      snippet: null,
       // It may be the hook of any container of the pod.
       at: inWorkload,
     },
@@ -137,9 +133,7 @@ const entries = {
     fix: {
       summary:
         'Give every wait in the hook a deadline, and a grace period that is longer than their sum',
-      snippet: snippets.inPodSpec(
-        'terminationGracePeriodSeconds: 60 # the preStop hook counts against it',
-      ),
+      remedy: remedies.graceForHook,
       at: ['server-grace-period', ...inWorkload],
     },
   },
@@ -149,7 +143,7 @@ const entries = {
     fix: {
       summary:
         'Spread the pods over nodes and zones, and pair each replica with a master in another of them',
-      snippet: snippets.spreadOverNodesAndZones,
+      remedy: remedies.spreadOverNodesAndZones,
       at: inWorkload,
     },
   },
@@ -159,7 +153,7 @@ const entries = {
     fix: {
       summary:
         'Spread the pods over at least three nodes and zones, and move a master by running CLUSTER FAILOVER on its replica',
-      snippet: snippets.spreadOverNodesAndZones,
+      remedy: remedies.spreadOverNodesAndZones,
       at: inWorkload,
     },
   },
@@ -189,7 +183,6 @@ const entries = {
     fix: {
       summary:
         'If its log shows an error from Redis, reconnect and retry in the process; keep Redis out of its liveness probe',
-      snippet: null,
       at: [],
     },
   },
@@ -200,7 +193,7 @@ const entries = {
       "a server's liveness probe was still failing at the end of a fault, without a restart so far",
     fix: {
       summary: 'Let the liveness probe pass on a replica, during a failover and while data loads',
-      snippet: snippets.tolerantLiveness,
+      remedy: remedies.tolerantLiveness,
       at: ['server-liveness-probe', ...inWorkload],
     },
   },
@@ -210,7 +203,6 @@ const entries = {
     fix: {
       summary:
         "Find the reason in that pod's log (logs/ in the report folder), and check its probes, its limits and the failure timeout",
-      snippet: null,
       at: [],
     },
   },
@@ -253,7 +245,6 @@ const entries = {
     fix: {
       summary:
         'Label the new master as soon as the Sentinels name it, and let its readiness probe pass while the old one is down',
-      snippet: null,
       // The Service may be right, and whatever sets the label late.
       at: inWorkload,
     },
@@ -263,7 +254,6 @@ const entries = {
     fix: {
       summary:
         'Give clients a command timeout and let them reconnect, and let a proxy close its connections to a replaced master',
-      snippet: null,
       at: [],
     },
   },
@@ -272,7 +262,6 @@ const entries = {
     fix: {
       summary:
         "Give the worker's blocking read a client-side timeout, and let it reconnect to the current master",
-      snippet: null,
       at: [],
     },
   },
@@ -304,7 +293,6 @@ const entries = {
     detect: generatorLosses,
     fix: {
       summary: 'Run again where nothing evicts the pod or cuts it off, or without --generators',
-      snippet: null,
       at: [],
     },
   },
@@ -319,7 +307,6 @@ const entries = {
         summary:
           "If no probe or event line shows that it works, give its client its library's tuned options (docs/clients.md) and let it discover the master",
       },
-      snippet: null,
       at: [],
     },
   },

@@ -31,7 +31,7 @@ export const replacementBeforeSave = {
   fix: {
     summary:
       'Run the server in a StatefulSet with the same claim, which waits for the old pod to end; the strategy Recreate waits only in a rollout',
-    snippet: waitForOldPod,
+    remedy: waitForOldPod,
     at: inWorkload,
   },
 } satisfies WarningEntry;

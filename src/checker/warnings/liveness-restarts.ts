@@ -17,7 +17,6 @@ export const restartedByLiveness: WarningEntry = {
   fix: {
     summary:
       'Unless that process had hung, let its liveness probe outlast a slow start and a failover, and depend on no other pod',
-    snippet: null,
     at: [],
   },
 };

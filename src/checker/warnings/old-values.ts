@@ -19,7 +19,6 @@ export const oldValueWarnings = {
     fix: {
       summary:
         "Confirm the changed settings on the servers after the rollout; if a server refused to tell them, allow the run's user CONFIG GET and SENTINEL CONFIG GET",
-      snippet: null,
       at: [],
     },
   },

@@ -1,7 +1,7 @@
 import { redisConf } from '../../model/verdict/fix.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { atSetting, inConfig, inWorkload } from '../fixes/advice.ts';
 import { patientProbes, raiseMaxmemory, raiseMemoryLimit } from '../fixes/shared-advice.ts';
-import * as snippets from '../fixes/snippets.ts';
 import {
   dataAgainstMaxmemory,
   loadAgainstProbes,
@@ -26,7 +26,6 @@ export const projectionWarnings = {
         flag: '--data',
         summary: 'Raise --data, so that loading, saving and syncing can be measured',
       },
-      snippet: null,
       at: [],
     },
   },
@@ -40,7 +39,7 @@ export const projectionWarnings = {
     detect: projected(saveAgainstGrace),
     fix: {
       summary: 'Raise terminationGracePeriodSeconds above the projected time of the save',
-      snippet: snippets.inPodSpec('terminationGracePeriodSeconds: 300'),
+      remedy: remedies.graceForSave,
       at: ['server-grace-period', ...inWorkload],
     },
   },
@@ -49,7 +48,6 @@ export const projectionWarnings = {
       'only in reports of earlier releases, and a false alarm: repl-timeout limits silence, not the length of a full sync',
     fix: {
       summary: 'Ignore this warning, and leave repl-timeout as it is',
-      snippet: null,
       at: [],
     },
   },
@@ -58,7 +56,7 @@ export const projectionWarnings = {
     detect: projected(restartAgainstBacklog),
     fix: {
       summary: "Raise repl-backlog-size above the writes during a replica's restart",
-      snippet: redisConf('repl-backlog-size 256mb'),
+      remedy: remedies.largerBacklog,
       at: atSetting('repl-backlog-size'),
     },
   },

@@ -80,7 +80,6 @@ export const serverWarnings = {
     fix: {
       summary:
         'In the app, use SCAN in place of KEYS, or keep the names that it looks for in a set',
-      snippet: null,
       at: [],
     },
   },
@@ -110,7 +109,6 @@ export const serverWarnings = {
     fix: {
       summary:
         'Keep a copy of the snapshot, start from it with appendonly no, run CONFIG SET appendonly yes, and turn appendonly on in the configuration once that rewrite has ended',
-      snippet: null,
       at: atSetting('appendonly'),
     },
   },

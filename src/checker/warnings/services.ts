@@ -47,7 +47,6 @@ export function clientsOfEmptyServices(run: RunIndex): readonly Occurrence[] {
 export const readySooner: Advice = {
   summary:
     "Lower initialDelaySeconds and periodSeconds of the probe that keeps the server's pod from being ready",
-  snippet: null,
   at: ['server-readiness-delay', ...inWorkload],
   inVictim: true,
 };

@@ -23,7 +23,6 @@ export const tiltWithoutDns: WarningEntry = {
   fix: {
     summary:
       'Sentinel blocks while it resolves a host name, so run a DNS cache on each node, or announce stable addresses, such as the ClusterIP of one Service for each pod',
-    snippet: null,
     at: [],
   },
 };

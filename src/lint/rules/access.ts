@@ -2,6 +2,7 @@ import * as snippets from '../../checker/fixes/snippets.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
 import {
   getsNoPassword,
@@ -10,7 +11,6 @@ import {
   unnamedPods,
 } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
-import { plainWord } from '../../source/server/start-facts.ts';
 import { exporterOf } from '../../source/server-facts.ts';
 import { valueGoal } from '../exact-goals.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
@@ -93,7 +93,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'replicated servers have requirepass but no masterauth',
     fix: {
       summary: 'Give masterauth the same password as requirepass',
-      snippet: snippets.samePassword,
+      remedy: remedies.samePassword,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -112,7 +112,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'the ACL denies PSYNC and SYNC to the user that replicas log in as',
     fix: {
       summary: 'Give the replicas a user of their own',
-      snippet: snippets.replicaUser,
+      remedy: remedies.replicaUser,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -134,7 +134,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'the servers have a password, and their Sentinels no auth-pass',
     fix: {
       summary: "Give the Sentinels the servers' password",
-      snippet: snippets.sentinelPassword,
+      remedy: remedies.sentinelPassword,
     },
     confirm: '--fault master-delete',
     of: 'sentinel',
@@ -153,7 +153,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'the server has a password, and the exporter beside it gets none',
     fix: {
       summary: 'Give the exporter the password from the Secret',
-      snippet: snippets.exporterPassword,
+      remedy: remedies.exporterPassword,
     },
     confirm: '--fault noop',
     of: 'data',
@@ -177,7 +177,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'a Service leads to a server that listens only on the loopback address',
     fix: {
       summary: "Listen on the pod's address, and set a password",
-      snippet: snippets.listenOnPodAddress,
+      remedy: remedies.listenOnPodAddress,
     },
     confirm: '--fault noop',
     of: 'both',
@@ -251,11 +251,6 @@ export const accessRules: readonly LintRule[] = [
             rules.length > 1
               ? []
               : [valueGoal(rules[0].origin, [...asList(rules[0].rule.resourceNames), ...missing])],
-          snippet: yaml(
-            '# in this rule of the Role',
-            'resourceNames: # add to the existing one',
-            ...missing.map((name) => `  - ${plainWord(name) ?? 'POD'}`),
-          ),
         },
         message: `pod ${pod} may not be patched, so its labels cannot follow a failover`,
       };

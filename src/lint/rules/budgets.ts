@@ -6,8 +6,8 @@ import { asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { yaml } from '../../model/verdict/fix.ts';
-import type { Correction } from '../../remedy/remedy.ts';
 import { valueGoal } from '../exact-goals.ts';
+import type { Problem } from '../rule.ts';
 import { type LintRule, wordsOf } from '../rule.ts';
 import { isReplicated, type Namespace, type Subject } from '../subject.ts';
 
@@ -177,11 +177,11 @@ function oneBudget(
   { servers }: Copies,
   budgets: readonly KubeObject[],
   namespace: Namespace,
-): Correction {
+): Pick<Problem, 'correction' | 'snippet'> {
   const [first] = budgets;
   const coversAll = budgets.length === 1 && servers.every((one) => budgetsOf(one).length === 1);
   const selector = coversAll ? asMap(first?.spec).selector : selectorFor(servers, namespace);
-  if (first === undefined || selector === null) return { snippet: null };
+  if (first === undefined || selector === null) return { correction: {} };
   const budget = {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
@@ -192,11 +192,13 @@ function oneBudget(
     `# in place of the ${namesOf(budgets)}`,
     stringify(budget, { version: '1.1', lineWidth: 0 }).trimEnd(),
   );
-  if (budgets.length > 1) return { snippet, question: `Which of the ${namesOf(budgets)} may go?` };
+  // No goal removes an object.
+  if (budgets.length > 1)
+    return { snippet, correction: { question: `Which of the ${namesOf(budgets)} may go?` } };
   const goals = Object.entries({ ...budget.spec, minAvailable: undefined }).map(([field, value]) =>
     valueGoal({ object: first, path: ['spec', field] }, value),
   );
-  return { snippet, goals };
+  return { correction: { goals } };
 }
 
 function namesOf(budgets: readonly KubeObject[]): string {
@@ -232,7 +234,7 @@ export const budgetRules: readonly LintRule[] = [
       return {
         origin: { object: budget, path: ['spec', field] },
         message: `with the ${namesOf(found.budgets)}, ${found.pods} of the ${podsOf(copies.servers)} servers may be evicted at once, so a drain may take a master together with all its replicas`,
-        correction: oneBudget(copies, found.budgets, server.namespace),
+        ...oneBudget(copies, found.budgets, server.namespace),
       };
     },
   },

@@ -1,6 +1,6 @@
-import * as snippets from '../../checker/fixes/snippets.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { largestShareOfEmptyMib } from '../../rules/capacity.ts';
 import { maxmemoryBytes, memoryLimitBytes } from '../../source/server/facts.ts';
 import { below } from '../../source/server/pod.ts';
@@ -57,7 +57,7 @@ export const capacityRules: readonly LintRule[] = [
     description: 'maxmemory is over 80 % of the memory limit of a server that forks',
     fix: {
       summary: 'Set the memory limit to twice maxmemory, or lower maxmemory',
-      snippet: snippets.memoryForFork,
+      remedy: remedies.memoryForFork,
     },
     confirm: '--data 1Gi --data-churn 5000',
     of: 'data',
@@ -78,7 +78,7 @@ export const capacityRules: readonly LintRule[] = [
     description: 'the container has a memory limit, and the server no maxmemory',
     fix: {
       summary: 'Set maxmemory to half of the memory limit',
-      snippet: snippets.maxmemoryForLimit,
+      remedy: remedies.maxmemoryForLimit,
     },
     confirm: '--data 1Gi --data-churn 5000',
     of: 'data',
@@ -98,7 +98,7 @@ export const capacityRules: readonly LintRule[] = [
     description: 'replicated servers or Sentinels have no anti-affinity and no spread constraint',
     fix: {
       summary: 'Spread the pods over the nodes',
-      snippet: snippets.spreadOverNodes,
+      remedy: remedies.spreadOverNodes,
     },
     confirm: '--nodes 4 --fault node-stop',
     of: 'both',
@@ -121,7 +121,7 @@ export const capacityRules: readonly LintRule[] = [
     description: 'no PodDisruptionBudget covers replicated servers or Sentinels',
     fix: {
       summary: 'Add a PodDisruptionBudget that lets one pod go at a time',
-      snippet: snippets.disruptionBudget,
+      remedy: remedies.disruptionBudget,
     },
     confirm: '--nodes 3 --fault node-drain',
     of: 'both',

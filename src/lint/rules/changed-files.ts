@@ -1,8 +1,7 @@
-/** Rules about files that change while the server runs. */
-import * as snippets from '../../checker/fixes/snippets.ts';
 import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { hasBundledModules } from '../../rules/image-modules.ts';
 import { type Container, isPersistent, mountAt } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
@@ -121,7 +120,7 @@ export const changedFileRules: readonly LintRule[] = [
       'the entry point of redis:8 loads modules that CONFIG REWRITE has also saved in redis.conf',
     fix: {
       summary: "Remove the image's modules from the file before each start",
-      snippet: snippets.dropSavedModules,
+      remedy: remedies.dropSavedModules,
     },
     confirm: '--provider kind --fault container-restart --failovers 3',
     of: 'data',

@@ -1,12 +1,10 @@
 /** Claims that a server has, but that do not serve it. */
 
 import { posix } from 'node:path';
-import { stringify } from 'yaml';
 import { replacementBeforeSave } from '../../checker/warnings/last-save.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { Snippet } from '../../model/verdict/fix.ts';
-import { inContainer, inNamedContainer } from '../../remedy/forms.ts';
+import { inContainer } from '../../remedy/forms.ts';
 import { movedData, waitForOldPod } from '../../remedy/storage.ts';
 import { recreate } from '../../remedy/workload.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
@@ -74,27 +72,6 @@ export function misplacedClaim(server: Subject): { mount: VolumeMount; folder: s
       !inSidecars.some((one) => one.name === name),
   );
   return mount && !another ? { mount, folder } : null;
-}
-
-/** Null where the volume that is at the folder now brings files, or shares them with a container. */
-function movedMount(server: Server, mount: VolumeMount, folder: string): Snippet | null {
-  const { container, containers } = server;
-  const mounts = mountsOf(container);
-  const displaced = mounts.find(({ path }) => path === folder);
-  const elsewhere = containers.filter((one) => one !== container).flatMap(mountsOf);
-  const isNeeded =
-    mountAt(container, folder)?.source !== 'emptyDir' ||
-    elsewhere.some(({ name }) => name === displaced?.name);
-  if (displaced && isNeeded) return null;
-  const entries = mounts
-    .filter((one) => one !== displaced)
-    .map(({ index, spec }) => (index === mount.index ? { ...spec, mountPath: folder } : spec))
-    .map((spec) => stringify(spec, { version: '1.1', collectionStyle: 'flow', lineWidth: 0 }));
-  return inNamedContainer(
-    container.name,
-    'volumeMounts: # in place of the existing one',
-    ...entries.map((entry) => `  - ${entry.trim()}`),
-  );
 }
 
 /** Whether a rollout stops the only pod not before the new one is ready. */
@@ -169,7 +146,6 @@ export const claimRules: readonly LintRule[] = [
               movesMount: true,
             },
           ],
-          snippet: movedMount(server, mount, folder),
           migration: movedData(facts),
         }),
       };
@@ -181,7 +157,7 @@ export const claimRules: readonly LintRule[] = [
     severity: 'warning',
     fix: {
       summary: 'Stop the old pod first, with the strategy Recreate',
-      snippet: recreate,
+      remedy: recreate,
     },
     confirm: '--fault rolling-restart',
     of: 'data',
@@ -204,7 +180,7 @@ export const claimRules: readonly LintRule[] = [
     description:
       "a Deployment's new server can start before the old one has saved its last snapshot",
     severity: 'warning',
-    fix: { summary: replacementBeforeSave.fix.summary, snippet: waitForOldPod },
+    fix: { summary: replacementBeforeSave.fix.summary, remedy: waitForOldPod },
     confirm: '--fault master-delete --hold none --data 256Mi',
     of: 'data',
     check(server) {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import * as snippets from '../../checker/fixes/snippets.ts';
 import { shell } from '../../model/verdict/fix.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import {
   announcesNoIp,
   ephemeralNodesConf,
@@ -41,7 +41,7 @@ export const clusterRules: readonly LintRule[] = [
     description: "a cluster node neither announces its pod's address nor rewrites it in nodes.conf",
     fix: {
       summary: "Announce the pod's IP address at every start",
-      snippet: snippets.announcePodIp,
+      remedy: remedies.announcePodIp,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -68,7 +68,7 @@ export const clusterRules: readonly LintRule[] = [
       "the sed command for nodes.conf writes a wrong address, or changes other nodes' too",
     fix: {
       summary: 'Replace the whole address, and only in the line with the flag myself',
-      snippet: snippets.rewriteOwnAddress,
+      remedy: remedies.rewriteOwnAddress,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -97,7 +97,7 @@ export const clusterRules: readonly LintRule[] = [
     description: 'nodes.conf is not on a volume that outlives the pod',
     fix: {
       summary: 'Keep cluster-config-file on a volume from volumeClaimTemplates',
-      snippet: snippets.keepNodesConf,
+      remedy: remedies.keepNodesConf,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -133,7 +133,6 @@ export const clusterRules: readonly LintRule[] = [
       return {
         origin: step.origin,
         correction: {
-          snippet: shell('# at the start of this command', guard),
           goals: file ? replacementGoals(step.origin, command, `${guard} ${command}`) : [],
         },
         message: `${step.program} fails while there is no ${nodesConfOf(server)}, and set -e ends the script`,
@@ -147,7 +146,7 @@ export const clusterRules: readonly LintRule[] = [
     fix: {
       summary:
         'After each start, send CLUSTER MEET to the peers by their DNS names, as the shipped cluster-dns.yaml does',
-      snippet: snippets.meetPeers,
+      remedy: remedies.meetPeers,
     },
     confirm: '--fault all-delete --claims one-pod,all',
     of: 'data',
@@ -175,7 +174,7 @@ export const clusterRules: readonly LintRule[] = [
       'a cluster has fewer than the six pods that three masters with a replica each need',
     fix: {
       summary: 'Run at least three masters with one replica each',
-      snippet: snippets.sixPods,
+      remedy: remedies.sixPods,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -187,7 +186,7 @@ export const clusterRules: readonly LintRule[] = [
         origin: below({ object: workload, path: [] }, 'spec', 'replicas'),
         ...(namespace.mentions(creates) && {
           correction: (setup) => ({
-            ...snippets.replicasOf(setup.server, 6),
+            ...remedies.replicasOf(setup.server, 6),
             question: 'Does the script that forms the cluster make replicas of the new pods?',
           }),
         }),
@@ -201,7 +200,7 @@ export const clusterRules: readonly LintRule[] = [
     description: 'one shard without a master stops the whole cluster',
     fix: {
       summary: 'Let the other shards go on serving',
-      snippet: snippets.partialCoverage,
+      remedy: remedies.partialCoverage,
     },
     confirm: '--fault shard-delete --outage-budget 3s --claims one-pod,shard --away 10s',
     of: 'data',

@@ -2,14 +2,13 @@
 import { parseImageName } from '../../kube/image-name.ts';
 import { chartOriginOf } from '../../kube/manifest-source.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import { inNamedContainer } from '../../remedy/forms.ts';
 import { runAsImageUser } from '../../remedy/storage.ts';
 import { below } from '../../source/server/pod.ts';
 import { plainImage } from '../../source/server/recognise.ts';
 import { dataFolderOf, type Server } from '../../source/server/server.ts';
-import { plainWord } from '../../source/server/start-facts.ts';
 import { environmentOf } from '../../source/server/trace.ts';
 import { hasRelease } from '../../source/server/version.ts';
+import { valueGoal } from '../exact-goals.ts';
 import type { LintRule } from '../rule.ts';
 import { isReplicated } from '../subject.ts';
 import { claimMounts } from './claims.ts';
@@ -42,7 +41,7 @@ export const imageRules: readonly LintRule[] = [
     id: 'entrypoint-skips-chown',
     severity: 'warning',
     description: 'the entry point of Redis 8 leaves a new disk to root, and then drops root',
-    fix: { summary: 'Set runAsUser together with fsGroup', snippet: runAsImageUser },
+    fix: { summary: 'Set runAsUser together with fsGroup', remedy: runAsImageUser },
     confirm: '--provider kubeconfig --allow-context CONTEXT --fault noop',
     of: 'data',
     check(server) {
@@ -92,9 +91,8 @@ export const imageRules: readonly LintRule[] = [
         origin: below(first.container.origin, 'image'),
         message: `Bitnami has withdrawn its version tags from Docker Hub, so a pod on a new node cannot pull ${images}`,
         correction: {
-          snippet: inNamedContainer(
-            plainWord(first.container.name) ?? 'with this image',
-            `image: bitnamilegacy/${first.image}`,
+          goals: withdrawn.map(({ container, image }) =>
+            valueGoal(below(container.origin, 'image'), `bitnamilegacy/${image}`),
           ),
           ...(chartOriginOf(workload) && {
             caveat:

@@ -1,6 +1,6 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
-import { shell } from '../../model/verdict/fix.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { failingSeconds } from '../../rules/liveness.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
 import { below } from '../../source/server/pod.ts';
@@ -57,7 +57,7 @@ export const lifecycleRules: readonly LintRule[] = [
     fix: {
       summary:
         'Add a startup probe that outlasts the load, or let the liveness probe accept LOADING',
-      snippet: snippets.patientStartup,
+      remedy: remedies.patientStartup,
     },
     confirm: '--fault master-delete --data 1Gi',
     of: 'data',
@@ -85,7 +85,7 @@ export const lifecycleRules: readonly LintRule[] = [
       'a replica counts as ready before it has the data, so a rollout moves on too early',
     fix: {
       summary: 'Make a replica ready only once its link to the master is up',
-      snippet: snippets.readyInSync,
+      remedy: remedies.readyInSync,
     },
     confirm: '--fault rolling-restart --data 256Mi',
     of: 'data',
@@ -118,7 +118,7 @@ export const lifecycleRules: readonly LintRule[] = [
     description: 'a shell starts the server without exec and does not pass SIGTERM on',
     fix: {
       summary: 'Start the server with exec',
-      snippet: snippets.execServer,
+      remedy: remedies.execServer,
     },
     confirm: '--fault master-delete',
     of: 'both',
@@ -139,13 +139,11 @@ export const lifecycleRules: readonly LintRule[] = [
           launch.end !== '&' &&
           start.steps.at(-1) !== launch && {
             correction: {
-              snippet: null,
               caveat: 'first move the commands that follow it, because exec would skip them',
             },
           }),
         ...(child !== launch && {
           correction: (setup) => ({
-            snippet: shell('# at the start of this command', 'exec'),
             goals: [{ kind: 'signal', server: setup.server }],
           }),
         }),

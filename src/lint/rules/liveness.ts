@@ -1,5 +1,5 @@
-import * as snippets from '../../checker/fixes/snippets.ts';
 import { asMap } from '../../model/json-value.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { failingSeconds, fatalSilenceMs } from '../../rules/liveness.ts';
 import { below } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
@@ -112,7 +112,7 @@ export const livenessRules: readonly LintRule[] = [
     severity: 'warning',
     fix: {
       summary: 'Let the liveness probe ask only whether this server answers',
-      snippet: snippets.tolerantLiveness,
+      remedy: remedies.tolerantLiveness,
     },
     confirm: '--fault master-delete --data 1Gi',
     of: 'data',
@@ -135,7 +135,7 @@ export const impatientLivenessRule: LintRule = {
   severity: 'warning',
   fix: {
     summary: 'Raise the timeoutSeconds and failureThreshold of the liveness probe',
-    snippet: snippets.slowerLiveness,
+    remedy: remedies.slowerLiveness,
   },
   confirm: '--fault stall',
   of: 'data',

@@ -1,9 +1,9 @@
 /** Configurations at which a server exits. Redis 6.2, 7.0 and 8.8 and Valkey 9.1 were asked. */
 import { isIP } from 'node:net';
-import * as snippets from '../../checker/fixes/snippets.ts';
 import { redisConf, type Snippet, sentinelConf } from '../../model/verdict/fix.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { meantDirective } from '../../source/server/directive-names.ts';
 import { isConfigReadOnly } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
@@ -107,11 +107,12 @@ export const refusedConfigRules: readonly LintRule[] = [
         correction: {
           title: 'Move each comment to a line of its own',
           goals: goals.length === found.length ? goals : [],
-          snippet: correctedLines(
-            server,
-            found.map(({ directive, index }) => withoutComment(directive, index)),
-          ),
         },
+        // The edits repeat the comments, which may hold a secret.
+        snippet: correctedLines(
+          server,
+          found.map(({ directive, index }) => withoutComment(directive, index)),
+        ),
       };
     },
   },
@@ -121,7 +122,7 @@ export const refusedConfigRules: readonly LintRule[] = [
     severity: 'error',
     fix: {
       summary: 'Let the Sentinel resolve host names',
-      snippet: snippets.resolveHostNames,
+      remedy: remedies.resolveHostNames,
     },
     confirm: '--fault noop',
     of: 'sentinel',
@@ -148,7 +149,7 @@ export const refusedConfigRules: readonly LintRule[] = [
     fix: {
       summary:
         'Copy the file to a writable volume at each start, and start the Sentinel from there',
-      snippet: snippets.writableSentinelConf,
+      remedy: remedies.writableSentinelConf,
     },
     confirm: '--fault noop',
     of: 'sentinel',

@@ -1,7 +1,6 @@
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { fieldAt, valueAt } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
-import { yaml } from '../../model/verdict/fix.ts';
 import { raisedLimit } from '../../remedy/pod.ts';
 import type { Correction } from '../../remedy/remedy.ts';
 import { advisedClaimGib, diskNeed } from '../../rules/claim-size.ts';
@@ -38,16 +37,9 @@ function valueIn({ object, path }: Origin): unknown {
 
 function largerClaim(origin: Origin, size: string): Correction {
   const isTemplate = origin.object.kind === 'StatefulSet';
-  const note =
-    '# on a running StatefulSet, first expand its claims and delete it with --cascade=orphan';
   return {
     title: `Request a claim of ${size}`,
     goals: [valueGoal(origin, size)],
-    snippet: yaml(
-      "# in place of the claim's storage request",
-      ...(isTemplate ? [note] : []),
-      `storage: ${size}`,
-    ),
     migration: {
       reason: isTemplate ? 'volumeClaimTemplates is immutable' : 'not every volume can be expanded',
       kind: 'other',

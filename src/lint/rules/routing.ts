@@ -145,7 +145,6 @@ export const routingRules: readonly LintRule[] = [
         origin: limit.line.origin,
         message: `HAProxy's timeout ${limit.name} closes an idle connection after ${limit.ms / 1000} s: a quiet subscriber or a blocked worker is cut off, and misses messages until it reconnects`,
         correction: {
-          snippet: null,
           goals: backends.map(longTunnel),
           caveat:
             'its servers need on-marked-down shutdown-sessions, so that clients leave a dead master',
@@ -162,7 +161,7 @@ export const routingRules: readonly LintRule[] = [
     description: 'one Service leads to several servers that do not replicate',
     fix: {
       summary: 'Run one pod, or connect the servers and let the Service lead only to the master',
-      snippet: oneServer,
+      remedy: oneServer,
     },
     confirm: '--fault noop',
     of: 'data',

@@ -1,5 +1,5 @@
-import * as snippets from '../../checker/fixes/snippets.ts';
 import { majorityOf, writeFenceCost } from '../../model/server-facts.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { asksPeers, needsEverySentinel, writeFenceOffBy } from '../../source/server/mistakes.ts';
 import { isPersistent } from '../../source/server/pod.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
@@ -16,7 +16,7 @@ export const sentinelRules: readonly LintRule[] = [
     description: 'the loss of one Sentinel leaves too few for the quorum or for a majority',
     fix: {
       summary: 'Run at least three Sentinels, with a quorum of a bare majority',
-      snippet: snippets.quorumOfTwo,
+      remedy: remedies.quorumOfTwo,
     },
     confirm: '--fault master-delete',
     of: 'sentinel',
@@ -41,7 +41,7 @@ export const sentinelRules: readonly LintRule[] = [
     description: 'a Sentinel comes back with a new id and a new address',
     fix: {
       summary: "Derive the Sentinel's id from the pod's name",
-      snippet: snippets.stableSentinelId,
+      remedy: remedies.stableSentinelId,
     },
     confirm: '--fault master-delete',
     of: 'sentinel',
@@ -67,7 +67,7 @@ export const sentinelRules: readonly LintRule[] = [
     description: 'down-after-milliseconds is 30 s or more',
     fix: {
       summary: 'Lower down-after-milliseconds to what your outage budget allows',
-      snippet: snippets.lowerDownAfter,
+      remedy: remedies.lowerDownAfter,
     },
     confirm: '--fault master-delete --outage-budget 15s',
     of: 'sentinel',
@@ -89,7 +89,7 @@ export const sentinelRules: readonly LintRule[] = [
     fix: {
       summary:
         'Ask the Sentinels for the master before the start, and wait for the failover while that master does not answer',
-      snippet: snippets.askSentinelsAtStart,
+      remedy: remedies.askSentinelsAtStart,
     },
     confirm: '--fault master-delete --hold none',
     of: 'data',
@@ -113,7 +113,7 @@ export const sentinelRules: readonly LintRule[] = [
     description: 'a master that Sentinels can replace takes writes without any replica',
     fix: {
       summary: `Let a master refuse writes once no replica follows it; ${writeFenceCost}`,
-      snippet: snippets.fence,
+      remedy: remedies.fence,
     },
     confirm: '--fault process-pause',
     of: 'data',

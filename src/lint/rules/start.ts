@@ -1,10 +1,10 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
-import { shell, yaml } from '../../model/verdict/fix.ts';
+import { shell } from '../../model/verdict/fix.ts';
 import { settingGoal } from '../../remedy/directives.ts';
-import { asFlags } from '../../remedy/forms.ts';
 import { variableMark } from '../../remedy/goal.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import type { Correction } from '../../remedy/remedy.ts';
 import { crlfFiles } from '../../source/render/crlf-scripts.ts';
 import {
@@ -24,14 +24,8 @@ import { whenScriptStartsContainer, whenValueIsUnusable } from '../severity.ts';
 /** Adds the execute bit wherever the read bit is. */
 function executableMode({ mode, modeOrigin: { object, path } }: MountedFile): Correction {
   // The file has a mode of its own if the volume's differs.
-  if ((fieldAt(object, path) ?? 0o644) !== mode) return { snippet: null };
-  const volume = plainWord(fieldAt(object, [...path.slice(0, -2), 'name']));
-  const executable = withExecuteBits(mode);
-  const snippet = yaml(
-    `# in the ${path.at(-2)} of the volume ${volume ?? 'with the script'}`,
-    `defaultMode: ${executable} # 0${executable.toString(8)}`,
-  );
-  return { snippet, goals: [valueGoal({ object, path }, executable)] };
+  if ((fieldAt(object, path) ?? 0o644) !== mode) return {};
+  return { goals: [valueGoal({ object, path }, withExecuteBits(mode))] };
 }
 
 const namesDataFile = /^(dbfilename|append(file|dir)name|cluster-config-file)$/;
@@ -48,7 +42,6 @@ function passedAsFlags(server: Server, facts: ServerFacts): Correction | null {
   });
   const [first] = goals;
   if (server.kind !== 'data' || !first || goals.length < unexpanded.length) return null;
-  const alike = goals.filter(({ variable }) => variable?.name === first.variable?.name);
   const migration = {
     reason: "the password changes from the variable's name to its value",
     kind: 'new-password',
@@ -57,11 +50,6 @@ function passedAsFlags(server: Server, facts: ServerFacts): Correction | null {
   return {
     title: `Pass ${goals.map(({ name }) => name).join(' and ')} in the arguments, where variables are expanded`,
     goals,
-    snippet: asFlags(
-      facts,
-      alike.map(({ name, value }) => `${name} ${value}`),
-      first.variable,
-    ),
     ...(goals.some(({ name }) => name === 'requirepass') && { migration }),
     ...(goals.some(({ name }) => namesDataFile.test(name)) && {
       question:
@@ -85,8 +73,9 @@ export const startRules: readonly LintRule[] = [
       if (!found) return null;
       return {
         origin: found.origin,
+        // Nothing shows whether the value of an unknown directive is a secret.
+        snippet: null,
         correction: {
-          snippet: null,
           goals: misspeltDirectives(server).flatMap(({ origin, name, meant }) =>
             replacementGoals(origin, name, meant),
           ),
@@ -101,7 +90,7 @@ export const startRules: readonly LintRule[] = [
     description: 'a directive has a variable that nothing replaces',
     fix: {
       summary: "Pass the setting in the container's args as $(NAME), with NAME defined in env",
-      snippet: snippets.announcePodIp,
+      remedy: remedies.announcePodIp,
     },
     confirm: '--fault master-delete',
     of: 'both',
@@ -112,7 +101,7 @@ export const startRules: readonly LintRule[] = [
         origin: found.origin,
         correction: (setup) => passedAsFlags(server, setup.server),
         // Only here is it known what an undefined variable stands for.
-        ...(found.name !== 'cluster-announce-ip' && { snippet: null }),
+        ...(found.name !== 'cluster-announce-ip' && { remedy: null }),
         message: `${found.name} gets the variable's name as its value: Redis expands none, and Kubernetes only a defined $(NAME) in command and args`,
       };
     },
@@ -157,8 +146,9 @@ export const startRules: readonly LintRule[] = [
       if (!file) return null;
       return {
         origin: file.origin,
+        // The edits would print the whole script.
+        snippet: shell(`sed -i 's/\\r$//' ${plainWord(file.key) ?? 'FILE'}`),
         correction: {
-          snippet: shell(`sed -i 's/\\r$//' ${plainWord(file.key) ?? 'FILE'}`),
           goals:
             file.origin.object.kind === 'ConfigMap' && file.origin.path[0] === 'data'
               ? [valueGoal(file.origin, file.text.replaceAll('\r\n', '\n'))]
@@ -172,7 +162,7 @@ export const startRules: readonly LintRule[] = [
     id: 'server-daemonizes',
     severity: 'error',
     description: "daemonize yes ends the container's main process",
-    fix: { summary: 'Keep the server in the foreground', snippet: snippets.inForeground },
+    fix: { summary: 'Keep the server in the foreground', remedy: remedies.inForeground },
     confirm: '--fault noop',
     of: 'both',
     check(server) {

@@ -1,5 +1,5 @@
-import * as snippets from '../../checker/fixes/snippets.ts';
 import { asMap } from '../../model/json-value.ts';
+import * as remedies from '../../remedy/remedies.ts';
 import { isCacheWithNodesConf } from '../../source/server/cache.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { below, mountAt } from '../../source/server/pod.ts';
@@ -23,7 +23,7 @@ export const storageRules: readonly LintRule[] = [
     id: 'persistence-off',
     severity: whenOnlyCopy,
     description: 'the data folder is on a persistent volume, but neither AOF nor snapshots are on',
-    fix: { summary: 'Turn on the append-only file', snippet: snippets.appendOnly },
+    fix: { summary: 'Turn on the append-only file', remedy: remedies.appendOnly },
     confirm: '--fault master-delete --hold none',
     of: 'data',
     check(server) {
@@ -44,7 +44,7 @@ export const storageRules: readonly LintRule[] = [
     description: 'persistence is configured, but the data folder is lost with the pod',
     fix: {
       summary: 'Mount a volume from volumeClaimTemplates at the data folder',
-      snippet: snippets.dataClaim,
+      remedy: remedies.dataClaim,
     },
     confirm: '--fault all-delete --claims one-pod,all',
     of: 'data',
@@ -68,7 +68,7 @@ export const storageRules: readonly LintRule[] = [
       'appendfsync no leaves it to the kernel when the append-only file reaches the disk',
     fix: {
       summary: 'Sync the append-only file every second',
-      snippet: snippets.syncEverySecond,
+      remedy: remedies.syncEverySecond,
     },
     confirm: '--nodes 2 --fault node-stop',
     of: 'data',
@@ -88,7 +88,7 @@ export const storageRules: readonly LintRule[] = [
     description: 'runAsUser without fsGroup on a claim',
     fix: {
       summary: "Set the pod's fsGroup, so that the kubelet makes the volume writable",
-      snippet: snippets.ownVolume,
+      remedy: remedies.ownVolume,
     },
     confirm: '--provider kubeconfig --allow-context CONTEXT --fault noop',
     of: 'data',

@@ -10,15 +10,29 @@ export type Place = NonNullable<Fix['place']>;
 export type PatchReport = TypeOf<typeof patch>;
 export type Verification = NonNullable<PatchReport['verification']>;
 
-/** The checks, whose fixes have the place and the snippet of the patch's change for their cause. */
-export function withPatchedFixes<
-  T extends { readonly cause?: { readonly id: string }; readonly fix?: Fix },
->(checks: readonly T[], patch: PatchReport): T[] {
-  return checks.map((check) => {
-    const { place, snippet } = patch.changes.find(({ cause }) => cause === check.cause?.id) ?? {};
-    // In the same file, the checker's line is the one that goes with the checker's snippet.
-    if (!check.fix || !place || (!snippet && place.file === check.fix.place?.file)) return check;
-    return { ...check, fix: { ...check.fix, place, ...(snippet && { snippet }) } };
+/** A check or a warning. */
+export interface Fixable {
+  readonly id: string;
+  readonly faultId?: string;
+  readonly client?: string;
+  readonly cause?: { readonly id: string };
+  readonly fix?: Fix;
+}
+
+/** The checker has no manifests, so a result that it finds again keeps the fix that the run wrote. */
+export function withFixesOf<T extends Fixable>(
+  written: readonly Fixable[],
+  judged: readonly T[],
+): T[] {
+  const keyOf = ({ id, faultId, client, cause }: Fixable): string =>
+    [id, faultId, client, cause?.id].join();
+  const byKey = Map.groupBy(
+    written.filter(({ fix }) => fix),
+    keyOf,
+  );
+  return judged.map((one) => {
+    const fix = one.fix && byKey.get(keyOf(one))?.shift()?.fix;
+    return fix ? { ...one, fix } : one;
   });
 }
 

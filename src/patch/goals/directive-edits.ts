@@ -1,9 +1,7 @@
 /** The places in which a directive can be set. The caller reads the result to see which one works. */
 import { fieldAt } from '../../model/json-value.ts';
 import { defaultSaveLines } from '../../model/server-facts.ts';
-import { appendCommand } from '../../remedy/directives.ts';
-import { shellWord } from '../../remedy/forms.ts';
-import { type SettingGoal, variableMark } from '../../remedy/goal.ts';
+import { type SettingGoal, type Variable, variableMark } from '../../remedy/goal.ts';
 import { type Line, likelyLines } from '../../source/server/likely.ts';
 import { below, linesBelow, type Origin } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
@@ -160,6 +158,11 @@ function atEndOfFile({ name, value }: SettingGoal, { settings: { fileOrigin } }:
   return [{ kind: 'line', origin: { ...fileOrigin, line }, from, to: [from, `${name} ${value}`] }];
 }
 
+function shellWord(text: string, variable: Variable | undefined): string {
+  if (text.includes(variableMark)) return `"${text.replace(variableMark, `$${variable?.name}`)}"`;
+  return [...'*&~<>'].some((special) => text.includes(special)) ? `'${text}'` : text;
+}
+
 function asFlag(goal: SettingGoal, server: Server): Way {
   const { launch, container } = server;
   if (launch === null) return null;
@@ -204,4 +207,10 @@ function beforeLaunch(
     ? replaceInLine(origin, start, `${command} && ${start}`)
     : null;
   return edit && [edit];
+}
+
+function appendCommand(line: string, variable: string, file: string): string {
+  return line.includes(variableMark)
+    ? `printf '\\n${line.replace(variableMark, '"%s"')}\\n' "$${variable}" >> ${file}`
+    : `printf '\\n${line}\\n' >> ${file}`;
 }

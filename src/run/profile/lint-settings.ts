@@ -9,6 +9,7 @@ import {
 } from '../../model/setting-rules.ts';
 import type { NodeView } from '../../model/view.ts';
 import type { Redact } from '../../redact/redact.ts';
+import type { ProposedFinding } from '../../remedy/remedy.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { Records } from '../evidence/records.ts';
 import { serverOf } from '../watch/world.ts';
@@ -17,7 +18,7 @@ import { serverOf } from '../watch/world.ts';
 export type LintSettings = (
   objects: readonly KubeObject[],
   reports: readonly ReportedSettings[],
-) => readonly SettingFinding[];
+) => readonly ProposedFinding[];
 
 /** Records the findings, so that `check` has them without the manifests. Never throws. */
 export function recordSettingFindings(

@@ -10,6 +10,7 @@ import type { Records } from '../evidence/records.ts';
 import type { RunOptions, RunResult } from '../run-options.ts';
 import type { Execution } from './2-execute.ts';
 import type { Judgement } from './3-judge.ts';
+import { finishFixes } from './finish-fixes.ts';
 import { publish, writeReport } from './publish.ts';
 
 /** What the earlier stages left for the report. */
@@ -41,6 +42,16 @@ export async function reportRun(
   const isPatchable = final.verdict === 'fail' && !failure && options.where.read === undefined;
   const patch = isPatchable ? await patchOrNone(options, setup, final.findings, records) : null;
   using _ = { [Symbol.dispose]: () => patch?.draft.remove() };
+  const fixed = await finishFixes({
+    options,
+    setup,
+    judgement,
+    patch,
+    redact: records.redact,
+  }).catch((error: unknown) => {
+    progress.say(`the snippets are only examples: ${describeError(error)}`);
+    return final;
+  });
   const input = {
     plan: hideChartSecrets(plan, records.redact),
     runId: options.runId,
@@ -54,6 +65,7 @@ export async function reportRun(
     startedAt,
     wallMs,
     judgement,
+    fixed,
     redact: records.redact,
     ...(patch && { patch }),
   };

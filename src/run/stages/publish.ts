@@ -4,7 +4,7 @@ import { WriteError } from '../../model/errors.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { remarkTexts } from '../../model/remark.ts';
 import type { Environment, Report } from '../../model/report.ts';
-import { withPatchedFixes } from '../../model/verdict/fix.ts';
+import { withFixesOf } from '../../model/verdict/fix.ts';
 import { withOwnPathsIn } from '../../patch/draft-paths.ts';
 import { migrationFile } from '../../patch/migration/text.ts';
 import type { Patch } from '../../patch/patch.ts';
@@ -48,6 +48,8 @@ interface PublishInput {
   readonly startedAt: string;
   readonly wallMs: () => number;
   readonly eventsFile: NdjsonWriter;
+  /** The results with their finished fixes. */
+  readonly fixed?: Pick<Evaluation, 'findings' | 'warnings'>;
   readonly patch?: Pick<Patch, 'report' | 'diff' | 'migration'>;
 }
 
@@ -64,9 +66,13 @@ export async function publish(input: PublishInput): Promise<Report> {
   // same verdict.
   await input.eventsFile.close(recorder.events.filter(({ kind }) => decisive.has(kind)));
   const first = reportOf(input, input.judgement.now()); // its last lines may be those that did not fit
-  const patch = input.patch?.report;
-  const patched = patch && { patch, checks: withPatchedFixes(first.checks, patch) };
-  return writeReport(input, { ...first, ...patched });
+  const { patch, fixed } = input;
+  return writeReport(input, {
+    ...first,
+    checks: withFixesOf(fixed?.findings ?? [], first.checks),
+    ...(first.warnings && { warnings: withFixesOf(fixed?.warnings ?? [], first.warnings) }),
+    ...(patch && { patch: patch.report }),
+  });
 }
 
 /** Writes the files of a report, in place of any that `publish` wrote before. */

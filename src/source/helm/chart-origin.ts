@@ -25,7 +25,6 @@ import { readYamlOrEmpty } from '../../platform/input-text.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
 import { chartContent, defaultsIn, lenientValues } from './chart-content.ts';
 import { templateLineOf } from './template-line.ts';
-import type { ValuesByName } from './value-match.ts';
 
 interface Rendered {
   readonly name: string;
@@ -148,7 +147,7 @@ function unlessRefused<T>(read: () => T): T | null {
 }
 
 /** The defaults, then the values files, then the assignments, as Helm merges them. */
-async function valuesOf({ chart, values }: Rendered): Promise<ValuesByName> {
+async function valuesOf({ chart, values }: Rendered): Promise<ChartOrigin['values']> {
   const byName = new Map<string, unknown>();
   const add = (value: unknown, name: string) => {
     if (name !== '') byName.set(name, value);

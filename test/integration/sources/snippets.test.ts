@@ -1,16 +1,17 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { everyAdvice } from '../../../src/checker/advice-catalogue.ts';
-import { tailoredAdvice } from '../../../src/checker/fixes/tailor.ts';
+import { exampleFix } from '../../../src/checker/fixes/tailor.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { validateManifests } from '../../../src/kube/validate.ts';
 import { lintRules } from '../../../src/lint/catalogue.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
+import * as suggestions from '../../../src/remedy/suggestions.ts';
 import { serversOf } from '../../../src/source/server/server.ts';
-import { factsOfServers } from '../../../src/source/server-facts.ts';
 import { type Form, forms, type OwnParts, ownSetup } from '../../support/own-setup.ts';
 import { manifestsOf, pasted } from '../../support/paste.ts';
+import { lintFix, runFix } from '../../support/remedied.ts';
 import { localContainer, localPassword } from '../support/local-container.ts';
 import { freePorts, RedisProcess } from '../support/redis-process.ts';
 
@@ -133,7 +134,7 @@ const triggers: readonly (readonly [rule: string, parts: OwnParts, only?: readon
 const idsIn = (objects: readonly KubeObject[]) => lintObjects(objects).findings.map(({ id }) => id);
 
 function snippetOf(objects: readonly KubeObject[], id: string) {
-  const snippet = lintObjects(objects).findings.find((one) => one.id === id)?.fix.snippet;
+  const snippet = lintFix(objects, id)?.snippet;
   if (!snippet) throw new Error(`no snippet for ${id}; there is ${idsIn(objects)}`);
   return snippet;
 }
@@ -159,7 +160,7 @@ test.each(
 )('the snippet of $id works where the start is $form', async ({ id, parts, form }) => {
   const before = ownSetup(form, parts);
   const kind = lintRules.find((rule) => rule.id === id)?.of === 'sentinel' ? 'sentinel' : 'data';
-  const after = pasted(before, snippetOf(before, id), kind);
+  const after = pasted(before, snippetOf(before, id));
   expect(idsIn(after)).not.toContain(id);
   // It must not go because lint can no longer read the set-up.
   expect(lintObjects(after).servers).toEqual(lintObjects(before).servers);
@@ -179,9 +180,10 @@ test('a server does refuse arguments that repeat its command', async () => {
 const needsMore = /^(replicaof|loadmodule|tls-port|cluster-bus-port-protected-mode) /m;
 const plainDirectives = new Map(
   everyAdvice
-    .filter(({ snippet }) => snippet?.language === 'redis.conf' && !('write' in snippet))
-    .filter(({ snippet }) => !needsMore.test(snippet?.text ?? ''))
-    .map((advice) => [advice.snippet?.text, advice]),
+    .filter(({ remedy }) => !remedy || Object.values(suggestions).includes(remedy))
+    .filter((advice) => exampleFix(advice).snippet?.language === 'redis.conf')
+    .map((advice) => [exampleFix(advice).snippet?.text ?? '', advice] as const)
+    .filter(([text]) => !needsMore.test(text)),
 );
 /** The opposite of what these snippets say. */
 const unusual = [
@@ -195,10 +197,10 @@ const unusual = [
 describe.each(['command', 'flags'] as const)('where the start is %s', (form) => {
   test.each([...plainDirectives])("a server accepts a cause's %j", async (_, advice) => {
     const before = ownSetup(form, { conf: unusual, replicas: 3 });
-    const servers = factsOfServers({ objects: before, selector: null });
-    const { snippet } = tailoredAdvice(advice, { servers, victimWorkloads: [] });
+    const { snippet } = runFix(before, advice);
     if (!snippet) throw new Error('no snippet');
-    await expectToServe(pasted(before, snippet));
+    const conf = [...unusual, ...snippet.text.split('\n').filter((line) => !line.startsWith('#'))];
+    await expectToServe(advice.remedy ? pasted(before, snippet) : ownSetup(form, { conf }));
   });
 });
 

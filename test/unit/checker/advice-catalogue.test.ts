@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { everyAdvice } from '../../../src/checker/advice-catalogue.ts';
+import { exampleFix } from '../../../src/checker/fixes/tailor.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { validateManifests } from '../../../src/kube/validate.ts';
 import { lintRules } from '../../../src/lint/catalogue.ts';
@@ -11,9 +12,11 @@ import { adviceOf } from './causes/build-context.ts';
 function snippetsIn(...languages: readonly Snippet['language'][]): readonly string[] {
   // This lint rule shows a part of a Role.
   const ofLint = lintRules.filter(({ id }) => id !== 'labeller-misses-pods');
-  const texts = [...everyAdvice, ...ofLint.map(({ fix }) => fix)].flatMap(({ snippet }) =>
-    snippet && languages.includes(snippet.language) ? snippet.text : [],
-  );
+  const texts = [...everyAdvice, ...ofLint.map(({ fix }) => fix)]
+    .map(exampleFix)
+    .flatMap(({ snippet }) =>
+      snippet && languages.includes(snippet.language) ? snippet.text : [],
+    );
   expect(texts).not.toEqual([]);
   return [...new Set(texts)];
 }
@@ -88,7 +91,7 @@ test.each([
   ['fd00::1:6379@16379', '10.9.9.9:6379@16379'],
 ])("the rewrite snippet turns %s into the pod's address and leaves its peers", (before, after) => {
   const nodes = (own: string) => `a ${own} myself,master - 0\nb 10.1.2.7:6379@16379 slave a 0\n`;
-  const command = adviceOf('partial-address-rewrite').snippet?.text.split('\n').at(-1) ?? '';
+  const command = adviceOf('partial-address-rewrite').remedy?.example.text.split('\n').at(-1) ?? '';
   const { stdout } = spawnSync('sh', ['-c', command.replace(/ -i| \/data\/nodes.conf/g, '')], {
     input: nodes(before),
     env: { ...process.env, POD_IP: '10.9.9.9' },
@@ -105,7 +108,9 @@ test('the snippet that waits for the first AOF rewrite shows only figures that r
 });
 
 test('no fix reads from a cluster that is gone after the run, or runs files that the user lacks', () => {
-  const texts = everyAdvice.map(({ summary, snippet }) => `${summary} ${snippet?.text}`);
+  const texts = everyAdvice
+    .map(exampleFix)
+    .map(({ summary, snippet }) => `${summary} ${snippet?.text}`);
   expect(
     texts.filter((text) => /kubectl (logs|describe|get)|helm get|redis-k8s-chaos run/.test(text)),
   ).toEqual([]);

@@ -81,3 +81,16 @@ test('all pods at once: passes a plan that expects this failure, and fails one t
     rmSync(dir, { recursive: true, force: true });
   }
 });
+
+test('a stored fix stays, because only the run had the manifests', () => {
+  const { dir, report } = unpacked('all-delete');
+  try {
+    const fix = { summary: 'As stored', place: { object: 'StatefulSet redis', value: 'a.b' } };
+    const checks = judgeStored(dir).checks.map((one) => (one.fix ? { ...one, fix } : one));
+    expect(checks.map((one) => one.fix)).toContain(fix);
+    writeFileSync(join(dir, 'report.json'), JSON.stringify({ ...report, checks }));
+    expect(judgeStored(dir).checks).toEqual(checks);
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
+});

@@ -3,15 +3,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { lintWithChartValues } from '../../../src/lint/chart-values.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import { lint } from '../../../src/lint/lint.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
-import { placesWithChartValues } from '../../../src/source/helm/proven-values.ts';
 import { renderChart } from '../../../src/source/render/chart.ts';
 import { objectsWith } from './build.ts';
 
-/** Goal: lint and a run name a chart's value only where changing it changes what they found. */
+/** Goal: lint names a chart's value only where changing it corrects what lint found. */
 
 const hasHelm = (await findOnPath('helm', process.env)) !== null;
 const dir = mkdtempSync(join(tmpdir(), 'rkc-chart-values-'));
@@ -65,34 +63,38 @@ function chartWith(name: string, appendonly: string): string {
   return path;
 }
 
-async function placesIn(path: string, anchor: string, files: readonly string[] = []) {
-  const { objects } = await renderChart({ path, namespace: 'default', values: files });
-  const { findings } = await lintWithChartValues(objects, {});
-  const app = { own: true, service: 'app' };
-  const setup = { objects, selector: null, app, shipped: false };
-  const places = await placesWithChartValues(setup as Parameters<typeof placesWithChartValues>[0]);
-  return {
-    lint: findings.map(({ fix }) => fix.place),
-    run: places.find((one) => one.anchor === anchor)?.place,
-  };
+async function fixIn(flags: { chart: string; values?: string[] }, id = 'persistence-off') {
+  execFileSync('git', ['init', '--quiet', dir]);
+  const { findings } = await lint(null, { values: flags, origins: {} }, undefined, 'kind');
+  return findings.find((one) => one.id === id)?.fix;
 }
 
 describe.skipIf(!hasHelm)('a value of a chart', () => {
   test('is named where the template uses it', async () => {
-    const path = chartWith('used', '{{ .Values.appendonly }}');
-    const file = join(path, 'templates/redis.yaml');
-    const place = { object: 'ConfigMap redis', file, line: 8, value: 'appendonly' };
-    const { lint, run } = await placesIn(path, 'appendonly-off');
-    expect(lint).toContainEqual(place);
-    expect(run).toEqual(place);
+    const chart = chartWith('used', '{{ .Values.appendonly }}');
+    const file = join(chart, 'values.yaml');
+    expect((await fixIn({ chart }))?.place).toEqual({
+      object: 'ConfigMap redis',
+      file,
+      line: 1,
+      value: 'appendonly',
+    });
   });
 
   test('is not named where the template ignores it, although name and content match', async () => {
-    const path = chartWith('ignored', 'no');
-    const place = { object: 'ConfigMap redis', line: 8, file: join(path, 'templates/redis.yaml') };
-    const { lint, run } = await placesIn(path, 'appendonly-off');
-    expect(lint).toContainEqual(place);
-    expect(run).toEqual(place);
+    const chart = chartWith('ignored', 'no');
+    const file = join(chart, 'templates/redis.yaml');
+    expect((await fixIn({ chart }))?.place).toEqual({ object: 'ConfigMap redis', line: 8, file });
+  });
+
+  test("is said to be missing, without a snippet for a packed chart's template", async () => {
+    chartWith('fixed', 'no');
+    execFileSync('tar', ['-czf', 'fixed.tgz', 'fixed'], { cwd: dir });
+    const file = join(dir, 'empty.yaml');
+    writeFileSync(file, '');
+    const fix = await fixIn({ chart: join(dir, 'fixed.tgz'), values: [file] });
+    expect(fix?.summary).toContain('No value was found');
+    expect(fix).not.toHaveProperty('snippet');
   });
 
   test("that turns a feature off is named at its line in the user's file, for a packed chart", async () => {
@@ -104,12 +106,13 @@ describe.skipIf(!hasHelm)('a value of a chart', () => {
       object: 'StatefulSet redis',
       file,
       line: 3,
-      template: 'packed/templates/redis.yaml',
       value: 'persistence.enabled',
     };
-    const { lint, run } = await placesIn(join(dir, 'packed.tgz'), 'ephemeral-data-volume', [file]);
-    expect(lint.filter(({ value }) => value !== undefined)).toEqual([place]);
-    expect(run).toEqual(place);
+    const fix = await fixIn(
+      { chart: join(dir, 'packed.tgz'), values: [file] },
+      'data-not-persistent',
+    );
+    expect(fix?.place).toEqual(place);
   });
 });
 

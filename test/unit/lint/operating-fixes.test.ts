@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { ownSetup } from '../../support/own-setup.ts';
 import { pasted } from '../../support/paste.ts';
+import { lintFix } from '../../support/remedied.ts';
 import { explained, failed } from '../checker/causes/build-context.ts';
-import { manifestText, objectsWith } from './build.ts';
+import { objectsWith } from './build.ts';
 import { copiedTo, failover, hook, renewed, sentinelWith } from './operating-cases.ts';
 
 /** Goal: a fix fits the set-up, and removes its finding when it is pasted. */
@@ -15,23 +15,24 @@ import { copiedTo, failover, hook, renewed, sentinelWith } from './operating-cas
 const idsIn = (objects: KubeObject[]) => lintObjects(objects).findings.map(({ id }) => id);
 
 function snippetOf(objects: KubeObject[], id: string) {
-  const snippet = lintObjects(objects).findings.find((one) => one.id === id)?.fix.snippet;
+  const snippet = lintFix(objects, id)?.snippet;
   if (!snippet) throw new Error(`no snippet for ${id}`);
   return snippet;
 }
 
 test('the advised claim is large enough', () => {
   const parts = { conf: ['maxmemory 2gb', 'appendonly yes'] };
-  const { text } = snippetOf(objectsWith(parts), 'claim-too-small');
-  const after = manifestText(parts).replace('1Gi', parse(text).storage);
-  expect(idsIn(parseManifests(after, 'after.yaml'))).not.toContain('claim-too-small');
+  const before = objectsWith(parts);
+  expect(idsIn(pasted(before, snippetOf(before, 'claim-too-small')))).not.toContain(
+    'claim-too-small',
+  );
 });
 
 test('a higher CPU limit leaves the request as it was', () => {
   const before = objectsWith(sentinelWith('5m'));
   const snippet = snippetOf(before, 'sentinel-cpu-throttled');
   expect(parse(snippet.text).resources.requests).toEqual({ cpu: '5m' });
-  expect(idsIn(pasted(before, snippet, 'sentinel'))).not.toContain('sentinel-cpu-throttled');
+  expect(idsIn(pasted(before, snippet))).not.toContain('sentinel-cpu-throttled');
 });
 
 test("the hook waits on the server's own port", () => {

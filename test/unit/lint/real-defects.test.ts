@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { lintObjects } from '../../../src/lint/findings.ts';
+import { yaml } from '../../../src/model/verdict/fix.ts';
+import { serversOf } from '../../../src/source/server/server.ts';
+import { pasted } from '../../support/paste.ts';
+import { lintFix } from '../../support/remedied.ts';
 import { objectsWith, type Parts } from './build.ts';
 import { claimAt, deployment, twoBudgets } from './defect-cases.ts';
 
@@ -8,7 +12,7 @@ import { claimAt, deployment, twoBudgets } from './defect-cases.ts';
 
 const findings = (parts: Parts) => lintObjects(objectsWith(parts)).findings;
 const found = (parts: Parts, id: string) => findings(parts).find((one) => one.id === id);
-const snippet = (parts: Parts, id: string) => found(parts, id)?.fix.snippet?.text ?? '';
+const snippet = (parts: Parts, id: string) => lintFix(objectsWith(parts), id)?.snippet?.text ?? '';
 
 test('the lines with a comment are printed without it', () => {
   const id = 'comment-after-directive';
@@ -25,23 +29,25 @@ test.each([
 ])('the finding for "%s" quotes no secret', (line) => {
   const finding = found({ conf: [line] }, 'comment-after-directive');
   expect(finding?.severity).toBe('error');
-  expect(JSON.stringify(finding)).not.toContain('S3CR3T');
+  expect(
+    JSON.stringify([finding, snippet({ conf: [line] }, 'comment-after-directive')]),
+  ).not.toContain('S3CR3T');
 });
 
 test('a claim beside the data has one fix, which takes the place of an emptyDir', () => {
   const conf = ['appendonly yes'];
   const wrong = { conf, container: claimAt('/mnt/redis', { name: 'run', mountPath: '/data' }) };
   expect(findings(wrong).map(({ id }) => id)).toEqual(['claim-beside-data']);
-  const container = parse(snippet(wrong, 'claim-beside-data'));
-  expect(container).toEqual(claimAt('/data'));
-  expect(findings({ conf, container })).toEqual([]);
+  const after = pasted(objectsWith(wrong), yaml(snippet(wrong, 'claim-beside-data')));
+  expect(serversOf(after)[0]?.container.spec).toMatchObject(claimAt('/data'));
+  expect(lintObjects(after).findings).toEqual([]);
 });
 
 test('no snippet takes away a volume that an init container fills', () => {
   const run = { name: 'run', mountPath: '/data' };
   const initContainers = [{ name: 'init', command: ['mkdir', '/data/x'], volumeMounts: [run] }];
   const parts = { container: claimAt('/mnt/redis', run), pod: { initContainers } };
-  expect(found(parts, 'claim-beside-data')?.fix).not.toHaveProperty('snippet');
+  expect(lintFix(objectsWith(parts), 'claim-beside-data')).not.toHaveProperty('snippet');
 });
 
 test('the strategy of the snippet ends the finding about a rollout', () => {

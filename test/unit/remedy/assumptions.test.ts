@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { strategyNotes } from '../../../src/fix/migrations.ts';
+import { strategyNotes } from '../../../src/fix/rollout-notes.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { findingKeys } from '../../../src/lint/proposals.ts';
 import { readGoal } from '../../../src/patch/goals/read-goal.ts';
 import { ownSetup } from '../../support/own-setup.ts';
-import { corrected, correctionFor } from '../../support/remedied.ts';
+import { corrected, correctionFor, lintFix } from '../../support/remedied.ts';
 import { shell } from '../lint/build.ts';
 import { server } from '../patch/drafted.ts';
 
@@ -18,9 +18,11 @@ const probeFor = (container: object) => correctionFor(probed(container), 'livene
 test('a probe with a shell is a question for an image that may have none', () => {
   const image = 'registry.test/hardened/redis:8.0';
   expect(probeFor({ image })?.question).toContain('sh and grep');
-  expect(probeFor({ image })?.snippet?.text).toContain('sh and grep');
+  expect(lintFix(probed({ image }), 'liveness-kills-loading')?.snippet?.text).toContain(
+    'sh and grep',
+  );
   for (const known of [{}, { image, readinessProbe: shell('redis-cli ping') }])
-    expect(Object.keys(probeFor(known) ?? {})).toEqual(['goals', 'snippet']);
+    expect(Object.keys(probeFor(known) ?? {})).toEqual(['goals']);
 });
 
 const reading = (script: string) => ({
@@ -57,19 +59,22 @@ test.each([
   ['cache.eu', false],
 ])('a Deployment named %s can become a StatefulSet: %s', (name, fits) => {
   const objects = ownSetup('command', { isDeployment: true, name });
-  const { goals: [goal] = [], snippet } = correctionFor(objects, 'replacement-before-save') ?? {};
+  const { goals: [goal] = [], caveat = '' } =
+    correctionFor(objects, 'replacement-before-save') ?? {};
   expect(goal && readGoal(goal, objects).edits !== null).toBe(fits);
-  expect(snippet?.text.includes('rename it')).toBe(!fits);
+  expect(caveat.includes('rename it')).toBe(!fits);
 });
 
-test('a migration to a StatefulSet suspends GitOps before it deletes the Deployment', () => {
-  for (const [objects, rule] of [
-    [ownSetup('command', { isDeployment: true }), 'replacement-before-save'],
-    [parseManifests(server.replace('"no"', '"yes"'), 'store.yaml'), 'data-not-persistent'],
+test('the move to a StatefulSet is a migration, whose kind says whether the files follow', () => {
+  for (const [objects, rule, kind] of [
+    [ownSetup('command', { isDeployment: true }), 'replacement-before-save', 'pod-replaced'],
+    [
+      parseManifests(server.replace('"no"', '"yes"'), 'store.yaml'),
+      'data-not-persistent',
+      'files-left-behind',
+    ],
   ] as const)
-    expect(correctionFor(objects, rule)?.migration?.steps.join('\n')).toMatch(
-      /healthChecks\nSuspend Flux.*\nDelete the Deployment/,
-    );
+    expect(correctionFor(objects, rule)?.migration?.kind).toBe(kind);
 });
 
 test('the command before Recreate never relies on the current namespace', () => {

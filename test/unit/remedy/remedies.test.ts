@@ -11,7 +11,7 @@ import { directives } from '../../../src/remedy/directives.ts';
 import { serversOf } from '../../../src/source/server/server.ts';
 import { factsOfServers } from '../../../src/source/server-facts.ts';
 import { type Form, forms, type OwnParts, ownSetup } from '../../support/own-setup.ts';
-import { corrected, correctionFor } from '../../support/remedied.ts';
+import { corrected, correctionFor, lintFix } from '../../support/remedied.ts';
 
 test('each remedy has an id of its own', () => {
   expect(remedies.length).toBeGreaterThan(2);
@@ -175,8 +175,8 @@ test('the first argument of Redis 6.0 comes with its default snapshots', () => {
   expect(findingKeys(setup('redis:6.2', '--hz', '20'))).not.toContain('persistence-off');
   const rule = 'limit-without-maxmemory';
   expect(findingKeys(after(setup('redis:6.0'), rule))).not.toContain('persistence-off');
-  expect(correctionFor(setup('redis:6.0'), rule)?.snippet?.text).toContain('--save');
-  expect(correctionFor(setup('redis:6.2'), rule)?.snippet?.text).not.toContain('--save');
+  expect(lintFix(setup('redis:6.0'), rule)?.snippet?.text).toContain('--save');
+  expect(lintFix(setup('redis:6.2'), rule)?.snippet?.text).not.toContain('--save');
 });
 
 test('a higher limit does not raise the request, and a new probe keeps the patience of the old', () => {
@@ -251,7 +251,7 @@ test('a replica in another workload needs masterauth only if its master has a pa
 
 test('exec is not offered where it would skip a command', () => {
   const objects = ownSetup('command', { container: runs('redis-server\ncp a b').exec });
-  expect(correctionFor(objects, 'shell-swallows-sigterm')?.snippet).toBeNull();
+  expect(lintFix(objects, 'shell-swallows-sigterm')).not.toHaveProperty('snippet');
 });
 
 test('a size comes from the running server where the manifests hide it', () => {

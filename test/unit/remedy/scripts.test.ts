@@ -13,7 +13,7 @@ import {
 import { serversOf } from '../../../src/source/server/server.ts';
 import { factsOfServers } from '../../../src/source/server-facts.ts';
 import { type Form, forms, type OwnParts, ownSetup } from '../../support/own-setup.ts';
-import { corrected, correctionFor } from '../../support/remedied.ts';
+import { corrected, correctionFor, lintFix, runFix } from '../../support/remedied.ts';
 
 const cluster = (...conf: string[]): OwnParts => ({
   conf: ['cluster-enabled yes', ...conf],
@@ -154,7 +154,7 @@ test('a liveness probe cannot end the wait for a failover', () => {
 test('only a server that the Sentinels watch becomes a replica, and that is a migration', () => {
   const objects = [...ownSetup('command', watched), ...ownSetup('command', { name: 'other' })];
   expect(written(askSentinelsAtStart, objects)?.migration).toBeDefined();
-  expect(written(askSentinelsAtStart, objects, 'other')?.goals).toBeUndefined();
+  expect(written(askSentinelsAtStart, objects, 'other')?.question).toContain('belong to these');
 });
 
 test('a server announces its name as the Sentinels spell it, in place of its address', () => {
@@ -171,7 +171,8 @@ test('a server announces its name as the Sentinels spell it, in place of its add
 
 test('a name that a script computes is announced in full once a run has seen it so', () => {
   const flagFor = (remedy: typeof announceFullName, sentinel: string[]) =>
-    written(remedy, ownSetup('command', { ...watched, sentinel }))?.snippet?.text;
+    runFix(ownSetup('command', { ...watched, sentinel }), { summary: '', remedy, at: [] }).snippet
+      ?.text;
   const computed = ['sentinel monitor main $MASTER 6379 2'];
   expect(flagFor(announceFullName, computed)).toContain('$(hostname -f)');
   expect(flagFor(announceHostName, computed)).toContain('$HOSTNAME.cache-pods');
@@ -180,9 +181,9 @@ test('a name that a script computes is announced in full once a run has seen it 
 
 test("no snippet writes to a Sentinel's read-only file, and its log leads to the copy", () => {
   const objects = ownSetup('command', readOnly({ command: ['redis-sentinel', file] }));
-  const { text } = correctionFor(objects, 'sentinel-identity-changes')?.snippet ?? {};
+  const { text } = lintFix(objects, 'sentinel-identity-changes')?.snippet ?? {};
   expect(text).toContain('>> /run/sentinel/sentinel.conf');
   expect(text).not.toContain(`> ${file}`);
   const line = `# Sentinel config file ${file} is not writable: Read-only file system. Exiting...`;
-  expect(startRefusal([line], true)?.advice.snippet).toBe(writableSentinelConf);
+  expect(startRefusal([line], true)?.advice.remedy).toBe(writableSentinelConf);
 });

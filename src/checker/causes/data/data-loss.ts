@@ -1,8 +1,9 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { upgradeFault } from '../../../model/fault.ts';
-import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import { shell } from '../../../model/verdict/fix.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { type Advice, atSetting, inConfig, inScript, inWorkload } from '../../fixes/advice.ts';
 import { persist } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
@@ -44,7 +45,7 @@ export function isOfLostData(symptoms: readonly Symptom[], context: CauseContext
 const waitForOldPod: Advice = {
   summary:
     'Run the server in a StatefulSet with the same claim, which waits for the old pod to end; the strategy Recreate waits only in a rollout, and not after a delete or an eviction',
-  snippet: snippets.waitForOldPod,
+  remedy: remedies.waitForOldPod,
   at: inWorkload,
   inVictim: true,
 };
@@ -62,7 +63,7 @@ export const dataLossCauses = [
       (differenceText(context, ({ about }) => about.startsWith('maxmemory')) || true),
     fix: {
       summary: 'Give every server of a shard the same maxmemory, in its configuration file',
-      snippet: snippets.sameMaxmemory,
+      remedy: remedies.sameMaxmemory,
       at: inConfig,
     },
   },
@@ -122,7 +123,7 @@ export const dataLossCauses = [
     },
     fix: {
       summary: 'Set replica-read-only yes, and route the app to the master',
-      snippet: snippets.readOnlyReplicas,
+      remedy: remedies.readOnlyReplicas,
       at: atSetting('replica-read-only'),
     },
   },
@@ -150,7 +151,7 @@ export const dataLossCauses = [
     matches: (_, context) => context.wiped && has(relatedSymptoms(context), 'others-killed'),
     fix: {
       summary: 'Check their liveness probe: it must pass during a failover',
-      snippet: snippets.tolerantLiveness,
+      remedy: remedies.tolerantLiveness,
       at: ['server-liveness-probe', ...inWorkload],
     },
     narrow: without('livenessProbe', ofServers, findWhatStops),
@@ -172,7 +173,7 @@ export const dataLossCauses = [
     fix: {
       summary:
         'Start the server with exec, so that it receives SIGTERM, and check its log for a failed shutdown',
-      snippet: snippets.execServer,
+      remedy: remedies.execServer,
       at: inScript,
       inVictim: true,
     },
@@ -188,7 +189,7 @@ export const dataLossCauses = [
     fix: {
       summary:
         'Use a StatefulSet with a volume: unlike a Deployment, it waits for the old pod to end',
-      snippet: snippets.dataClaim,
+      remedy: remedies.dataClaim,
       at: inWorkload,
       inVictim: true,
     },
@@ -232,7 +233,7 @@ export const dataLossCauses = [
     fix: {
       summary:
         'Let replicas keep their data on a volume, and let a pod become ready only once it is in sync, so that a rollout waits for it',
-      snippet: snippets.readyInSync,
+      remedy: remedies.readyInSync,
       at: inWorkload,
     },
   },
@@ -248,7 +249,7 @@ export const dataLossCauses = [
       withSentinels: {
         summary:
           'Let a master that lost its data wait at its start until the Sentinels name another, or keep its data with appendonly on a volume that outlives the pod',
-        snippet: snippets.askSentinelsAtStart,
+        remedy: remedies.askSentinelsAtStart,
         at: inScript,
         inVictim: true,
       },
@@ -264,7 +265,7 @@ export const dataLossCauses = [
     matches: anySymptom('sample-missing'),
     fix: {
       summary: 'Keep replica-read-only and replica-ignore-maxmemory at yes',
-      snippet: redisConf('replica-read-only yes', 'replica-ignore-maxmemory yes'),
+      remedy: remedies.exactReplicas,
       at: inConfig,
     },
   },

@@ -1,7 +1,7 @@
 import { redisConf } from '../../../model/verdict/fix.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { atSetting, inWorkload } from '../../fixes/advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import { type Cause, has, relatedSymptoms } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { writeChecks } from './data-loss.ts';
@@ -26,7 +26,7 @@ export const diskCauses = [
       context.disk?.endedBy === 'liveness-probe' && lostFromFiles(symptoms, context),
     fix: {
       summary: 'Let the liveness probe accept MISCONF, because a restart frees no space',
-      snippet: snippets.livenessOnFullDisk,
+      remedy: remedies.livenessOnFullDisk,
       at: ['server-liveness-probe', ...inWorkload],
       inVictim: true,
     },
@@ -59,7 +59,6 @@ export const diskCauses = [
     fix: {
       summary:
         "Read in the server's log why the save failed; it needs a writable data directory (dir), free space, and memory to fork",
-      snippet: null,
       at: inWorkload,
       inVictim: true,
     },
@@ -75,7 +74,7 @@ export const diskCauses = [
       context.disk?.durability?.syncSuspended === true && lostFromFiles(symptoms, context),
     fix: {
       summary: 'Set no-appendfsync-on-rewrite no; writes may then be slower during a rewrite',
-      snippet: snippets.syncDuringRewrite,
+      remedy: remedies.syncDuringRewrite,
       at: atSetting('no-appendfsync-on-rewrite'),
       inVictim: true,
     },

@@ -2,13 +2,12 @@ import { traitsOf } from '../../../fault/catalogue.ts';
 import type { DurabilityEvent } from '../../../model/event/disk.ts';
 import { masteredShard } from '../../../model/fault.ts';
 import { restartedContainer } from '../../../model/kube/pod.ts';
-import { redisConf } from '../../../model/verdict/fix.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { hasTakenOver } from '../../availability/timeline.ts';
 import { durabilityOf } from '../../data/durability.ts';
 import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { wasStopped } from '../../structure/pod-trouble.ts';
 
@@ -119,7 +118,7 @@ export function diskFactsOf(run: RunIndex, fault: IndexedFault): DiskFacts | nul
 const appendOnlyOnClaim: Advice = {
   summary:
     'Turn on appendonly, because a snapshot lacks the writes since it was taken; on servers that have data, run CONFIG SET appendonly yes before the rollout',
-  snippet: snippets.appendOnly,
+  remedy: remedies.appendOnly,
   at: ['appendonly-off', ...atSetting('appendonly')],
   inVictim: true,
 };
@@ -127,7 +126,7 @@ const appendOnlyOnClaim: Advice = {
 const keepAppendOnlyFile: Advice = {
   summary:
     'Mount a volume that outlives the pod at the data directory (dir), and keep its files at the start; appendonly is on already',
-  snippet: snippets.dataClaim,
+  remedy: remedies.dataClaim,
   at: ['ephemeral-data-volume', ...inWorkload],
   inVictim: true,
 };
@@ -135,7 +134,6 @@ const keepAppendOnlyFile: Advice = {
 const keepFiles: Advice = {
   summary:
     'Look for what deletes or replaces the data files at the start, or changes dir or appendfilename; appendonly is on and a claim holds the files',
-  snippet: null,
   at: inScript,
   inVictim: true,
 };
@@ -143,7 +141,7 @@ const keepFiles: Advice = {
 const syncEveryWrite: Advice = {
   summary:
     'Set appendfsync always where no write may be lost with the power; it makes every write wait for the disk',
-  snippet: redisConf('appendfsync always'),
+  remedy: remedies.syncAlways,
   at: atSetting('appendfsync'),
   inVictim: true,
 };
@@ -151,7 +149,6 @@ const syncEveryWrite: Advice = {
 const copyElsewhere: Advice = {
   summary:
     'Keep a copy outside this volume: a replica that can take over, or more frequent backups. No setting saves writes whose disk is lost',
-  snippet: null,
   at: inWorkload,
   inVictim: true,
 };

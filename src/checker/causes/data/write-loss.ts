@@ -1,4 +1,5 @@
 import { shell } from '../../../model/verdict/fix.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
 import { inAppCode, persist } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
@@ -12,7 +13,6 @@ import { missingPersistence } from './persistence.ts';
 const despiteFence: Advice = {
   summary:
     'Route clients through an address that follows the failover. The servers have min-replicas-to-write already, which shortens this window and does not close it',
-  snippet: null,
   at: inWorkload,
 };
 
@@ -24,7 +24,6 @@ const waitForReplica: Advice = {
   withJobs: {
     summary:
       'Where a job must survive, send WAIT after adding it, on the same connection, and add it again after a reply of 0; a worker may then get it twice, and that narrows the loss and does not rule it out',
-    snippet: null,
     at: ['app-workload'],
   },
 };
@@ -109,7 +108,7 @@ export const writeLossCauses = [
     fix: {
       summary:
         'Route clients through an address that follows the failover, and let a master without replicas refuse writes',
-      snippet: snippets.fence,
+      remedy: remedies.fence,
       at: inWorkload,
     },
     narrow: (context) => withoutSurge(context) ?? (context.unfenced ? null : despiteFence),

@@ -1,10 +1,10 @@
 import type { ContainerExit } from '../../../model/verdict/diagnosis.ts';
 import type { StartSymptom, Symptom } from '../../../model/verdict/symptom.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import { isLastingExit } from '../../diagnostics/pods.ts';
 import { inEitherWorkload, startRefusal } from '../../diagnostics/server-log.ts';
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
 import { crashSymptom } from '../../structure/start/start-symptoms.ts';
 import { type Cause, symptomsOfKind } from '../cause.ts';
@@ -80,8 +80,8 @@ function byStoppers(otherwise: string): NonNullable<Cause['narrow']> {
         ? otherwise
         : `Look for a failing ${names.join(' or ')}, which must allow for the time that the server needs to start. ${otherwise}`;
     const isMoot =
-      general.snippet === snippets.patientStartup && lacks(context, 'livenessProbe', workloads);
-    return byEvents(context, { ...general, summary, ...(isMoot && { snippet: null }) });
+      general.remedy === remedies.patientStartup && lacks(context, 'livenessProbe', workloads);
+    return byEvents(context, { ...general, summary, ...(isMoot && { remedy: null }) });
   };
 }
 
@@ -92,11 +92,11 @@ function byEvents(context: CauseContext, general: Advice): Advice {
   const probe = ['Startup', 'Liveness'].find((name) => hasEvent(`Unhealthy: ${name} probe`));
   if (hasEvent('FailedPostStartHook')) {
     const summary = 'Correct the postStart hook: when it fails, the kubelet stops the container';
-    return inExitingWorkload(context, { ...general, summary, snippet: null });
+    return inExitingWorkload(context, { ...general, summary, remedy: null });
   }
   if (probe === undefined) return inExitingWorkload(context, general);
   const summary = `Correct the ${probe.toLowerCase()} probe, which fails: it must pass on a healthy server, and allow for the time that the server needs to start`;
-  return inExitingWorkload(context, { ...general, summary, snippet: null });
+  return inExitingWorkload(context, { ...general, summary, remedy: null });
 }
 
 /** A refusal in the log of a container that keeps running, because its script outlives the server. */
@@ -133,7 +133,7 @@ export const crashCauses = [
     fix: {
       summary:
         'Look for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server, with daemonize no',
-      snippet: snippets.execServer,
+      remedy: remedies.execServer,
       at: inWorkload,
     },
     narrow: byStoppers(
@@ -148,7 +148,7 @@ export const crashCauses = [
     matches: (symptoms, context) => isLooping('memory', symptoms, context),
     fix: {
       summary: 'Raise the memory limit, or set maxmemory well below it',
-      snippet: snippets.memoryForFork,
+      remedy: remedies.memoryForFork,
       // It may be any container of the pod.
       at: inWorkload,
     },
@@ -164,7 +164,7 @@ export const crashCauses = [
     fix: {
       summary:
         'Look for a failing liveness probe or postStart hook; both must allow for the time that the server needs to start',
-      snippet: snippets.patientStartup,
+      remedy: remedies.patientStartup,
       at: inWorkload,
     },
     narrow: byStoppers("The pod's Events and log may show what sends the signal"),
@@ -181,7 +181,6 @@ export const crashCauses = [
     fix: {
       summary:
         'Correct what its exit reason and log lines name; logs/ in the report folder has the whole log',
-      snippet: null,
       at: inWorkload,
     },
     narrow: (context, fix) => {
@@ -204,7 +203,6 @@ export const crashCauses = [
     fix: {
       summary:
         'Correct what the log names, and start the server with exec, so that its exit ends the container',
-      snippet: null,
       at: inWorkload,
     },
     narrow: (context) => {
@@ -221,7 +219,6 @@ export const crashCauses = [
     fix: {
       summary:
         'Add the object that the event names to the set-up, or correct its name in the volume',
-      snippet: null,
       at: inEitherWorkload,
     },
     narrow: (context, fix) => ({ ...fix, workload: unmounted(context)?.workload }),

@@ -1,4 +1,5 @@
 import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { atSetting, inWorkload } from '../../fixes/advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { anySymptom, type Cause, has, symptomsOfKind } from '../cause.ts';
@@ -29,7 +30,7 @@ export const formingCauses = [
     matches: anySymptom('too-few-servers'),
     fix: {
       summary: 'Run three masters, each with a replica that can take over',
-      snippet: snippets.inSpecOf('StatefulSet', 'replicas: 6'),
+      remedy: remedies.podsForReplicas,
       at: ['server-replicas', ...inWorkload],
     },
   },
@@ -43,7 +44,7 @@ export const formingCauses = [
     fix: {
       summary:
         'Announce status.podIP, or only the first word of hostname -I, which lists every address and ends with a space',
-      snippet: snippets.announcePodIp,
+      remedy: remedies.announcePodIp,
       at: atSetting('cluster-announce-ip'),
     },
   },
@@ -77,7 +78,7 @@ export const formingCauses = [
     fix: {
       summary:
         'Set cluster-announce-ip to status.podIP, as an argument, because Kubernetes expands no variable in a file',
-      snippet: snippets.announcePodIp,
+      remedy: remedies.announcePodIp,
       at: atSetting('cluster-announce-ip'),
     },
   },
@@ -91,7 +92,7 @@ export const formingCauses = [
       symptomsOfKind(symptoms, 'no-answer').some(({ error }) => error?.startsWith('DENIED')),
     fix: {
       summary: 'Give the servers a password (requirepass), or set protected-mode no',
-      snippet: snippets.samePassword,
+      remedy: remedies.samePassword,
       at: atSetting('protected-mode'),
     },
   },

@@ -1,6 +1,6 @@
+import * as remedies from '../../../remedy/remedies.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import { inWorkload } from '../../fixes/advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
 import { type Cause, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
@@ -57,7 +57,7 @@ export const orderedStartCauses = [
     fix: {
       summary:
         'Set podManagementPolicy: Parallel; the field is immutable, so first delete the StatefulSet with --cascade=orphan, which keeps its pods',
-      snippet: snippets.parallelStart,
+      remedy: remedies.parallelStart,
       at: inWorkload,
     },
     narrow: (context, fix) => ({ ...fix, workload: heldBack(context)?.workload }),

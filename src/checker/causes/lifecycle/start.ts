@@ -2,9 +2,9 @@ import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
 import type { WritesRefusedEvent } from '../../../model/event/counter.ts';
 import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { atSetting, inConfig, inWorkload } from '../../fixes/advice.ts';
 import { patientProbes } from '../../fixes/shared-advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import {
   anySymptom,
   type Cause,
@@ -57,7 +57,6 @@ export const startCauses = [
         flag: '--only-redis',
         summary: 'Give it what it needs to start, or take it out of the set-up',
       },
-      snippet: null,
       // The event that ended the run has the workload's place.
       at: [],
     },
@@ -75,7 +74,7 @@ export const startCauses = [
     fix: {
       summary:
         'Raise maxmemory (replication buffers count too), or choose a maxmemory-policy that evicts',
-      snippet: redisConf('maxmemory 1gb', '# only for a cache:', 'maxmemory-policy allkeys-lru'),
+      remedy: remedies.moreMemory,
       at: ['setting maxmemory', ...inConfig],
     },
   },
@@ -87,7 +86,7 @@ export const startCauses = [
     matches: writesRefused('MISCONF'),
     fix: {
       summary: "Make sure that the volume has free space and is writable by the server's user",
-      snippet: snippets.ownVolume,
+      remedy: remedies.ownVolume,
       at: inWorkload,
     },
   },
@@ -102,7 +101,6 @@ export const startCauses = [
     fix: {
       summary:
         "Make the Service's selector fit the pods' labels, and its targetPort the port that they listen on; for a proxy, also check the hosts and the password of its backends",
-      snippet: null,
       at: [],
     },
   },
@@ -115,7 +113,7 @@ export const startCauses = [
     matches: writesRefused('NOREPLICAS'),
     fix: {
       summary: 'Lower min-replicas-to-write, or add replicas',
-      snippet: redisConf('# for a master with two replicas', 'min-replicas-to-write 1'),
+      remedy: remedies.lowerFence,
       at: atSetting('min-replicas-to-write'),
     },
   },
@@ -167,7 +165,7 @@ export const startCauses = [
     matches: (symptoms) => has(symptoms, 'slow-server-killed'),
     fix: {
       summary: 'Raise the timeoutSeconds and failureThreshold of the liveness probe',
-      snippet: snippets.patientLiveness,
+      remedy: remedies.patientLiveness,
       at: ['server-liveness-probe', ...inWorkload],
       inVictim: true,
     },
@@ -185,7 +183,7 @@ export const startCauses = [
     fix: {
       summary:
         'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state or on the link to the master',
-      snippet: snippets.tolerantLiveness,
+      remedy: remedies.tolerantLiveness,
       at: ['server-liveness-probe', ...inWorkload],
     },
     narrow: without('livenessProbe', ofServers, findWhatStops),
@@ -202,7 +200,6 @@ export const startCauses = [
     },
     fix: {
       summary: "If forming the cluster is not the operator's job, --form tool does it",
-      snippet: null,
       at: inWorkload,
     },
   },

@@ -1,14 +1,14 @@
 import { findFault } from '../../../fault/catalogue.ts';
 import { masteredShard } from '../../../model/fault.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import type { CauseContext } from '../context.ts';
 
 const recreate: Advice = {
   summary:
     "The Deployment's rollout started a second master beside the old one: stop the old pod first, with the strategy Recreate",
-  snippet: snippets.recreate,
+  remedy: remedies.recreate,
   at: inWorkload,
   inVictim: true,
 };

@@ -15,7 +15,6 @@ export const upgradeCauses = [
     fix: {
       summary:
         'Change what the message names; for an immutable field of a StatefulSet, keep the old value, or plan to recreate it with kubectl delete --cascade=orphan',
-      snippet: null,
       // The message names the object.
       at: [],
     },
@@ -30,7 +29,6 @@ export const upgradeCauses = [
     fix: {
       summary:
         "Correct what the message and the hook's last log line name; a pre-upgrade or PreSync hook runs against the old release, before any new object exists",
-      snippet: null,
       at: [],
     },
   },
@@ -44,7 +42,6 @@ export const upgradeCauses = [
     fix: {
       summary:
         'Correct what the message and its last log line name; it must be safe to run again on existing data, and retry while a server restarts',
-      snippet: null,
       at: [],
     },
   },
@@ -73,7 +70,6 @@ export const upgradeCauses = [
     fix: {
       summary:
         "Correct what the new pod's log names, in that workload's new configuration or pod template; the report folder has the log",
-      snippet: null,
       at: [],
     },
   },
@@ -89,7 +85,6 @@ export const upgradeCauses = [
     fix: {
       summary:
         "In the new set-up, make the Service's selector match the pods' labels, and its targetPort the number or name of the server's container port; if it leads to a proxy, check the proxy too",
-      snippet: null,
       at: [],
     },
   },
@@ -104,7 +99,6 @@ export const upgradeCauses = [
     fix: {
       summary:
         "If the configuration file, or one that it includes, stays on a volume, write the setting into it at every start; keep the rest of a Sentinel's file, which has its id and the current master",
-      snippet: null,
       at: [],
     },
   },
@@ -119,7 +113,6 @@ export const upgradeCauses = [
     fix: {
       summary:
         'Make the Service select only the master, by the label statefulset.kubernetes.io/pod-name if the master never moves; with Sentinels, let the workload ask them',
-      snippet: null,
       at: [],
     },
   },

@@ -88,7 +88,6 @@ export const eventLineCauses = [
     fix: {
       summary:
         'Count a job as enqueued only once WAIT 1 on the same connection confirms a replica, and enqueue it again otherwise, which can run it twice; or accept the window with --loss window',
-      snippet: null,
       at: [],
     },
   },

@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { inWorkload } from '../../fixes/advice.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import { type Cause, has, hasFailed, relatedSymptoms, symptomsOfKind } from '../cause.ts';
 import { findWhatStops, ofServers, without } from '../declared.ts';
 
@@ -16,7 +16,7 @@ export const stoppedWithoutDns = {
     has([...symptoms, ...relatedSymptoms(context)], 'others-killed'),
   fix: {
     summary: 'Check its liveness probe: it must dial 127.0.0.1, and look up no name',
-    snippet: snippets.tolerantLiveness,
+    remedy: remedies.tolerantLiveness,
     at: ['server-liveness-probe', ...inWorkload],
   },
   narrow: without('livenessProbe', ofServers, findWhatStops),
@@ -70,7 +70,6 @@ export const proxyMissesMaster = {
   fix: {
     summary:
       "Read the proxy's log; it must check the servers about once a second, look their names up again (HAProxy's resolvers), and close its connections to a replaced master (on-marked-down shutdown-sessions)",
-    snippet: null,
     at: [],
   },
 } as const satisfies Cause;

@@ -1,6 +1,6 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
-import { redisConf } from '../../../model/verdict/fix.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { wasSignalled } from '../../availability/terminations.ts';
 import { tooFewMasters } from '../../availability/votes.ts';
 import {
@@ -47,7 +47,7 @@ const reconnectOnReadOnly = inAppCode(
 const spareReplica: Advice = {
   summary:
     'Keep min-replicas-to-write below the number of replicas (NOREPLICAS): add a replica, or lower it',
-  snippet: redisConf('# needs two replicas for each master', 'min-replicas-to-write 1'),
+  remedy: remedies.lowerFence,
   at: atSetting('min-replicas-to-write'),
 };
 
@@ -115,7 +115,7 @@ export const outageCauses = [
       tooFewMasters(fault) === null,
     fix: {
       summary: 'Set cluster-require-full-coverage no, so that the other shards keep serving',
-      snippet: snippets.partialCoverage,
+      remedy: remedies.partialCoverage,
       at: atSetting('cluster-require-full-coverage'),
     },
   },
@@ -127,7 +127,6 @@ export const outageCauses = [
     matches: (_, context) => hasFailed(context, 'promotion'),
     fix: {
       summary: 'Apply the fix of the failed promotion check, of which this outage is the result',
-      snippet: null,
       at: [],
     },
   },
@@ -142,7 +141,6 @@ export const outageCauses = [
     fix: {
       summary: `${handOverInHook}; --beside process-kill compares a stop with the hook and one without`,
       ifGiven: { flag: '--beside', summary: handOverInHook },
-      snippet: null,
       at: ['server-pre-stop-hook', ...inWorkload],
       inVictim: true,
     },
@@ -159,11 +157,11 @@ export const outageCauses = [
       `Detection took ${formatMs(detectionMs)} (${fault?.expectation.sentinels ? 'down-after-milliseconds' : 'cluster-node-timeout'})`,
     fix: {
       summary: lowerTimeout,
-      snippet: snippets.lowerNodeTimeout,
+      remedy: remedies.lowerNodeTimeout,
       at: atSetting('cluster-node-timeout'),
       withSentinels: {
         summary: lowerTimeout,
-        snippet: snippets.lowerDownAfter,
+        remedy: remedies.lowerDownAfter,
         at: atSentinelSetting('down-after-milliseconds'),
       },
     },

@@ -16,7 +16,7 @@ function recovered(how: ProbeSymptom['recovered']): Cause['matches'] {
 
 /** It has no place: the workload that a probe reaches may only be waiting for another one. */
 function advice(summary: string): Advice {
-  return { summary, snippet: null, at: [] };
+  return { summary, at: [] };
 }
 
 const clients = 'each Redis client behind the probe, those of workers too,';

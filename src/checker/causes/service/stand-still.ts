@@ -84,7 +84,7 @@ export const standStillCauses = [
         ? stalledWorkload.text
         : `${stalledWorkload.text}; the servers often answered ${errors}`;
     },
-    fix: { summary: `Run again: ${whatDecides}`, snippet: null, at: [] },
+    fix: { summary: `Run again: ${whatDecides}`, at: [] },
     narrow: (context, fix) => {
       const step = nextStep(context);
       return step === whatDecides ? null : { ...fix, summary: `Find the workload: ${step}` };

@@ -9,7 +9,7 @@ function wentDown(how: WorkloadSymptom['how']): Cause['matches'] {
 
 /** Its place is the workload that the symptom names. */
 function inThatWorkload(summary: string): Advice {
-  return { summary, snippet: null, at: [] };
+  return { summary, at: [] };
 }
 
 /** Workloads of the user's that did not survive a fault. */

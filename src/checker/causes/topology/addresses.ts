@@ -1,6 +1,6 @@
+import * as remedies from '../../../remedy/remedies.ts';
 import { atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import { rewriteAddress } from '../../fixes/shared-advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import { type Cause, firstSymptom, has, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
@@ -24,7 +24,7 @@ function failedRewriteText({ places, victimWorkloads }: CauseContext): string | 
 }
 
 const inRewrite = {
-  snippet: snippets.rewriteOwnAddress,
+  remedy: remedies.rewriteOwnAddress,
   at: ['address-rewrite', ...inScript],
   inVictim: true,
 } as const;
@@ -41,7 +41,7 @@ export const addressCauses = [
     fix: {
       summary:
         'Set cluster-preferred-endpoint-type to ip, or to hostname together with cluster-announce-hostname',
-      snippet: snippets.endpointsByIp,
+      remedy: remedies.endpointsByIp,
       at: atSetting('cluster-preferred-endpoint-type'),
     },
   },
@@ -85,7 +85,7 @@ export const addressCauses = [
     fix: {
       summary:
         'Set cluster-announce-ip anew at each start instead of keeping it from an earlier one',
-      snippet: snippets.announcePodIp,
+      remedy: remedies.announcePodIp,
       at: ['setting cluster-announce-ip', ...inScript],
       inVictim: true,
     },
@@ -137,7 +137,7 @@ export const addressCauses = [
     },
     fix: {
       summary: 'At each start, look the peers up in DNS and introduce them again with CLUSTER MEET',
-      snippet: snippets.meetPeers,
+      remedy: remedies.meetPeers,
       at: inScript,
     },
   },
@@ -154,7 +154,7 @@ export const addressCauses = [
           !has(context.violations, 'other-node'),
     fix: {
       summary: 'Check cluster-announce-ip, cluster-announce-port and cluster-announce-hostname',
-      snippet: snippets.announcePodIp,
+      remedy: remedies.announcePodIp,
       // The evidence does not say which of the three is wrong.
       at: inWorkload,
     },

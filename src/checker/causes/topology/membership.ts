@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { inScript, inWorkload } from '../../fixes/advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import { type Cause, has, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
@@ -72,7 +72,7 @@ export const membershipCauses = [
     fix: {
       summary:
         'Keep nodes.conf and the data on a volume that outlives the pod, and assign slots only when the cluster is first created',
-      snippet: snippets.keepNodesConf,
+      remedy: remedies.keepNodesConf,
       at: ['ephemeral-data-volume', ...inWorkload],
       inVictim: true,
     },
@@ -88,7 +88,7 @@ export const membershipCauses = [
     fix: {
       summary:
         'Put cluster-config-file on the data volume, under a name that does not change with the pod',
-      snippet: snippets.keepNodesConf,
+      remedy: remedies.keepNodesConf,
       at: ['ephemeral-nodes-conf', ...inWorkload],
       inVictim: true,
     },
@@ -102,7 +102,7 @@ export const membershipCauses = [
     fix: {
       summary:
         'Put cluster-config-file on a volume that outlives the pod, under a name that does not change with the pod, and do not delete it at the start',
-      snippet: snippets.keepNodesConf,
+      remedy: remedies.keepNodesConf,
       at: ['ephemeral-nodes-conf', 'ephemeral-data-volume', ...inWorkload],
       inVictim: true,
     },
@@ -135,7 +135,7 @@ export const membershipCauses = [
       at: inWorkload,
       withSentinels: {
         summary: 'Let each server ask the Sentinels for the master when it starts',
-        snippet: snippets.askSentinelsAtStart,
+        remedy: remedies.askSentinelsAtStart,
         at: inScript,
         inVictim: true,
       },

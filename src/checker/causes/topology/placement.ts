@@ -1,8 +1,8 @@
 import type { FailureDomain } from '../../../model/kube/placement.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { type Concentration, concentrations } from '../../../topology/concentration.ts';
 import { inWorkload } from '../../fixes/advice.ts';
 import { spreadSentinels } from '../../fixes/shared-advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import { lostPower } from '../../lost-power.ts';
 import { type Cause, hasFailed } from '../cause.ts';
 
@@ -34,7 +34,7 @@ export const placementCauses = [
     fix: {
       summary:
         'Keep the pods of a shard apart with podAntiAffinity on kubernetes.io/hostname, and pair each replica with a master on another node',
-      snippet: snippets.spreadOverNodes,
+      remedy: remedies.spreadOverNodes,
       at: inWorkload,
     },
   },
@@ -47,7 +47,7 @@ export const placementCauses = [
     fix: {
       summary:
         'Spread the pods with podAntiAffinity on topology.kubernetes.io/zone, and pair each replica with a master in another zone',
-      snippet: snippets.spreadOverZones,
+      remedy: remedies.spreadOverZones,
       at: inWorkload,
     },
   },

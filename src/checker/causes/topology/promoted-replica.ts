@@ -1,6 +1,6 @@
 import { redisConf } from '../../../model/verdict/fix.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { inConfig } from '../../fixes/advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import type { PromotedDifference } from '../../profile/replica-differences.ts';
 import { type Cause, has } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
@@ -50,7 +50,7 @@ export const promotedReplicaCauses = [
       differenceText(context, ({ about, rejected }) => about !== 'user' && rejected),
     fix: {
       summary: 'Give every server of a shard the same maxmemory and maxmemory-policy',
-      snippet: snippets.sameMaxmemory,
+      remedy: remedies.sameMaxmemory,
       at: inConfig,
     },
   },

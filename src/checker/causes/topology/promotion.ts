@@ -1,3 +1,4 @@
+import * as remedies from '../../../remedy/remedies.ts';
 import { allPrioritiesZero, tooFewMasters, tooFewVotes } from '../../availability/votes.ts';
 import {
   type Advice,
@@ -7,7 +8,6 @@ import {
   sentinelWorkload,
 } from '../../fixes/advice.ts';
 import { addReplica } from '../../fixes/shared-advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import type { IndexedFault } from '../../run-index.ts';
 import { anySymptom, type Cause, has, relatedSymptoms } from '../cause.ts';
 import { affectedShards, type CauseContext } from '../context.ts';
@@ -18,10 +18,7 @@ const checks = ['promotion'] as const;
 const leaveTilt: Advice = {
   summary:
     'With resolve-hostnames a slow DNS lookup blocks a Sentinel, so check the search domains and upstream servers or announce stable addresses; also check its CPU limit and the disk under sentinel.conf',
-  snippet: snippets.inPodSpec(
-    'dnsConfig: # a full host name then skips the search domains',
-    "  options: [{ name: ndots, value: '2' }]",
-  ),
+  remedy: remedies.fewerLookups,
   at: sentinelWorkload,
 };
 
@@ -29,7 +26,7 @@ function withoutLookups(context: CauseContext): Advice | null {
   const summary =
     "Check the Sentinels' CPU and the disk under sentinel.conf, which block them when slow";
   return lacksSetting(context, 'sentinel resolve-hostnames')
-    ? { ...leaveTilt, summary, snippet: null }
+    ? { ...leaveTilt, summary, remedy: null }
     : null;
 }
 
@@ -52,7 +49,7 @@ export const promotionCauses = [
     matches: (_, { fault }) => fault !== null && allNoFailover(fault),
     fix: {
       summary: 'Set cluster-replica-no-failover no on at least one replica of each master',
-      snippet: snippets.allowFailover,
+      remedy: remedies.allowFailover,
       at: atSetting('cluster-replica-no-failover'),
     },
   },
@@ -65,7 +62,7 @@ export const promotionCauses = [
     fix: {
       summary:
         'Lower the quorum if it needs every Sentinel (with three, set it to 2); if fewer than three pods run a Sentinel, add more',
-      snippet: snippets.quorumOfTwo,
+      remedy: remedies.quorumOfTwo,
       at: atSentinelSetting('monitor'),
     },
   },
@@ -77,7 +74,7 @@ export const promotionCauses = [
     matches: (_, { fault }) => fault !== null && allPrioritiesZero(fault),
     fix: {
       summary: 'Give at least one replica a replica-priority above 0',
-      snippet: snippets.allowPromotion,
+      remedy: remedies.allowPromotion,
       at: atSetting('replica-priority'),
     },
   },
@@ -90,7 +87,7 @@ export const promotionCauses = [
     fix: {
       summary:
         'Run at least three masters, and spread them so that one failure leaves most of them',
-      snippet: snippets.spreadOverNodesAndZones,
+      remedy: remedies.spreadOverNodesAndZones,
       at: inWorkload,
     },
   },
@@ -106,7 +103,6 @@ export const promotionCauses = [
     fix: {
       summary:
         'Let the Sentinels use stable addresses instead of host names, or raise down-after-milliseconds to a tenth of the longest block that they must survive',
-      snippet: null,
       at: atSentinelSetting('down-after-milliseconds'),
     },
   },

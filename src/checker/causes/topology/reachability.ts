@@ -158,7 +158,6 @@ const announcers: Readonly<
     who: 'A replica',
     fix: {
       summary: `Let each replica announce ${ownName}; the Sentinels accept a name only with resolve-hostnames yes`,
-      snippet: null,
       at: atSetting('replica-announce-ip'),
     },
   },
@@ -166,7 +165,6 @@ const announcers: Readonly<
     who: 'A Sentinel',
     fix: {
       summary: `Let each Sentinel announce ${ownName}`,
-      snippet: null,
       at: atSentinelSetting('announce-ip'),
     },
   },
@@ -174,7 +172,6 @@ const announcers: Readonly<
     who: 'For its cluster bus, a node',
     fix: {
       summary: 'Remove cluster-announce-bus-port, or let the bus listen there with cluster-port',
-      snippet: null,
       at: ['directive cluster-announce-bus-port', ...inWorkload],
     },
   },
@@ -199,7 +196,7 @@ export const reachabilityCauses = [
     fix: {
       summary:
         'Allow ingress and egress between the pods on the ports of Redis, the Sentinels and the cluster bus, and egress to DNS',
-      snippet: admitPeers,
+      remedy: admitPeers,
       at: [],
     },
     narrow: (context, fix) => {
@@ -208,8 +205,8 @@ export const reachabilityCauses = [
       // The remedy does not open DNS, and its bare example fits only blocked ingress.
       const hasRemedy =
         context.servers?.length && blocks.some(({ purpose }) => purpose !== 'lookup');
-      const snippet = hasRemedy ? admitPeers : null;
-      return blocks[0] ? { ...fix, summary, snippet, place: blocks[0].policy } : null;
+      const remedy = hasRemedy ? admitPeers : null;
+      return blocks[0] ? { ...fix, summary, remedy, place: blocks[0].policy } : null;
     },
   },
   {
@@ -228,7 +225,7 @@ export const reachabilityCauses = [
       );
       return `${announcers[purpose].who} announces ${authorityOf({ host, port })}${logged ? `; ${logged}` : ''}`;
     },
-    fix: { summary: `Announce ${ownName}`, snippet: null, at: inWorkload },
+    fix: { summary: `Announce ${ownName}`, at: inWorkload },
     narrow: (context) => {
       const found = unusableAddress(context);
       return found ? announcers[found.purpose].fix : null;

@@ -1,12 +1,12 @@
 import { redisConf, shell } from '../../../model/verdict/fix.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { authorityOf } from '../../../redis/address.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import type { WorldState } from '../../../topology/state.ts';
 import { type Link, linksOf } from '../../diagnostics/links.ts';
 import { isConnectFailure, syncRefusal } from '../../diagnostics/server-log.ts';
 import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import { addReplica } from '../../fixes/shared-advice.ts';
-import * as snippets from '../../fixes/snippets.ts';
 import { anySymptom, type Cause, checksOfService, has, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
@@ -56,7 +56,6 @@ function unusableMasterAddress({
 const correctMasterAddress: Advice = {
   summary:
     "Give replicaof the master's port, and a name that leads to it from the replica's pod, such as its pod's name under a headless Service that exists",
-  snippet: null,
   at: ['setting replicaof', ...inWorkload],
 };
 
@@ -70,13 +69,13 @@ const followMasterByName: Advice = {
   inCluster: {
     summary:
       "Bring the master's pod back with its nodes.conf, and introduce its address with CLUSTER MEET at each start",
-    snippet: snippets.meetPeers,
+    remedy: remedies.meetPeers,
     at: inScript,
   },
   withSentinels: {
     summary:
       'Let each server ask the Sentinels for the master when it starts, and announce a host name by which they can reconfigure it',
-    snippet: snippets.askSentinelsAtStart,
+    remedy: remedies.askSentinelsAtStart,
     at: inScript,
   },
 };
@@ -95,7 +94,7 @@ export const replicationCauses = [
     fix: {
       summary:
         "Set replica-announce-ip to the pod's host name, spelled as in sentinel monitor, so that it has only one name",
-      snippet: snippets.announceHostName,
+      remedy: remedies.announceHostName,
       at: ['setting replica-announce-ip', ...inScript],
     },
     narrow: ({ violations }, fix) =>
@@ -103,7 +102,7 @@ export const replicationCauses = [
         (one) =>
           one.kind === 'listed-twice' && one.addresses.some((name) => name.includes('.svc.')),
       )
-        ? { ...fix, snippet: snippets.announceFullName }
+        ? { ...fix, remedy: remedies.announceFullName }
         : null,
   },
   {
@@ -133,7 +132,7 @@ export const replicationCauses = [
     matches: (symptoms, { fault }) => fault !== null && has(symptoms, 'dials-elsewhere'),
     fix: {
       summary: "Introduce the master's new address with CLUSTER MEET at each start",
-      snippet: snippets.meetPeers,
+      remedy: remedies.meetPeers,
       at: inScript,
     },
   },
@@ -162,7 +161,7 @@ export const replicationCauses = [
     matches: (_, { atMaxClients }) => atMaxClients,
     fix: {
       summary: 'Reuse or close connections in the app, or raise maxclients',
-      snippet: redisConf('maxclients 10000'),
+      remedy: remedies.moreClients,
       at: atSetting('maxclients'),
     },
   },
@@ -204,11 +203,11 @@ export const replicationCauses = [
       withPassword: {
         summary:
           "Set masterauth on every server to the password of requirepass; if you have done so already, the replica's log says why the sync fails",
-        snippet: snippets.samePassword,
+        remedy: remedies.samePassword,
         at: ['requirepass-without-masterauth', ...inWorkload],
       },
     },
-    narrow: (context, { summary, snippet, at }) =>
+    narrow: (context, { summary, snippet = null, at }) =>
       syncRefusal(syncLines(context))?.advice ??
       (unusableMasterAddress(context) === null ? null : correctMasterAddress) ??
       (hasReplicaLog(context) ? { summary, snippet, at } : null),
@@ -230,11 +229,11 @@ export const replicationCauses = [
     fix: {
       summary:
         'Run one pod, because each has its own data; or connect the servers with replicaof, Sentinels or cluster mode, and let the Service for writes lead only to a master',
-      snippet: snippets.oneServer,
+      remedy: remedies.oneServer,
       at: ['server-replicas', ...inWorkload],
       withSentinels: {
         summary: 'Start every pod but the master as a replica of the one that the Sentinels name',
-        snippet: snippets.askSentinelsAtStart,
+        remedy: remedies.askSentinelsAtStart,
         at: inWorkload,
       },
     },
@@ -251,11 +250,11 @@ export const replicationCauses = [
     fix: {
       summary:
         'The start script must ask who the master is now, instead of always starting as master',
-      snippet: snippets.askSentinelsAtStart,
+      remedy: remedies.askSentinelsAtStart,
       at: inScript,
       inVictim: true,
     },
     narrow: ({ topologyVariant }, fix) =>
-      topologyVariant === 'withSentinels' ? null : { ...fix, snippet: null },
+      topologyVariant === 'withSentinels' ? null : { ...fix, remedy: null },
   },
 ] as const satisfies readonly Cause[];

@@ -1,4 +1,5 @@
 import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import { atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { type Cause, symptomsOfKind } from '../cause.ts';
@@ -56,7 +57,7 @@ export const securityAndMetricsCauses = [
       at: ['exporter', ...inWorkload],
       withPassword: {
         summary: "Give the exporter the servers' password, and check the address that it is given",
-        snippet: snippets.exporterPassword,
+        remedy: remedies.exporterPassword,
         at: ['exporter', ...inWorkload],
       },
     },
@@ -82,7 +83,6 @@ export const securityAndMetricsCauses = [
     fix: {
       summary:
         "Correct what the exporter's log names (logs/ in the report folder), and check that it listens on its declared port",
-      snippet: null,
       at: ['exporter', ...inWorkload],
     },
   },

@@ -1,5 +1,6 @@
 import { writeFenceCost } from '../../../model/server-facts.ts';
 import { sentinelConf, shell } from '../../../model/verdict/fix.ts';
+import * as remedies from '../../../remedy/remedies.ts';
 import {
   atSentinelSetting,
   atSetting,
@@ -22,7 +23,7 @@ export const sentinelCauses = [
     matches: anySymptom('same-sentinel-id'),
     fix: {
       summary: 'Do not copy sentinel myid with the rest of the configuration',
-      snippet: snippets.stableSentinelId,
+      remedy: remedies.stableSentinelId,
       at: atSentinelSetting('myid'),
     },
   },
@@ -35,7 +36,6 @@ export const sentinelCauses = [
     matches: anySymptom('knows-no-master'),
     fix: {
       summary: 'Use the same name in every sentinel monitor',
-      snippet: null,
       at: atSentinelSetting('monitor'),
     },
   },
@@ -49,7 +49,7 @@ export const sentinelCauses = [
     fix: {
       summary:
         'Run at least as many Sentinels as the quorum, and let each announce an address that the others can reach',
-      snippet: snippets.quorumOfTwo,
+      remedy: remedies.quorumOfTwo,
       at: sentinelWorkload,
     },
   },
@@ -65,12 +65,12 @@ export const sentinelCauses = [
       (!hasPassword || 'The servers require a password'),
     fix: {
       summary: 'Check the address in sentinel monitor',
-      snippet: snippets.sentinelHostNames,
+      remedy: remedies.sentinelHostNames,
       at: atSentinelSetting('monitor'),
       withPassword: {
         summary:
           "Give the Sentinels the servers' password with sentinel auth-pass, and check the address in sentinel monitor",
-        snippet: snippets.sentinelPassword,
+        remedy: remedies.sentinelPassword,
         at: atSentinelSetting('monitor'),
       },
     },
@@ -115,7 +115,7 @@ export const sentinelCauses = [
     fix: {
       summary:
         'Let every replica follow the master itself and announce an address of its own, because the Sentinels learn of replicas from the master',
-      snippet: snippets.announceHostName,
+      remedy: remedies.announceHostName,
       at: inWorkload,
     },
   },
@@ -131,7 +131,7 @@ export const sentinelCauses = [
       ),
     fix: {
       summary: 'Give each Sentinel a stable id and name, or each restart leaves an entry behind',
-      snippet: snippets.stableSentinelId,
+      remedy: remedies.stableSentinelId,
       at: ['sentinel myid', ...inSentinelScript],
     },
   },
@@ -163,7 +163,7 @@ export const sentinelCauses = [
     matches: (symptoms, { unfenced }) => unfenced && has(symptoms, 'wrote-to-old-master'),
     fix: {
       summary: `Set min-replicas-to-write, so that a replaced master stops accepting writes; ${writeFenceCost}`,
-      snippet: snippets.fence,
+      remedy: remedies.fence,
       at: atSetting('min-replicas-to-write'),
     },
   },

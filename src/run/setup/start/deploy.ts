@@ -3,11 +3,11 @@ import type { Target } from '../../../pod/observer/observer-protocol.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { declaredFacts } from '../../../source/declared-facts.ts';
-import { placesWithChartValues } from '../../../source/helm/proven-values.ts';
 import { preStopHooks } from '../../../source/parts/pre-stop-hooks.ts';
 import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
 import { serviceClients } from '../../../source/parts/services/service-clients.ts';
 import { recoveringWorkloads, workloadsOf } from '../../../source/parts/wanted-pods.ts';
+import { placesOf } from '../../../source/places.ts';
 import { factsOfServers } from '../../../source/server-facts.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
 import { liveServerPods } from '../../../topology/state.ts';
@@ -43,7 +43,7 @@ export async function deploy(context: RunContext): Promise<void> {
   });
   context.recorder.record({
     kind: 'places',
-    places: await placesWithChartValues(setup),
+    places: placesOf(setup),
     servers: factsOfServers(setup),
     declared: declaredFacts(setup),
   });

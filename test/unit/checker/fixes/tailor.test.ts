@@ -2,31 +2,30 @@ import { describe, expect, test } from 'vitest';
 import { everyAdvice } from '../../../../src/checker/advice-catalogue.ts';
 import { causes } from '../../../../src/checker/causes/catalogue.ts';
 import type { Advice } from '../../../../src/checker/fixes/advice.ts';
-import * as snippets from '../../../../src/checker/fixes/snippets.ts';
 import { tailoredAdvice } from '../../../../src/checker/fixes/tailor.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { serverRules } from '../../../../src/lint/catalogue.ts';
-import { lintObjects } from '../../../../src/lint/findings.ts';
 import { fixWriter } from '../../../../src/lint/own-fix.ts';
 import { subjectsOf } from '../../../../src/lint/subject.ts';
+import { lintWithFixes } from '../../../../src/lint/with-fixes.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
-import { redisConf, type Snippet, shell } from '../../../../src/model/verdict/fix.ts';
+import { type Snippet, shell } from '../../../../src/model/verdict/fix.ts';
+import * as remedies from '../../../../src/remedy/remedies.ts';
+import { isRemedy, type Remedy } from '../../../../src/remedy/remedy.ts';
 import { serversOf } from '../../../../src/source/server/server.ts';
 import { factsOfServers } from '../../../../src/source/server-facts.ts';
 import { type Form, type OwnParts, ownSetup } from '../../../support/own-setup.ts';
 import { manifestsOf, pasted } from '../../../support/paste.ts';
+import { lintFix, runFix } from '../../../support/remedied.ts';
 import { failedFor, patchedRepository } from '../../patch/repository.ts';
 
-function fixIn(objects: readonly KubeObject[], advice: Advice, ...victimWorkloads: string[]) {
-  const servers = factsOfServers({ objects, selector: null });
-  return tailoredAdvice(advice, { servers, victimWorkloads });
-}
-
-const advising = (snippet: Snippet): Advice => ({ summary: 'Change it', snippet, at: [] });
-const textIn = (parts: OwnParts, snippet: Snippet, form: Form = 'command') =>
-  fixIn(ownSetup(form, parts), advising(snippet)).snippet?.text;
-const lintFix = (objects: readonly KubeObject[], id: string) =>
-  lintObjects(objects).findings.find((one) => one.id === id)?.fix;
+const advising = (change: Remedy | Snippet): Advice => ({
+  summary: 'Change it',
+  at: [],
+  ...(isRemedy(change) ? { remedy: change } : { snippet: change }),
+});
+const textIn = (parts: OwnParts, snippet: Remedy | Snippet, form: Form = 'command') =>
+  runFix(ownSetup(form, parts), advising(snippet)).snippet?.text;
 
 const cluster = (...conf: string[]) => ({ conf: ['cluster-enabled yes', ...conf], replicas: 6 });
 const monitor = 'sentinel monitor main cache-0.cache-pods 6379';
@@ -62,7 +61,7 @@ describe('lint, the report and the patch agree', () => {
     const snippet = lintFix(objects, rule)?.snippet;
     const advice = causes.find((cause) => cause.id === id)?.fix;
     if (!snippet || !advice) throw new Error('no fix');
-    expect(fixIn(objects, advice).snippet).toEqual(snippet);
+    expect(runFix(objects, advice).snippet).toEqual(snippet);
 
     const repository = await patchedRepository({ 'a.yaml': manifestsOf(objects) }, failedFor(id));
     const patched = parseManifests((await repository.applied())['a.yaml'] ?? '', 'a.yaml');
@@ -83,14 +82,14 @@ describe('lint, the report and the patch agree', () => {
 
 test("no snippet has the example's names in a set-up with others", () => {
   const objects = ownSetup('script', watched(3));
-  const texts = everyAdvice.flatMap((advice) => fixIn(objects, advice).snippet?.text ?? []);
+  const texts = everyAdvice.flatMap((advice) => runFix(objects, advice).snippet?.text ?? []);
   expect(texts.length).toBeGreaterThan(50);
   const example = /app: redis|mymaster|redis-\d\.redis|\/conf\/redis\.conf|statefulset redis/;
   expect(texts.filter((text) => example.test(text))).toEqual([]);
 });
 
 test('a run that recorded no servers gets the example', () => {
-  const { snippet } = tailoredAdvice(advising(snippets.spreadOverNodes), {
+  const { snippet } = tailoredAdvice(advising(remedies.spreadOverNodes), {
     victimWorkloads: [],
   });
   expect(snippet).toEqual({ language: 'yaml', text: expect.stringContaining('app: redis') });
@@ -98,37 +97,37 @@ test('a run that recorded no servers gets the example', () => {
 
 test("of two workloads, a snippet has the victim's labels only if the defect is the victim's", () => {
   const objects = [...ownSetup('command', { name: 'a' }), ...ownSetup('command', { name: 'b' })];
-  const advice = advising(snippets.spreadOverNodes);
-  expect(fixIn(objects, { ...advice, inVictim: true }, 'b').snippet?.text).toContain('name: b\n');
-  expect(fixIn(objects, advice, 'b').snippet?.text).not.toMatch(/name: [ab]\n/);
+  const advice = advising(remedies.spreadOverNodes);
+  expect(runFix(objects, { ...advice, inVictim: true }, 'b').snippet?.text).toContain('name: b,');
+  expect(runFix(objects, advice, 'b').snippet?.text).not.toMatch(/name: [ab]\b/);
 });
 
-test.each<[string, Snippet, OwnParts]>([
-  ['a directive', redisConf('appendonly yes'), { conf: ['appendonly yes'] }],
-  ['a claim', snippets.dataClaim, {}],
-  ['an fsGroup', snippets.ownVolume, { pod: { securityContext: { fsGroup: 1001 } } }],
+test.each<[string, Remedy, OwnParts]>([
+  ['a directive', remedies.appendOnly, { conf: ['appendonly yes'] }],
+  ['a claim', remedies.dataClaim, {}],
+  ['an fsGroup', remedies.ownVolume, { pod: { securityContext: { fsGroup: 1001 } } }],
   [
     'a spread constraint',
-    snippets.spreadOverNodes,
+    remedies.spreadOverNodes,
     { pod: { topologySpreadConstraints: [{ topologyKey: 'kubernetes.io/hostname' }] } },
   ],
-  ['six pods', snippets.inSpecOf('StatefulSet', 'replicas: 6'), { replicas: 9 }],
-  ['masterauth', snippets.samePassword, { conf: ['requirepass a', 'masterauth a'] }],
+  ['six pods', remedies.podsForReplicas, { replicas: 9 }],
+  ['masterauth', remedies.samePassword, { conf: ['requirepass a', 'masterauth a'] }],
 ])('%s is proposed only where it is missing', (_, snippet, parts) => {
   expect(textIn(parts, snippet)).toBeUndefined();
   expect(textIn({ isEphemeral: true }, snippet)).toBeDefined();
 });
 
 test('a limit that is to be raised is never lowered', () => {
-  expect(textIn({ conf: ['maxmemory 8gb'] }, redisConf('maxmemory 4gb'))).toMatch(/ 16gb$/);
-  expect(textIn({ conf: ['maxmemory 1gb'] }, redisConf('maxmemory 4gb'))).toMatch(/ 4gb$/);
-  const grace = snippets.inPodSpec('terminationGracePeriodSeconds: 60');
+  expect(textIn({ conf: ['maxmemory 8gb'] }, remedies.moreMemory)).toMatch(/ 16gb$/);
+  expect(textIn({ conf: ['maxmemory 1gb'] }, remedies.moreMemory)).toMatch(/ 4gb$/);
+  const grace = remedies.graceForHook;
   expect(textIn({ pod: { terminationGracePeriodSeconds: 90 } }, grace)).toMatch(/ 180$/);
 });
 
 test('a directive that an argument overrides is given as an argument', () => {
   const objects = ownSetup('command', { container: { args: ['--appendonly', 'no'] } });
-  const { snippet } = fixIn(objects, advising(redisConf('appendonly yes')));
+  const { snippet } = runFix(objects, advising(remedies.appendOnly));
   const [server] = serversOf(pasted(objects, snippet as Snippet));
   expect(server?.setting('appendonly')).toMatchObject({ words: ['yes'] });
 });
@@ -137,8 +136,8 @@ test('with one replica, the write fence waits for a second', () => {
   const fix = lintFix(ownSetup('command', watched(2)), 'no-write-fence');
   expect(fix?.snippet?.text).toMatch(/\nreplicas: 3$/);
   expect(fix?.summary).toContain('two replicas');
-  expect(textIn(cluster(), snippets.fence)).toBeUndefined();
-  expect(textIn(watched(3), snippets.fence)).toMatch(/\nmin-replicas-to-write 1$/);
+  expect(textIn(cluster(), remedies.fence)).toBeUndefined();
+  expect(textIn(watched(3), remedies.fence)).toMatch(/\nmin-replicas-to-write 1$/);
 });
 
 test('an example does not take a wrapper’s command, whose "$@" means something else', () => {
@@ -150,8 +149,8 @@ test('an example does not take a wrapper’s command, whose "$@" means something
 });
 
 test('the write fence also raises a lag of 0, which would switch it off', () => {
-  const fenceFor = (...conf: string[]) => textIn({ ...watched(3), conf }, snippets.fence);
-  expect(fenceFor('min-slaves-max-lag 0')).toMatch(/to-write 1\nmin-replicas-max-lag 10$/);
+  const fenceFor = (...conf: string[]) => textIn({ ...watched(3), conf }, remedies.fence);
+  expect(fenceFor('min-slaves-max-lag 0')).toMatch(/max-lag 10\nmin-replicas-to-write 1$/);
   expect(fenceFor('min-replicas-to-write 2', 'min-replicas-max-lag 0')).not.toContain('to-write');
   expect(fenceFor('min-replicas-max-lag 3')).not.toContain('max-lag');
 });
@@ -160,9 +159,9 @@ describe('where a script hides the settings, the advice to persist', () => {
   const adviceFor = (line: string) => {
     const script = `{ ${line}; cat /extra/*; } | tee /tmp/own.conf; exec redis-server /tmp/own.conf`;
     const container = { command: ['sh', '-c', script], args: [] };
-    return fixIn(
+    return runFix(
       ownSetup('command', { isEphemeral: true, container }),
-      advising(snippets.appendOnly),
+      advising(remedies.appendOnly),
     );
   };
 
@@ -185,10 +184,10 @@ test('the replicas of another workload count for the write fence, whichever has 
     const server = subjects.find(({ workload }) => workload.metadata.name === name);
     if (!rule || !server) throw new Error('not found');
     const problem = { origin: server.container.origin, message: '' };
-    return fixWriter(subjects)(rule, problem, server).snippet?.text.split('\n').at(-1);
+    return fixWriter(subjects)(rule, problem, server).proposal?.correction.goals;
   };
   for (const name of ['main', 'copy']) {
-    expect(fenceFor(2, name)).toBe('min-replicas-to-write 1');
+    expect(fenceFor(2, name)).toMatchObject([{ name: 'min-replicas-to-write', value: '1' }]);
     expect(fenceFor(1, name)).toBeUndefined();
   }
 });
@@ -197,13 +196,13 @@ test("the same maxmemory is the master's, and a cache stays a cache", () => {
   const server = (name: string, ...conf: string[]) => ownSetup('command', { name, conf });
   const master = server('main', 'maxmemory 300mb', 'maxmemory-policy allkeys-lru');
   const proposed = (...conf: string[]) =>
-    fixIn([...master, ...server('copy', ...conf)], advising(snippets.sameMaxmemory), 'main')
+    runFix([...master, ...server('copy', ...conf)], advising(remedies.sameMaxmemory), 'main')
       .snippet?.text.split('\n')
       .filter((line) => !line.startsWith('#'));
   expect(proposed('maxmemory 9mb', 'maxmemory-policy allkeys-lru')).toEqual(['maxmemory 300mb']);
   expect(proposed('maxmemory 300mb')).toEqual(['maxmemory-policy allkeys-lru']);
   expect(proposed('maxmemory 300mb', 'maxmemory-policy allkeys-lru')).toBeUndefined();
-  expect(snippets.sameMaxmemory.text).not.toContain('noeviction');
+  expect(remedies.sameMaxmemory.example.text).not.toContain('noeviction');
 });
 
 test.each([
@@ -212,7 +211,7 @@ test.each([
   ['--masterauth', 'hunter2'],
   ['--user', 'app', 'on', '#hunter2'],
   ['--requirepass hunter2'],
-])('the password of %j is in no fact and no snippet', (...flags) => {
+])('the password of %j is in no fact and no snippet', async (...flags) => {
   const commands = [
     ['redis-server', ...flags],
     ['sh', '-c', `redis-server ${flags.map((flag) => `'${flag}'`).join(' ')}; sleep 1`],
@@ -221,6 +220,6 @@ test.each([
     const objects = ownSetup('command', { ...watched(3), container: { command } });
     const facts = factsOfServers({ objects, selector: null });
     expect(facts.map(({ start }) => start)).not.toContain(null);
-    expect(JSON.stringify([facts, lintObjects(objects)])).not.toContain('hunter2');
+    expect(JSON.stringify([facts, await lintWithFixes({ objects }, {})])).not.toContain('hunter2');
   }
 });

@@ -1,0 +1,41 @@
+import type { Files } from '../patch/draft-fixes.ts';
+import { type FixTask, renderedFix } from '../patch/written-fix.ts';
+import { redactor } from '../redact/redact.ts';
+import { secretsOf } from '../redact/secrets.ts';
+import type { Source } from '../source/source.ts';
+import { type LintContext, lintObjects } from './findings.ts';
+import type { LintFinding, LintResult } from './result.ts';
+
+/**
+ * As `lintObjects`, with each snippet written from its edits.
+ * @param files those of a chart or a kustomization, in which the writers place each shown finding
+ */
+export async function lintWithFixes(
+  { objects, leftOut = [], chart }: Pick<Source, 'objects' | 'leftOut' | 'chart'>,
+  context: LintContext,
+  files?: Files,
+  isShown: (finding: LintFinding) => boolean = () => true,
+): Promise<LintResult> {
+  const tasks = new Map<LintFinding, FixTask>();
+  const result = lintObjects(objects, {
+    ...context,
+    onFinding: (one, task) => tasks.set(one, task),
+  });
+  if (tasks.size === 0) return result;
+  const redact = redactor(secretsOf([...objects, ...leftOut], chart?.release.passwords ?? []));
+  const due = result.findings.filter(isShown).flatMap((one) => tasks.get(one) ?? []);
+  const written =
+    files && due.length > 0
+      ? await (await import('../patch/draft-fixes.ts')).draftFixes(files, () => due, redact)
+      : null;
+  const withFix = (finding: LintFinding): LintFinding => {
+    const task = tasks.get(finding);
+    if (!task) return finding;
+    const fix = written?.[due.indexOf(task)] ?? renderedFix(task, objects, redact);
+    // Findings are told apart by their objects, so those stay.
+    const place = { ...fix.place, object: finding.fix.place.object };
+    return { ...finding, fix: { ...fix, place } };
+  };
+  const { findings, suppressed } = result;
+  return { ...result, findings: findings.map(withFix), suppressed: suppressed.map(withFix) };
+}
