@@ -47,7 +47,7 @@ export function confirmWriter(
     const hasNodes = provider === undefined ? planHasNodes : provider === 'kubeconfig';
     return hasNodes || fewest === 1 ? flags : `${nodeFlags(fewest)} ${flags}`;
   };
-  return (ruleFlags) => {
+  const commandFor = (ruleFlags: string): string => {
     const flags = withNodes(ruleFlags);
     const { fault = defaultFault, hold = 'auto', awayMs = null, nodes, ...own } = valuesOf(flags);
     // --nodes takes the run off the user's cluster.
@@ -63,6 +63,13 @@ export function confirmWriter(
     return obstacle === null
       ? confirmCommand(input, flags)
       : `# no run of this set-up can confirm it: ${obstacle.replaceAll(/\s+/g, ' ')}`;
+  };
+  // Each command takes a look at all objects, and many findings have the same flags.
+  const commands = new Map<string, string>();
+  return (flags) => {
+    const command = commands.get(flags) ?? commandFor(flags);
+    commands.set(flags, command);
+    return command;
   };
 }
 

@@ -8,10 +8,10 @@ import { withCautions } from '../remedy/cautions.ts';
 import type { Goal } from '../remedy/goal.ts';
 import type { Correction, Proposal } from '../remedy/remedy.ts';
 import { showsSecret } from './diff.ts';
-import { objectFor } from './goals/read-goal.ts';
 import { migrationOf } from './migration/risks.ts';
 import type { MadeChange } from './ports.ts';
 import { goalsSnippet } from './snippet/goals-snippet.ts';
+import { targetsOf } from './snippet/related-objects.ts';
 import { documentsOf } from './yaml-edit.ts';
 import { blockYaml } from './yaml-splices.ts';
 
@@ -40,10 +40,7 @@ export function renderedFix(
 
 /** Whether a template that the user does not have renders what a goal is about. */
 export function isInForeignChart(goals: readonly Goal[], objects: readonly KubeObject[]): boolean {
-  return goals.some((goal) => {
-    const object = objectFor('server' in goal ? goal.server.workload : goal.object, objects);
-    return object !== null && chartOriginOf(object)?.templateFile === null;
-  });
+  return targetsOf(goals, objects).some((one) => chartOriginOf(one)?.templateFile === null);
 }
 
 function cautioned(snippet: Snippet, corrections: readonly Correction[]): Snippet {

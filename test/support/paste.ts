@@ -17,6 +17,7 @@ export const manifestsOf = (objects: readonly object[]) =>
 export function pasted(given: readonly KubeObject[], { text }: Snippet): KubeObject[] {
   const objects: Tree[] = JSON.parse(JSON.stringify(given));
   const body = text.replace(/^(# (answer this first|needs a migration|on running).*\n)*/, '');
+  const names = given.map((one) => `${one.kind} ${one.metadata.name}`);
   // From the end, because the sections count the lines of the unchanged text.
   for (const section of body.split(/\n\n(?=# (?:in |a new object))/).toReversed()) {
     const [where = '', ...lines] = section.split('\n');
@@ -28,7 +29,7 @@ export function pasted(given: readonly KubeObject[], { text }: Snippet): KubeObj
     } else if (scope === undefined)
       throw new Error(`the snippet does not say where it goes: ${where}`);
     else {
-      const [parent, key] = find(objects, scope);
+      const [parent, key] = find(objects, names, scope);
       if (how) parent[key] = editedText(parent[key], how, lines);
       else merge(parent[key], lines);
     }
@@ -37,11 +38,14 @@ export function pasted(given: readonly KubeObject[], { text }: Snippet): KubeObj
 }
 
 /** Follows words such as `args[0] of the container redis of StatefulSet cache`. */
-function find(objects: Tree[], scope: string): [parent: Tree, key: string | number] {
+function find(
+  objects: Tree[],
+  names: readonly string[],
+  scope: string,
+): [parent: Tree, key: string | number] {
   const [step = '', ...above] = scope.split(' of ');
-  if (above.length === 0)
-    return [objects, objects.findIndex((one) => `${one.kind} ${one.metadata.name}` === step)];
-  const [parent, key] = find(objects, above.join(' of '));
+  if (above.length === 0) return [objects, names.indexOf(step)];
+  const [parent, key] = find(objects, names, above.join(' of '));
   const outer = parent[key];
   if (step === 'the spec') return [outer, 'spec'];
   if (step === "the pod's spec") return [outer.spec.template, 'spec'];
@@ -54,6 +58,8 @@ function find(objects: Tree[], scope: string): [parent: Tree, key: string | numb
 
 function editedText(text: string, how: string, lines: readonly string[]): string {
   if (how === 'at the end') return `${[text.trimEnd(), ...lines].join('\n')}\n`;
+  if (how.endsWith('only these options'))
+    return text.replace(new RegExp(`${lines[0]?.split(' ')[0]} \\S+`), lines.join());
   const [, verb, first, last = first] = /^(.*) its lines? (\d+)(?: to (\d+))?/.exec(how) ?? [];
   const old = text.split('\n');
   const gone = old.splice(

@@ -80,6 +80,7 @@ function ownNames(setup: OwnSetup): readonly Replacement[] {
   return [
     ['{ app: redis }', labelMap(setup.server)],
     ['app: redis', labelMap(setup.server)],
+    ['$HOSTNAME.redis', data?.podDomain && `$HOSTNAME.${data.podDomain.name}`],
     ['mymaster', sentinel?.masterName],
     ['-h sentinel ', sentinel?.service && `-h ${sentinel.service} `],
     ['26379', sentinel && String(sentinel.port)],

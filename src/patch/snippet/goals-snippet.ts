@@ -8,14 +8,16 @@ import { scriptedStart } from '../../remedy/script-forms.ts';
 import { showsSecret } from '../diff.ts';
 import { applyEdits } from '../edits.ts';
 import { readGoal } from '../goals/read-goal.ts';
+import { relatedObjects } from './related-objects.ts';
 import { objectSections, type Section } from './sections.ts';
 
 /** The whole change, with a section for each place; null if a part is unknown or shows a secret. */
 export function goalsSnippet(
   goals: readonly Goal[],
-  objects: readonly KubeObject[],
+  given: readonly KubeObject[],
   redact: Redact,
 ): Snippet | null {
+  const objects = relatedObjects(goals, given);
   let edited = objects;
   const unplaced: (Section | null)[] = [];
   for (const goal of goals) {
@@ -24,9 +26,7 @@ export function goalsSnippet(
     if (edits) edited = applyEdits(edited, edits);
     else unplaced.push(unplacedSection(goal));
   }
-  // Such a password is a placeholder, which the correction's question explains.
-  const isSecret = (text: string): boolean =>
-    showsSecret(text.replaceAll(/(?<=[\s>])PASSWORD\b/g, '$(PASSWORD)'), redact);
+  const isSecret = (text: string): boolean => hasSecret(text, redact);
   const all = edited
     .flatMap((now, index): readonly (Section | null)[] => {
       const old = objects[index];
@@ -39,6 +39,18 @@ export function goalsSnippet(
   if (!sections[0] || sections.length < all.length) return null;
   const texts = new Set(sections.map(({ where, lines }) => [`# ${where}`, ...lines].join('\n')));
   return { language: sections[0].language, text: [...texts].join('\n\n') };
+}
+
+/** Servers mostly get the same lines, and each test parses them. */
+const tested = new WeakMap<Redact, Map<string, boolean>>();
+
+function hasSecret(text: string, redact: Redact): boolean {
+  const known = tested.get(redact) ?? new Map<string, boolean>();
+  // The redaction takes our placeholder, and a variable in an ACL rule, for passwords.
+  const plain = text.replaceAll(/(?<=[\s>])PASSWORD\b|">\$\w+"/g, '$(PASSWORD)');
+  const shows = known.get(text) ?? showsSecret(plain, redact);
+  tested.set(redact, known.set(text, shows));
+  return shows;
 }
 
 /** The owner knows where a hidden configuration or start is, so the goal itself is of use. */

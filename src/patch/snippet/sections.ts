@@ -141,12 +141,23 @@ function textSections(
     const where = `in ${name}, ${start === old.length ? 'at the end' : `${verb} its ${numbers}${hint}`}`;
     const text = lines.join('\n');
     if (!gone || !(repeatsSecret(gone, text) || isSecret(text))) return { language, where, lines };
-    return text.includes(gone)
-      ? {
-          language,
-          where: `${where}; OLD stands for the present text`,
-          lines: [text.replaceAll(gone, 'OLD')],
-        }
-      : null;
+    const masked = withoutOld(gone, text);
+    return repeatsSecret(gone, masked.text) || !masked.legend
+      ? null
+      : { language, where: `${where}; ${masked.legend}`, lines: [masked.text] };
   });
+}
+
+/** Leaves out the old text, or the options that stay. */
+function withoutOld(
+  old: string,
+  text: string,
+): { readonly text: string; readonly legend?: string } {
+  if (text.includes(old))
+    return { text: text.replaceAll(old, 'OLD'), legend: 'OLD stands for the present text' };
+  const [before = [], after = []] = [old, text.trim()].map((one) => one.split(/ (?=--)/));
+  const changed = after.filter((option, at) => option !== before[at]);
+  return before.length === after.length && before[0] === after[0]
+    ? { text: changed.join(' '), legend: 'change only these options' }
+    : { text };
 }

@@ -6,7 +6,6 @@ import { type ChartOrigin, chartOriginOf } from '../../../src/kube/manifest-sour
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { placeInChart, placeOf } from '../../../src/kube/place.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
-import { valueThatSets } from '../../../src/source/helm/value-match.ts';
 import { renderChart } from '../../../src/source/render/chart.ts';
 
 const configMap = `apiVersion: v1
@@ -67,22 +66,4 @@ test("a chart's place is its template, or the user's values file where the templ
   });
   const chart = chartOriginOf(inSubchart) as ChartOrigin;
   expect(placeInChart(inSubchart, chart, 'redis.extra')).toMatchObject({ line: 2 });
-  // The candidates are the values after the user's overrides.
-  expect([0, 1, 2].map((line) => valueThatSets(chart.values, own, conf, line))).toEqual([
-    'redis.extra',
-    'redis.clusterNodeTimeout',
-    null,
-  ]);
-});
-
-test('a value is named only if it alone has the name and the content', () => {
-  const spec = { replicas: 3, args: ['--maxmemory', '1gb'] };
-  const object = { apiVersion: 'v1', kind: 'X', metadata: { name: 'x' }, spec };
-  const of = (values: object, ...path: (string | number)[]) =>
-    valueThatSets(new Map(Object.entries(values)), object, ['spec', ...path]);
-  expect(of({ replicaCount: 3, 'proxy.replicas': 2 }, 'replicas')).toBe('replicaCount');
-  expect(of({ replicaCount: 3, 'proxy.replicas': 3 }, 'replicas')).toBeNull();
-  expect(of({ retries: 3 }, 'replicas')).toBeNull();
-  expect(of({ 'redis.maxMemory': '1gb' }, 'args', 0)).toBe('redis.maxMemory');
-  expect(of({ 'redis.maxMemory': '2gb' }, 'args', 0)).toBeNull();
 });

@@ -8,6 +8,8 @@ import type { CauseId } from '../../../src/checker/causes/catalogue.ts';
 import { fixOf } from '../../../src/checker/fixes/fix.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
+import { lintProposals } from '../../../src/lint/proposals.ts';
+import { draftFixes } from '../../../src/patch/draft-fixes.ts';
 import { prepareSetup } from '../../../src/run/setup/prepare.ts';
 import { placesOf } from '../../../src/source/places.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
@@ -28,9 +30,9 @@ function fileWith(text: string): string {
   return join(folder, 'redis.yaml');
 }
 
-/** A part of the line that the fix points at; or the object, where the cause does not tell a line. */
+/** A part of the line that the fix's anchor points at; or the object, where the cause does not tell a line. */
 const expected: Readonly<Record<string, string | { readonly object: string } | null>> = {
-  'no-rewrite': 'args:',
+  'no-rewrite': 'start.sh: |',
   'three-octets': 'sed -E -i',
   'literal-placeholder': ' {POD_IP}/',
   'every-address': 'sed -E -i',
@@ -44,7 +46,7 @@ const expected: Readonly<Record<string, string | { readonly object: string } | n
   'full-coverage': 'cluster-require-full-coverage yes',
   'all-pods': 'update-node.sh: |',
   'unknown-directive': { object: 'StatefulSet redis-cluster' },
-  'literal-announced-address': 'args:',
+  'literal-announced-address': 'cluster-announce-ip $(POD_IP)',
   'hit-counter-retries': { object: 'Deployment hit-counter' },
   'standalone-no-persistence': 'appendonly no',
   'sentinel-plain-start': 'redis.sh: |',
@@ -78,6 +80,28 @@ test.each(Object.entries(expected))('the fix of %s is at %j', async (name, wante
   const line = readFileSync(file, 'utf8').split('\n')[(place?.line ?? 0) - 1];
   expect(line).toContain(typeof wanted === 'string' ? wanted : 'apiVersion:');
 });
+
+test.each(['no-rewrite', 'literal-announced-address'])(
+  "the edits of %s move its fix to the container's arguments",
+  async (name) => {
+    const file = join(knownBadFolder, `${name}.yaml`);
+    const plan = await planFrom(null, { values: { manifests: file }, origins: {} }, 'kind');
+    const where = { namespace: 'default', clusterScoped: 'allow' } as const;
+    const fixes = await draftFixes(
+      { plan, where, signal: new AbortController().signal },
+      (objects) => [
+        {
+          fix: { summary: '' },
+          proposals: lintProposals(objects).filter(({ isError }) => isError),
+        },
+      ],
+      (text) => text,
+    );
+    const { place, snippet } = fixes?.[0] ?? {};
+    expect(readFileSync(file, 'utf8').split('\n')[(place?.line ?? 0) - 1]).toContain('args:');
+    expect(snippet?.text).toContain('- --cluster-announce-ip');
+  },
+);
 
 const withArgument = `apiVersion: v1
 kind: ConfigMap
