@@ -51,7 +51,7 @@ export function judgeAgain(reportDir: string, stored: Report): Report {
       ...report,
       ...decided,
       plan: shown.plan,
-      checks: withFixesOf(report.checks, findings),
+      checks: withFixesOf(report.checks ?? [], findings),
       warnings: withFixesOf(report.warnings ?? [], decided.warnings),
       reasons: [...decided.reasons, ...remarks],
     };
