@@ -8,9 +8,9 @@ import type { Draft } from '../patch/ports.ts';
 import { redactError } from '../redact/redact.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
 import { conclude } from './conclude.ts';
-import { disposableQuestions } from './disposable.ts';
 import { type FixInput, type FixRequest, readInput } from './input.ts';
 import { Patching } from './patching.ts';
+import { disposableQuestions, newClaimQuestions } from './questions.ts';
 import type { FixResult } from './result.ts';
 import { restartNotes, reviewComparisons, strategyNotes } from './rollout-notes.ts';
 import type { FixContext } from './runs.ts';
@@ -90,7 +90,10 @@ async function fixDraft(
     left,
     only: input.only,
     linted: await patching.lint(context.signal),
-    questions: disposableQuestions(patching, verification.trials[0]),
+    questions: [
+      ...disposableQuestions(patching, verification.trials[0]),
+      ...newClaimQuestions(patching),
+    ],
     patch: diff ? { path: saved(patchFile, diff), root: draft.root, files, diff } : null,
     cureCount: cure?.changes.length ?? 0,
     cure: cure && {

@@ -27,12 +27,19 @@ export function fixResultLines(result: FixResult): readonly Line[] {
     ),
     ...section(
       'Warnings that --only leaves out',
-      left.filter(isUnasked).flatMap(({ id, message }) => labelled('  - ', `${id}: ${message}`)),
+      left
+        .filter(isUnasked)
+        .flatMap(({ id, message, fix }) =>
+          labelled('  - ', `${id}${fix?.place ? ` (${fix.place.object})` : ''}: ${message}`),
+        ),
     ),
     ...section('Runs', runLines(runs)),
     ...notes.flatMap((note) => labelled('note: ', note)),
     ...labelled(`${verdict.toUpperCase()}: `, headline(result), { tone: verdictTones[verdict] }),
     ...reasons.flatMap((reason) => labelled('  - ', reason)),
+    ...(verdict === 'fail' && patch && left.some(isUnasked)
+      ? ['  - a change that --only leaves out may be needed too; run fix without that flag']
+      : []),
     ...cureLines(result),
     ...(patch ? patchLines(patch) : []),
   ];

@@ -12,22 +12,18 @@ import { type ChartOrigin, chartOriginOf, objectName, positionOf } from './manif
 export function placeOf(object: KubeObject, path: YamlPath = [], textLine?: number): Place {
   const name = { object: objectName(object) };
   const chart = chartOriginOf(object);
-  if (chart) return placeInChart(object, chart, null, path, textLine);
+  if (chart) return placeInChart(object, chart, path, textLine);
   const position = positionOf(object, path, textLine);
   return position && isFile(position.file)
     ? { ...name, file: position.file, line: position.line }
     : name;
 }
 
-/**
- * The template, where the user has it, and otherwise their values file. `value` is the chart's
- * value that was shown to set the place.
- */
-export function placeInChart(
+/** The template, where the user has it, and otherwise their values file. */
+function placeInChart(
   object: KubeObject,
   chart: ChartOrigin,
-  value: string | null,
-  path: YamlPath = [],
+  path: YamlPath,
   textLine?: number,
 ): Place {
   const { template, templateFile } = chart;
@@ -35,9 +31,8 @@ export function placeInChart(
   const line = position && chart.templateLine(position.line);
   return {
     object: objectName(object),
-    ...(templateFile === null ? { ...chart.valuesFile(value), template } : { file: templateFile }),
+    ...(templateFile === null ? { ...chart.valuesFile(null), template } : { file: templateFile }),
     ...(line !== null && { line }),
-    ...(value !== null && { value }),
   };
 }
 

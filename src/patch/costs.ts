@@ -35,9 +35,16 @@ export function costsOf(servers: readonly ServerChange[]): readonly string[] {
             `${name} gets ${text(of(after))} ${what} in place of ${of(before) ? text(of(before)) : 'none'}`,
           ]
         : [];
+    const needsClass = [...after.claims].some(
+      ([volume, spec]) => !before.claims.has(volume) && spec.storageClassName == null,
+    );
     return [
       ...growth('pods', ({ facts }) => facts.replicas ?? 0, String),
-      ...growth('of claims', claimBytes),
+      ...growth('of claims', claimBytes).map((line) =>
+        needsClass
+          ? `${line}, from a default StorageClass that every installation then needs`
+          : line,
+      ),
       ...growth('as its memory limit', ({ facts }) => facts.memoryLimitBytes ?? 0),
     ];
   });

@@ -74,7 +74,8 @@ function firstRoleLines(server: ServerFacts, sentinel: ServerFacts): readonly st
 
 const becomingReplicas: Hazard = {
   kind: 'other',
-  reason: 'a pod that is a master of its own today becomes a replica, and drops its keys',
+  reason:
+    'a pod that is a master of its own today becomes a replica: it drops its keys, and refuses the writes of any client that does not ask the Sentinels',
   trap: 'Keys that only such a pod has must first reach the master that the Sentinels monitor',
 };
 

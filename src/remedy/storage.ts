@@ -130,6 +130,16 @@ function turnOnAppendOnly(server: ServerFacts): Correction {
   };
 }
 
+/** Where no value of a chart sets appendonly, the snapshot that a server saves at its end may do. */
+function withAppendOnly(claim: Correction, file: Correction, alone = claim): Correction {
+  if (!file.goals?.length) return claim;
+  return {
+    ...together(claim, file, 'set appendonly yes too'),
+    title: `${claim.title}, and turn on appendonly`,
+    otherwise: claim.otherwise ? withAppendOnly(claim.otherwise, file, alone) : alone,
+  };
+}
+
 /** Whichever of the volume and the append-only file is missing. */
 export const appendOnly = remedy(
   { id: 'append-only', title: appendOnlyTitle },
@@ -138,8 +148,7 @@ export const appendOnly = remedy(
     const [claim, file] = [claimFor(server), turnOnAppendOnly(server)];
     const doubt = 'Is the data meant to be kept? The start may remove its files';
     return {
-      ...(claim?.goals ? together(claim, file, 'set appendonly yes too') : file),
-      ...(claim?.goals && file.goals && { title: `${claim.title}, and turn on appendonly` }),
+      ...(claim?.goals ? withAppendOnly(claim, file) : file),
       ...(server.isCache &&
         ownValue(server, 'appendonly') !== 'yes' && {
           question: 'Is this a cache, as its eviction policy suggests? Then pass --loss any',

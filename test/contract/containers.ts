@@ -27,6 +27,14 @@ export function containerContract(bench: Workbench): void {
     expect(await bench.sh('init', 'cat /shared/order')).toBe('one\ntwo\nmain');
   });
 
+  test("an empty command and empty args leave the image's own", async () => {
+    const readinessProbe = { tcpSocket: { port: 6379 }, periodSeconds: 1 };
+    const containers = [{ ...shell(''), command: [], args: [], readinessProbe }];
+    await bench.apply(barePod('empty-args', bench.owns('empty-args'), { containers }));
+    await bench.ready('empty-args');
+    expect(await bench.sh('empty-args', 'redis-cli ping')).toBe('PONG');
+  });
+
   test('a shell with an open input waits for commands, and one without ends', async () => {
     const labels = bench.owns('input');
     const sh = { command: ['sh'] };

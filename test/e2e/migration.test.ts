@@ -18,7 +18,7 @@ import { findLab, type LabCluster, openLabCluster } from './lab.ts';
 
 const lab = findLab();
 const slowly = { timeout: 180_000, interval: 1000 };
-const nightly = { tags: 'nightly' };
+const nightly = { tags: 'nightly', timeout: 1_800_000 };
 let cluster: LabCluster;
 let folder: string;
 let sites = 0;
@@ -296,6 +296,10 @@ describe.skipIf(lab.missing !== null)(
             expect(await follow(steps)).toEqual([]);
             expect(read()).toEqual(data);
           }
+          // A new terminal does not know the copy.
+          const step = back.find(({ title }) => title === restore) ?? back.at(-2);
+          expect(await follow([{ ...step, commands: `copy=\n${step.commands}` }])).toHaveLength(1);
+          expect(read()).toEqual(data);
           expect(taken.join()).toContain('binary');
           expect(copies()).toEqual(taken);
         },

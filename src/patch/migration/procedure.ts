@@ -150,7 +150,7 @@ function replaceServer({ servers, connect, has }: Scope): Procedure | null {
       steps.checkAlone,
       ...safeCopy(server),
       ...(addsAof ? [steps.turnOnAof, steps.checkAof] : []),
-      steps.deleteServer(before),
+      steps.deleteServer(before, 'forward'),
       steps.apply(servers),
       steps.awaitServer,
       ...(restores ? [steps.checkEmpty, steps.restore(after)] : []),
@@ -158,7 +158,7 @@ function replaceServer({ servers, connect, has }: Scope): Procedure | null {
       steps.resume,
     ],
     wayBack: [
-      steps.deleteServer(after),
+      steps.deleteServer(after, 'back'),
       steps.applyOld,
       steps.awaitServer,
       steps.restore(before),
@@ -189,10 +189,11 @@ function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
   if (addsAof && servers.some((one) => renames(one, 'config'))) return null;
   // A new StatefulSet replaces the pods before anything can hold its rollout.
   if (servers.some((one) => has('immutable-field', one) && getsNewPods(one))) return null;
-  const prepare = servers.flatMap((one) => {
-    if (has('immutable-field', one)) return steps.orphan(one.before);
-    return getsNewPods(one) ? steps.holdRollout(one) : [];
-  });
+  const prepare = (way: steps.Way): Step[] =>
+    servers.flatMap((one) => {
+      if (has('immutable-field', one)) return steps.orphan(one.before, way);
+      return getsNewPods(one) ? steps.holdRollout(one) : [];
+    });
   const rollout = [
     ...servers.map(steps.rollSlowly),
     ...(servers[0].after.facts.nodesConf ? [steps.awaitCluster] : []),
@@ -206,11 +207,11 @@ function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
       steps.checkRoles,
       ...safeCopy(servers[0]),
       ...(addsAof ? [steps.turnOnAof, steps.checkAof] : []),
-      ...prepare,
+      ...prepare('forward'),
       steps.apply(servers),
       ...rollout,
     ],
-    wayBack: [...prepare, steps.applyOldInPlace, ...rollout],
+    wayBack: [...prepare('back'), steps.applyOldInPlace, ...rollout],
   };
 }
 

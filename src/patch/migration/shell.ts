@@ -42,6 +42,7 @@ export function functionLines(
   const owner = '{.metadata.ownerReferences[0].kind}/{.metadata.ownerReferences[0].name}';
   return [
     `kube() { kubectl ${namespace === null ? '' : `-n ${shellWord(namespace)} `}"$@"; }`,
+    'password=',
     'pods() {',
     '  kube get pods --field-selector status.phase=Running \\',
     String.raw`    -o jsonpath='{range .items[*]}{.metadata.name} ${owner}{"\n"}{end}' |`,

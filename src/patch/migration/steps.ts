@@ -37,7 +37,7 @@ export function connect(
       : 'Check that the context of kubectl is the right cluster.';
   const define = step(
     'Define the helper functions',
-    `${where} The last line lists the pods. It finds none if production has other names than the tested files, as with another release name.`,
+    `${where} The last line lists the pods. It finds none if production has other names than the tested files, as with another release name; then run fix again with those.`,
     'pods found',
     ...functionLines(servers, namespace),
     'each echo',
@@ -91,7 +91,7 @@ export const checkRoles = step(
 
 export const suspend: Step = {
   title: 'Suspend Flux or Argo CD',
-  text: 'If one of them manages Redis or its writers, suspend its reconciliation or its automatic sync. It would undo these steps, or apply the change too early.',
+  text: 'If one of them manages Redis or its writers, suspend each of their Kustomizations and HelmReleases, or turn off their automatic sync. It would undo these steps. Also try your deployment of the patched files as a dry run now, while Redis is still up.',
 };
 
 export const stopWriters: Step = {
@@ -115,6 +115,7 @@ export function copyOut(side: Side): Step {
     'copied',
     'fetch() {',
     `  local file=${pathWord(side, 'dbfilename')}`,
+    '  cli "$1" info keyspace > "$copy/$1.keyspace"',
     '  in_pod "$1" cat "$file" > "$copy/$1.rdb" && count "$1" > "$copy/$1.keys" &&',
     `    [ "$(cksum < "$copy/$1.rdb")" = "$(in_pod "$1" sh -c 'cksum < "$0"' "$file")" ]`,
     '}',
@@ -161,29 +162,38 @@ export const checkAof = step(
   `each shows ${hasAof}`,
 );
 
-function orphanCommand({ facts }: Side): string {
-  return `kube delete statefulset ${facts.workload.name} --cascade=orphan --ignore-not-found ${timeout}`;
+/** The way back may begin before the new workload exists. On the way there, a wrong name must stop the owner. */
+export type Way = 'forward' | 'back';
+
+const deleteFlags = (way: Way): string =>
+  way === 'back' ? `--ignore-not-found ${timeout}` : timeout;
+
+function orphanCommand({ facts }: Side, way: Way): string {
+  return `kube delete statefulset ${facts.workload.name} --cascade=orphan ${deleteFlags(way)}`;
 }
 
-export function orphan(side: Side): Step {
+export function orphan(side: Side, way: Way): Step {
   return step(
     `Delete the StatefulSet ${side.facts.workload.name} without its pods`,
     'The API server refuses to update it. Its pods and claims stay, and the next one adopts them.',
     'deleted',
-    orphanCommand(side),
+    orphanCommand(side, way),
   );
 }
 
 /** A retention policy would delete the claims with a StatefulSet, unless they are orphaned. */
-export function deleteServer(side: Side): Step {
+export function deleteServer(side: Side, way: Way): Step {
   const { kind, name } = side.facts.workload;
   return step(
     `Delete the ${kind} ${name}`,
     'Redis is down from here until its next pod is ready. No claim is deleted.',
     'deleted',
     ...(kind === 'StatefulSet'
-      ? [`${orphanCommand(side)} &&`, `  kube delete pod ${name}-0 --ignore-not-found ${timeout}`]
-      : [`kube delete deployment ${name} --cascade=foreground --ignore-not-found ${timeout}`]),
+      ? [
+          `${orphanCommand(side, way)} &&`,
+          `  kube delete pod ${name}-0 --ignore-not-found ${timeout}`,
+        ]
+      : [`kube delete deployment ${name} --cascade=foreground ${deleteFlags(way)}`]),
   );
 }
 
@@ -199,13 +209,13 @@ export function apply(servers: readonly ServerChange[]): Step {
     : '';
   return {
     title: 'Apply the change',
-    text: `Deploy the patched files once, in your usual way. ${keepStopped}${references}`,
+    text: `Deploy the patched files once, in your usual way. With Flux or Argo CD, merge the patch now, and resume or sync only what deploys Redis. ${keepStopped}${references}`,
   };
 }
 
 export const applyOld: Step = {
   title: 'Apply the old files',
-  text: `Take the patch back, and deploy in your usual way. ${keepStopped}`,
+  text: `Take the patch back, and deploy in your usual way. ${keepStopped} Helm and pruning delete a claim that the patch added as an object, so keep that one out of their reach if it has writes that no copy has.`,
 };
 
 export const applyOldInPlace: Step = {
@@ -273,6 +283,8 @@ export function hasDataMount({ server, facts }: Side): boolean {
   return facts.data ? mountAt(server.container, facts.data.folder) !== null : !!facts.hasClaim;
 }
 
+const requireCopy = '  [ -s "$copy"/*.rdb ] || { echo "no copy in $copy"; return 1; }';
+
 export function restore(side: Side): Step {
   return hasDataMount(side) ? restoreFiles(side) : restoreBySync(side);
 }
@@ -284,9 +296,10 @@ export function restore(side: Side): Step {
 function restoreFiles(side: Side): Step {
   return step(
     'Restore the copy',
-    "The copy replaces the server's files, and its container restarts once to load them. That keeps every database, expiry and function.",
+    'The copy replaces all data that the server has, and its container restarts once to load them. That keeps every database, expiry and function.',
     'restored',
     'restore() {',
+    requireCopy,
     `  local file=${pathWord(side, 'dbfilename')}`,
     `  cli "$1" save | grep -x OK && cat "$copy"/*.rdb | to_pod "$1" sh -c 'cat > "$0"' "$file" || return`,
     `  [ "$(cat "$copy"/*.rdb | cksum)" = "$(in_pod "$1" sh -c 'cksum < "$0"' "$file")" ] || return`,
@@ -311,6 +324,7 @@ function restoreBySync(side: Side): Step {
     "This pod has no volume for its data, so the server syncs from a temporary one on the pod's loopback address. Meanwhile the container needs memory for the data twice.",
     'restored',
     'restore() {',
+    requireCopy,
     `  local folder="${folderWord(side)}"`,
     `  cat "$copy"/*.rdb | to_pod "$1" sh -c 'cat > "$0/copy.rdb"' "$folder" &&`,
     `    in_pod "$1" ${client.replace('-cli', '-server')} --bind 127.0.0.1 --port ${sparePort} --dir "$folder" --dbfilename copy.rdb \\`,
@@ -328,10 +342,11 @@ function restoreBySync(side: Side): Step {
 
 export const compare = step(
   'Compare every database',
-  'This compares the numbers of keys and functions with those of the copy. Keys with an expiry are not counted, but a database is missing here if all its keys have expired meanwhile. For any other difference, keep the writers stopped, and see the way back.',
+  'This prints INFO keyspace of then and now, and compares the numbers of functions and of keys without an expiry. Judge the keys with an expiry yourself: only those that have run out since may be missing. If those were all keys of a database, the comparison fails and you may still go on. For any other difference, keep the writers stopped and keep the copy.',
   'every database matches',
   'counted() { count "$1" || echo "$1 does not answer"; }',
-  'diff <(sort "$copy"/*.keys) <(each counted | sort)',
+  'echo then: && cat "$copy"/*.keyspace && echo now: && each cli info keyspace &&',
+  '  diff <(sort "$copy"/*.keys) <(each counted | sort)',
 );
 
 export const resume: Step = {

@@ -17,7 +17,7 @@ export function migrationMarkdown(migration: Migration): string {
     items.map((item) => `- ${escapedCell(item)}.`).join('\n');
   const blocks = [
     '# Migration for fix.patch',
-    'A new installation needs none of this. Where Redis already runs, the patch cannot simply be rolled out:',
+    'A new installation needs none of this. Where Redis already runs, **do not merge or deploy the patch ahead of its migration,** for these reasons:',
     list(reasons),
     ...(traps.length > 0 ? ['## Known traps', list(traps)] : []),
     '## Steps',

@@ -12,9 +12,9 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { fix } from '../../../src/api.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
-import { disposableQuestions } from '../../../src/fix/disposable.ts';
 import { readInput } from '../../../src/fix/input.ts';
 import { Patching } from '../../../src/fix/patching.ts';
+import { disposableQuestions } from '../../../src/fix/questions.ts';
 import { fixResultLines } from '../../../src/fix/text.ts';
 import { openDraft } from '../../../src/patch/draft.ts';
 import { runProposals } from '../../../src/patch/run-proposals.ts';
@@ -144,6 +144,9 @@ describe("the owner's decision", () => {
     expect(added(result.patch)).toContain('volumeClaimTemplates');
     expect(added(result.patch)).not.toContain('999');
     expect(whyLeft(result, 'entrypoint-skips-chown')).toContain('OpenShift');
+    expect(plainText(fixResultLines(result))).toMatch(
+      /^Answer this first\n {2}Does the new claim of kv work/,
+    );
   });
 
   test("a new claim gets the fsGroup of the owner's own user", async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type ChartOrigin, chartOriginOf } from '../../../src/kube/manifest-source.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
-import { placeInChart, placeOf } from '../../../src/kube/place.ts';
+import { placeOf } from '../../../src/kube/place.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { renderChart } from '../../../src/source/render/chart.ts';
 
@@ -65,5 +65,5 @@ test("a chart's place is its template, or the user's values file where the templ
     template: 'cache/charts/sub/templates/a.yaml',
   });
   const chart = chartOriginOf(inSubchart) as ChartOrigin;
-  expect(placeInChart(inSubchart, chart, 'redis.extra')).toMatchObject({ line: 2 });
+  expect(chart.valuesFile('redis.extra')).toMatchObject({ line: 2 });
 });

@@ -11,7 +11,7 @@ const synonyms: Readonly<Record<string, string>> = {
   clusternodetimeout: 'nodetimeout(ms)?',
 };
 
-const configuration = /conf(ig(uration|map|file|s)?)?(\.?(content|extra|overrides?))?$/;
+const configuration = /(conf(ig(uration|map|file|s)?)?|settings)(\.?(content|extra|overrides?))?$/;
 const noDirectives = /existing|external|dns|secret|tls|acl|affinity/;
 
 /**

@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
-import { featureMissingIn } from '../../../../src/provider/embedded/agent/image/build-features.ts';
+import {
+  featureMissingIn,
+  lacksPipefail,
+} from '../../../../src/provider/embedded/agent/image/build-features.ts';
 import { failurePipe } from '../../../../src/provider/embedded/agent/image/busybox.ts';
 import {
   isAnotherVersion,
@@ -104,6 +107,11 @@ describe('a server that does not start', () => {
     [log('tls-prot 6380'), null],
   ])('with %j, its build lacks: %s', (text, feature) => {
     expect(featureMissingIn(text)).toBe(feature);
+  });
+
+  test("the local shell's lack of pipefail is told from a script's own mistake", () => {
+    expect(lacksPipefail('/scripts/init.sh: 2: set: Illegal option -o pipefail')).toBe(true);
+    expect(lacksPipefail('/scripts/init.sh: 2: set: Illegal option -o pipfail')).toBe(false);
   });
 
   test('is found in the list of Redis 8', () => {

@@ -42,8 +42,12 @@ export async function launch(request: LaunchRequest): Promise<Instance> {
   const { node, pod, container, image } = request;
   const credentials = containerCredentials(pod, container, node.rootless, image.user);
   const environment = containerEnvironment(node.store, pod, container, credentials.uid);
-  const entrypoint = container.command ?? [...image.entrypoint];
-  const args = container.args ?? (container.command ? [] : [...image.command]);
+  // To Kubernetes an empty list is an absent one, and charts render both.
+  const [command, given] = [container.command, container.args].map((list) =>
+    list?.length ? list : null,
+  );
+  const entrypoint = command ?? image.entrypoint;
+  const args = given ?? (command ? [] : image.command);
   const argv = [...entrypoint, ...args].map((part) => expand(part, environment));
   const folder = join(folders.pods, pod.metadata.uid, container.name, String(request.attempt));
   mkdirSync(folder, { recursive: true });

@@ -14,6 +14,11 @@ export function featureMissingIn(log: string): string | null {
   return noTls.test(log) ? 'TLS' : null;
 }
 
+/** Debian's dash has this option since release 13, and a tag does not tell an image's release. */
+export function lacksPipefail(log: string): boolean {
+  return log.includes('set: Illegal option -o pipefail');
+}
+
 /** The options that this build refuses, and that the test can do without. */
 export async function unbuiltOptions(server: string): Promise<readonly string[]> {
   // The invalid port ends a server that accepts the option before it.

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { mappedImageText } from '../../../../model/report.ts';
 import { runCommand } from '../container/command.ts';
 import { folders, mountAll } from '../kubelet/node-files.ts';
-import { featureMissingIn } from './build-features.ts';
+import { featureMissingIn, lacksPipefail } from './build-features.ts';
 import { failurePipe, toolFailures } from './busybox.ts';
 import { type ImageBase, type Match, matchImage, whyUnknown } from './image-match.ts';
 import { launcherScript } from './launcher.ts';
@@ -121,6 +121,10 @@ export class ImageStore {
         if (feature !== null) {
           this.#options.onToolFailure(
             `${description}, which was built without ${feature}. The public images have it, so the set-up is not at fault; name another build with --image NAME=/PATH/redis-server, or run with --provider kind`,
+          );
+        } else if (lacksPipefail(log)) {
+          this.#options.onToolFailure(
+            `a script in ${reference} sets pipefail, which this machine's sh lacks and that of newer images has; run with --provider kind`,
           );
         } else if (standIn) refused(refusalInLog(standIn, log));
       },

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { FaultAccount } from '../../../../../src/checker/availability/fault-account.ts';
 import type { CauseContext } from '../../../../../src/checker/causes/context.ts';
 import {
+  missingPersistence,
   type Persistence,
   racedLastSave,
   restartedFromDisk,
@@ -134,4 +135,12 @@ test.each([
   const run = replaced({ loss: 'window', ...change });
   expect(replacementBeforeSave.detect(run, []).length > 0).toBe(expected);
   expect(replacementBeforeSave.detect(run, [failed('data-kept')])).toEqual([]);
+});
+
+test('a loss that took the claim gets no advice to turn on appendonly', () => {
+  const advice = (lostClaim) =>
+    missingPersistence({ persistence: { ...snapshots, lostClaim }, wiped: false });
+  expect(advice(false).remedy.id).toBe('append-only');
+  expect(advice(true).remedy).toBeUndefined();
+  expect(advice(true).summary).toContain('a copy outside this volume');
 });

@@ -1,10 +1,14 @@
-/** A server that nobody set up to keep its data may be a cache, whose cure is a line of the plan. */
+/** What the owner should answer before reading the patch. */
+import { changedWorkloads } from '../patch/migration/risks.ts';
 import { likelyLines } from '../source/server/likely.ts';
 import { hasDataVolume } from '../source/server/persistence.ts';
 import type { Patching } from './patching.ts';
 import type { Trial } from './trial.ts';
 
-/** @param before the run of the user's own files, whose servers tell what a script hides */
+/**
+ * A server that nobody set up to keep its data may be a cache, whose cure is a line of the plan.
+ * @param before the run of the user's own files, whose servers tell what a script hides
+ */
 export function disposableQuestions(patching: Patching, before?: Trial): readonly string[] {
   if (patching.mayLoseData) return [];
   const proposals = [
@@ -28,4 +32,17 @@ export function disposableQuestions(patching: Patching, before?: Trial): readonl
       ? []
       : `Is the data of ${name} disposable, as in a cache? It has no claim, and none of its settings asks for persistence. If so, it needs no volume: pass --loss any, or add this line to the plan:\nassert: { loss: any }`;
   });
+}
+
+/** A new claim goes in without a user id, which only some disks need and some clusters refuse. */
+export function newClaimQuestions({ changes, left }: Patching): readonly string[] {
+  const workloads = changes
+    .filter(({ correction }) => correction.goals?.some(({ kind }) => kind === 'claim'))
+    .flatMap(changedWorkloads);
+  const questions = left.flatMap(({ proposal: { id, workload, reason, correction } }) =>
+    correction.doubt && workloads.includes(workload)
+      ? `Does the new claim of ${workload} work on your disks? No run has shown that, and ${reason}. If that applies, also make the change for ${id} under "Left".`
+      : [],
+  );
+  return [...new Set(questions)];
 }
