@@ -195,7 +195,7 @@ const sentinels = {
     ),
 };
 const underShell = {
-  command: ['sh', '-c', 'echo starting\nredis-server /conf/redis.conf --requirepass "$PASS"\n'],
+  command: ['sh', '-c', 'echo starting\nredis-server /conf/redis.conf --requirepass "$PASS"\necho stopped\n'],
   args: undefined,
 };
 const onEmptyDir = (image, ...config) =>
