@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
+import { upgradeFault } from '../model/fault.ts';
 import { costsOf } from '../patch/costs.ts';
 import { openDraft } from '../patch/draft.ts';
 import { withOwnPaths, withOwnPathsIn } from '../patch/draft-paths.ts';
@@ -60,8 +61,11 @@ async function fixDraft(
     return join(reportDir, name);
   };
   const reviews = [...verification.reviews];
-  const observed = reviews.flatMap(({ risks = [] }) => risks);
-  const migration = diff ? patching.migration(observed) : null;
+  const ofRuns = {
+    observed: reviews.flatMap(({ risks = [] }) => risks),
+    isRolloutTested: verification.trials.some(({ name }) => name === upgradeFault),
+  };
+  const migration = diff ? patching.migration(ofRuns) : null;
   if (diff) {
     const { objects, chart } = input.source.read;
     reviews.push(reviewComparisons(patching.comparisons()), {
@@ -100,7 +104,7 @@ async function fixDraft(
       path: saved(cureFile, cure.diff),
       files: cure.files,
       diff: cure.diff,
-      needsMigration: patching.migration(observed, cure) !== null,
+      needsMigration: patching.migration(ofRuns, cure) !== null,
       costs: costsOf(patching.servers(cure.source)),
     },
     migrations: migration ? migrationEntries(migration) : [],

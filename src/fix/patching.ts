@@ -6,8 +6,8 @@ import type { LintResult } from '../lint/result.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { buildPatch, type Proposer } from '../patch/build.ts';
 import { nullIfRefused } from '../patch/draft-files.ts';
-import { type Migration, migrationFor } from '../patch/migration/procedure.ts';
-import type { Comparison, Risk } from '../patch/migration/risks.ts';
+import { type Migration, type MigrationInput, migrationFor } from '../patch/migration/procedure.ts';
+import type { Comparison } from '../patch/migration/risks.ts';
 import { type ServerChange, serverChanges } from '../patch/migration/servers.ts';
 import type { Draft, LeftProposal, MadeChange, PatchResult } from '../patch/ports.ts';
 import { randomFields } from '../patch/side-effects.ts';
@@ -107,12 +107,12 @@ export class Patching {
   }
 
   migration(
-    observed: readonly Risk[] = [],
+    ofRuns: Pick<MigrationInput, 'observed' | 'isRolloutTested'>,
     { changes, source }: Pick<PatchResult, 'changes' | 'source'> = this,
   ): Migration | null {
     return migrationFor({
       changes,
-      observed,
+      ...ofRuns,
       servers: this.servers(source),
       comparisons: this.comparisons(source),
       mayLoseData: this.mayLoseData,

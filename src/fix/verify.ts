@@ -28,7 +28,8 @@ export async function patchAndVerify(
 ): Promise<Verification> {
   const plans = { original: input.plan, patched: patching.draft.plan };
   const { run, runAhead, trials, notes, close } = await openRuns(input.plan, context);
-  const needsMigration = (): boolean => patching.migration() !== null;
+  const needsMigration = (): boolean =>
+    patching.migration({ observed: [], isRolloutTested: true }) !== null;
   // Any round may be the last, so its upgrade begins as soon as its fresh install stands.
   const upgradeOfRound: NextRun = async ({ freshInstall: installed, foundLogin }) => {
     const [before] = trials;

@@ -106,15 +106,19 @@ async function correct(
   depth: number,
 ): Promise<readonly MadeChange[] | Refusal> {
   const { texts } = work.draft;
-  let refusal: Refusal | undefined;
+  const refusals = new Set<Refusal>();
   for (let one: Correction | undefined = proposal.correction; one; one = one.otherwise) {
-    if (one.question !== undefined || !one.goals?.length) continue;
+    // The next best correction is no way around the owner's question.
+    if (one.question !== undefined) break;
+    if (!one.goals?.length) continue;
     const made = await attempt(work, proposal, one, depth);
     if (typeof made !== 'string') return made;
-    refusal ??= made;
+    refusals.add(made);
     work.draft.keep(texts);
   }
-  return refusal ?? '';
+  return (
+    [...refusals].join('. As the next best correction: ') || (proposal.correction.question ?? '')
+  );
 }
 
 async function attempt(
@@ -160,6 +164,7 @@ async function attempt(
   const newFindings = async () =>
     [...findings((await rendered(draft)).objects)].filter((key) => !known.has(key));
   if ((await newFindings()).length === 0) return made;
+  const whyUncorrected: Refusal[] = [];
   if (depth < maxFollowUpDepth) {
     const keyOf = ({ id, workload }: Proposal) => `${id} ${workload}`;
     const old = new Set(followUps(before.objects).map(keyOf));
@@ -167,10 +172,15 @@ async function attempt(
       if (old.has(keyOf(next))) continue;
       const more = await correct({ ...work, earlier: [...earlier, ...made] }, next, depth + 1);
       if (typeof more !== 'string') made.push(...more);
+      else if (more !== '') whyUncorrected.push(more);
     }
   }
   const caused = await newFindings();
-  return caused.length === 0 ? made : `The correction would cause ${caused.join(', ')}`;
+  return caused.length === 0
+    ? made
+    : [`The correction would cause ${caused.join(', ')}`, ...whyUncorrected.slice(0, 1)].join(
+        ', which is not corrected: ',
+      );
 }
 
 interface Step {

@@ -135,6 +135,7 @@ async function patchIn(
     servers,
     comparisons: lint.comparisons(original, made.source, context.selector),
     observed: [],
+    isRolloutTested: false,
     mayLoseData: plan.assert.loss === 'any',
     namespace: original.chart?.release.namespace,
     redact,

@@ -75,7 +75,11 @@ export function writtenFix(
       );
   }
   if (parts.some(({ text }) => showsSecret(text, redact))) return { place };
-  const whole = yaml(parts.map(({ text }) => text).join('\n\n'));
+  const order =
+    parts.length > 1
+      ? ['# make these edits in order; line numbers count the edits before them']
+      : [];
+  const whole = yaml(...order, parts.map(({ text }) => text).join('\n\n'));
   return {
     place,
     snippet: cautioned(

@@ -144,7 +144,10 @@ function withAppendOnly(claim: Correction, file: Correction, alone = claim): Cor
 export const appendOnly = remedy(
   { id: 'append-only', title: appendOnlyTitle },
   redisConf('appendonly yes'),
-  ({ server }) => {
+  ({ server, servers }) => {
+    // A replica that nothing promotes gets its data from the master again.
+    if (server.settings.replicaof?.value && servers.every(({ kind }) => kind === 'data'))
+      return nothingToChange;
     const [claim, file] = [claimFor(server), turnOnAppendOnly(server)];
     const doubt = 'Is the data meant to be kept? The start may remove its files';
     return {

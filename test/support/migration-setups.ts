@@ -23,6 +23,7 @@ export function singleServer({
   volume = null,
   config = [],
   container = {},
+  initContainers = undefined,
 }) {
   const labels = { app: 'kv' };
   const hasTemplate = volume === 'claim' && kind === 'StatefulSet';
@@ -31,6 +32,7 @@ export function singleServer({
   const metadata = { name: 'kv' };
   const pod = {
     terminationGracePeriodSeconds: 2,
+    initContainers,
     containers: [
       {
         name: 'redis',

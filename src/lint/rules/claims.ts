@@ -2,11 +2,14 @@
 
 import { posix } from 'node:path';
 import { replacementBeforeSave } from '../../checker/warnings/last-save.ts';
+import { objectName } from '../../kube/manifest-source.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { inContainer } from '../../remedy/forms.ts';
 import { movedData, waitForOldPod } from '../../remedy/storage.ts';
 import { recreate } from '../../remedy/workload.ts';
+import { podReferences } from '../../source/select/named-objects.ts';
+import { isWorkload } from '../../source/select/source-index.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { below, type Container, mountAt } from '../../source/server/pod.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
@@ -50,6 +53,20 @@ function savedNames(server: Server): readonly (string | null)[] {
     settingValue(server, 'appenddirname', 'appendonlydir'),
     settingValue(server, 'cluster-config-file', 'nodes.conf'),
   ];
+}
+
+/** A backup job may delete old files on its claim. */
+function otherUserOfClaims(
+  workload: KubeObject,
+  objects: readonly KubeObject[],
+): KubeObject | undefined {
+  const claimsOf = (one: KubeObject): string[] =>
+    podReferences(one).flatMap(({ kind, name }) => (kind === 'PersistentVolumeClaim' ? name : []));
+  const own = claimsOf(workload);
+  return objects.find(
+    (one) =>
+      one !== workload && isWorkload(one) && claimsOf(one).some((name) => own.includes(name)),
+  );
 }
 
 /** The one claim that nothing in the pod uses, while the server saves to a folder that is lost. */
@@ -128,10 +145,11 @@ export const claimRules: readonly LintRule[] = [
     },
     confirm: '--fault all-delete --claims one-pod,all',
     of: 'data',
-    check(server) {
+    check(server, _, leftOut = []) {
       const found = misplacedClaim(server);
       if (found === null) return null;
       const { mount, folder } = found;
+      const user = otherUserOfClaims(server.workload, [...server.namespace.objects, ...leftOut]);
       return {
         origin: below(server.container.origin, 'volumeMounts', mount.index, 'mountPath'),
         message: `the claim ${mount.name} is mounted at ${mount.path}, but the server saves its data to ${folder}, which is deleted with the pod`,
@@ -147,6 +165,9 @@ export const claimRules: readonly LintRule[] = [
             },
           ],
           migration: movedData(facts),
+          ...(user && {
+            question: `May the live data lie on a claim that ${objectName(user)} uses too?`,
+          }),
         }),
       };
     },

@@ -32,6 +32,7 @@ export interface MigrationInput {
   readonly comparisons: readonly Comparison[];
   /** What the runs have shown. */
   readonly observed: readonly Risk[];
+  readonly isRolloutTested: boolean;
   readonly mayLoseData: boolean;
   /** Of objects that name none. */
   readonly namespace: string | undefined;
@@ -51,7 +52,9 @@ type Procedure = Pick<Migration, 'summary' | 'steps' | 'wayBack'>;
 export function migrationFor(input: MigrationInput): Migration | null {
   const data = input.servers.filter(({ before }) => before.facts.kind === 'data');
   const stated = risksOf(input.changes, input.comparisons);
-  const emptied = (input.mayLoseData ? [] : emptiedServers(data, input.changes)).filter(
+  const emptied = (
+    input.mayLoseData ? [] : emptiedServers(input.servers, input.changes, input.isRolloutTested)
+  ).filter(
     ({ kind, workloads: [name = ''] }) =>
       !stated.some(
         (one) => one.workloads.includes(name) && (one.kind === kind || kind === 'pod-replaced'),
@@ -78,9 +81,14 @@ export function migrationFor(input: MigrationInput): Migration | null {
   const rollsSentinels = input.servers.some(
     (one) => getsNewPods(one) && !data.some(({ name }) => name === one.name),
   );
-  const [only] = groups.size === 1 && !rollsSentinels && risks.every(isCovered) ? scopes : [];
+  // Both procedures rely on a restart that leaves the files as they are.
+  const touchesFiles = atRisk.some(({ before: { facts } }) => facts.data?.mayBeRestored);
+  const [only] =
+    groups.size === 1 && !touchesFiles && !rollsSentinels && risks.every(isCovered) ? scopes : [];
   const tested = only && (replaceServer(only) ?? rollInPlace(only));
   const traps = risks.flatMap(({ kind, trap }) => [trap, tested ? undefined : generalTraps[kind]]);
+  if (touchesFiles)
+    traps.push('The start may put a snapshot into the data folder, in place of your data');
   return {
     workloads: atRisk.map(({ name }) => name),
     reasons: [...new Set(risks.map(({ reason }) => input.redact(reason)))],
@@ -168,8 +176,8 @@ function replaceServer({ servers, connect, has }: Scope): Procedure | null {
   };
 }
 
-/** Applying a manifest with this field would end the hold of the rollout. */
-const partitionPath = ['spec', 'updateStrategy', 'rollingUpdate', 'partition'];
+/** Applying a manifest with a partition would end the hold of the rollout. */
+const rollingUpdatePath = ['spec', 'updateStrategy', 'rollingUpdate'];
 
 /** For several servers whose files stay on their claims. */
 function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
@@ -182,7 +190,7 @@ function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
         hasDataVolume(server) &&
         facts.nodesConf?.isPersistent !== false &&
         rolloutObstacle(server.workload) === null &&
-        valueAt(server.workload, partitionPath) === undefined,
+        asMap(valueAt(server.workload, rollingUpdatePath)).partition === undefined,
     );
   const addsAof = has('append-only');
   if (!servers.every(rolls)) return null;

@@ -94,20 +94,39 @@ export function getsNewPods({ before, after }: ServerChange): boolean {
   return !isDeepStrictEqual(old, next);
 }
 
-/** A changed ConfigMap counts too, because only a restart brings it into force. */
+/**
+ * The servers that the patch restarts without their data. A changed ConfigMap counts too, because only
+ * a restart brings it into force.
+ * @param isRolloutTested a run decides whether a failover saves the data
+ */
 export function emptiedServers(
   servers: readonly ServerChange[],
   changes: readonly MadeChange[],
+  isRolloutTested: boolean,
 ): readonly Risk[] {
   const reconfigured = changes
     .filter(({ correction }) => correction.goals?.some(({ kind }) => kind === 'setting'))
     .flatMap(changedWorkloads);
+  const hasSentinels = servers.some(({ before }) => before.facts.kind === 'sentinel');
   return servers.flatMap((change): Risk[] => {
-    const { name, isAlone, before } = change;
-    if (!isAlone || !(getsNewPods(change) || reconfigured.includes(name))) return [];
-    const hasVolume = hasDataVolume(before.server);
-    if (hasVolume && mayPersist(before.server)) return [];
-    const kind = hasVolume ? 'pod-replaced' : 'files-left-behind';
-    return [{ kind, reason: `${name}: ${endsWithPod}`, workloads: [name] }];
+    const {
+      name,
+      isAlone,
+      before: { server, facts },
+    } = change;
+    if (facts.kind !== 'data' || !(getsNewPods(change) || reconfigured.includes(name))) return [];
+    const hasVolume = hasDataVolume(server);
+    if (hasVolume && mayPersist(server)) return [];
+    const risk = {
+      kind: hasVolume ? 'pod-replaced' : 'files-left-behind',
+      workloads: [name],
+    } as const;
+    if (isAlone) return [{ ...risk, reason: `${name}: ${endsWithPod}` }];
+    const isSpared =
+      hasSentinels || facts.nodesConf
+        ? isRolloutTested
+        : server.setting('replicaof').state === 'set';
+    const reason = `${name}: the rollout restarts a master that keeps no data, and no run has shown that a replica takes over first`;
+    return isSpared ? [] : [{ ...risk, reason }];
   });
 }

@@ -205,7 +205,7 @@ export function apply(servers: readonly ServerChange[]): Step {
     ({ before, after }) => before.facts.workload.kind !== after.facts.workload.kind,
   );
   const references = changesKind
-    ? " Correct what refers to the workload by its kind, such as Flux's healthChecks."
+    ? " Correct what refers to the workload by its kind, such as Flux's healthChecks or a backup job's kubectl exec."
     : '';
   return {
     title: 'Apply the change',

@@ -1,11 +1,10 @@
 /** What the commands before a server's start may do to its data files. */
 import { posix } from 'node:path';
-import { asList } from '../../model/json-value.ts';
 import { mayRemove, pathsInPod } from '../parts/removed-files.ts';
 import { likelyLines } from './likely.ts';
-import { mountAt } from './pod.ts';
+import { type Container, isPersistent, mountAt } from './pod.ts';
 import type { Server } from './server.ts';
-import { type Step, serverProgram } from './trace.ts';
+import { type Step, serverProgram, traceStart } from './trace.ts';
 
 const defaultNames = {
   dbfilename: 'dump.rdb',
@@ -32,14 +31,25 @@ export function mayClearData(server: Server, folder: string): boolean {
 const bringsNoData =
   /^(\[\[?|test|ls|find|mkdir|chown|chmod|rm|echo|printf|export|set|\w+\+?=.*|)$/;
 
+/** Their operands show what they write. */
+const worksOnOperands = /^(sh|bash|cd|cp|mv|cat|sed|touch|sleep|sysctl|id|true|exit)$/;
+
 /** No run can decide this, because only production has the backup. */
 export function mayRestoreData(server: Server, folder: string): boolean {
   const { beforeStart, containers, container } = server;
   const folders = pathsInPod(containers, container.name, folder);
   const snapshot = likelyFileName(server, 'dbfilename');
-  const namesData = (word: string): boolean =>
-    posix.basename(word).startsWith(snapshot) ||
-    folders.includes(word.replace(/^--[\w-]+=/, '').replace(/\/\.?$/, ''));
+  const volume = mountAt(container, folder)?.name;
+  const isOnOtherDisk = (path: string): boolean =>
+    containers.some((one) => isPersistent(one, path) && mountAt(one, path)?.name !== volume);
+  const namesData = (word: string): boolean => {
+    const path = word.replace(/^--[\w-]+=/, '').replace(/\/\.?$/, '');
+    return (
+      posix.basename(word).startsWith(snapshot) ||
+      folders.includes(path) ||
+      (path.startsWith('/') && isOnOtherDisk(path))
+    );
+  };
   const copiesMountedFile = ({ program, words }: Step): boolean =>
     program === 'cp' && words.some((word) => containers.some(({ files }) => files.has(word)));
   const mayBring = (step: Step): boolean =>
@@ -47,12 +57,20 @@ export function mayRestoreData(server: Server, folder: string): boolean {
     !serverProgram.test(step.program) &&
     !copiesMountedFile(step) &&
     [...step.words.slice(1), step.output ?? ''].some(namesData);
-  const volume = mountAt(container, folder)?.name;
-  const hasUnreadInit = containers.some(
-    (one) =>
-      one.isInit &&
-      [one.spec.command, one.spec.args].flatMap(asList).length === 0 &&
-      folders.some((path) => volume !== undefined && mountAt(one, path)?.name === volume),
+  // A server's own image has no program that fetches a backup, and charts write their settings with it.
+  const mayFetch = (init: Container): boolean => {
+    const { steps, isComplete } = traceStart(init);
+    if (!isComplete) return true;
+    if (init.spec.image === container.spec.image) return false;
+    return (
+      steps.length === 0 ||
+      steps.some(({ program }) => !bringsNoData.test(program) && !worksOnOperands.test(program))
+    );
+  };
+  const sharesVolume = (one: Container): boolean =>
+    volume !== undefined && folders.some((path) => mountAt(one, path)?.name === volume);
+  return (
+    beforeStart.steps.some(mayBring) ||
+    containers.some((one) => one.isInit && sharesVolume(one) && mayFetch(one))
   );
-  return hasUnreadInit || beforeStart.steps.some(mayBring);
 }

@@ -176,6 +176,47 @@ describe("the owner's decision", () => {
     ).toBe(isPatched);
   });
 
+  test.each([
+    { command: ['chown', '-R', '999', '/data'], isPatched: true },
+    { command: ['/scripts/prepare.sh'], isPatched: false },
+    { command: ['tar', 'xzf', 'latest.tgz', '-C', '/'], isPatched: false },
+  ])(
+    'an init container with $command leaves room for appendonly: $isPatched',
+    async ({ command, isPatched }) => {
+      const initContainers = [
+        {
+          name: 'init',
+          image: 'tools',
+          command,
+          volumeMounts: [{ name: 'data', mountPath: '/data' }],
+        },
+      ];
+      const { patch } = await fixed(
+        server({ volume: 'claim', config: ['save ""'], initContainers }),
+      );
+      expect(patch !== null).toBe(isPatched);
+    },
+  );
+
+  test('a start that copies in a snapshot has no tested migration', async () => {
+    const { procedure } = await fixed(
+      starting('cp /seed/dump.rdb /data/', { config: ['save 60 1'] }),
+    );
+    expect(procedure.isTested).toBe(false);
+  });
+
+  test('a claim that another workload uses does not get the live data', async () => {
+    const text = singleServer({ volume: 'claim', config: ['appendonly yes'] }).replace(
+      'mountPath: /data',
+      'mountPath: /backup',
+    );
+    const pod =
+      '{restartPolicy: Never, containers: [{name: a, image: tools}], volumes: [{name: b, persistentVolumeClaim: {claimName: kv}}]}';
+    const job = `---\n{apiVersion: batch/v1, kind: Job, metadata: {name: prune}, spec: {template: {spec: ${pod}}}}\n`;
+    expect(added((await fixed(text)).patch)).toContain('mountPath: /data');
+    expect(whyLeft(await fixed(text + job), 'claim-beside-data')).toContain('Job prune uses too');
+  });
+
   test('a start that may remove the data is a question, unless a run can decide', async () => {
     const text = starting('rm -f "$OLD"', { volume: 'claim', config: ['save ""'] });
     expect(whyLeft(await fixed(text), 'persistence-off')).toContain('may remove its files');
@@ -242,6 +283,22 @@ describe('a migration', () => {
     const cache = await fixed(text, { loss: 'any' });
     expect([cache.migrations, cache.procedure]).toEqual([[], null]);
     expect(existsSync(join(cache.patch.root, 'report/migration.md'))).toBe(false);
+  });
+
+  test('is needed for a master that keeps no data, and neither it nor a claim for its plain replica', async () => {
+    const replica = (...config) =>
+      server({ config: ['replicaof MASTER 6379', ...config] })
+        .replaceAll('kv', 'copy')
+        .replace('MASTER', 'kv');
+    const both = (own, ofReplica) => `${server({ config: own })}---\n${replica(...ofReplica)}`;
+    const reasons = async (text) =>
+      (await fixed(text, { only: ['server-daemonizes'] })).migrations.map(({ reason }) => reason);
+    expect(await reasons(both(['daemonize yes'], []))).toEqual([
+      expect.stringContaining('kv: the rollout restarts a master'),
+    ]);
+    expect(await reasons(both([], ['daemonize yes']))).toEqual([]);
+    const { report } = await afterFailure(both([], []), 'master-restarted-empty');
+    expect(report.costs).toEqual([expect.stringMatching(/^kv gets/)]);
   });
 
   test('without a tested procedure has its traps, a copy and no other step', async () => {
