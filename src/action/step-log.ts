@@ -34,8 +34,7 @@ export function openStepLog(stepMs: () => number): Progress {
     },
     say,
     waiting({ what, timeoutMs }) {
-      const until = progressTime(elapsedMs() + timeoutMs).trim();
-      const text = `waiting for ${what} (up to ${formatMs(timeoutMs)}, until ${until})`;
+      const text = `waiting for ${what} (up to ${formatMs(timeoutMs)})`;
       const timer = setTimeout(() => say(text), logWaitAfterMs).unref();
       return { [Symbol.dispose]: () => clearTimeout(timer) };
     },

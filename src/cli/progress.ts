@@ -13,8 +13,8 @@ interface ProgressOptions {
 }
 
 interface DisplayOptions extends ProgressOptions {
-  /** The time column, `aheadMs` from now. It counts as the findings do, and is blank outside a run. */
-  readonly timeText: (aheadMs?: number) => string;
+  /** The time column. It counts as the findings do, and is blank outside a run. */
+  readonly timeText: () => string;
   /** Whether a phase gets a line of its own. */
   readonly isListed: (name?: PhaseName) => boolean;
 }
@@ -33,10 +33,8 @@ export function openProgress(options: ProgressOptions): Progress {
   const live = stream.isTTY && process.env.TERM !== 'dumb';
   const shown = (live ? liveProgress : plainProgress)({
     ...options,
-    timeText: (aheadMs = 0) =>
-      zeroMs === null
-        ? ' '.repeat(progressTime(0).length)
-        : progressTime(elapsedMs() - zeroMs + aheadMs),
+    timeText: () =>
+      zeroMs === null ? ' '.repeat(progressTime(0).length) : progressTime(elapsedMs() - zeroMs),
     isListed: (name) => verbose || name === undefined || milestones.has(name),
   });
   const oneLine = (text: string) => printable(text.replaceAll(/[\n\t]/g, ' '));
@@ -100,7 +98,7 @@ function plainProgress({ stream, verbose, timeText, isListed }: DisplayOptions):
       now.pulse = text;
     },
     waiting({ what, timeoutMs }) {
-      const text = `waiting for ${what} (up to ${formatMs(timeoutMs)}, until ${timeText(timeoutMs).trim()})`;
+      const text = `waiting for ${what} (up to ${formatMs(timeoutMs)})`;
       const timer = setTimeout(() => say(text), waitMs).unref();
       return { [Symbol.dispose]: () => clearTimeout(timer) };
     },

@@ -49,7 +49,7 @@ function section(title: string, lines: readonly Line[]): readonly Line[] {
   return lines.length === 0 ? [] : [{ mark: title, tone: 'heading', rest: '' }, ...lines, ''];
 }
 
-function headline({ patch, cure, changes, migrations, left }: FixResult): string {
+function headline({ verdict, runs, patch, cure, changes, migrations, left }: FixResult): string {
   const errors = left.filter(({ severity }) => severity === 'error').length;
   const counts = [
     ...(errors > 0 ? [plural(errors, 'error')] : []),
@@ -60,8 +60,10 @@ function headline({ patch, cure, changes, migrations, left }: FixResult): string
   if (patch.isHarmful) return 'the patch does harm; do not apply it';
   const needsMigration = migrations.length > 0;
   const verified = needsMigration ? 'verified on a fresh install' : 'verified';
-  const state = patch.isVerified ? verified : 'not verified';
-  return `a ${cure?.diff === patch.diff ? 'cure' : 'patch'} with ${plural(changes.length, 'change')}, ${state}${needsMigration ? '; it needs a migration' : ''}${rest}`;
+  const state = patch.isVerified ? verified : 'which is not verified';
+  const passes = runs.length === 0 ? 'lint finds no error with' : 'the plan passes with';
+  const lead = verdict === 'pass' && !patch.isVerified ? `${passes} ` : '';
+  return `${lead}a ${cure?.diff === patch.diff ? 'cure' : 'patch'} ${lead ? 'of' : 'with'} ${plural(changes.length, 'change')}, ${state}${needsMigration ? '; it needs a migration' : ''}${rest}`;
 }
 
 /** A question's later lines are to be pasted, so they are not wrapped. */

@@ -35,15 +35,19 @@ export function totalLines({
     ...(isDefaultSource
       ? ["note: these are the tool's own manifests; name yours with --manifests or --chart"]
       : []),
-    `${counts} in ${plural(servers.length, 'server')}${ignored}${uncheckedText(servers)}`,
+    `${counts} in ${plural(workloadCount(servers), 'Redis workload')}${ignored}${uncheckedText(servers)}`,
   ];
+}
+
+function workloadCount(servers: LintResult['servers']): number {
+  return new Set(servers.map(({ workload }) => workload)).size;
 }
 
 function uncheckedText(servers: LintResult['servers']): string {
   if (servers.length === 0) return '; nothing was checked';
-  const hidden = servers.filter(({ settingsHidden }) => settingsHidden).length;
+  const hidden = workloadCount(servers.filter(({ settingsHidden }) => settingsHidden));
   if (hidden === 0) return '';
-  return `; the settings of ${plural(hidden, 'server')} were not checked, which takes a run`;
+  return `; only a run can check the hidden settings of ${plural(hidden, 'workload')}`;
 }
 
 /** The result for a terminal. `brief` gives each finding one line. */

@@ -3,12 +3,13 @@ import { historyFile } from '../model/operation.ts';
 import { type ClientResult, type Report, standInsOf } from '../model/report.ts';
 import { answers, answerText } from './answers/answers.ts';
 import { headline } from './answers/headline.ts';
-import { lossOfPass, verdictText } from './answers/losses.ts';
+import { lossOfPass } from './answers/losses.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { replayConditions, replayOf, shellWord } from './replay.ts';
 import { faultCell } from './tables/client-table.ts';
 import { workloadsNote } from './tables/workload-table.ts';
+import { badgeText } from './text/badge.ts';
 import { shortCauseLines } from './text/cause-lines.ts';
 import { environmentText } from './text/environment-text.ts';
 import { patchOutlook, patchTitle } from './text/fix-text.ts';
@@ -87,7 +88,7 @@ export function verdictLine(report: Report): MarkedLine {
   const { verdict } = report;
   const loss = lossOfPass(report);
   return {
-    mark: verdictText(verdict.toUpperCase(), loss),
+    mark: badgeText(report),
     tone: loss === null ? verdictTones[verdict] : 'open',
     rest: `  ${headline(report)}`,
   };
@@ -128,7 +129,7 @@ function figureLines(report: Report, lastTime: Comparison | null): Line[] {
   const rows = [
     ...answers(report, lastTime).map((one) => ({ label: one.label, text: answerText(one) })),
     ...(statistics
-      ? [{ label: 'Failovers', text: failoverLines(statistics, report.checks).join('; ') }]
+      ? [{ label: 'Faults', text: failoverLines(statistics, report.checks).join('; ') }]
       : []),
     ...(beside ? [{ label: 'Shutdown', text: stopModeLines(beside).join('\n') }] : []),
     ...(clients.length > 0

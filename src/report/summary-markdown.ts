@@ -25,6 +25,7 @@ import { probesMarkdown } from './tables/probe-table.ts';
 import { markdownTable } from './tables/tables.ts';
 import { signedText, sinceText, timelineRows } from './tables/timeline-rows.ts';
 import { workloadsMarkdown } from './tables/workload-table.ts';
+import { repeatSuffix } from './text/badge.ts';
 import { diagnosticsMarkdown, withDiagnostics } from './text/diagnostics-text.ts';
 import { environmentText } from './text/environment-text.ts';
 import { faultName, modeName, outcomeName, shownPrediction } from './text/fault-text.ts';
@@ -114,7 +115,9 @@ export function causeMarkdown({ text, checks, diagnostics, fix }: ShownCause): r
 
 export function summaryHeading(report: Report): string {
   const loss = lossOfPass(report);
-  const title = loss === null ? markedTitle(report.verdict) : `${lossMark} Pass, ${loss}`;
+  const repeat = repeatSuffix(report);
+  const title =
+    loss === null ? markedTitle(report.verdict) + repeat : `${lossMark} Pass${repeat}, ${loss}`;
   return `## ${title}: ${cell(headline(report))}`;
 }
 
@@ -211,7 +214,7 @@ function failovers({ statistics, faults, checks }: Report): string {
   if (statistics === null) return '';
   const list = (lines: readonly string[]) => lines.map((line) => `- ${line}`);
   return [
-    '### Failovers',
+    '### Faults',
     list(failoverLines(statistics, checks)).join('\n'),
     failoverRows(faults).join('\n'),
     folded(detailsTitle, list(detailLines(statistics))),

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError } from '../model/errors.ts';
 import type { FaultRecord } from '../model/fault.ts';
@@ -16,7 +16,8 @@ export async function reportPage(
   const { report } = input;
   try {
     const { htmlPage } = await import('../report/html/page.ts');
-    return htmlPage({ ...input, files: nodeFilesOf(report.faults, reportDir) });
+    const logs = globSync('logs/**/*.log', { cwd: reportDir }).sort();
+    return htmlPage({ ...input, logs, files: nodeFilesOf(report.faults, reportDir) });
   } catch (error) {
     const text = `${report.verdict.toUpperCase()}: the page could not be built (${describeError(error)}); summary.md and report.json are complete`;
     return `<!doctype html><meta charset="utf-8"><title>${report.verdict}</title><pre>${text.replaceAll('<', '&lt;')}</pre>\n`;

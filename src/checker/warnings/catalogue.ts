@@ -122,7 +122,7 @@ const entries = {
     detect: failedHooks,
     fix: {
       summary:
-        "Correct what the hook's output names; running it by hand in a test pod shows all of it",
+        "Correct the command that failed. If it needs the Sentinel in its own pod, which stops meanwhile, ask another pod's Sentinel, or give that container a preStop hook that waits for the handover",
       // It may be the hook of any container of the pod.
       at: inWorkload,
     },

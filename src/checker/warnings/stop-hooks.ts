@@ -4,16 +4,33 @@ import { isGraceful } from '../availability/stop-modes.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /** The preStop hooks that failed when a fault told their pod to stop, with what they printed. */
-export function failedHooks({ events, faults }: RunIndex) {
+export function failedHooks(run: RunIndex) {
+  const { events, faults } = run;
   return ofKind(events, 'hook-failed')
     .filter(({ faultId }) => faults.some((fault) => fault.id === faultId && isGraceful(fault)))
     .map(({ faultId, pod, container, lines }) => ({
-      message:
-        'A preStop hook failed, so its pod may have stopped without what the hook is for, such as a handover',
+      message: `A preStop hook failed, so its pod may have stopped without what the hook is for, such as a handover${hasSentinelWithoutHook(run, faultId, pod) ? sentinelStops : ''}`,
       evidence: [
         `during fault ${faultId}, the hook of ${pod}${container === null ? '' : `/${container}`}: ${lines.join(' | ') || "its output is not available; look in the kubelet's log on that node"}`,
       ],
     }));
+}
+
+const sentinelStops =
+  '. The Sentinel in that pod has no preStop hook, so it stops as soon as this hook begins';
+
+/** A Sentinel's view has the id `PODUID/CONTAINER`. */
+function hasSentinelWithoutHook(
+  { events, faults }: RunIndex,
+  faultId: string,
+  pod: string,
+): boolean {
+  const target = faults.find(({ id }) => id === faultId)?.targets.find((one) => one.pod === pod);
+  const hooked = ofKind(events, 'pre-stop').flatMap(({ containers }) => containers);
+  return ofKind(events, 'view').some(({ view }) => {
+    const [podUid, container] = view.uid.split('/');
+    return podUid === target?.uid && container !== undefined && !hooked.includes(container);
+  });
 }
 
 /** The deletion is seen up to a poll late, and the kubelet counts in whole seconds. */

@@ -5,12 +5,13 @@ import type { Report } from '../../model/report.ts';
 import { manualLink } from '../../model/text/manual-link.ts';
 import { answers } from '../answers/answers.ts';
 import { headline } from '../answers/headline.ts';
-import { lossOfPass, verdictText } from '../answers/losses.ts';
+import { lossOfPass } from '../answers/losses.ts';
 import { causesOf } from '../causes.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { setupName } from '../compare/side-by-side.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { pastedText } from '../summary-text.ts';
+import { badgeText } from '../text/badge.ts';
 import { diagnosticBoxes, withDiagnostics } from '../text/diagnostics-text.ts';
 import { environmentText } from '../text/environment-text.ts';
 import { faultName, outcomeName, shownPrediction } from '../text/fault-text.ts';
@@ -38,31 +39,37 @@ const maxCauses = 20;
 const fewRows = 8;
 const maxRows = 250;
 
-/** The faults that have a section of their own further down. */
+/** The faults that have a section of their own. */
 type Drawn = Pick<ReadonlyMap<FaultRecord, unknown>, 'has'>;
 
-/**
- * Everything that a hurried reader needs: the verdict, the reasons, the answers, and how each fault
- * ended.
- */
+/** What a hurried reader needs: the verdict, its reasons, the figures, and what limits them. */
 export function firstScreen(
   report: Report,
   lastTime: Comparison | null,
-  drawn: Drawn,
   links: Markup = nothing,
 ): Markup {
   const { verdict, run } = report;
   const loss = lossOfPass(report);
   return html`<header>
-<h1><span class="verdict ${loss === null ? verdict : 'lossy'}">${verdictText(verdict.toUpperCase(), loss)}</span> ${headline(report)}</h1>
+<h1><span class="verdict ${loss === null ? verdict : 'lossy'}">${badgeText(report)}</span> ${headline(report)}</h1>
 <p class="dim setup">Run of <b>${setupName(report)}</b>, <span>${wallClockText(run.startedAt)}</span></p>${links}
 ${causes(report)}
 ${answerCards(answers(report, lastTime))}
 ${warningList(report.warnings)}
-${recoveries(report, drawn)}${noteSections(report).map(noteSection)}
+${noteSections(report)
+  .filter((one) => one.limitsFigures)
+  .map(noteSection)}
+</header>`;
+}
+
+/** What follows the timeline: how each fault ended, and the notes on stand-ins and the provider. */
+export function runNotes(report: Report, lastTime: Comparison | null, drawn: Drawn): Markup {
+  const { run } = report;
+  const notes = noteSections(report).filter((one) => !one.limitsFigures);
+  return html`<section id="notes" tabindex="-1">${recoveries(report, drawn)}${notes.map(noteSection)}
 <p class="dim">${environmentText(report)}; run ${run.id}, seed ${run.seed}, took ${formatMs(run.wallMs)}</p>
 <details><summary>The verdict as text, to paste into an issue</summary><pre class="whole">${pastedText(report, lastTime)}</pre></details>
-</header>`;
+</section>`;
 }
 
 function causes(report: Report): Markup {

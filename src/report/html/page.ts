@@ -4,11 +4,11 @@ import type { FaultRecord } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import { formatPlan } from '../../plan/format.ts';
 import { headline } from '../answers/headline.ts';
-import { lossOfPass, verdictText } from '../answers/losses.ts';
 import { attemptLines, attemptsTitle } from '../attempts.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { replayOf } from '../replay.ts';
+import { badgeText } from '../text/badge.ts';
 import { plural } from '../text/plural.ts';
 import { timeText } from '../text/time-text.ts';
 import { anomalousRequests } from './anomalous-requests.ts';
@@ -17,7 +17,7 @@ import { clientSection } from './client-section.ts';
 import { documentOf } from './document.ts';
 import { eventLineSection } from './event-line-section.ts';
 import { anchorOf, faultSection } from './fault-section.ts';
-import { firstScreen } from './first-screen.ts';
+import { firstScreen, runNotes } from './first-screen.ts';
 import { load } from './load-section.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { type NodeFile, nodeFiles } from './node-files.ts';
@@ -30,6 +30,8 @@ export interface PageInput {
   readonly report: Report;
   readonly evidence: JoinedEvidence;
   readonly files: readonly NodeFile[];
+  /** The paths of the pods' logs, from the report folder. */
+  readonly logs?: readonly string[];
   /** The comparison with the previous run; null when there is no comparable one. */
   readonly lastTime: Comparison | null;
 }
@@ -45,9 +47,10 @@ const maxCharts = 12;
  */
 const maxChartChars = 1_100_000;
 const maxPhases = 100;
+const maxLogs = 200;
 
 /** report.html. Its size does not grow with the run. */
-export function htmlPage({ report, evidence, files, lastTime }: PageInput): string {
+export function htmlPage({ report, evidence, files, logs = [], lastTime }: PageInput): string {
   const { run, accounts } = evidence;
   const charts = chartsOf(report, evidence);
   const undrawn = report.faults.length - charts.size;
@@ -55,8 +58,9 @@ export function htmlPage({ report, evidence, files, lastTime }: PageInput): stri
   const timelines = html`${report.faults.flatMap((fault) => charts.get(fault) ?? [])}${undrawn > 0 ? html`<p>No chart for ${plural(undrawn, 'more fault')}; report.json has every timeline.</p>` : nothing}`;
   const victim = report.faults.length === 1 ? (report.faults[0]?.target.pod ?? null) : null;
   const sections: readonly LinkedSection[] = [
-    ['failed-checks', 'Failed checks', failedCheckList(report.checks)],
     [firstDrawn ? anchorOf(firstDrawn) : '', 'Timeline', timelines],
+    ['failed-checks', 'Failed checks', failedCheckList(report.checks)],
+    ['notes', 'Recovery and notes', runNotes(report, lastTime, charts)],
     ['probes', 'Probes', probeSection(report)],
     ['workloads', 'Workloads', workloadSection(report)],
     ['event-lines', 'Jobs and locks', eventLineSection(report)],
@@ -66,13 +70,26 @@ export function htmlPage({ report, evidence, files, lastTime }: PageInput): stri
     ['checks', 'Checks', checkList(report.checks)],
     ['load', 'Requests', load(report, run.history)],
     ['last-time', 'Previous run', lastTime === null ? nothing : previousRunSection(lastTime)],
+    ['logs', 'Logs', logLinks(logs)],
     ['files', 'Files', nodeFiles(files, victim)],
     ['settings', 'Run again', settings(report)],
   ];
-  const main = html`${firstScreen(report, lastTime, charts, sectionLinks(sections))}
+  const main = html`${firstScreen(report, lastTime, sectionLinks(sections))}
 ${sections.map(([, , content]) => content)}`;
-  const verdict = verdictText(report.verdict.toUpperCase(), lossOfPass(report));
-  return documentOf(`${verdict}: ${headline(report)}`, main);
+  return documentOf(`${badgeText(report)}: ${headline(report)}`, main);
+}
+
+function logLinks(paths: readonly string[]): Markup {
+  if (paths.length === 0) return nothing;
+  const items = paths
+    .slice(0, maxLogs)
+    .map(
+      (path) =>
+        html`<li><a href="${path.split('/').map(encodeURIComponent).join('/')}">${path}</a></li>`,
+    );
+  const more = paths.length > maxLogs ? html`<li>and ${paths.length - maxLogs} more</li>` : nothing;
+  const content = html`<p>These links work while this page is in its report folder.</p><ul class="plain">${items}${more}</ul>`;
+  return foldedSection('logs', 'Logs of the pods', content);
 }
 
 function repeats(report: Report): Markup {

@@ -4,7 +4,7 @@ export const stylesheet = `
 @media(prefers-color-scheme:dark){:root{--ink:#e6edf3;--dim:#9ba3ad;--ground:#0d1117;--line:#30363d;--soft:#161b22;--good:#3fb950;--bad:#ff7b72;--open:#d29922;--mark:#574500}}
 *{box-sizing:border-box}html{font-size:15px}
 body{margin:0 auto;max-width:1180px;padding:1rem 1.2rem;font:1rem/1.5 system-ui,sans-serif;color:var(--ink);background:var(--ground)}
-h1{font-size:1.5rem;line-height:1.25;margin:.5rem 0}h2{font-size:1.1rem;margin:0 0 .3rem}main>h2{margin-top:1.5rem}summary h2{display:inline}header{margin-bottom:.8rem}header h2{margin:.8rem 0 .2rem;font-size:1rem}h3{font-size:.9rem;margin:.3rem 0}
+h1{font-size:1.5rem;line-height:1.25;margin:.5rem 0}h2{font-size:1.1rem;margin:0 0 .3rem}main>h2{margin-top:1.5rem}summary h2{display:inline}header{margin-bottom:.8rem}header h2,#notes h2{margin:.8rem 0 .2rem;font-size:1rem}h3{font-size:.9rem;margin:.3rem 0}
 a{color:inherit}p{margin:.5rem 0}p,li,h1,h2,summary,figcaption{overflow-wrap:anywhere}
 nav{display:flex;flex-wrap:wrap;gap:.3rem;margin:.6rem 0 .9rem;font-size:.88rem}nav a{padding:.15rem .7rem;border:1px solid var(--line);border-radius:1rem;text-decoration:none}nav a:hover{background:var(--soft)}
 .verdict{display:inline-block;font-size:1rem;vertical-align:.15em;margin-right:.4rem;padding:.1rem .7rem;border-radius:.4rem;border:2px solid;font-weight:700;letter-spacing:.04em}
@@ -19,7 +19,7 @@ nav{display:flex;flex-wrap:wrap;gap:.3rem;margin:.6rem 0 .9rem;font-size:.88rem}
 table{border-collapse:collapse;width:100%;margin:.6rem 0;font-variant-numeric:tabular-nums}.caption{margin:.8rem 0 -.4rem}
 th,td{text-align:left;vertical-align:top;padding:.25rem .6rem;border-bottom:1px solid var(--line)}thead th{color:var(--dim);font-weight:600;font-size:.88rem;vertical-align:bottom}tbody th{font-weight:400}
 .wide{overflow-x:auto}.cards td:last-child{overflow-wrap:anywhere}.setup span{white-space:nowrap}
-@media(min-width:701px){header thead th:is(:nth-child(6),:nth-child(7)){width:7rem}header .wide{font-size:.94rem}}
+@media(min-width:701px){:is(header,#notes) thead th:is(:nth-child(6),:nth-child(7)){width:7rem}:is(header,#notes) .wide{font-size:.94rem}}
 .checks td{overflow-wrap:anywhere}.checks td:first-child{white-space:nowrap;font-weight:600}.checks td:nth-child(3){width:50%}.checks tbody th{white-space:nowrap}.checks td:last-child{color:var(--dim);font-size:.88rem}
 figure{margin:.6rem 0}:is(.desktop,.phone) svg{width:100%;height:auto;display:block}.phone{display:none;max-width:32rem}
 .requests text{fill:currentColor;font-size:12px}.good rect{fill:#3b8f5a}.none rect{fill:#8c8c8c}.wrong rect{fill:#d6293e}.wrong text{font-weight:700}

@@ -48,7 +48,7 @@ export function mergedMarkdown(merged: MergedReport): string {
     statistics === null
       ? ''
       : [
-          '### Failovers',
+          '### Faults',
           failoverLines(statistics).map(listed).join('\n'),
           folded(detailsTitle, detailLines(statistics).map(listed)),
         ]

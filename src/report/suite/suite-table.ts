@@ -202,9 +202,13 @@ export function suiteLines(
     '',
     { wide: terminalTable(heads, cells), narrow: terminalTable(shortHeads, cells) },
     '',
-    ...labelled(`${verdictText(verdict.toUpperCase(), loss)}  `, countsText(report), {
-      tone: loss === null ? verdictTones[verdict] : 'open',
-    }),
+    ...labelled(
+      `${verdictText(verdict.toUpperCase(), loss)}${loss === null ? '  ' : '; rows: '}`,
+      countsText(report),
+      {
+        tone: loss === null ? verdictTones[verdict] : 'open',
+      },
+    ),
     ...remarks(report).map((text) => `  - ${text}`),
     ...detailsOf(deciding).flatMap((text, at) => note('  - ', text, at === 0 ? Infinity : 2)),
     ...notJudgedRemarks(report).flatMap((text) => note('  - ', text)),

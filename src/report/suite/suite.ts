@@ -79,7 +79,7 @@ function recoveryText({ faults, operations, plan }: Report): string {
   if (operations.lost === 0) return text;
   return plan.assert.loss === 'any'
     ? `${text}; --loss any allows the loss`
-    : `${text}; this fault may lose such writes, unless --loss strict`;
+    : `${text}; Redis's design allows this loss, and --loss strict would fail the row for it`;
 }
 
 function figuresOf(report: Report): RowFigures {

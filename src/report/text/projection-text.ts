@@ -7,13 +7,19 @@ import { notJudgedLines } from './not-judged-text.ts';
 export interface NoteSection {
   readonly title: string;
   readonly lines: readonly string[];
+  /** The figures can be misread without it, so a page has it before the timeline. */
+  readonly limitsFigures?: boolean;
 }
 
 /** The notes of a whole report. The short result has only the gist of the first two. */
 export function noteSections(report: Report): readonly NoteSection[] {
   return [
-    { title: 'Not judged', lines: notJudgedLines(report) },
-    { title: 'Path of the load', lines: loadPathLines(report) },
+    { title: 'Not judged', lines: notJudgedLines(report), limitsFigures: true },
+    {
+      title: 'Path of the load',
+      lines: loadPathLines(report),
+      limitsFigures: hasChosenPath(report),
+    },
     ...beyondTheRun(report),
   ].filter(({ lines }) => lines.length > 0);
 }

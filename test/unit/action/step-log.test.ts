@@ -45,7 +45,7 @@ test("a long wait names its deadline on the run's clock", () => {
   log.waiting?.({ what: 'a moment', timeoutMs: 30_000 })?.[Symbol.dispose]();
   log.waiting?.({ what: 'the pods', timeoutMs: 30_000 });
   vi.runAllTimers();
-  expect(runner.log()).toBe('   2.0s waiting for the pods (up to 30.0s, until 30.0s)\n');
+  expect(runner.log()).toBe('   2.0s waiting for the pods (up to 30.0s)\n');
 });
 
 test('text of others cannot give the runner commands', () => {

@@ -50,7 +50,7 @@ test('a pipe gets a line for each phase, message and long wait, without control 
   progress.end();
   expect(written().split('\n')).toEqual([
     '   0.0s  deploying',
-    '   2.0s    waiting for the pods (up to 30.0s, until 30.0s)',
+    '   2.0s    waiting for the pods (up to 30.0s)',
     '   3.0s    promotion is failing',
     '',
   ]);
@@ -144,7 +144,7 @@ test('the short progress announces a long wait with its deadline, on the clock o
   progress.say('between two runs');
   expect(written().split('\n')).toEqual([
     '   0.0s  deploying',
-    '  17.0s    waiting for the replicas (up to 1m10s, until 75.0s)',
+    '  17.0s    waiting for the replicas (up to 1m10s)',
     '  47.0s    waiting for recovery',
     '           between two runs',
     '',

@@ -63,7 +63,7 @@ test('the text has the place, the rule, the fix and the run that confirms it', a
     '         appendonly yes',
     `  confirm: redis-k8s-chaos run --manifests '${file}' --fault master-delete --hold none`,
     '',
-    '1 error and 0 warnings in 1 server',
+    '1 error and 0 warnings in 1 Redis workload',
     '',
   ]);
 });
@@ -73,7 +73,7 @@ test('--fail-on warning exits with 1 only for a finding that is not suppressed',
   const ignored = write('ignored.yaml', manifestText({ conf: ['save ""'], annotations }));
   expect(await lint('--manifests', file, '--fail-on', 'warning')).toBe(1);
   expect(await lint('--manifests', ignored, '--fail-on', 'warning')).toBe(0);
-  expect(runner.log()).toContain('0 warnings in 1 server, 1 suppressed');
+  expect(runner.log()).toContain('0 warnings in 1 Redis workload, 1 suppressed');
 });
 
 test('a note names a server whose settings are hidden', async () => {

@@ -62,7 +62,7 @@ test('an error comes first and is marked, also in SARIF', async () => {
   expect(runner.log().trimEnd().split('\n')).toEqual([
     expect.stringContaining(': server-daemonizes (error): '),
     expect.stringContaining(': aof-never-synced: '),
-    '1 error and 1 warning in 1 server',
+    '1 error and 1 warning in 1 Redis workload',
   ]);
   expect(JSON.parse(readFileSync(sarif, 'utf8')).runs[0].results).toMatchObject([
     { level: 'error' },
@@ -73,7 +73,7 @@ test('an error comes first and is marked, also in SARIF', async () => {
 test('the last line says how many servers were not checked', async () => {
   await lint('--manifests', fileWith(['include /etc/other.conf']));
   expect(runner.log().trimEnd().split('\n').at(-1)).toMatch(
-    /^0 warnings in 1 server; the settings of 1 server were not checked/,
+    /^0 warnings in 1 Redis workload; only a run can check the hidden settings of 1 workload/,
   );
 });
 

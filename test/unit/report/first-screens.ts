@@ -19,7 +19,7 @@ export function runScreens(report: Report): readonly string[] {
   return [
     plainText(resultLines(report, 'r'), 'unwrapped'),
     runComment(report),
-    documentOf('', firstScreen(report, null, new Map())),
+    documentOf('', firstScreen(report, null)),
     mergedComment(merged, [report]),
     mergedPage(merged),
   ].map(unfolded);

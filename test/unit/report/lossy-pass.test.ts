@@ -18,7 +18,7 @@ function passed(lost: number, ...checks: Partial<Finding>[]): Report {
   });
   return { ...report, operations: { ...report.operations, ok: 2000, lost, lostExact: true } };
 }
-const page = (report: Report) => firstScreen(report, null, new Map()).markup;
+const page = (report: Report) => firstScreen(report, null).markup;
 const headline = (report: Report) =>
   summaryLines(report, 'r').find((line) => typeof line !== 'string' && /^[A-Z]{4}/.test(line.mark));
 

@@ -165,7 +165,9 @@ describe('the table', () => {
 
   test('says why a row passed although it lost writes', () => {
     const allowed = suiteOf([ran('a', { operations: { ...operations, lost: 80 } })]);
-    expect(suiteText(allowed, 'out')).toContain('a: replica took over; this fault may lose');
+    expect(suiteText(allowed, 'out')).toContain(
+      "a: replica took over; Redis's design allows this loss",
+    );
   });
 
   test('a pass that lost writes says so in its headline, in a warning colour', () => {
@@ -173,7 +175,7 @@ describe('the table', () => {
     const allowed = suiteOf([ran('a', lost(80)), ran('b'), ran('c', lost(90))]);
     const mark = 'PASS, 170 writes lost in a, c';
     expect(suiteLines(allowed, 'out')).toContainEqual({
-      label: `${mark}  `,
+      label: `${mark}; rows: `,
       tone: 'open',
       text: '3 passed',
     });

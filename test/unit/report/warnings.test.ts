@@ -26,7 +26,7 @@ describe('a warning', () => {
     expect(summaryMarkdown(report)).toContain(
       'warnings.md#stale-reads): pod &lt;b&gt; serves old data\n  - f1: 3 reads',
     );
-    expect(firstScreen(report, null, new Map()).markup).toContain(
+    expect(firstScreen(report, null).markup).toContain(
       '<b>stale-reads</b>: pod &lt;b&gt; serves old data',
     );
   });
@@ -34,7 +34,7 @@ describe('a warning', () => {
   test('and a cause link to their headings in the manual', () => {
     const failed = findingOf({ verdict: 'fail', why: 'gone', cause: { id: 'nodes-conf-lost' } });
     const both = reportOf({ verdict: 'fail', checks: [failed], warnings: [warning] });
-    for (const text of [summaryMarkdown(both), firstScreen(both, null, new Map()).markup]) {
+    for (const text of [summaryMarkdown(both), firstScreen(both, null).markup]) {
       expect(text).toMatch(/[("]https:\S+\/docs\/causes\.md#nodes-conf-lost[)"]/);
       expect(text).toMatch(/[("]https:\S+\/docs\/warnings\.md#stale-reads[)"]/);
     }
@@ -63,7 +63,7 @@ describe('a warning', () => {
 
 test('a report without warnings has no such section', () => {
   expect(summaryMarkdown(reportOf())).not.toContain('Warnings');
-  expect(firstScreen(reportOf(), null, new Map()).markup).not.toContain('Warnings');
+  expect(firstScreen(reportOf(), null).markup).not.toContain('Warnings');
 });
 
 describe('--fail-on', () => {

@@ -5,7 +5,7 @@ import type { FaultTimeline } from '../../../model/fault.ts';
 import type { RateSlices } from '../../rate-slices.ts';
 import type { Failures } from './failure-lanes.ts';
 import type { LaneStretch } from './lanes.ts';
-import { lanesSeries } from './lanes-series.ts';
+import { laneLabel, lanesSeries } from './lanes-series.ts';
 import { bandsOf, outageBand } from './outage-bands.ts';
 import type { Point, RequestPoints } from './request-points.ts';
 import { colours, type Frame, faint, ink, laneHeight, phone } from './style.ts';
@@ -159,7 +159,7 @@ function optionOf(
           color: ink,
           fontSize,
           interval: 0,
-          formatter: (name: string) => shortened(name, isPhone ? 17 : 21),
+          formatter: (name: string) => laneLabel(name, pods, isPhone ? 17 : 21),
         },
         axisTick: { show: false },
         axisLine: { show: false },
@@ -179,11 +179,6 @@ function optionOf(
       lanesSeries(chart.lanes, toS),
     ],
   };
-}
-
-/** Cuts the middle of a name, because the names of pods differ at their end. */
-function shortened(name: string, letters: number): string {
-  return name.length <= letters ? name : `${name.slice(0, 5)}…${name.slice(6 - letters)}`;
 }
 
 /** The page decides how wide the drawing is; its proportions stay. */

@@ -58,3 +58,20 @@ export function lanesSeries(lanes: ReadonlyMap<string, readonly LaneStretch[]>, 
     },
   };
 }
+
+/** A long name first loses the leading words that it shares with its kin, such as a release's name. */
+export function laneLabel(name: string, all: readonly string[], maxLetters: number): string {
+  if (name.length <= maxLetters) return name;
+  const words = name.split(/(?<=-)/);
+  const kin = all.filter((other) => other.startsWith(words[0] ?? ''));
+  let [dropped, label] = ['', name];
+  for (const word of words.slice(0, -1)) {
+    if (label.length <= maxLetters || !kin.every((other) => other.startsWith(dropped + word)))
+      break;
+    dropped += word;
+    label = `…${name.slice(dropped.length)}`;
+  }
+  if (label.length <= maxLetters) return label;
+  const head = Math.floor(maxLetters / 2) - 1;
+  return `${label.slice(0, head)}…${label.slice(head + 1 - maxLetters)}`;
+}

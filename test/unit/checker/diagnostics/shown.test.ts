@@ -72,7 +72,7 @@ async function outputs(
   const { findings, ...judged } = evaluate({ plan, topology: 'cluster', events, operations: [] });
   const report = { ...recorded, ...judged, checks: findings };
   expect(findings).toMatchObject([{ verdict: 'fail', why: catalogue.unknownCause }]);
-  const page = firstScreen(report, null, new Map()).markup;
+  const page = firstScreen(report, null).markup;
   return {
     terminal: summaryText(report, 'report'),
     result: resultText(report, 'report'),

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { IndexedFault, RunIndex } from '../../../../src/checker/run-index.ts';
+import { failedHooks } from '../../../../src/checker/warnings/stop-hooks.ts';
 import { warningsOf } from '../../../../src/checker/warnings/warnings.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
@@ -61,6 +62,18 @@ describe('prestop-hook-failed', () => {
       'during fault f1, the hook of redis-0/redis: exited with 1: refused',
     ]);
     expect(evidenceOf(id, [failed()])).toEqual([expect.stringContaining("the kubelet's log")]);
+  });
+  test.each([
+    { hooked: ['redis'], isSaid: true },
+    { hooked: ['redis', 'sentinel'], isSaid: false },
+  ])('with hooks in $hooked, says that the Sentinel stops first: $isSaid', ({ hooked, isSaid }) => {
+    const events = [
+      at(1000, { kind: 'pre-stop', containers: hooked }),
+      seenAt(2000, { ...serverView(0, null), uid: 'uid-0/sentinel' }),
+      failed('exited with 1'),
+    ];
+    const [{ message }] = failedHooks({ events, faults: [sentinelFault({})] });
+    expect(message.includes('The Sentinel in that pod')).toBe(isSaid);
   });
   test('is not raised without a failure, or when the fault gave the hook no chance', () => {
     expect(evidenceOf(id, [])).toBeUndefined();

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { lanesOf } from '../../../../src/report/html/chart/lanes.ts';
+import { laneLabel } from '../../../../src/report/html/chart/lanes-series.ts';
 import { scriptRun } from '../../checker/script.ts';
 import { newIp } from '../../checker/script-plan.ts';
 
@@ -83,3 +84,21 @@ const watched = {
   replicas: [],
   sentinels: [],
 };
+
+test.each([
+  { names: ['redis-0', 'redis-1'], labels: ['redis-0', 'redis-1'] },
+  {
+    names: [
+      'tickets-redis-ha-server-0 sentinel',
+      'tickets-redis-ha-server-1 sentinel',
+      'probe web',
+    ],
+    labels: ['…ha-server-0 sentinel', '…ha-server-1 sentinel', 'probe web'],
+  },
+  {
+    names: ['shop-redis-primary-5d8f7c9b4d-x2x7k', 'shop-redis-replica-7c9b45d8fd-x2x7k'],
+    labels: ['…primary-…c9b4d-x2x7k', '…replica-…5d8fd-x2x7k'],
+  },
+])('the labels of $names keep what tells them apart', ({ names, labels }) => {
+  expect(names.map((name) => laneLabel(name, names, 21))).toEqual(labels);
+});

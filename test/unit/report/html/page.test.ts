@@ -61,7 +61,7 @@ function inputOf(
 }
 
 describe('report.html', () => {
-  test('answers on its first screen: verdict, target, outage, loss, recovery beside prediction', () => {
+  test('answers on its first screen: verdict, target, outage and loss', () => {
     const [first = ''] = pageOf().split('<section');
     for (const part of [
       'PASS',
@@ -70,10 +70,34 @@ describe('report.html', () => {
       'Fault target</dt><dd><b>redis-0</b> master of slots 0-5460, deleted',
       'Write outage (RTO)</dt><dd><b>7.',
       'Acknowledged writes lost (RPO)</dt><dd><b>None</b> all',
-      'predicted',
     ]) {
       expect(first).toContain(part);
     }
+  });
+
+  test('has the timeline next, and then the recovery beside its prediction', () => {
+    const [, timeline, notes] = pageOf().split('<section');
+    expect(timeline).toContain('id="fault-f1-redis-0"');
+    expect(notes).toMatch(/id="notes".*predicted/s);
+  });
+
+  test('says in its badge that a pass needed a repeat', () => {
+    const { report, ...input } = inputOf();
+    const superseded = [{ ...report.checks[0], verdict: 'inconclusive', faultId: 'f1' }];
+    const badge = (more) =>
+      /class="verdict \w+">([^<]*)/.exec(htmlPage({ ...input, report: { ...report, ...more } }))[1];
+    expect([{}, { superseded }, { superseded, verdict: 'fail' }].map(badge)).toEqual([
+      'PASS',
+      'PASS after a repeat',
+      'FAIL',
+    ]);
+  });
+
+  test('links to each log, whatever its name', () => {
+    expect(htmlPage({ ...inputOf(), logs: ['logs/a#"b.log'] })).toContain(
+      'href="logs/a%23%22b.log"',
+    );
+    expect(pageOf()).not.toContain('id="logs"');
   });
 
   test('says whether it is slower than last time, with both figures', () => {
@@ -94,9 +118,9 @@ describe('report.html', () => {
     expect(pageOf()).toMatch(/class="good"><dt>Acknowledged writes lost \(RPO\)<\/dt><dd><b>No/);
   });
 
-  test('puts the failed checks first, and only in a run that has some', () => {
+  test('puts the failed checks after the timeline, and only in a run that has some', () => {
     const page = pageOf({ promotedMs: null, releasedMs: 52_000, endMs: 130_000 });
-    const [, first = '', ...others] = page.split('<section');
+    const [, , first = '', ...others] = page.split('<section');
     expect(first).toMatch(/^><details open>.* id="failed-checks".*id="check-promotion"/s);
     expect(first).not.toContain('<td class="pass">');
     expect(others.join()).not.toContain('id="check-promotion"');
@@ -136,7 +160,7 @@ describe('report.html', () => {
     expect(page.length).toBeLessThan(2_000_000);
     expect(page.match(/<div id="fault-/g)).toHaveLength(12);
     expect(page).toMatch(/<details open><summary><h2>f333: /);
-    expect(page.split('<section')[0]).toContain('the other 392 faults');
+    expect(page).toContain('the other 392 faults');
     expect(page.match(/passed 400 times/g)?.length).toBeGreaterThan(5);
     const missing = [...page.matchAll(/href="#([^"]+)"/g)].filter(
       ([, anchor]) => !page.includes(` id="${anchor}"`),
