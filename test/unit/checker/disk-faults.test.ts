@@ -7,11 +7,13 @@ import { promiseText, withRpo } from '../../../src/checker/data/durability.ts';
 import { lossWindow } from '../../../src/checker/data/loss-window.ts';
 import { startRefusal } from '../../../src/checker/diagnostics/server-log.ts';
 import { landedFinding } from '../../../src/checker/guards/landed.ts';
+import { indexEvidence } from '../../../src/checker/index-evidence.ts';
 import type { DurabilityEvent } from '../../../src/model/event/disk.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { FaultRecord } from '../../../src/model/fault.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { causeOf, failed } from './causes/build-context.ts';
+import { scriptRun } from './script.ts';
 import { victim } from './script-plan.ts';
 import { at, indexedFault, request, runIndexOf } from './small-index.ts';
 
@@ -52,6 +54,26 @@ describe('power-loss', () => {
     expect(windowOf(said)).toMatchObject({ fromUs, toUs: 11e6 });
     expect(windowOf(said)?.doubt).toBeUndefined();
   });
+
+  test.each([
+    { appendfsync: 'always', beforeS: 1 },
+    { appendfsync: 'everysec', beforeS: 2 },
+    { appendfsync: null, beforeS: 1 },
+  ] as const)(
+    'after a promotion, appendfsync $appendfsync may lose $beforeS s that no replica copied',
+    ({ appendfsync, beforeS }) => {
+      const said = at(19_900, { ...everysec, appendfsync });
+      const run = indexEvidence(scriptRun({ name: 'power-loss', events: (all) => [...all, said] }));
+      const [held = fault] = run.faults;
+      const seen = { ...momentsOf(run, held, []), stoppedUs: 20e6, lastAckUs: 20e6 };
+      expect(lossWindow(run, held, { target: victim, moments: seen })).toMatchObject({
+        fromUs: (20 - beforeS) * 1e6,
+        toUs: held.injectedUs,
+        replicatingUntilUs: held.injectedUs,
+        text: expect.stringContaining('copied by no replica'),
+      });
+    },
+  );
 
   test('always and --loss strict may lose nothing', () => {
     expect(windowOf({ appendfsync: 'always' })).toBeNull();

@@ -459,3 +459,53 @@ test.each([
   expect(evaluation.verdict).toBe(verdict);
   expect(check(evaluation, id).observed).toContain(words);
 });
+
+describe('a Deployment that is ready only after the silent master was released', () => {
+  const verdictOf = (releaseS: number, ...more: readonly Step[]) => {
+    const steps: Step[] = [started, [22, workerPod(unready)], [releaseS + 1, workerPod()], ...more];
+    const hold = {
+      name: 'blackhole',
+      releasedMs: releaseS * 1000,
+      backMs: (releaseS + 6) * 1000,
+    } as const;
+    return check(
+      judged(
+        steps.sort(([a], [b]) => a - b),
+        hold,
+      ),
+      id,
+    ).verdict;
+  };
+
+  test('passes if it exited, because the back-off then decides when it is ready', () => {
+    const exit: Step = [23, workerPod(backingOff(0))];
+    expect(verdictOf(40)).toBe('inconclusive');
+    expect(verdictOf(40, exit, [41, workerPod(runs(1))])).toBe('pass');
+  });
+
+  test.each([
+    { reachedS: 39, verdict: 'pass' },
+    { reachedS: 40.5, verdict: 'inconclusive' },
+  ])(
+    'is $verdict if it reached the new master at $reachedS s, with the release at 40 s',
+    ({ reachedS, verdict }) => {
+      const workloads = [{ workload: 'Deployment/worker', pods: 1, connections: 1 }];
+      const server = (pod: string) => ({ ...master, pod, workloads });
+      const before: Step = [
+        19,
+        { kind: 'connections-before', faultId: 'f1', servers: [server('redis-0')] },
+      ];
+      const after: Step = [
+        reachedS,
+        {
+          kind: 'connections-after',
+          faultId: 'f1',
+          oldMaster: 'redis-0',
+          askedUs: reachedS * 1e6,
+          server: server('redis-3'),
+        },
+      ];
+      expect(verdictOf(40, before, after)).toBe(verdict);
+    },
+  );
+});

@@ -89,3 +89,17 @@ it.each([true, false])('an idle pod gets a warning unless it was deleted: %s', (
   );
   expect(warnings.some(({ id }) => id === 'worker-pod-idle')).toBe(!terminating);
 });
+
+it.each([
+  { verdict: 'inconclusive', what: 'kept running', atS: 2, change: { nodeName: 'node-2' } },
+  { verdict: 'pass', what: 'was deleted', atS: 21, change: { terminating: true } },
+  { verdict: 'pass', what: 'lost power', atS: 2, change: { nodeName: 'node-1' } },
+])('a fault is $verdict if the pod of a silent producer $what', ({ verdict, atS, change }) => {
+  const pod = { ...podOf('web-2'), ...change };
+  const event: RunEvent = { atUs: atS * 1e6, kind: 'pod', part: 'other', pod };
+  const evaluation = judgeLines([...queue(), ...jobs(ticks(Infinity), () => 'web-2')], {
+    name: 'node-stop',
+    events: (all) => [...all, event].sort((a, b) => a.atUs - b.atUs),
+  });
+  expect(check(evaluation, 'work-resumes').verdict).toBe(verdict);
+});
