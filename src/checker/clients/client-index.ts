@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../model/event.ts';
+import { responsiveSpans } from '../availability/outage/responsive.ts';
 import { indexLoad } from '../index-evidence.ts';
 import { type ClientEvidence, inOrder, type RunIndex } from '../run-index.ts';
-import { responsiveSpans } from './responsive.ts';
 
 /** The events about the reference client's load and keys. */
 const ofReference: ReadonlySet<string> = new Set([

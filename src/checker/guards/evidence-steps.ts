@@ -1,5 +1,5 @@
 import { lengthMs, type Span } from '../../model/duration.ts';
-import type { Finding } from '../../model/verdict/finding.ts';
+import type { CheckId, Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { HostDependency } from '../../model/verdict/host-dependency.ts';
 import { clears, reasonOf } from '../excuses.ts';
 import type { RunIndex } from '../run-index.ts';
@@ -31,6 +31,17 @@ export function withMissingEvidence(finding: Finding): Finding {
 /** The finding after both steps, for a check that has to choose between two observations. */
 export function weighed(run: HostEvidence, finding: Finding): Finding {
   return withMissingEvidence(withHostStall(run, finding));
+}
+
+/** The doubt of a check, which a result that depends on that check inherits. */
+export function doubtOfCheck(
+  run: HostEvidence,
+  findings: readonly Finding[],
+  check: CheckId,
+): Doubt {
+  const finding = findings.find(({ id }) => id === check);
+  const { doubt, starved } = finding ? weighed(run, finding) : {};
+  return doubt ?? (starved ? 'stall' : 'unobserved');
 }
 
 /** Symptoms and notes describe a result that no longer stands, so they are dropped. */

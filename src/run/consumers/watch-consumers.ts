@@ -1,4 +1,4 @@
-import { mustRecoverWhileHeld } from '../../checker/applications/rescued.ts';
+import { mustRecoverWhileHeld } from '../../checker/availability/outage/rescued.ts';
 import { scaledDownClients } from '../../checker/availability/scaled-down.ts';
 import { describeError } from '../../model/errors.ts';
 import type { ConsumerSample, ConsumersEvent, GroupSample } from '../../model/event/consumers.ts';

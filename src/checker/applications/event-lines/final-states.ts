@@ -6,7 +6,6 @@ import type { FinalState } from '../../../model/verdict/subject.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
-import { responsiveSpans } from '../../clients/responsive.ts';
 import { type RunIndex, worldAt } from '../../run-index.ts';
 import { isLive, leastJobs, peersOf } from './idle-pods.ts';
 import { type LineEvidence, lineEvidence } from './line-evidence.ts';
@@ -27,8 +26,7 @@ export function finalWorkerStates(
   eventLines: EventLines | undefined,
 ): readonly FinalState[] {
   if (!eventLines) return [];
-  const responsive = responsiveSpans(run, run);
-  const evidence = { ...lineEvidence(run, perFault, eventLines), run: { ...run, responsive } };
+  const evidence = lineEvidence(run, perFault, eventLines);
   const faultWindow = wholeWindow(evidence);
   if (!faultWindow) return [];
   const pods = [...worldAt(run.events, faultWindow.span.toUs).pods.values()].map(({ pod }) => pod);

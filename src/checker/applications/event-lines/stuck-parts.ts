@@ -4,15 +4,20 @@ import type { Span } from '../../../model/duration.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import { ownRestart } from '../../availability/full-disk.ts';
+import { rescuedByRelease } from '../../availability/outage/rescued.ts';
 import { lostPower } from '../../lost-power.ts';
 import { concurrentFaults } from '../../run-index.ts';
-import { countedPart } from '../probes/redis-outage.ts';
-import { rescuedByRelease } from '../rescued.ts';
 import { wasStopped } from './idle-pods.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { flawsHiding, isFlawDuring, podOf, type Series, sourceText } from './line-index.ts';
 import { type Activity, activityOf, progressGaps, usualPause } from './progress-gaps.ts';
-import { type FaultWindow, lengthUs, type WorkOutcome, workOutcome } from './work-outcome.ts';
+import {
+  type FaultWindow,
+  judgePauses,
+  lengthUs,
+  type WorkOutcome,
+  workOutcome,
+} from './work-outcome.ts';
 
 const slackUs = budgetSlackMs * 1000;
 /** Fewer lines than this show no steady work. */
@@ -117,7 +122,10 @@ function stuckPart(
   return { ...outcome, verdict: 'inconclusive', doubt };
 }
 
-/** TCP backs off, so a client may wake as long after the release as the silence had lasted. */
+/**
+ * A part may pause on purpose, so only a pause that ends with the release shows that it was stuck.
+ * TCP backs off, so a client may wake as long after the release as the silence had lasted.
+ */
 function endsAtRelease(
   { run }: LineEvidence,
   { account }: FaultWindow,
@@ -163,7 +171,7 @@ function stuckQueue(
   whole: Activity,
 ): WorkOutcome | null {
   const { run, index } = evidence;
-  const { span, account, allowance } = faultWindow;
+  const { span, account } = faultWindow;
   const restart = ownRestart(run, account.fault);
   const backUs = restart?.watchedFromUs ?? faultWindow.backUs;
   const all = jobWaits(evidence, whole.workload);
@@ -184,14 +192,15 @@ function stuckQueue(
   if (longestUs(waits.filter(({ fromUs }) => fromUs > clearedUs)) > lengthUs(first) - slackUs)
     return null;
 
-  const proven = countedPart(first, allowance);
-  const isOver = lengthUs(proven) > allowance.budgetMs * 1000 + usualUs;
+  const bound = { ...first, marginMs: usualUs / 1000 };
+  const backlog = { atLeast: bound, atMost: bound, recovered: true };
+  const { overrun } = judgePauses(evidence, faultWindow, [backlog]);
   const isRescued = endsAtRelease(evidence, faultWindow, first);
   const isRevived =
     restart !== null &&
     first.fromUs + usualUs + slackUs < restart.fromUs &&
     first.toUs > restart.fromUs;
-  if (!isOver && !isRescued && !isRevived) return null;
+  if (!overrun && !isRescued && !isRevived) return null;
   const waiting = { sinceUs: first.fromUs, job: first.enqueued };
   const outcome = {
     activity: {
@@ -203,7 +212,7 @@ function stuckQueue(
     resumed: true,
   };
   const flaw = flawsHiding(index, 'started', 'done').find((one) => isFlawDuring(one, first));
-  if (isOver && isRescued && !flaw) return { ...outcome, verdict: 'fail', proven };
+  if (overrun && isRescued && !flaw) return { ...outcome, verdict: 'fail', overrun };
   const doubt = isRescued
     ? holdLonger
     : 'one of its queues may have stood still; if these jobs wait on purpose, print no lines for them';

@@ -3,10 +3,9 @@ import { lineEvents } from '../../../model/application/event-lines/protocol.ts';
 import type { LineRole } from '../../../model/application/event-lines/symptoms.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
+import { countedPart } from '../../availability/outage/allowance.ts';
 import { workloadLostPower } from '../powered-off.ts';
-import { countedPart, undisturbedText } from '../probes/redis-outage.ts';
-import { rescuedByRelease } from '../rescued.ts';
+import { undisturbedText } from '../probes/redis-outage.ts';
 import { idlePods } from './idle-pods.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { sourceText } from './line-index.ts';
@@ -25,8 +24,8 @@ export function findingOf(
   outcome: WorkOutcome,
 ): Finding {
   const { run } = evidence;
-  const { account, allowance, redis, span } = faultWindow;
-  const { activity, pause, proven, doubt, unanswered } = outcome;
+  const { account, allowance, redis } = faultWindow;
+  const { activity, pause, overrun, doubt, unanswered } = outcome;
   const { name, role, part } = activity;
   const budget = formatMs(allowance.budgetMs);
   const still = `${name} ${idleText[role]}${part ? ` ${part}` : ''} for ${pause.isOpen ? 'at least ' : ''}${formatUs(lengthUs(pause))}`;
@@ -55,19 +54,13 @@ export function findingOf(
       ...(unanswered && { unanswered }),
     };
   }
-  if (proven) {
-    const { dependency, guessedBudget } = holdAgainstBudget(run, account.fault, {
-      span,
-      gaps: [proven],
-      budgetMs: allowance.budgetMs,
-    });
-    const missingEvidence = workloadLostPower(run, account.fault, name) ?? guessedBudget;
-    const outage = { fromUs: pause.fromUs, recoveredUs: pause.toUs };
+  if (overrun) {
+    const missingEvidence = workloadLostPower(run, account.fault, name);
     const afterRelease =
       !pause.isOpen &&
       redis.silent !== null &&
       !traitsOf(account.fault.name).answersWith &&
-      rescuedByRelease(run, account, outage) !== null;
+      overrun.outlastedHold;
     const ending = afterRelease ? 'resumed only after the silent master was released' : null;
     return {
       ...finding,
@@ -75,7 +68,7 @@ export function findingOf(
       observed: `${text} (budget ${budget}${allowance.kind === 'whole' ? '' : ' once Redis is back'})${ending ? `; it ${ending}` : ''}`,
       headline: ending ? `${still}, and ${ending}` : still,
       symptoms: [{ kind: 'work-stood-still', workload: name, role, afterRelease }],
-      dependsOnHost: [dependency],
+      ...overrun.conditions,
       ...(missingEvidence !== null && { missingEvidence }),
     };
   }

@@ -4,8 +4,14 @@ import type { CheckVerdict } from '../../../model/verdict/verdict.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
-import { type Allowance, countedPart, type RedisOutage } from '../probes/redis-outage.ts';
-import { rescuedByRelease } from '../rescued.ts';
+import type { Allowance } from '../../availability/outage/allowance.ts';
+import {
+  judgeOutages,
+  type Outage,
+  type OutageJudgement,
+  type Overrun,
+} from '../../availability/outage/judge-outages.ts';
+import { outageContextOf, type RedisOutage } from '../probes/redis-outage.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { flawsHiding, isFlawDuring, notReadToTheEnd, workloadOfLine } from './line-index.ts';
 import { type Activity, type ProgressGap, progressGaps, progressOf } from './progress-gaps.ts';
@@ -16,7 +22,7 @@ export interface FaultWindow {
   readonly account: FaultAccount;
   readonly redis: RedisOutage;
   readonly allowance: Allowance;
-  /** From its beginning to the next fault or the last read. */
+  /** From the fault's beginning to the next fault or the last read. */
   readonly span: Span;
   /** Progress from then on shows that a workload found Redis again. */
   readonly backUs: number;
@@ -34,17 +40,17 @@ export interface WorkOutcome {
   /** The pause that decides, or else the longest. */
   readonly pause: Pause;
   readonly resumed: boolean;
-  /** For a failure: the part of the pause that counts and that no missing line can shorten. */
-  readonly proven?: Span;
+  /** Set for a failure. */
+  readonly overrun?: Overrun;
   /** For an inconclusive result: why, as the end of a sentence. */
   readonly doubt?: string;
-  /** It is inconclusive because lines or their times are missing. */
+  /** The result is inconclusive because lines or their times are missing. */
   readonly isUnobserved?: true;
-  /** It is inconclusive because Redis or another workload was down. */
+  /** The result is inconclusive because Redis or another workload was down. */
   readonly unanswered?: true;
 }
 
-/** How long a workload that is well may take to notice work, µs. */
+/** How long a healthy workload may take to notice work, µs. */
 const slackUs = budgetSlackMs * 1000;
 
 /** Null for a workload that did no such work before the fault, or had finished by then. */
@@ -54,8 +60,8 @@ export function workOutcome(
   faultWindow: FaultWindow,
   isJudged: (still: ProgressGap) => boolean = () => true,
 ): WorkOutcome | null {
-  const { span, backUs, allowance, redis } = faultWindow;
-  const { progress, role, usual, usualBusy, errorUs } = activity;
+  const { span, backUs, allowance } = faultWindow;
+  const { progress, role, usual, errorUs } = activity;
   const lastUs = progress.atUs[firstFrom(progress.atUs, span.fromUs) - 1];
   if (lastUs === undefined) return null;
   const resumed = (progress.atUs[firstFrom(progress.atUs, backUs, true)] ?? Infinity) <= span.toUs;
@@ -80,73 +86,130 @@ export function workOutcome(
   const hasJobsWaiting = stuck?.waiting.job !== undefined;
   if (stuck?.isOpen && !hasJobsWaiting && hadFinished(evidence, activity, lastUs)) return null;
 
-  /** Whether it had work for long enough and exceeded the budget, beyond what it usually takes. */
-  const isLate = ({ waiting }: Pause, part: Span, usualUs: number): boolean => {
-    const { fromUs, toUs } = countedPart(part, allowance);
-    const busyUs = toUs - Math.max(fromUs, waiting.sinceUs ?? Infinity);
-    const budgetUs = allowance.budgetMs * 1000;
-    const marginUs = usualUs + errorUs;
-    return toUs - fromUs > budgetUs + marginUs && busyUs > Math.min(slackUs, budgetUs) + marginUs;
-  };
-  const { recoveredUs } = faultWindow.account.recovery;
-  const late = pauses.filter((pause) => isLate(pause, pause, usualBusy.medianUs));
-  const judged = late.map((pause): WorkOutcome => {
-    if (pause === stuck) return undecided(pause, 'it already stood still before the fault');
-    const { unknown, isShared, isUndone } = pause.waiting;
-    if (unknown !== undefined) return undecided(pause, unknown);
-    const isAfterwards = role !== 'worker' && pause.fromUs > (recoveredUs ?? Infinity);
-    if (pause.isOpen && (mayFinish(activity) || isAfterwards)) {
-      return undecided(pause, 'it may have finished');
-    }
-    if (!hasPace(evidence, activity)) {
-      return undecided(pause, 'it printed too few lines before the first fault to show its pace');
-    }
-    const usualUs = (isShared ? usual : usualBusy).longestUs;
-    if (!isLate(pause, pause, usualUs)) {
-      return undecided(pause, 'its pauses before the first fault were long enough to explain that');
-    }
-    // Another workload's line may be the one that did the job, or took the lock.
-    const flaws = flawsHiding(evidence.index, progressOf[role]).filter(
-      (flaw) =>
-        isFlawDuring(flaw, pause) &&
-        (isUndone || role === 'contender' || (flaw.workload ?? activity.name) === activity.name),
-    );
-    const proven = cleanParts(pause, flaws).find((part) => isLate(pause, part, usualUs));
-    if (proven === undefined) return unobserved(pause, flaws[0]?.message ?? '');
-    const counted = countedPart(proven, allowance);
-    return { activity, verdict: 'fail', pause, resumed, proven: counted };
-  });
-  const decided = judged.find(({ verdict }) => verdict === 'fail') ?? judged[0];
-  if (decided) return decided;
-
-  if (redis.writableUs === null && !resumed) {
+  const recovered = resumed || wasSpared(evidence, activity, faultWindow, longest);
+  const outages = (pauses.length > 0 ? pauses : [longest]).map((pause) => ({
+    ...measurePause(evidence, activity, faultWindow, pause, pause === stuck),
+    recovered,
+  }));
+  const { overrun, doubts } = judgePauses(evidence, faultWindow, outages);
+  if (overrun)
+    return { activity, verdict: 'fail', pause: overrun.outages[0].pause, resumed, overrun };
+  const long = doubts.find(({ kind }) => kind === 'unobserved' || kind === 'imprecise');
+  if (long) {
+    const { pause, flaws, ambiguity } = long.outage;
+    return long.kind === 'unobserved'
+      ? unobserved(pause, flaws[0]?.message ?? '')
+      : undecided(
+          pause,
+          ambiguity ?? 'its pauses before the first fault were long enough to explain that',
+        );
+  }
+  const [doubt] = doubts;
+  if (doubt?.kind === 'redis-down') {
     return undecided(longest, 'Redis itself took no writes at the end', true);
   }
-  if (!resumed && !wasSpared(evidence, activity, faultWindow, longest)) {
+  if (doubt?.kind === 'unrecovered') {
     return unobserved(longest, 'it was not seen to work again', longest.waiting.sinceUs === null);
   }
-  // A pause that is over the budget passes only because no job is known to have waited.
-  const excused = pauses.filter(
-    (pause) =>
-      role === 'worker' && isLate({ ...pause, waiting: { sinceUs: pause.fromUs } }, pause, 0),
-  );
-  const hiding = flawsHiding(evidence.index, 'enqueued').find((flaw) =>
-    excused.some((pause) => isFlawDuring(flaw, pause)),
-  );
+  const hiding = role === 'worker' && flawHidingJobs(evidence, faultWindow, pauses, errorUs);
   if (hiding) return unobserved(longest, hiding.message);
   if (evidence.index.lines.end === null && span.toUs >= evidence.index.endUs) {
     return unobserved(longest, notReadToTheEnd);
   }
-  const { releaseUs } = faultWindow.account.fault;
-  for (const pause of pauses) {
-    // A release ends no pause in which there was nothing to do yet, and none that is usual.
-    if (pause.isOpen || (pause.waiting.sinceUs ?? Infinity) > (releaseUs ?? 0)) continue;
-    if (lengthUs(pause) <= usualBusy.longestUs + errorUs) continue;
-    const outage = { fromUs: pause.fromUs, recoveredUs: pause.toUs };
-    const rescued = rescuedByRelease(evidence.run, faultWindow.account, outage);
-    if (rescued !== null) return undecided(longest, rescued);
-  }
+  if (doubt?.kind === 'released') return undecided(longest, doubt.why);
   return { activity, verdict: 'pass', pause: longest, resumed };
+}
+
+export function judgePauses<O extends Outage>(
+  { run }: LineEvidence,
+  faultWindow: FaultWindow,
+  outages: readonly O[],
+): OutageJudgement<O> {
+  const { span, allowance } = faultWindow;
+  // Work that resumes in time after a late Redis passes, as it does after a fault without a budget.
+  const kind = allowance.kind === 'redis-late' ? 'suspended' : allowance.kind;
+  const context = { ...outageContextOf(faultWindow), span, allowance: { ...allowance, kind } };
+  return judgeOutages(run, context, outages);
+}
+
+interface MeasuredPause extends Omit<Outage, 'recovered'> {
+  readonly pause: Pause;
+  readonly flaws: readonly LineFlaw[];
+  /** Why the pause may be no outage, so that it has no lower bound. */
+  readonly ambiguity: string | null;
+}
+
+function measurePause(
+  evidence: LineEvidence,
+  activity: Activity,
+  { account }: FaultWindow,
+  pause: Pause,
+  predatesFault: boolean,
+): MeasuredPause {
+  const { name, role, usual, usualBusy } = activity;
+  const { isShared, isUndone } = pause.waiting;
+  const [sinceUs, errorUs] = [pause.waiting.sinceUs ?? Infinity, activity.errorUs ?? 0];
+  const ambiguity = predatesFault
+    ? 'it already stood still before the fault'
+    : ambiguityOf(evidence, activity, account, pause);
+  // Another workload's line may be the one that did the job, or took the lock.
+  const flaws = flawsHiding(evidence.index, progressOf[role]).filter(
+    (flaw) =>
+      isFlawDuring(flaw, pause) &&
+      (isUndone || role === 'contender' || (flaw.workload ?? name) === name),
+  );
+  const slowestUs = Math.max((isShared ? usual : usualBusy).longestUs, usualBusy.medianUs);
+  const hadWorkInHold = sinceUs <= (account.fault.releaseUs ?? 0);
+  const isUnusual = lengthUs(pause) > usualBusy.longestUs + errorUs;
+  return {
+    pause,
+    flaws,
+    ambiguity,
+    atLeast: ambiguity === null ? { ...pause, marginMs: (slowestUs + errorUs) / 1000 } : null,
+    atMost: { ...pause, marginMs: (usualBusy.medianUs + errorUs) / 1000 },
+    unobserved: flaws.map(({ fromUs, toUs }) => ({
+      fromUs: fromUs ?? -Infinity,
+      toUs: toUs ?? Infinity,
+    })),
+    busyMs: ({ fromUs, toUs }: Span): number => (toUs - Math.max(fromUs, sinceUs)) / 1000,
+    wait: !pause.isOpen && hadWorkInHold && isUnusual ? pause : null,
+  };
+}
+
+function ambiguityOf(
+  evidence: LineEvidence,
+  activity: Activity,
+  { recovery }: FaultAccount,
+  pause: Pause,
+): string | null {
+  if (pause.waiting.unknown !== undefined) return pause.waiting.unknown;
+  const isAfterwards =
+    activity.role !== 'worker' && pause.fromUs > (recovery.recoveredUs ?? Infinity);
+  if (pause.isOpen && (mayFinish(activity) || isAfterwards)) return 'it may have finished';
+  return hasPace(evidence, activity)
+    ? null
+    : 'it printed too few lines before the first fault to show its pace';
+}
+
+/** Missing `enqueued` lines in a pause that would exceed the budget if a job had waited. */
+function flawHidingJobs(
+  evidence: LineEvidence,
+  faultWindow: FaultWindow,
+  pauses: readonly Pause[],
+  errorUs: number,
+): LineFlaw | undefined {
+  const asIfBusy = pauses.map(
+    (pause): Outage => ({
+      atLeast: null,
+      atMost: { ...pause, marginMs: errorUs / 1000 },
+      recovered: true,
+      wait: null,
+    }),
+  );
+  const { doubts } = judgePauses(evidence, faultWindow, asIfBusy);
+  return flawsHiding(evidence.index, 'enqueued').find((flaw) =>
+    doubts.some(({ outage }) => isFlawDuring(flaw, outage.atMost)),
+  );
 }
 
 const idle: Waiting = { sinceUs: null };
@@ -177,12 +240,12 @@ export function canEnd(workload: string): boolean {
   return ['Job/', 'CronJob/', 'Pod/'].some((kind) => workload.startsWith(kind));
 }
 
-/** A worker with jobs waiting has no such excuse. */
+/** Whether a silence may be the end of the work. A worker must finish the jobs that wait. */
 function mayFinish({ name, role }: Activity): boolean {
   return role !== 'worker' && canEnd(name);
 }
 
-/** Whether its last line came well before the first fault, or it is of a kind that ends. */
+/** Whether the workload fell silent well before the first fault, or may end by itself. */
 function hadFinished({ run }: LineEvidence, activity: Activity, lastUs: number): boolean {
   const quietUs = (run.faults[0]?.beginUs ?? 0) - lastUs;
   return mayFinish(activity) || quietUs > 2 * activity.usual.longestUs + slackUs;
@@ -207,20 +270,6 @@ function wasSpared(
   }
   const line = holds.line[waiting.hold ?? -1];
   return line !== undefined && worked(workloadOfLine(index, line));
-}
-
-/** The parts of a period that no flaw touches. */
-function cleanParts(span: Span, flaws: readonly LineFlaw[]): readonly Span[] {
-  return flaws.reduce<readonly Span[]>(
-    (parts, flaw) =>
-      parts
-        .flatMap(({ fromUs, toUs }) => [
-          { fromUs, toUs: Math.min(toUs, flaw.fromUs ?? -Infinity) },
-          { fromUs: Math.max(fromUs, flaw.toUs ?? Infinity), toUs },
-        ])
-        .filter((part) => lengthUs(part) > 0),
-    [span],
-  );
 }
 
 export function lengthUs({ fromUs, toUs }: Span): number {

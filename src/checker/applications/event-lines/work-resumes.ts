@@ -5,7 +5,6 @@ import type { Finding } from '../../../model/verdict/finding.ts';
 import type { WorldState } from '../../../topology/state.ts';
 import { firstFrom } from '../../ascending.ts';
 import { reachableUs } from '../../availability/outage/readiness-delay.ts';
-import { responsiveSpans } from '../../clients/responsive.ts';
 import { shortened } from '../../evidence.ts';
 import { weighed } from '../../guards/evidence-steps.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
@@ -25,7 +24,7 @@ export function workResumes(evidence: LineEvidence): {
   readonly results: readonly WorkResult[];
 } {
   const activities = activitiesOf(evidence);
-  const run = { ...evidence.run, responsive: responsiveSpans(evidence.run, evidence.run) };
+  const { run } = evidence;
   const perFault = faultWindowsOf(evidence).map((faultWindow) => {
     const outcomes = activities.flatMap((one) => workOutcome(evidence, one, faultWindow) ?? []);
     const judged = outcomes
@@ -36,7 +35,7 @@ export function workResumes(evidence: LineEvidence): {
       )
       .map((outcome, _, all) => withoutIdlePass(evidence, faultWindow, outcome, all))
       .map((outcome) => {
-        const finding = findingOf({ ...evidence, run }, faultWindow, outcome);
+        const finding = findingOf(evidence, faultWindow, outcome);
         const standing = weighed(run, finding);
         return { outcome, finding, verdict: standing.verdict, order: doubtRank(standing) };
       })
@@ -150,7 +149,8 @@ export function withoutWaitForWorker(
   outcome: WorkOutcome,
   all: readonly WorkOutcome[],
 ): WorkOutcome {
-  const { activity, proven } = outcome;
+  const { activity, overrun } = outcome;
+  const proven = overrun?.proven;
   if (activity.role !== 'producer' || proven === undefined) return outcome;
   const behind = all.find(({ activity: other, verdict, pause }) => {
     const sinceUs = pause.waiting.sinceUs ?? Infinity;

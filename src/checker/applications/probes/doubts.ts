@@ -1,18 +1,25 @@
 /** Why a probe that is not proven to have failed is no pass either. */
 
 import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
-import { lengthMs, type Span } from '../../../model/duration.ts';
-import type { CheckId, Doubt } from '../../../model/verdict/finding.ts';
-import type { FaultAccount } from '../../availability/fault-account.ts';
-import { weighed } from '../../guards/evidence-steps.ts';
-import { stalledDuring, unexplainedOutageMs } from '../../guards/host-stalls.ts';
+import type { Doubt } from '../../../model/verdict/finding.ts';
+import type { OutageDoubt } from '../../availability/outage/judge-outages.ts';
+import { doubtOfCheck } from '../../guards/evidence-steps.ts';
+import { stalledDuring } from '../../guards/host-stalls.ts';
 import type { RunIndex } from '../../run-index.ts';
-import { rescuedByRelease } from '../rescued.ts';
-import { type Outcome, wasRefused } from './failures.ts';
-import { counted, type Measured, type Unmeasured } from './measure.ts';
-import { hasHung, longest, type ProbeOutage } from './outages.ts';
+import type { Outcome } from './failures.ts';
+import { hasLeft, type Judged, type TriedOutage } from './judge-tries.ts';
+import type { Measured, Unmeasured } from './measure.ts';
+import { hasHung, type ProbeOutage } from './outages.ts';
 import { baselineText, boundsText, nameOf, relapseText, sideBySide } from './texts.ts';
-import { errorOfTry, isFailure, isOk, isRateLimited, tryLessOften, wasTried } from './tries.ts';
+import {
+  errorOfTry,
+  isFailure,
+  isOk,
+  isRateLimited,
+  tryLessOften,
+  wasRefused,
+  wasTried,
+} from './tries.ts';
 
 function undecided(doubt: Doubt, observed: string): Outcome {
   return { verdict: 'inconclusive', doubt, observed };
@@ -35,81 +42,57 @@ export function doubtOfTries(run: RunIndex, failures: readonly ProbeTry[]): Doub
     : 'ambiguous';
 }
 
-/** The doubt of the check on which the probe's result depends. */
-function doubtOfCheck(run: RunIndex, { findings }: FaultAccount, check: CheckId): Doubt {
-  const finding = findings.find(({ id }) => id === check);
-  const { doubt, starved } = finding ? weighed(run, finding) : {};
-  return doubt ?? (starved ? 'stall' : 'unobserved');
-}
-
 export function unmeasured(run: RunIndex, one: Unmeasured): Outcome {
   const { failures, account, because } = one;
   const doubt =
-    failures.length > 0 ? doubtOfTries(run, failures) : doubtOfCheck(run, account, 'fault-landed');
+    failures.length > 0
+      ? doubtOfTries(run, failures)
+      : doubtOfCheck(run, account.findings, 'fault-landed');
   return undecided(doubt, `${nameOf(one)} ${because}`);
 }
 
-/** The longest time without a success that still passes, ms. A pod's wait for its turn does not count. */
-export function allowedGapMs({ allowance, baseline, periodMs, probe }: Measured): number {
-  return allowance.budgetMs + baseline.usualUs / 1000 + periodMs - probe.everyMs;
+/** The doubts about a probe without an outage that is proven to be too long. */
+export function unproven(run: RunIndex, judged: Judged): readonly Outcome[] {
+  const { doubts } = judged;
+  const describe = (one: OutageDoubt<TriedOutage>): Outcome => describeDoubt(run, judged, one);
+  if (doubts[0]?.kind === 'redis-down') return [describe(doubts[0])];
+  return [
+    ...doubts.filter(({ kind }) => kind !== 'released').map(describe),
+    ...[untriedSinceRecovery(judged), relapsed(run, judged)].flatMap((one) => one ?? []),
+    ...doubts.filter(({ kind }) => kind === 'released').map(describe),
+  ];
 }
 
-/** No outage is proven to be too long. That is a pass only if none can have been. */
-export function unproven(run: RunIndex, measured: Measured): readonly Outcome[] {
-  const { account, pod, outages, worst, redis, allowance, tries } = measured;
-  const { fault } = account;
-  const allowedMs = allowedGapMs(measured);
-  // A pod that is no longer ready gets no requests, so nothing more has to be shown of it.
-  const hasLeft = pod !== null && pod.toUs < fault.endUs;
-  const open =
-    !hasLeft && outages.find(({ recovered, failures }) => !recovered && failures.length > 0);
-  const gapOf = ({ between: { fromUs, toUs } }: ProbeOutage): Span => ({
-    fromUs: pod ? Math.max(fromUs, fault.beginUs) : fromUs,
-    toUs,
-  });
-  const isOut = open || outages.some((one) => lengthMs(gapOf(one)) > allowedMs);
-  if (isOut && (allowance.kind === 'redis-late' || redis.writableUs === null)) {
-    const text = `${sideBySide(measured, worst)}, but Redis itself did not serve its clients in time`;
-    return [
-      { ...undecided(doubtOfCheck(run, account, 'outage-within-budget'), text), unanswered: true },
-    ];
+function describeDoubt(run: RunIndex, measured: Measured, one: OutageDoubt<TriedOutage>): Outcome {
+  const { tried } = one.outage;
+  switch (one.kind) {
+    case 'redis-down': {
+      const text = `${sideBySide(measured, measured.worst)}, but Redis itself did not serve its clients in time`;
+      return { ...undecided(one.doubt, text), unanswered: true };
+    }
+    case 'unrecovered': {
+      const text = `${sideBySide(measured, tried)}: it had not recovered when the watch ended; last error: ${measured.lastError}`;
+      return undecided(doubtOfTries(run, tried.failures), text);
+    }
+    case 'unobserved':
+    case 'imprecise':
+      return undecided(one.doubt, `${boundsText(measured, tried)}; ${gapReason(tried)}`);
+    case 'released': {
+      const seen = tried.proven ? sideBySide(measured, tried) : boundsText(measured, tried);
+      return undecided(one.doubt, `${seen}, but ${one.why}`);
+    }
   }
-  const doubts: Outcome[] = [];
-  if (open) {
-    const text = `${sideBySide(measured, open)}: it had not recovered when the watch ended; last error: ${measured.lastError}`;
-    doubts.push(undecided(doubtOfTries(run, open.failures), text));
-  }
-  const countedGap = (one: ProbeOutage): Span | null => counted(gapOf(one), allowance);
-  const wide = outages.filter((one) => lengthMs(countedGap(one)) > allowedMs);
-  const widest = longest(wide, countedGap);
-  if (widest) {
-    const isStall = wide
-      .flatMap((one) => countedGap(one) ?? [])
-      .every((gap) => unexplainedOutageMs(run, gap, allowance.budgetMs) <= allowedMs);
-    doubts.push(
-      undecided(
-        isStall ? 'stall' : 'unobserved',
-        `${boundsText(measured, widest)}; ${gapReason(widest)}`,
-      ),
-    );
-  }
-  const sinceUs = redis.writableUs ?? fault.beginUs;
-  if (
-    !hasLeft &&
-    !isNewPod(measured) &&
-    !tries.some((one) => isOk(one) && one.startUs >= sinceUs)
-  ) {
-    doubts.push(
-      undecided(
-        'unobserved',
-        `${nameOf(measured)} finished no try that began after Redis was writable again`,
-      ),
-    );
-  }
-  return [
-    ...doubts,
-    ...[relapsed(run, measured), rescued(run, measured)].flatMap((one) => one ?? []),
-  ];
+}
+
+function untriedSinceRecovery(measured: Measured): Outcome | null {
+  const { redis, account, tries } = measured;
+  const sinceUs = redis.writableUs ?? account.fault.beginUs;
+  const hasWorked = tries.some((one) => isOk(one) && one.startUs >= sinceUs);
+  if (hasWorked || hasLeft(measured) || isNewPod(measured)) return null;
+  return undecided(
+    'unobserved',
+    `${nameOf(measured)} finished no try that began after Redis was writable again`,
+  );
 }
 
 /** Whether a pod became ready during the fault, and its first try has not ended yet. */
@@ -135,22 +118,6 @@ function relapsed(run: RunIndex, measured: Measured): Outcome | null {
     isStall ? 'stall' : doubtOfTries(run, failures),
     `${nameOf(measured)} ${relapseText(relapses)} (${baselineText(measured)}), and too few tries tell whether that lasts; last error: ${lastError}`,
   );
-}
-
-function rescued(run: RunIndex, measured: Measured): Outcome | null {
-  const { account, pod, outages, redis, periodMs, probe } = measured;
-  for (const outage of outages.filter(({ recovered }) => recovered)) {
-    const { proven, between } = outage;
-    // A pod whose turn did not come while the victim was held may have been out all that time.
-    if (proven === null && (pod === null || between.fromUs > account.fault.beginUs)) continue;
-    const hadRecovered = between.fromUs > (redis.writableUs ?? Infinity);
-    const fromUs = between.fromUs + (hadRecovered ? (periodMs - probe.everyMs) * 1000 : 0);
-    const rescue = rescuedByRelease(run, account, { fromUs, recoveredUs: between.toUs });
-    if (rescue === null) continue;
-    const seen = proven ? sideBySide(measured, outage) : boundsText(measured, outage);
-    return undecided('ambiguous', `${seen}, but ${rescue}`);
-  }
-  return null;
 }
 
 export function rateLimited(measured: Measured): Outcome | null {

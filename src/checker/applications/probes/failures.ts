@@ -1,20 +1,17 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
-import { lengthMs } from '../../../model/duration.ts';
-import { isRefusal, quotesRefusal } from '../../../model/verdict/diagnosis.ts';
+import { isRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { quotedReply } from '../../../rules/workloads/redis-error.ts';
-import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
 import { delayOverBudget } from '../../availability/outage/readiness-delay.ts';
-import { responsiveSpans } from '../../clients/responsive.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { standInDoubt } from '../stand-in-refusal.ts';
+import type { Judged } from './judge-tries.ts';
 import { counted, type Measured, type Unmeasured } from './measure.ts';
 import type { ProbeOutage } from './outages.ts';
 import { baselineText, budgetText, nameOf, redisText, relapseText, sideBySide } from './texts.ts';
-import { errorOfTry, isFailure, isRateLimited, tryLessOften } from './tries.ts';
+import { errorOfTry, isFailure, isRateLimited, tryLessOften, wasRefused } from './tries.ts';
 
 export type Outcome = Pick<Finding, 'verdict' | 'observed'> & Partial<Finding>;
 
@@ -25,12 +22,7 @@ export const stalledShare = 0.2;
 /** A recovery this soon after a release is always put down to it, µs. */
 const rescueUs = 5_000_000;
 
-/** Whether a try passed on a refusal by Redis, which no stall explains. */
-export function wasRefused({ detail = '' }: ProbeTry): boolean {
-  return quotesRefusal(quotedReply(detail) ?? detail);
-}
-
-/** A single refusal may be that of a moment. */
+/** A single refusal may be transient. */
 const leastRefusals = 2;
 
 /** A probe that Redis refuses without any fault shows a defect, as the load's page would. */
@@ -51,15 +43,11 @@ export function refusedBeforeFault(run: RunIndex, one: Unmeasured): Outcome | nu
   };
 }
 
-/** Only a lower bound fails a probe. */
-export function overBudget(run: RunIndex, measured: Measured): Outcome | null {
-  const { probe, account, outages, allowance, baseline } = measured;
-  const { budgetMs } = allowance;
-  const over = outages
-    .filter(({ proven }) => lengthMs(counted(proven, allowance)) > budgetMs)
-    .sort((a, b) => lengthMs(b.proven) - lengthMs(a.proven));
-  const [worst] = over;
-  if (!worst) return null;
+/** The finding for an outage that exceeded the budget; null if none did. */
+export function overBudget(measured: Judged): Outcome | null {
+  const { overrun, allowance, baseline } = measured;
+  if (!overrun) return null;
+  const worst = overrun.outages[0].tried;
   const recovered = recoveryOf(measured, worst);
   const headline = sideBySide(measured, worst);
   const rescue = lastsUntilRestart(measured, worst)
@@ -67,22 +55,12 @@ export function overBudget(run: RunIndex, measured: Measured): Outcome | null {
     : recovered === 'at-release'
       ? ', and recovered only when the silent master was released'
       : '';
-  const gaps = over.flatMap(({ proven }) => counted(proven, allowance) ?? []);
-  const { fault } = account;
-  const withResponsive = { ...run, responsive: responsiveSpans(run, run) };
-  const { dependency, guessedBudget } = holdAgainstBudget(withResponsive, fault, {
-    span: { fromUs: fault.beginUs, toUs: fault.endUs },
-    gaps,
-    budgetMs,
-    hasOwnBudget: probe.outageBudgetMs !== null,
-  });
-  const isRefused = over.some(({ failures }) => failures.slice(-1).some(wasRefused));
-  const unready = delayOverBudget(allowance.countedDelay ?? null, worst.between, budgetMs);
-  const missingEvidence =
-    guessedBudget ??
-    (baseline.successes < leastSuccesses && !worst.recovered
-      ? 'it succeeded only once before the fault, so it may fail whenever it is repeated'
-      : null);
+  const unready = delayOverBudget(
+    allowance.countedDelay ?? null,
+    worst.between,
+    allowance.budgetMs,
+  );
+  const mayWorkOnlyOnce = baseline.successes < leastSuccesses && !worst.recovered;
   return {
     verdict: 'fail',
     headline,
@@ -91,8 +69,11 @@ export function overBudget(run: RunIndex, measured: Measured): Outcome | null {
       symptom(measured, recovered, errorOf(measured, worst)),
       ...(unready ? [unready] : []),
     ],
-    dependsOnHost: isRefused ? [] : [dependency],
-    ...(missingEvidence !== null && { missingEvidence }),
+    ...(mayWorkOnlyOnce && {
+      missingEvidence:
+        'it succeeded only once before the fault, so it may fail whenever it is repeated',
+    }),
+    ...overrun.conditions,
   };
 }
 
@@ -111,7 +92,7 @@ export function lastingFailures(measured: Measured): Outcome | null {
   };
 }
 
-/** Whether it was still out when a master that had long been replaced returned, and not for long. */
+/** Whether the probe was out until the replaced master was released, and recovered soon after. */
 function endsAtRelease(
   { redis: { silent }, periodMs, baseline }: Measured,
   outage: ProbeOutage,

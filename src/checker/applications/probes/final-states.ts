@@ -3,8 +3,9 @@ import type { FinalState } from '../../../model/verdict/subject.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { concurrentFaults, type RunIndex } from '../../run-index.ts';
 import { probeLostPower } from '../powered-off.ts';
-import { allowedGapMs, isNewPod } from './doubts.ts';
+import { isNewPod } from './doubts.ts';
 import { lastingFailures, overBudget } from './failures.ts';
+import { judgeTries, usualGapMs } from './judge-tries.ts';
 import { isMeasured, type Measured, measureEnd } from './measure.ts';
 import { errorOfTry, isFailure, isOk } from './tries.ts';
 
@@ -39,7 +40,7 @@ function stateOf(run: RunIndex, measured: Measured): State {
   const end = outages.at(-1) ?? measured.worst;
   const bad = end.untried ?? end.failures.at(-1);
   const silence = `had no success in the last ${formatMs(lengthMs(end.between))}${bad ? `; last error: ${errorOfTry(bad)}` : ''}`;
-  const out = overBudget(run, { ...measured, outages: [end] });
+  const out = overBudget(judgeTries(run, { ...measured, outages: [end] }));
   const failure =
     out ?? (tries.slice(-lastTries).some(isFailure) ? lastingFailures(measured) : null);
   if (failure) {
@@ -51,7 +52,10 @@ function stateOf(run: RunIndex, measured: Measured): State {
       : { state: 'unknown', text: `${text}; ${doubt}` };
   }
   // A single failed try may be a dropped connection.
-  if (end.failures.length > 1 || lengthMs(end.between) > allowedGapMs(measured)) {
+  if (
+    end.failures.length > 1 ||
+    lengthMs(end.between) > measured.allowance.budgetMs + usualGapMs(measured)
+  ) {
     return { state: 'unknown', text: silence };
   }
   const overUs = Math.max(

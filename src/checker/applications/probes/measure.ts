@@ -2,16 +2,11 @@ import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import { type ProbePlan, podPeriodMs } from '../../../model/application/probes/probe.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
+import { type Allowance, countedPart } from '../../availability/outage/allowance.ts';
 import { concurrentFaults, type RunIndex } from '../../run-index.ts';
 import { longest, outagesOf, type ProbeOutage } from './outages.ts';
 import { type ProbedPod, probedPods } from './pods.ts';
-import {
-  type Allowance,
-  allowanceOf,
-  countedPart,
-  type RedisOutage,
-  redisOutageOf,
-} from './redis-outage.ts';
+import { allowanceOf, type RedisOutage, redisOutageOf } from './redis-outage.ts';
 import { type Relapses, relapsesOf } from './relapses.ts';
 import {
   type Baseline,
@@ -51,10 +46,10 @@ export interface Measured extends Scope {
   readonly baseline: Baseline;
   /** From the last success before the fault on. */
   readonly tries: readonly ProbeTry[];
-  /** How often they were due, ms. */
+  /** How often the tries were due, ms. */
   readonly periodMs: number;
   readonly outages: readonly ProbeOutage[];
-  /** The one with the highest lower bound. */
+  /** The outage with the highest lower bound. */
   readonly worst: ProbeOutage;
   readonly relapses: Relapses | null;
   readonly redis: RedisOutage;

@@ -3,12 +3,20 @@ import { formatMs, lengthMs } from '../../../model/duration.ts';
 import { endsWell, firstSuccessUs, latest, steadyTries } from '../../../rules/steady-tries.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { doubtOfTries, isDueToStall } from './doubts.ts';
-import { type Outcome, stalledShare, wasRefused } from './failures.ts';
+import { type Outcome, stalledShare } from './failures.ts';
 import type { Unmeasured } from './measure.ts';
 import { probedPods } from './pods.ts';
 import { redisOutageOf } from './redis-outage.ts';
 import { nameOf } from './texts.ts';
-import { errorOfTry, isFailure, isOk, isRateLimited, triesOf, wasTried } from './tries.ts';
+import {
+  errorOfTry,
+  isFailure,
+  isOk,
+  isRateLimited,
+  triesOf,
+  wasRefused,
+  wasTried,
+} from './tries.ts';
 
 /**
  * Judges a probe that a pull request's base cannot answer. It has no outage to measure, but must

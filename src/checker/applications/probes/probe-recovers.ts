@@ -7,6 +7,7 @@ import type { RunIndex } from '../../run-index.ts';
 import { probeLostPower } from '../powered-off.ts';
 import { hasNoticed, rateLimited, redirected, unmeasured, unproven } from './doubts.ts';
 import { lastingFailures, type Outcome, overBudget, refusedBeforeFault } from './failures.ts';
+import { judgeTries } from './judge-tries.ts';
 import {
   counted,
   isMeasured,
@@ -52,8 +53,10 @@ function findingOf(run: RunIndex, { whole, pods }: ProbeMeasures, usesRedis: boo
   const since = kind === 'whole' ? '' : ' once Redis is back';
   const ofPods = pods
     .filter(isMeasured)
+    .map((pod) => judgeTries(run, pod))
     .sort((a, b) => lengthMs(b.worst.proven) - lengthMs(a.worst.proven));
-  const all = [whole, ...ofPods];
+  const together = judgeTries(run, whole);
+  const all = [together, ...ofPods];
   const base = {
     ...about,
     expected: `probe ${name} is out for no more than ${formatMs(budgetMs)}${since}`,
@@ -65,7 +68,7 @@ function findingOf(run: RunIndex, { whole, pods }: ProbeMeasures, usesRedis: boo
     lengthMs(worstPod.worst.proven) > lengthMs(whole.worst.proven) + worstPod.periodMs;
   const lostPower = probeLostPower(run, fault, target);
   const failures = [
-    ...(standsOut ? [...ofPods, whole] : all).map((one) => overBudget(run, one)),
+    ...(standsOut ? [...ofPods, together] : all).map(overBudget),
     ...[...ofPods, whole].map(lastingFailures),
   ].flatMap((one) =>
     one ? { ...base, ...one, ...(lostPower !== null && { missingEvidence: lostPower }) } : [],

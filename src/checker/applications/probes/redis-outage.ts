@@ -4,12 +4,10 @@ import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
 import { applicationBudgetMs } from '../../../rules/application-budget.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { ownRestart, takenOverUs } from '../../availability/full-disk.ts';
+import { type Allowance, wholeBudget } from '../../availability/outage/allowance.ts';
+import type { OutageContext } from '../../availability/outage/judge-outages.ts';
 import { longestGaps, outageSpan } from '../../availability/outage/longest-gaps.ts';
-import {
-  type ReadinessDelay,
-  reachableUs,
-  readinessDelay,
-} from '../../availability/outage/readiness-delay.ts';
+import { reachableUs, readinessDelay } from '../../availability/outage/readiness-delay.ts';
 import { servedAgainMs } from '../../availability/outage/served-again.ts';
 import { victimDowntimeOf } from '../../availability/outage/victim-downtime.ts';
 import { predictionOf } from '../../availability/promotion.ts';
@@ -32,29 +30,17 @@ export interface RedisOutage {
   readonly refusedMs: number | null;
 }
 
-/** What a probe's outage is held against. */
-export interface Allowance {
-  readonly budgetMs: number;
-  /**
-   * `whole`: the budget covers the outage. Otherwise it counts from `fromUs`, when Redis was back:
-   * `suspended` where the fault decides how long Redis is away, `redis-late` where Redis was too slow.
-   */
-  readonly kind: 'whole' | 'suspended' | 'redis-late';
-  readonly fromUs: number;
-  /** The run's own restart of the server. The budget applies before it, and again after it. */
-  readonly restart?: Span;
-  /** The wait for a server's readiness, where a budget of the user's counts it. */
-  readonly countedDelay?: ReadinessDelay;
-}
-
-/** The part of a period that counts against the budget. It is empty when none does. */
-export function countedPart(span: Span, { fromUs: dueUs, restart }: Allowance): Span {
-  const { toUs } = span;
-  const fromUs = Math.min(Math.max(span.fromUs, dueUs), toUs);
-  if (!restart || toUs <= restart.fromUs || fromUs >= restart.toUs) return { fromUs, toUs };
-  const before = { fromUs, toUs: Math.max(fromUs, restart.fromUs) };
-  const after = { fromUs: Math.min(toUs, restart.toUs), toUs };
-  return lengthMs(before) >= lengthMs(after) ? before : after;
+/** The context in which `judgeOutages` judges a part of the user's application. */
+export function outageContextOf({
+  account: { fault, victims, findings },
+  redis: { writableUs },
+  allowance,
+}: {
+  readonly account: FaultAccount;
+  readonly redis: RedisOutage;
+  readonly allowance: Allowance;
+}): OutageContext {
+  return { fault, allowance, redis: { victims, findings, writableUs } };
 }
 
 const blipMs = 5000;
@@ -160,7 +146,7 @@ export function allowanceOf(
     const restart = ownRestart(run, fault);
     const replacedUs = takenOverUs(fault, moments);
     if (replacedUs !== null && budgetMs !== null && !isRedisLong) {
-      return { kind: 'whole', budgetMs, fromUs: -Infinity, ...(restart && { restart }) };
+      return { ...wholeBudget(budgetMs), ...(restart && { restart }) };
     }
     // The run decides how long the fault lasts, so not even a probe's own budget covers that.
     const servedUs = restart ? reachableUs(run, moments?.firstAckUs ?? 0, clients) : backUs;
@@ -173,7 +159,7 @@ export function allowanceOf(
   }
   const hasDeadline = plannedMs !== null || faults.every((one) => applies('probe-recovers', one));
   if (budgetMs !== null && (ownMs !== null || (hasDeadline && !isRedisLong))) {
-    const whole = { kind: 'whole', budgetMs, fromUs: Number.NEGATIVE_INFINITY } as const;
+    const whole = wholeBudget(budgetMs);
     if (delay === null) return whole;
     return (ownMs ?? plannedMs) === null
       ? { ...whole, budgetMs: budgetMs + lengthMs(delay) }

@@ -1,5 +1,7 @@
 import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
 import { formatMs } from '../../../model/duration.ts';
+import { quotesRefusal } from '../../../model/verdict/diagnosis.ts';
+import { quotedReply } from '../../../rules/workloads/redis-error.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 
 /** How a probe did before any fault. */
@@ -104,4 +106,9 @@ export function unsteadyBecause(
   return isSteady
     ? null
     : `was not steady before the fault (${failures} of its last ${recent.length} tries failed): ${error}`;
+}
+
+/** Whether a try passed on a refusal by Redis, which no stall explains. */
+export function wasRefused({ detail = '' }: ProbeTry): boolean {
+  return quotesRefusal(quotedReply(detail) ?? detail);
 }

@@ -1,14 +1,14 @@
-/** What the other evidence makes of the result that a workload's pods give. */
+/** Adjusts a workload's result by its logs, its connections and the fault's timing. */
 
 import { formatMs } from '../../../model/duration.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
 import { wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { isRedisError, refusalIn } from '../../../rules/workloads/redis-error.ts';
+import { rescuedByRelease } from '../../availability/outage/rescued.ts';
 import { wasSignalled } from '../../availability/terminations.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { reconnectionsOf } from '../connections/reconnections.ts';
 import { redisOutageOf } from '../probes/redis-outage.ts';
-import { rescuedByRelease } from '../rescued.ts';
 import { standInDoubt } from '../stand-in-refusal.ts';
 import { exempt, type Outcome, type Setting, stalledIn } from './outcome.ts';
 import { isJob, type WorkloadTimeline } from './timeline.ts';
@@ -53,7 +53,7 @@ export function unlessUnrelated(
   );
 }
 
-/** The schedule may start a Job while Redis is away, and then only the next one can decide. */
+/** The schedule may start a Job while Redis is away, and then only the next Job can decide. */
 export function unlessScheduledInOutage(
   { job, exits, servingBefore }: WorkloadTimeline,
   outcome: Outcome,
@@ -72,8 +72,8 @@ export function unlessScheduledInOutage(
     : ambiguous(`${text}; let it retry, or raise --failovers so that the run sees the next Job`);
 }
 
-/** The result of one that was unready until a silent master returned, which a lost node never does. */
-export function ofRescue(
+/** Judges a workload that was unready until a silent master returned, which a lost node never does. */
+export function judgeRecoveryAfterRelease(
   { name, down, exits }: WorkloadTimeline,
   { run, account, waits: [wait] }: Setting,
 ): Outcome | null {
@@ -85,7 +85,7 @@ export function ofRescue(
   const { silent, writableUs } = redisOutageOf(run, account);
   if (silent === null || writableUs === null || writableUs >= releaseUs) return null;
   const period = { fromUs: Math.max(span.fromUs, silent.fromUs, writableUs), toUs: releaseUs };
-  // After an exit the back-off of Kubernetes decides when it is ready.
+  // After an exit the back-off of Kubernetes decides when the pod is ready.
   if (exits.some(({ atUs }) => atUs >= span.fromUs && atUs <= span.toUs)) return null;
   const [heldUs, allowedUs] = [releaseUs - period.fromUs, wait.deadlineUs - releaseUs];
   const text = `was not ready for ${formatMs(heldUs / 1000)} while the new master served, and recovered only after the silent master was released`;

@@ -10,7 +10,7 @@ import { stalledDuring } from '../../guards/host-stalls.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
 import {
   isUnseen,
-  ofRescue,
+  judgeRecoveryAfterRelease,
   unlessScheduledInOutage,
   unlessUnrelated,
   unseenText,
@@ -79,7 +79,7 @@ function unobserved(text: string): Outcome {
 
 function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
   const { run, account, waits, recoveredUs } = setting;
-  if (timeline.job?.state === 'failed') return ofFailedJob(timeline, timeline.job, setting);
+  if (timeline.job?.state === 'failed') return judgeFailedJob(timeline, timeline.job, setting);
   if (timeline.job?.state === 'suspended') return exempt('idle-job', 'it was suspended');
   const unknown = (why: string): Outcome => unobserved(`was not observed: ${why}`);
   const missed = waits.find((wait) => missedDeadline(timeline, wait));
@@ -97,8 +97,8 @@ function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
     );
     return isStall ? { ...outcome, doubt: 'stall' } : outcome;
   }
-  if (missed) return ofDowntime(timeline, missed, setting);
-  if (isJob(timeline)) return ofJob(timeline, setting);
+  if (missed) return judgeMissedDeadline(timeline, missed, setting);
+  if (isJob(timeline)) return judgeJob(timeline, setting);
   const unproven = withoutProof(timeline, watched, {
     fromUs: recoveredUs,
     toUs: account.fault.endUs,
@@ -108,7 +108,7 @@ function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
   if (refusal) return refusal;
   const unconnected = ofMissingConnections(run, account.fault, timeline);
   if (unconnected) return unconnected;
-  const rescue = ofRescue(timeline, setting);
+  const rescue = judgeRecoveryAfterRelease(timeline, setting);
   if (rescue) return unlessRedisWasLate(rescue, setting);
   const remark = isUnseen(run, timeline) ? `, but was ${unseenText(run)}` : '';
   return { verdict: 'pass', text: `${passText(timeline)}${remark}` };
@@ -130,7 +130,7 @@ export function withoutProof(
     const text = `kept crashing after Redis had recovered: ${exitText(exit)}, the last of ${timeline.exits.length} exits`;
     return { verdict: 'fail', text, how: 'crashing', dependsOnHost: stalledIn(healthy) };
   }
-  // A release that did not wait for the proof is asked for it only where a restart did not help.
+  // A report without `working` has no wait for this proof, so only a crash loop needs the proof.
   if ((working !== undefined || isLooping) && isUnproven(timeline, Math.max(atUs, healthy.toUs))) {
     return unobserved(
       `was restarted, and had not clearly outlived its longest crashed run (${formatMs(timeline.longestCrashedUs / 1000)}) when the run stopped watching it; ${exit?.exitCode === 0 ? 'if it ends on purpose, let it run for longer than the test' : 'raise --green-within'}`,
@@ -149,7 +149,7 @@ export function unfinishedText(job: WorkloadTimeline['job']): string {
 }
 
 /** A test suite reports its failures only at its end, which may come after later faults. */
-function ofJob(timeline: WorkloadTimeline, { run, account }: Setting): Outcome {
+function judgeJob(timeline: WorkloadTimeline, { run, account }: Setting): Outcome {
   const toEnd = timelinesOf(run.events, { fromUs: account.fault.beginUs, toUs: Infinity });
   const job = toEnd.find(({ name }) => name === timeline.name)?.job ?? null;
   if (job?.state === 'complete') return { verdict: 'pass', text: passText(timeline) };
@@ -161,7 +161,7 @@ function ofJob(timeline: WorkloadTimeline, { run, account }: Setting): Outcome {
   };
 }
 
-function ofFailedJob(
+function judgeFailedJob(
   timeline: WorkloadTimeline,
   job: NonNullable<WorkloadTimeline['job']>,
   setting: Setting,
@@ -176,11 +176,11 @@ function ofFailedJob(
     const advice = 'it may have run out of time without the fault too: raise activeDeadlineSeconds';
     return { verdict: 'inconclusive', text: `${text}; ${advice}`, how: 'job-failed' };
   }
-  // It had no deadline to miss, and a stall that prolonged the outage shows in Redis's own result.
+  // The Job had no deadline to miss, and a stall that prolonged the outage shows in Redis's own result.
   return unlessRedisWasLate({ verdict: 'fail', text, how: 'job-failed' }, setting);
 }
 
-function ofDowntime(
+function judgeMissedDeadline(
   timeline: WorkloadTimeline,
   watched: EventOf<'workloads-watched'>,
   setting: Setting,

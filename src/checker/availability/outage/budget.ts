@@ -58,3 +58,10 @@ export function mastersStay(run: RunIndex, fault: IndexedFault): boolean {
   const aimed = targets.length > 0 && targets.every(({ role }) => role !== 'master');
   return aimed && rolesBefore(run, fault).length === 0;
 }
+
+export const setBudgetAdvice = 'set the budget with --outage-budget';
+
+/** Whether the plan gives the budget, or the timeout that predicts the budget is known. */
+export function isBudgetKnown(run: RunIndex): boolean {
+  return run.plan.assert.outageBudgetMs !== null || run.timingKnown;
+}

@@ -5,14 +5,15 @@ import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { shortened } from '../../evidence.ts';
 import { clockSlackUs, loadEntryText, lostGenerators } from '../../generators.ts';
 import { doubtOfMissing } from '../../guards/doubt.ts';
-import { stalledMs, unexplainedOutageMs } from '../../guards/host-stalls.ts';
+import { stalledMs } from '../../guards/host-stalls.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { electionsText } from '../elections.ts';
-import { holdAgainstBudget } from './against-budget.ts';
+import { wholeBudget } from './allowance.ts';
 import { budgetOf } from './budget.ts';
 import { admittedPartOfGap, errorsInGap } from './gap-errors.ts';
+import { judgeOutages, type Outage, type Overrun } from './judge-outages.ts';
 import { type Gap, longestGaps, outageSpan, refusedBy, unaffectedKeys } from './longest-gaps.ts';
 import { servedAgain } from './served-again.ts';
 import { outageSymptomOf } from './symptoms.ts';
@@ -54,10 +55,15 @@ export function outageFinding(
   // A plan cannot ask for 0; it stands for a stored run that released its victim at the promotion.
   const away = run.plan.faults.awayMs === 0 ? null : victimDowntimeOf(run, fault, moments);
   const outage = { ...budget, run, moments, span, gaps, worst, away };
-  return (
-    silentAllAlong(outage) ??
-    (lengthMs(worst) > budgetMs ? overBudget(outage) : withinBudget(outage))
+  const unwritable = unwritableDuringHold(outage);
+  if (unwritable) return unwritable;
+  const { overrun } = judgeOutages(
+    run,
+    { fault, span, allowance: wholeBudget(budgetMs) },
+    // The load goes on into the next fault, and `withOpenEnd` covers the end of the last fault.
+    gaps.map((gap) => ({ ...gap, atLeast: gap, atMost: gap, recovered: true })),
   );
+  return overrun ? overBudget(outage, overrun) : withinBudget(outage);
 }
 
 interface Budget {
@@ -66,11 +72,11 @@ interface Budget {
 }
 
 /** The outages of one fault, and what they are judged by. */
-interface Outage extends Budget {
+interface LoadOutages extends Budget {
   readonly run: RunIndex;
   readonly moments: VictimDowntime;
   readonly span: Span;
-  /** The longest of each key, the longest of all first. */
+  /** Each key's longest gap, the longest first. */
   readonly gaps: readonly Gap[];
   readonly worst: Gap;
   /** When the victim stayed away although its replica had taken over. */
@@ -108,7 +114,7 @@ function lack(doubt: Doubt, missingEvidence: string): Lack {
  * A shard that takes no writes while its victim is away fails whatever the budget, because its
  * outage lasts as long as the victim is away.
  */
-function silentAllAlong(outage: Outage): Finding | null {
+function unwritableDuringHold(outage: LoadOutages): Finding | null {
   const { run, fault, moments, gaps, away } = outage;
   const silent = away === null ? [] : unwritableWhileDown(run, fault, moments, away);
   if (away === null || silent.length === 0) return null;
@@ -130,7 +136,7 @@ function silentAllAlong(outage: Outage): Finding | null {
 }
 
 /** No outage exceeded the budget. */
-function withinBudget(outage: Outage): Finding {
+function withinBudget(outage: LoadOutages): Finding {
   const { run, gaps, worst } = outage;
   return {
     ...finding(
@@ -144,7 +150,7 @@ function withinBudget(outage: Outage): Finding {
 }
 
 /** Why short outages prove nothing; null when they do. */
-function unprovenBecause({ run, fault, away, worst }: Outage): Lack | null {
+function unprovenBecause({ run, fault, away, worst }: LoadOutages): Lack | null {
   const period = { fromUs: fault.beginUs, toUs: fault.endUs };
   const short = away === null ? null : downtimeTooShort(run, fault, away);
   if (short !== null) return lack(doubtOfMissing(run, period), short);
@@ -168,20 +174,16 @@ function unprovenBecause({ run, fault, away, worst }: Outage): Lack | null {
 }
 
 /** An outage exceeded the budget. That is a failure, unless a failed election explains it. */
-function overBudget(outage: Outage): Finding {
+function overBudget(outage: LoadOutages, overrun: Overrun<Gap & Outage>): Finding {
   const { run, fault, moments, budgetMs, gaps, worst } = outage;
-  const lines = gaps.filter((gap) => lengthMs(gap) > budgetMs).map((gap) => gapText(run, gap));
+  const lines = overrun.outages.map((gap) => gapText(run, gap));
   const answers = errorsInGap(run, worst);
   const longest = `${gapText(run, worst)}${answers === '' ? '' : ` (answers: ${answers})`}`;
-  const { dependency, guessedBudget } = holdAgainstBudget(run, fault, outage);
-  const { stalls } = dependency;
-  const excessMs = (gap: Span) =>
-    unexplainedOutageMs({ stalls, timing: run.timing }, gap, budgetMs) -
-    budgetMs -
-    clockSlackUs(run) / 1000;
+  const excessMs = (gap: Span): number => overrun.excessMs(gap) - clockSlackUs(run) / 1000;
   const election = electionsText(run, fault, moments, (givenMs) =>
     gaps.every(
-      (gap) => excessMs(gap) <= seldomMs(run, gap) + (spans(gap, moments.promotedUs) ? givenMs : 0),
+      (gap) =>
+        excessMs(gap) <= samplingErrorMs(run, gap) + (spans(gap, moments.promotedUs) ? givenMs : 0),
     ),
   );
   if (election !== null)
@@ -194,14 +196,14 @@ function overBudget(outage: Outage): Finding {
     ...finding(outage, 'fail', `longest: ${longest}`, lines),
     headline: `A write outage of ${formatMs(lengthMs(worst))} exceeded the budget of ${formatMs(budgetMs)}`,
     ...(symptom ? { symptoms: [symptom] } : {}),
-    dependsOnHost: [dependency],
-    ...unmeasuredBecause(outage, excessMs, guessedBudget),
+    ...overrun.conditions,
+    ...unmeasuredBecause(outage, excessMs, overrun.conditions.missingEvidence ?? null),
   };
 }
 
 /** Why long gaps in the history do not prove an outage over the budget; null when they do. */
 function unmeasuredBecause(
-  { run, gaps, worst }: Outage,
+  { run, gaps, worst }: LoadOutages,
   excessMs: (gap: Span) => number,
   guessedBudget: string | null,
 ): Lack | null {
@@ -213,7 +215,7 @@ function unmeasuredBecause(
       `the generators' clocks may have added ${formatMs(clockSlackUs(run) / 1000)} to it`,
     );
   }
-  if (gaps.every((gap) => excessMs(gap) <= seldomMs(run, gap))) {
+  if (gaps.every((gap) => excessMs(gap) <= samplingErrorMs(run, gap))) {
     return lack(
       'unobserved',
       `a key had a request only every ${formatMs(everyMs(run, worst))}, and its outage may have been that much shorter at both ends; run again with a higher --rate`,
@@ -241,7 +243,7 @@ function everyMs(run: RunIndex, { key }: Gap): number {
  * How much of a gap may only be the time from the last served request to the first that was refused,
  * and from the end of the outage to the next request, ms.
  */
-function seldomMs(run: RunIndex, gap: Gap): number {
+function samplingErrorMs(run: RunIndex, gap: Gap): number {
   const ms = everyMs(run, gap);
   return ms < oftenMs ? 0 : 2 * ms;
 }

@@ -2,8 +2,13 @@ import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
-import { holdAgainstBudget } from '../../availability/outage/against-budget.ts';
+import { wholeBudget } from '../../availability/outage/allowance.ts';
 import { budgetOf } from '../../availability/outage/budget.ts';
+import {
+  judgeOutages,
+  type Outage,
+  type OutageJudgement,
+} from '../../availability/outage/judge-outages.ts';
 import { type Gap, outageSpan } from '../../availability/outage/longest-gaps.ts';
 import { servedAgainMs } from '../../availability/outage/served-again.ts';
 import { momentsOf } from '../../availability/timeline.ts';
@@ -16,9 +21,9 @@ import type { Deliveries } from './deliveries.ts';
 
 /** A time in which no new job of a key was processed. */
 export interface Pause extends Gap {
-  /** For how much of it the producers added jobs, ms. For the rest there was nothing to do. */
+  /** How long the producers added jobs during the pause, ms. */
   readonly fedMs: number;
-  /** It had not ended by the end of the period. */
+  /** The pause had not ended by the end of the period. */
   readonly isOpen: boolean;
 }
 
@@ -81,27 +86,19 @@ export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: De
   });
   const span = outageSpan(run, fault);
   if (span === null) return finding('inconclusive', 'there was no load');
-  const { pauses, late, hole, fedLimitMs } = pausesInFault(run, fault, deliveries, span);
+  const { pauses, overrun, doubts, hasHole } = judgePauses(run, fault, deliveries, span);
   const [longest] = pauses;
   if (!longest) return finding('inconclusive', 'no key was under load');
-  if (late[0]) {
-    const { dependency, guessedBudget } = holdAgainstBudget(run, fault, {
-      span,
-      gaps: late,
-      budgetMs: budgetMs ?? fedLimitMs,
-      hasOwnBudget: budgetMs === null,
-    });
+  if (overrun) {
     return {
-      ...finding('fail', pauseText(late[0]), late),
+      ...finding('fail', pauseText(overrun.outages[0]), overrun.outages),
       symptoms: [{ kind: 'consumer-stopped', consumer: 'group' }],
-      dependsOnHost: [dependency],
-      ...(guessedBudget !== null && { missingEvidence: guessedBudget }),
+      ...overrun.conditions,
     };
   }
-  if (hole) return finding('inconclusive', deliveries.incomplete ?? '');
-  // A queue that stood still at the end has not shown that its consumers resume.
-  const everyMs = (1000 * run.keys.length) / run.plan.load.rate;
-  const open = pauses.find((one) => one.isOpen && lengthMs(one) > budgetSlackMs + 2 * everyMs);
+  if (hasHole) return finding('inconclusive', deliveries.incomplete ?? '');
+  // Both bounds of a pause are equal, so only a pause that has not ended is in doubt.
+  const open = doubts[0]?.outage;
   if (open) {
     const text = `not seen to resume: ${pauseText(open)}`;
     return {
@@ -121,12 +118,23 @@ export function decidingPause(
 ): Pause | undefined {
   const span = outageSpan(run, fault);
   if (span === null) return undefined;
-  const { pauses, late, hole } = pausesInFault(run, fault, deliveries, span);
-  return late[0] ?? (hole ? undefined : pauses[0]);
+  const { pauses, overrun, hasHole } = judgePauses(run, fault, deliveries, span);
+  return overrun?.outages[0] ?? (hasHole ? undefined : pauses[0]);
 }
 
-/** The pauses of one fault, the longest first, and those of them that exceed its budget. */
-function pausesInFault(run: RunIndex, fault: IndexedFault, deliveries: Deliveries, span: Span) {
+interface JudgedPauses extends OutageJudgement<Pause & Outage> {
+  /** The longest first. */
+  readonly pauses: readonly Pause[];
+  /** Whether the deliveries of a part of the fault are unknown. */
+  readonly hasHole: boolean;
+}
+
+function judgePauses(
+  run: RunIndex,
+  fault: IndexedFault,
+  deliveries: Deliveries,
+  span: Span,
+): JudgedPauses {
   const budgetMs = consumerBudgetMs(run, fault);
   // What happened before the app was restarted can fail the check, but not pass it.
   const hole = deliveries.unobserved.find(
@@ -137,11 +145,22 @@ function pausesInFault(run: RunIndex, fault: IndexedFault, deliveries: Deliverie
   const pauses = pausesOf(run, deliveries, observed).map((pause) =>
     isLast ? followedToTheEnd(pause, deliveries) : pause,
   );
-  const fedLimitMs = budgetMs === null ? servedAgainMs : budgetSlackMs;
-  const late = pauses.filter(
-    (one) => lengthMs(one) > (budgetMs ?? 0) && one.fedMs > fedLimitMs + clockSlackUs(run) / 1000,
-  );
-  return { pauses, late, hole, fedLimitMs };
+  const everyMs = (1000 * run.keys.length) / run.plan.load.rate;
+  const outages = pauses.map((pause): Pause & Outage => ({
+    ...pause,
+    atLeast: pause,
+    atMost: pause,
+    recovered: !pause.isOpen || lengthMs(pause) <= budgetSlackMs + 2 * everyMs,
+    busyMs: () => pause.fedMs - clockSlackUs(run) / 1000,
+  }));
+  const context = {
+    fault,
+    span,
+    allowance: wholeBudget(budgetMs ?? servedAgainMs),
+    hasOwnBudget: budgetMs === null,
+    graceMs: budgetMs === null ? servedAgainMs : budgetSlackMs,
+  };
+  return { pauses, hasHole: hole !== undefined, ...judgeOutages(run, context, outages) };
 }
 
 /** Jobs that wait at the end of the load can still be processed, so the pause goes on until then. */

@@ -1,4 +1,4 @@
-import { mustRecoverWhileHeld } from '../../../checker/applications/rescued.ts';
+import { mustRecoverWhileHeld } from '../../../checker/availability/outage/rescued.ts';
 import { applies } from '../../../checker/expectations.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { Plan } from '../../../model/plan.ts';

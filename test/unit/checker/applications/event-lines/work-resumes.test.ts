@@ -179,6 +179,15 @@ describe('work-resumes for jobs', () => {
     };
     const result = judgeLines(queue({ workerBackMs: 36_000 }), { events, history });
     expect(resumes(result)).toMatchObject({ verdict: 'inconclusive', starved: true });
+
+    // The stall does not explain a second, shorter stand-still.
+    const twice = queue({ workerBackMs: 36_000 }).map(
+      ([ms, ...rest]): Printed => [
+        rest[1] === 'done' && ms > 60_000 ? Math.max(ms, 75_000) : ms,
+        ...rest,
+      ],
+    );
+    expect(resumes(judgeLines(twice, { events, history })).verdict).toBe('fail');
   });
 
   it('does not blame the application for a late Redis', () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { rescuedByRelease } from '../../../../src/checker/applications/rescued.ts';
-import type { FaultAccount } from '../../../../src/checker/availability/fault-account.ts';
-import { plan, victim } from '../script-plan.ts';
+import type { FaultAccount } from '../../../../../src/checker/availability/fault-account.ts';
+import { rescuedByRelease } from '../../../../../src/checker/availability/outage/rescued.ts';
+import { plan, victim } from '../../script-plan.ts';
 
 /** A fault at 10 s with `--away`, whose victim is replaced at 14 s and released at 18 s. */
 function reason(

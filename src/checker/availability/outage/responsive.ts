@@ -1,7 +1,7 @@
-import type { Span } from '../../model/duration.ts';
-import { maxLagMs } from '../../rules/host-stall.ts';
-import { isAcknowledged } from '../history.ts';
-import { isOwnApp, ofKind, type RunIndex } from '../run-index.ts';
+import type { Span } from '../../../model/duration.ts';
+import { maxLagMs } from '../../../rules/host-stall.ts';
+import { isAcknowledged } from '../../history.ts';
+import { isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
 
 /** A shorter series of answers may be a burst between two stalls, µs. */
 const leastUs = 1_000_000;

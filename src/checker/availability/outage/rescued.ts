@@ -1,12 +1,12 @@
-import { traitsOf } from '../../fault/catalogue.ts';
-import { formatMs } from '../../model/duration.ts';
-import { masteredShard } from '../../model/fault.ts';
-import { stepOfFault } from '../../model/fault-step.ts';
-import { budgetSlackMs } from '../../rules/outage-budget.ts';
-import type { FaultAccount } from '../availability/fault-account.ts';
-import { rescuedByHealing } from '../availability/full-disk.ts';
-import { applies } from '../expectations.ts';
-import type { IndexedFault, RunIndex } from '../run-index.ts';
+import { traitsOf } from '../../../fault/catalogue.ts';
+import { formatMs } from '../../../model/duration.ts';
+import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
+import { stepOfFault } from '../../../model/fault-step.ts';
+import { budgetSlackMs } from '../../../rules/outage-budget.ts';
+import { applies } from '../../expectations.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
+import { rescuedByHealing } from '../full-disk.ts';
+import type { Moments } from '../timeline.ts';
 
 /**
  * Whether an application has to recover while the fault's victims are still held: replicas have
@@ -22,9 +22,14 @@ export function mustRecoverWhileHeld(
   return traitsOf(fault).ends !== 'exit';
 }
 
+export interface VictimMoments {
+  readonly target: FaultTarget;
+  readonly moments: Moments;
+}
+
 /** An outage of an application, µs since run start. */
 interface Outage {
-  /** When it last worked before. */
+  /** The last success before the outage. */
   readonly fromUs: number;
   readonly recoveredUs: number;
 }
@@ -36,7 +41,7 @@ interface Outage {
  */
 export function rescuedByRelease(
   run: Pick<RunIndex, 'plan' | 'events'>,
-  { fault, victims }: Pick<FaultAccount, 'fault' | 'victims'>,
+  { fault, victims }: { readonly fault: IndexedFault; readonly victims: readonly VictimMoments[] },
   { fromUs, recoveredUs }: Outage,
 ): string | null {
   const { releaseUs } = fault;
