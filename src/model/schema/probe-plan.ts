@@ -1,4 +1,4 @@
-import { number, object, oneOf, openUnion, orNull, text } from './nodes.ts';
+import { flag, number, object, oneOf, openUnion, optional, orNull, text } from './nodes.ts';
 
 /** A text is a line for `sh -c`. A list is a program and its arguments, and needs no shell. */
 export type ProbeCommand = string | readonly string[];
@@ -44,6 +44,7 @@ export type ProbeTarget = UrlTarget | ExecTarget | ImageTarget;
 export const probePlan = object('Something of the user’s that is tried through the faults', {
   name: text('Name, unique in the run'),
   timeoutMs: number('Timeout of one try, ms'),
+  defaultTimeout: optional(flag('The plan set no timeout, so it grows under a mild delay')),
   everyMs: number('Shortest time from the start of one try to the start of the next, ms'),
   outageBudgetMs: orNull(number('Longest outage allowed, ms; null: the run’s budget')),
   target: openUnion<ProbeTarget>(

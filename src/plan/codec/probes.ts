@@ -112,7 +112,8 @@ const keys = {
   command: { codec: command, description: 'Exit code 0 is a success', only: ['exec', 'image'] },
   timeout: {
     codec: durationWithin(100, 600_000, 'a duration from 100ms to 10m'),
-    description: 'Timeout of one try; by default 2s for a URL, 5s in a workload, 30s in an image',
+    description:
+      'Timeout of one try; by default 2s for a URL, 5s in a workload, 30s in an image, and more under delay',
   },
   every: {
     codec: durationWithin(100, 60_000, 'a duration from 100ms to 1m'),
@@ -131,6 +132,7 @@ function withDefaults(target: ProbeTarget, values: Values = {}): GivenProbe {
   return {
     name: values.name ?? null,
     timeoutMs: values.timeout ?? defaults[target.kind].timeoutMs,
+    ...(values.timeout === undefined && { defaultTimeout: true }),
     everyMs: values.every ?? defaults[target.kind].everyMs,
     outageBudgetMs: values.outageBudget ?? null,
     target,
@@ -234,12 +236,19 @@ function targetToYaml(target: ProbeTarget): JsonMap {
   };
 }
 
-function toYaml({ name, target, timeoutMs, everyMs, outageBudgetMs }: GivenProbe): JsonMap {
+function toYaml({
+  name,
+  target,
+  timeoutMs,
+  defaultTimeout,
+  everyMs,
+  outageBudgetMs,
+}: GivenProbe): JsonMap {
   const time = duration().toYaml;
   const all = {
     name,
     ...targetToYaml(target),
-    timeout: time(timeoutMs),
+    timeout: defaultTimeout ? null : time(timeoutMs),
     every: time(everyMs),
     outageBudget: outageBudgetMs === null ? null : time(outageBudgetMs),
   };

@@ -43,7 +43,8 @@ export const appNeedsFastNetwork = {
   id: 'app-needs-fast-network',
   checks: ['outage-within-budget', 'probe-recovers', 'work-resumes'],
   evidence: 'Requests failed under a mild network delay, and the servers stayed as they were',
-  explanation: 'The app served no request while the replies of Redis were only late',
+  explanation:
+    'Requests to the app failed or took too long while the replies of Redis were only late',
   matches: (_, { fault, promoted, findings }) =>
     fault !== null &&
     traitsOf(fault).delaysPackets === true &&
@@ -51,7 +52,7 @@ export const appNeedsFastNetwork = {
     !promoted &&
     findings.some(({ id, verdict }) => id === 'topology-converged' && verdict === 'pass'),
   fix: inAppCode(
-    "Raise the app's timeouts, or make fewer round trips for a request, with a pipeline or MGET",
+    "Make fewer round trips for a request, with a pipeline or MGET, or raise the timeout that ended it: the app's own, a probe's timeout in the plan, or the load's --request-timeout",
   ),
 } as const satisfies Cause;
 

@@ -13,6 +13,9 @@ export type {
 /** Something of the user's that is tried again and again through the faults. */
 export type ProbePlan = TypeOf<typeof probePlan>;
 
+/** The header in which the run tells its prober the timeout of one try, ms. */
+export const timeoutHeader = 'x-rkc-timeout-ms';
+
 /** A probe tries at most this many pods at a time. */
 export const maxProbedPods = 10;
 

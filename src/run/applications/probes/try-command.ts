@@ -60,7 +60,6 @@ export function commandTries(
   place: CommandPlace,
 ): TryOnce {
   const { command, container } = place;
-  const { timeoutMs } = probe;
   const assignments = Object.entries(place.variables ?? {}).map((pair) => pair.join('='));
   const program = [
     ...(assignments.length > 0 ? ['env', ...assignments] : []),
@@ -72,7 +71,7 @@ export function commandTries(
   let unreached: PodState | null = null;
   let hasShell = true;
 
-  const run = async (pod: PodState, signal: AbortSignal): Promise<TryResult> => {
+  const run = async (pod: PodState, signal: AbortSignal, timeoutMs: number): Promise<TryResult> => {
     const instance = `${pod.uid}/${restartsOf(pod)}`;
     const left = leftBehind.get(instance) ?? 0;
     if (left >= maxLeftBehind) {
@@ -122,15 +121,15 @@ export function commandTries(
         return { outcome: 'untried', reason };
       }
       hasShell = false;
-      return run(pod, signal);
+      return run(pod, signal, timeoutMs);
     }
   };
 
-  return async (signal, wanted) => {
+  return async (signal, wanted, timeoutMs = probe.timeoutMs) => {
     const pod = await place.pod(unreached, signal, wanted);
     if ('outcome' in pod) return pod;
     const startUs = recorder.nowUs();
-    const result = await run(pod, signal);
+    const result = await run(pod, signal, timeoutMs);
     unreached = result.outcome === 'untried' ? pod : null;
     return { ...result, startUs };
   };

@@ -21,12 +21,14 @@ export interface TryResult extends Pick<ProbeTry, 'outcome' | 'status' | 'locati
   readonly isStarting?: boolean;
 }
 
-/** Makes one try, within the probe's timeout. If it throws, the probe was not tried. */
-export type TryOnce = (signal: AbortSignal, pod?: string) => Promise<TryResult>;
+/** Makes one try, within `timeoutMs` or else the probe's timeout. If it throws, the probe was not tried. */
+export type TryOnce = (signal: AbortSignal, pod?: string, timeoutMs?: number) => Promise<TryResult>;
 
 /** How a probe is tried. */
 export interface Trier {
   readonly tryOnce: TryOnce;
+  /** The timeout of a try that starts now, ms; by default the probe's. */
+  readonly timeoutMs?: () => number;
   /** The names of the pods to try. While there is none, `tryOnce` is called without a pod. */
   readonly readyPods?: (signal: AbortSignal) => Promise<readonly string[]>;
 }
@@ -68,6 +70,8 @@ interface Lane {
   isBusy: boolean;
   /** When its latest try began. */
   beganUs: number;
+  /** The timeout of that try. */
+  timeoutMs: number;
   lastDetail: string | null;
   details: number;
 }
@@ -78,6 +82,7 @@ function newLane(pod?: string): Lane {
     tries: [],
     isBusy: false,
     beganUs: Number.NEGATIVE_INFINITY,
+    timeoutMs: 0,
     lastDetail: null,
     details: 0,
   };
@@ -86,7 +91,7 @@ function newLane(pod?: string): Lane {
 export function startTryLoop(
   context: LoopContext,
   probe: ProbePlan,
-  { tryOnce, readyPods }: Trier,
+  { tryOnce, readyPods, timeoutMs }: Trier,
 ): TryLoop {
   const { recorder, clock } = context;
   const stopping = new AbortController();
@@ -113,10 +118,12 @@ export function startTryLoop(
     const { outcome, status, location } = result;
     const nowUs = recorder.nowUs();
     // Killing the command takes time too, which is not the user's.
-    const endUs = outcome === 'timeout' ? Math.min(nowUs, startUs + probe.timeoutMs * 1000) : nowUs;
+    const endUs = outcome === 'timeout' ? Math.min(nowUs, startUs + lane.timeoutMs * 1000) : nowUs;
     const hasChanged = outcome !== lane.tries.at(-1)?.outcome;
     if (hasChanged) lane.details = 0;
-    const detail = outcome === 'ok' ? null : detailOf(context, probe, result);
+    const whose =
+      outcome === 'timeout' && probe.defaultTimeout ? ", the probe's default timeout" : '';
+    const detail = outcome === 'ok' ? null : `${detailOf(context, probe, result)}${whose}`;
     const isNew =
       detail !== null && (hasChanged || detail !== lane.lastDetail) && lane.details < maxDetails;
     if (isNew) lane.details++;
@@ -147,7 +154,8 @@ export function startTryLoop(
   };
   const tryIn = async (lane: Lane): Promise<void> => {
     const beginUs = recorder.nowUs();
-    const result = await tryOnce(signal, lane.pod).catch(
+    lane.timeoutMs = timeoutMs?.() ?? probe.timeoutMs;
+    const result = await tryOnce(signal, lane.pod, lane.timeoutMs).catch(
       (error: unknown): TryResult => ({ outcome: 'untried', reason: describeError(error) }),
     );
     if (signal.aborted) return;

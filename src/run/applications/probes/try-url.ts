@@ -1,5 +1,9 @@
 import { request } from 'undici';
-import type { ProbePlan, UrlTarget } from '../../../model/application/probes/probe.ts';
+import {
+  type ProbePlan,
+  timeoutHeader,
+  type UrlTarget,
+} from '../../../model/application/probes/probe.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { proberPort, type RequestResult } from '../../../pod/prober.ts';
 import { tokenHeader } from '../../../pod/token.ts';
@@ -44,7 +48,7 @@ export function urlTries(
     );
     return [...endpoints.keys()];
   };
-  const tryOnce: TryOnce = async (signal, name) => {
+  const tryOnce: TryOnce = async (signal, name, timeoutMs = probe.timeoutMs) => {
     // The Service itself leads to an only pod.
     const endpoint = name !== undefined && endpoints.size > 1 && endpoints.get(name);
     const path = `/try/${index}${endpoint ? `/${endpoint.ip}/${endpoint.port}` : ''}`;
@@ -63,9 +67,9 @@ export function urlTries(
     try {
       const { statusCode, body } = await request(`${forwarded.origin}${path}`, {
         method: 'POST',
-        headers: tokenHeader(token),
+        headers: { ...tokenHeader(token), [timeoutHeader]: String(timeoutMs) },
         headersTimeout: 0,
-        signal: AbortSignal.any([signal, AbortSignal.timeout(probe.timeoutMs + answerMs)]),
+        signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs + answerMs)]),
       });
       const text = await body.text();
       if (statusCode !== 200) throw new Error(`status ${statusCode}`);

@@ -1,6 +1,8 @@
 import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
+import { traitsOf } from '../../../fault/catalogue.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import type { ProbePlan } from '../../../model/application/probes/probe.ts';
+import { stepsOf } from '../../../model/fault-step.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import { firstSuccessUs } from '../../../rules/steady-tries.ts';
 import { containerOf } from '../../../source/probe-targets.ts';
@@ -12,6 +14,7 @@ import { findOwnPod } from './own-pod.ts';
 import { isUndecided, triesTakeUs, worksSince } from './recovery.ts';
 import { commandTries, readyPodsOf, workloadPods } from './try-command.ts';
 import { type LoopContext, startTryLoop, type Trier, type TryLoop } from './try-loop.ts';
+import { tryTimeoutMs } from './try-timeout.ts';
 import { urlTries } from './try-url.ts';
 
 /** Tries the plan's probes from now until the final waits are over. */
@@ -23,9 +26,14 @@ export function watchProbes(context: TopologyContext): ApplicationWatcher | null
   // A pull request's probes may name what only its own set-up has.
   const added = fromBase ? (upgrade?.objects ?? []) : [];
   const probed = { ...context, setup: { ...context.setup, objects: [...added, ...objects] } };
+  const hasDelay = stepsOf(context.plan.faults).some(({ fault }) => traitsOf(fault).delaysPackets);
   return watchTries(
     { ...context, fromBase, podStartMs: context.provider.traits.podStartMs },
-    probes.map((probe, index) => ({ probe, ...trierOf(probed, probe, index) })),
+    probes.map((probe, index) => ({
+      probe,
+      ...trierOf(probed, probe, index),
+      ...(hasDelay && { timeoutMs: () => tryTimeoutMs(probe, context.recorder.events) }),
+    })),
   );
 }
 

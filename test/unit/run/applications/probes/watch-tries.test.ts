@@ -174,3 +174,14 @@ test('a traceback is reduced to its error, and kept whole in a file without secr
   );
   expect(files.get('logs/p.probe.log')).toContain(output.trim().replace('hunter2', '******'));
 });
+
+test.each([
+  [true, "no answer, the probe's default timeout"],
+  [false, 'no answer'],
+])('with defaultTimeout %s, a timeout reads "%s"', async (defaultTimeout, detail) => {
+  const { watcher, ends, tries } = watching(() => ({ outcome: 'timeout', reason: 'no answer' }), {
+    defaultTimeout,
+  });
+  await ends(watcher.beforeFault('f1'));
+  expect(tries[0]?.detail).toBe(detail);
+});
