@@ -2,7 +2,7 @@ import { shell } from '../../model/verdict/fix.ts';
 import type { Risk } from '../../model/verdict/warning.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { howToShareLogin, uncomparedPasswords } from '../applications/assumed-logins.ts';
-import { missingConnections } from '../applications/connections/rows.ts';
+import { connectionsAfterRelease, missingConnections } from '../applications/connections/rows.ts';
 import { evictionBeforeFault } from '../data/data-set.ts';
 import { inConfig, inWorkload } from '../fixes/advice.ts';
 import {
@@ -307,6 +307,15 @@ const entries = {
         summary:
           "If no probe or event line shows that it works, give its client its library's tuned options (docs/clients.md) and let it discover the master",
       },
+      at: [],
+    },
+  },
+  'connection-after-release': {
+    summary: "a workload's pods reached the new master only after the silent one was released",
+    detect: connectionsAfterRelease,
+    fix: {
+      summary:
+        "Give its client its library's tuned options (docs/clients.md), so that it leaves a silent server; a longer --away shows whether it is only slow",
       at: [],
     },
   },

@@ -24,6 +24,8 @@ export interface Reconnection {
   readonly reachedUs: number | null;
   /** The last moment before that at which they were not. */
   readonly absentUs: number | null;
+  /** It reached the new master only after the silent one was released. */
+  readonly afterRelease?: boolean;
 }
 
 export type ConnectionEvidence = Pick<RunIndex, 'events' | 'faults' | 'plan'>;
@@ -106,11 +108,10 @@ function reconnection(workload: string, fault: IndexedFault, seen: Seen): Reconn
     if (absentUs === null && connectedPods(asReplica, workload) > 0) {
       return untimed('unknown', `already connected to the new master ${pod} before the fault`);
     }
-    const how = neededRelease(fault, answered, reached)
-      ? ', only after the silent master was released'
-      : '';
+    const afterRelease = neededRelease(fault, answered, reached);
+    const how = afterRelease ? ', only after the silent master was released' : '';
     const text = `reached the new master within ${after(reached.atUs)}${how}`;
-    return { workload, state: 'reached', text, reachedUs: reached.atUs, absentUs };
+    return { workload, state: 'reached', text, reachedUs: reached.atUs, absentUs, afterRelease };
   }
   if (lasting === 0) return untimed('not-applicable', 'was connected; its pods have ended');
   const { pod, failure } = latest.server;

@@ -57,3 +57,22 @@ export function missingConnections(run: ConnectionEvidence): readonly Occurrence
     };
   });
 }
+
+/** The workloads that stayed away from a new master for as long as the old one was silent. */
+export function connectionsAfterRelease(run: ConnectionEvidence): readonly Occurrence[] {
+  if (run.plan.setup.existing) return [];
+  const supporting = supportingWorkloads(run);
+  const late = run.faults.flatMap((fault) =>
+    reconnectionsOf(run, fault)
+      .filter(({ afterRelease, workload }) => afterRelease && !supporting.has(workload))
+      .map((one) => ({ ...one, faultId: fault.id })),
+  );
+  if (late.length === 0) return [];
+  const names = [...new Set(late.map(({ workload }) => workload))].join(', ');
+  return [
+    {
+      message: `${names} reached the new master only after the run released the silent one. A lost node does not come back, so a client that waits for it hangs; a slow or idle client looks the same`,
+      evidence: late.map(({ faultId, workload, text }) => `${faultId}: ${workload}: ${text}`),
+    },
+  ];
+}

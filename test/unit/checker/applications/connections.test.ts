@@ -3,6 +3,7 @@ import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import {
   connectionOf,
+  connectionsAfterRelease,
   missingConnections,
 } from '../../../../src/checker/applications/connections/rows.ts';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
@@ -124,6 +125,9 @@ describe("a workload's connection", () => {
     const faults = run.faults.map((fault) => ({ ...fault, name, releaseUs: 40e6 }));
     const { connection } = connectionOf({ ...run, faults }, 'StatefulSet/web');
     expect(connection?.text.includes('only after the silent master was released')).toBe(isSaid);
+    expect(connectionsAfterRelease({ ...run, faults })).toMatchObject(
+      isSaid ? [{ message: expect.stringMatching(/^StatefulSet\/web reached/) }] : [],
+    );
   });
 
   test('that is missing is a warning and no failure, and with --existing neither', () => {
