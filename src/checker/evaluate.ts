@@ -6,6 +6,7 @@ import type {
   ClientResult,
   FailoverStatistics,
   FailoverTrials,
+  MarkedAttempts,
   OperationTotals,
   StopModeComparison,
 } from '../model/report.ts';
@@ -30,6 +31,7 @@ import { compose } from './compose.ts';
 import { withRpo } from './data/durability.ts';
 import { withDiagnostics } from './diagnostics/describe.ts';
 import { finalFindings, finalInput } from './families.ts';
+import { markedAttempts, outageBudget, writeFence } from './figures.ts';
 import { withGeneratorTotals } from './generators.ts';
 import { withHeadline } from './headline.ts';
 import { indexEvidence } from './index-evidence.ts';
@@ -59,6 +61,8 @@ export interface Evaluation {
   readonly reasons: readonly string[];
   readonly faults: readonly FaultRecord[];
   readonly operations: OperationTotals;
+  /** Left out when no attempt is marked. */
+  readonly attempts?: MarkedAttempts;
   readonly statistics: FailoverStatistics | null;
   readonly trials: FailoverTrials;
   readonly beside: StopModeComparison | null;
@@ -133,16 +137,17 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const totals = analysis.totals();
   // Without a ledger the totals may show a loss, but not which writes it took.
   const knowsLosses = load.knowsAllLosses(supported) && load.lost.length >= totals.lost;
+  const lost = knowsLosses ? load.lost : null;
   const { records, totals: gaps } = survivingGaps(
     run,
     perFault.flatMap(({ victims }) =>
       victims.map(({ record }) => asAttempt(run, superseded, record)),
     ),
-    knowsLosses ? load.lost : null,
+    lost,
   );
   // A failure that the plan asks for still counts as a failed failover.
   // A client library's failure does not.
-  const ofRedis = after['earlier-damage'].filter(({ client }) => client === undefined);
+  const ofRedis = after.repeat.filter(({ client }) => client === undefined);
   const trials = failoverTrials(
     run,
     load,
@@ -152,6 +157,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   );
   const workloads = workloadResults({ run, perFault }, findings);
   const probes = probeResults({ run, perFault }, findings);
+  const attempts = markedAttempts({ run, perFault }, all, records, lost);
   const projection = project(run);
   const untested = embeddedGaps(run);
   const left = leftovers(run);
@@ -172,10 +178,16 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     warnings: withSettingWarnings(run, findings, warningsOf(run, supported)),
     ...runVerdict(run, findings, new Set(injected.map(({ id }) => firstAttemptOf(id))).size),
     faults: records.map((record) => ({
-      ...withRpo(run, record, knowsLosses ? load.lost : null),
+      ...withRpo(run, record, lost),
+      ...writeFence(run, record),
       verdict: verdictOf(run.plan.faults, record.id, all),
     })),
-    operations: withGeneratorTotals(run, { ...totals, ...gaps }),
+    operations: withGeneratorTotals(run, {
+      ...totals,
+      ...gaps,
+      ...outageBudget({ run, perFault }, gaps),
+    }),
+    ...(attempts && { attempts }),
     statistics: failoverStatistics([trials]),
     trials,
     beside: compareStopModes(run, records),

@@ -10,6 +10,8 @@ export type StandIn = NonNullable<Environment['standIns']>[number];
 export type OperationTotals = Report['operations'];
 /** A time in which no write to a key was acknowledged and kept. */
 export type SurvivingGap = NonNullable<Report['faults'][number]['survivingGap']>;
+export type MarkedAttempts = NonNullable<Report['attempts']>;
+export type AttemptFigures = MarkedAttempts['marked'];
 export type EvidenceFile = Report['evidence'][number];
 export type PhaseTime = Report['phases'][number];
 export type TimeShares = Report['time'];

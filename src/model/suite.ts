@@ -150,6 +150,8 @@ export interface RowFigures {
   readonly outageExact: boolean;
   /** The part of the RTO in which the run itself kept the fault in force. */
   readonly heldMs?: number;
+  /** Set when the write outage is from a marked attempt. */
+  readonly outageMark?: { readonly label: string; readonly text: string };
   /** The outage of the user's application in words: `up to 5.6s`. Left out when nothing measured it. */
   readonly appOutage?: string;
   readonly lost: number | null;

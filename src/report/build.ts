@@ -34,6 +34,7 @@ export function buildReport(input: ReportInput): Report {
     warnings: evaluation.warnings,
     faults: evaluation.faults,
     operations: evaluation.operations,
+    ...(evaluation.attempts && { attempts: evaluation.attempts }),
     ...testedData(events),
     ...(evaluation.clients && { clients: evaluation.clients }),
     ...(evaluation.workloads && { workloads: evaluation.workloads }),

@@ -11,9 +11,13 @@ const confidence = 0.95;
 export function failoverStatistics(trials: readonly FailoverTrials[]): FailoverStatistics | null {
   const failovers = sum(trials.map((trial) => trial.failovers));
   if (failovers < 2) return null;
+  const superseded = sum(trials.map((trial) => trial.superseded ?? 0));
+  const untimed = failovers - sum(trials.map(({ outagesMs }) => outagesMs.length));
   return {
     confidence,
     failovers,
+    ...(superseded > 0 && { superseded }),
+    ...(untimed > 0 && { untimed }),
     red: proportion(trials.map(({ red }) => red)),
     lossy: proportion(trials.map(({ lossy }) => lossy)),
     outageMs: distribution(trials.flatMap((trial) => trial.outagesMs)),

@@ -40,6 +40,10 @@ export function failoverTrials(
   const passed = ofRun.some(isInconclusive)
     ? []
     : landed.filter((fault) => !failed.includes(fault) && !own(fault).some(isInconclusive));
+  const superseded = landed.filter((fault) => {
+    const open = own(fault).filter(isInconclusive);
+    return !failed.includes(fault) && open.length > 0 && open.every(({ decidedBy }) => decidedBy);
+  }).length;
   const failedCount = Math.min(landed.length, failed.length + (blamed.hasUnattributed ? 1 : 0));
   const lossy = faultsThatLost(run, workload.lost, rollbacks);
   const counted = workload.knowsAllLosses(findings);
@@ -52,6 +56,7 @@ export function failoverTrials(
   );
   return {
     failovers: landed.length,
+    ...(superseded > 0 && { superseded }),
     red: { count: failedCount, of: Math.max(failedCount, failed.length + passed.length) },
     lossy: { count: lossyCount, of: counted ? landed.length : lossyCount },
     outagesMs,

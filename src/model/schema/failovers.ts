@@ -44,6 +44,8 @@ const stageName = oneOf(
 export const statistics = object('What several failovers prove together; null for fewer than two', {
   confidence: number('Confidence of every bound, from 0 to 1'),
   failovers: count('Failovers whose fault landed, number'),
+  superseded: optional(count('Undecided attempts that another attempt decided, number')),
+  untimed: optional(count('Attempts that the distributions leave out as undecided, number')),
   red: proportion('Failovers with a failed check, or that caused one of the whole run to fail'),
   lossy: proportion('Failovers that lost an acknowledged write'),
   outageMs: distribution(
@@ -76,6 +78,7 @@ const trial = (what: string) =>
 
 export const trials = object('The result of each failover; those of several runs add up', {
   failovers: count('Failovers whose fault landed, number'),
+  superseded: optional(count('Undecided attempts that another attempt decided, number')),
   red: trial('Failovers with a failed check, or that caused one of the whole run to fail'),
   lossy: trial('Failovers that lost an acknowledged write'),
   outagesMs: list(

@@ -85,7 +85,9 @@ export const fault = object('One victim of one fault', {
   id: text('Fault id'),
   repeats: optional(text('The id of the undecided attempt that this one repeats')),
   untimed: optional(
-    flag('Another attempt decided its outage, so the figures of the run leave its times out'),
+    flag(
+      'Another attempt decided its outage, so `operations` leaves its times out; `attempts` has them',
+    ),
   ),
   name: oneOf(faultNames, 'Fault'),
   hold: oneOf(['auto', 'none'], 'Whether the pod was kept down'),
@@ -124,6 +126,12 @@ export const fault = object('One victim of one fault', {
       measuredMs: orNull(number('From the first lost write to the last, ms; null: not known')),
       promisedMs: orNull(number('The most that the disk may lose, ms; null: no limit is known')),
       promise: text('The setting and its promise, in words'),
+    }),
+  ),
+  writeFence: optional(
+    object('For a master that was cut off: the setting that makes it refuse writes', {
+      setting: oneOf(['min-replicas-max-lag', 'cluster-node-timeout'], 'Its name'),
+      ms: optional(orNull(number('Its value, ms; null: it is not in effect; left out: unknown'))),
     }),
   ),
   predictedMs: orNull(

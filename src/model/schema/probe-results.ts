@@ -15,6 +15,9 @@ export const probeResult = object(
     outageAtMostMs: orNull(
       number('Upper bound of its longest outage, ms; null: unknown, or it did not recover'),
     ),
+    usesRedis: optional(
+      flag('Its tries failed or slowed in a fault, which shows that it depends on Redis'),
+    ),
     intermittent: optional(flag('It went on failing between successes, which outageMs leaves out')),
     budgetMs: orNull(number('Outage budget, ms')),
     afterRedis: optional(flag('The budget counts only from when Redis was back')),

@@ -27,24 +27,7 @@ import { probeResult } from './probe-results.ts';
 import { projection } from './projection.ts';
 import { workloadResult } from './workload-results.ts';
 
-const operations = object('The results of the requests', {
-  attempted: count('Requests started, number'),
-  ok: count('Acknowledged, number'),
-  rejected: count('Certainly not applied, number'),
-  indeterminate: count('Without a known outcome, number'),
-  lost: count('Acknowledged and missing from the ledger, or else from the total, number'),
-  lostExact: optional(flag('False when lost is only a lower bound')),
-  phantom: count('Rejected but in the ledger, number'),
-  duplicate: count('More than once in the ledger, or else surplus increments, number'),
-  duplicateExact: optional(flag('False when duplicate is only a lower bound')),
-  stale: count('Acknowledged with a number that was already passed, number'),
-  finalCounter: orNull(number('Final value of the counter; null: it could not be read')),
-  latencyUs: object('Latency of acknowledged requests, from their scheduled start', {
-    p50: orNull(number('Median, µs')),
-    p95: orNull(number('95th percentile, µs')),
-    p99: orNull(number('99th percentile, µs')),
-    max: orNull(number('Largest, µs')),
-  }),
+const writeOutage = {
   longestOutageMs: orNull(
     number('Longest time without an acknowledged write of any one key at the LoadBalancer, ms'),
   ),
@@ -64,6 +47,58 @@ const operations = object('The results of the requests', {
       },
     ),
   ),
+  outageBudget: optional(
+    object('The budget of the fault with the longest write outage', {
+      ms: orNull(
+        number('Longest time allowed without an acknowledged write, ms; null: no budget applies'),
+      ),
+      afterRefusal: optional(
+        flag('The time in which the fault itself blocks writes does not count'),
+      ),
+    }),
+  ),
+};
+
+const attemptFigures = {
+  ...writeOutage,
+  probes: list(probeResult, 'The probes in these attempts'),
+  workloads: list(workloadResult, 'The workloads in these attempts'),
+};
+
+const attempts = object(
+  'The figures of marked and unmarked attempts; left out when none is marked',
+  {
+    marks: list(
+      object('One marked attempt', {
+        faultId: text('Fault id'),
+        stalled: flag('A stall of the host is the reason'),
+      }),
+      'The attempts with an outage that a stall left undecided, or that another attempt decided',
+    ),
+    marked: object('Their figures, which the headline includes', attemptFigures),
+    unmarked: object('The figures of the others, which compare and trend use', attemptFigures),
+  },
+);
+
+const operations = object('The results of the requests', {
+  attempted: count('Requests started, number'),
+  ok: count('Acknowledged, number'),
+  rejected: count('Certainly not applied, number'),
+  indeterminate: count('Without a known outcome, number'),
+  lost: count('Acknowledged and missing from the ledger, or else from the total, number'),
+  lostExact: optional(flag('False when lost is only a lower bound')),
+  phantom: count('Rejected but in the ledger, number'),
+  duplicate: count('More than once in the ledger, or else surplus increments, number'),
+  duplicateExact: optional(flag('False when duplicate is only a lower bound')),
+  stale: count('Acknowledged with a number that was already passed, number'),
+  finalCounter: orNull(number('Final value of the counter; null: it could not be read')),
+  latencyUs: object('Latency of acknowledged requests, from their scheduled start', {
+    p50: orNull(number('Median, µs')),
+    p95: orNull(number('95th percentile, µs')),
+    p99: orNull(number('99th percentile, µs')),
+    max: orNull(number('Largest, µs')),
+  }),
+  ...writeOutage,
   jobs: optional(
     object('With a queue workload: what the consumers did', {
       processed: count('Jobs that were processed, number'),
@@ -181,6 +216,7 @@ const compared = {
     'The faults in order, with an entry for each victim; victims of the same fault have the same id',
   ),
   operations,
+  attempts: optional(attempts),
   warnings: optional(list(warning, 'Risks; they change the exit code only with --fail-on warning')),
 };
 export const comparedParts = object('The parts of a report that are compared', {

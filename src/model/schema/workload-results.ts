@@ -1,4 +1,4 @@
-import { closedSet, count, number, object, oneOf, optional, orNull, text } from './nodes.ts';
+import { closedSet, count, flag, number, object, oneOf, optional, orNull, text } from './nodes.ts';
 
 export const workloadResult = object('What one workload that is not Redis did in the faults', {
   name: text('KIND/NAME'),
@@ -10,6 +10,10 @@ export const workloadResult = object('What one workload that is not Redis did in
   notReadyMs: orNull(
     number('Longest time with fewer ready pods than before a fault, ms; null for a Job'),
   ),
+  outageMs: optional(
+    number('notReadyMs without the pods that the run added, ms; left out when that is 0 or null'),
+  ),
+  usesRedis: optional(flag('Its connections or its log show that it uses Redis')),
   job: optional(oneOf(['running', 'suspended', 'complete', 'failed'], 'For a Job: its last state')),
   connection: optional(
     object('Whether its pods reached the new master, in the fault where that went worst', {

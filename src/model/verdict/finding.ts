@@ -45,3 +45,8 @@ export interface Finding extends TypeOf<typeof finding> {
   /** What the check left out. Reports list these under `notJudged`, not here. */
   readonly exemptions?: readonly Exemption[];
 }
+
+/** Whether a stall of the host left it inconclusive. */
+export function isStalled({ doubt, starved }: Finding): boolean {
+  return doubt === 'stall' || starved === true;
+}

@@ -5,13 +5,13 @@ import { masteredShard, silentFromMs } from '../../model/fault.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { faultClasses } from '../../model/schema/names.ts';
+import { isStalled } from '../../model/verdict/finding.ts';
 import { untimedCaveat } from '../attempts.ts';
 import { type Comparison, type FigureChange, isCompared } from '../compare/compare.ts';
 import { meaningCaveat } from '../compare/comparison-text.ts';
 import { type FigureId, outageDecided } from '../compare/figures.ts';
 import { escapedCell } from '../markdown.ts';
 import {
-  countedText,
   endedByHandover,
   faultsText,
   outcomeName,
@@ -24,8 +24,9 @@ import { notJudgedClause } from '../text/not-judged-text.ts';
 import { plural } from '../text/plural.ts';
 import { appFigureName, appOutageAnswer, isAppFigure } from './app-outage.ts';
 import { lossOfPass } from './losses.ts';
+import { markedText, unmarkedPart } from './marked.ts';
 import { writesLost } from './rpo-answer.ts';
-import { type Rto, rtoOf } from './rto.ts';
+import { groupOfRto, type Rto, rtoOf, rtoText } from './rto.ts';
 import { amount } from './tally.ts';
 
 export const answerLabels = {
@@ -162,35 +163,62 @@ function outageDoubt({ operations: { generators }, checks }: Report): string {
     : 'outage-within-budget is inconclusive';
 }
 
+/** An outage that only a stall left undecided was measured, and is shown with its mark. */
+function isOutageMeasured({ checks, attempts, operations }: Report): boolean {
+  if (!attempts || operations.generators) return outageDecided(checks);
+  return outageDecided(checks.filter((check) => !isStalled(check)));
+}
+
 function writeOutage(report: Report): Answered {
-  const { faults, checks } = report;
+  const { faults } = report;
   const rto = rtoOf(report);
   if (rto === null) return { answer: 'Not measured', more: 'there was no load' };
   if (faults.length === 0) {
     const more = `${noTargetText(report)}; the longest gap between writes to a key was ${formatMs(rto.ms)}`;
     return { answer: 'Not measured', tone: 'open', more };
   }
-  if (!outageDecided(checks)) {
+  if (!isOutageMeasured(report)) {
     const seen = `${formatMs(rto.ms)} observed, but ${outageDoubt(report)}`;
     return { answer: 'Not measured', tone: 'open', more: seen };
   }
   const [first, ...others] = faults;
   const outcome = others.length > 0 ? outcomesText(faults) : first ? outcomeText(first) : '';
   return {
-    answer: `${rto.atLeast === null ? '' : 'At least '}${formatMs(rto.ms)}`,
+    answer: markedText(`${rto.atLeast === null ? '' : 'At least '}${formatMs(rto.ms)}`, rto.mark),
+    ...(!outageDecided(report.checks) && { tone: 'open' }),
     more: [
-      gapText(report, rto),
-      ...untimedCaveat(report),
+      ...gapTexts(groupOfRto(report).report, rto),
+      ...markTexts(report, rto),
       ...outageCaveats(report, rto),
       outcome,
     ].join('; '),
   };
 }
 
-function gapText({ operations: { longestOutageMs } }: Report, { ms }: Rto): string {
-  const acknowledged = formatMs(longestOutageMs ?? 0);
-  if (acknowledged === formatMs(ms)) return 'the longest of any key';
-  return `the longest gap between surviving writes of a key (${acknowledged} counting writes that were later lost)`;
+/** The budget, and the figure that it applies to if that is another one. */
+function gapTexts({ operations }: Report, { ms }: Rto): readonly string[] {
+  const acknowledged = formatMs(operations.longestOutageMs ?? 0);
+  const budget = budgetTexts(operations);
+  if (acknowledged === formatMs(ms)) return budget;
+  const counted = [`${acknowledged} counting writes that were later lost`, ...budget].join(
+    ', with ',
+  );
+  return [`the longest gap between surviving writes of a key (${counted})`];
+}
+
+/** Reports of earlier releases have no budget. */
+function budgetTexts({ outageBudget }: Report['operations']): readonly string[] {
+  if (!outageBudget) return [];
+  const { ms, afterRefusal } = outageBudget;
+  if (ms === null) return ['no budget for this fault'];
+  return [`budget ${formatMs(ms)}${afterRefusal ? ' once the fault lets writes through' : ''}`];
+}
+
+function markTexts(report: Report, { mark }: Rto): readonly string[] {
+  if (!report.attempts) return untimedCaveat(report);
+  if (!mark) return [];
+  const others = rtoOf(unmarkedPart(report));
+  return [`${mark.text}${others ? ` (otherwise ${rtoText(others)})` : ''}`];
 }
 
 function outageCaveats({ faults }: Report, { atLeast, heldMs }: Rto): readonly string[] {
@@ -216,7 +244,24 @@ function outcomesText(faults: readonly FaultRecord[]): string {
   const isSpecial = (fault: FaultRecord) => endedByHandover(fault) || fault.missed;
   return mode !== undefined && others.length === 0 && !faults.some(isSpecial)
     ? `${modeTexts[mode]} each time`
-    : countedText(faults.map(outcomeName));
+    : [...Map.groupBy(faults, outcomeClause)]
+        .map(([clause, { length }]) => `${clause} ${timesText(length)}`)
+        .join(', and ');
+}
+
+function outcomeClause(fault: FaultRecord): string {
+  if (fault.missed) return 'a target was not hit';
+  if (endedByHandover(fault)) return 'the master handed over';
+  const ofTarget = {
+    restarted: 'a target came back in its old role',
+    wiped: 'a target came back empty',
+    unrecovered: 'the set-up did not recover',
+  };
+  return { ...modeTexts, ...ofTarget }[fault.mode];
+}
+
+function timesText(count: number): string {
+  return ['once', 'twice'][count - 1] ?? `${count} times`;
 }
 
 function outcomeText(fault: FaultRecord): string {
@@ -249,17 +294,24 @@ const modeTexts = {
 } as const;
 
 /** Only with a queue workload. */
-function consumerPause({ operations: { jobs }, checks }: Report): readonly Answer[] {
+function consumerPause(report: Report): readonly Answer[] {
+  const {
+    operations: { jobs },
+    checks,
+  } = report;
   if (!jobs) return [];
   const verdicts = checks.filter(({ id }) => id === 'consumers-resume').map((one) => one.verdict);
   const { redelivered } = jobs;
-  const longestPauseMs = outageDecided(checks) ? jobs.longestPauseMs : null;
+  const longestPauseMs = isOutageMeasured(report) ? jobs.longestPauseMs : null;
+  // The consumers wait for the writes, so their longest pause shares that outage's budget and mark.
+  const { report: group, mark } = groupOfRto(report);
+  const about = ["of the built-in app's queues", ...budgetTexts(group.operations)].join('; ');
   return [
     {
       topic: 'consumers',
       label: answerLabels.consumers,
-      answer: longestPauseMs === null ? 'Not measured' : formatMs(longestPauseMs),
-      more: `${longestPauseMs === null ? '' : "of the built-in app's queues; "}${amount(redelivered)} redelivered`,
+      answer: longestPauseMs === null ? 'Not measured' : markedText(formatMs(longestPauseMs), mark),
+      more: `${longestPauseMs === null ? '' : `${about}; `}${amount(redelivered)} redelivered`,
       ...(verdicts.includes('fail') && { tone: 'bad' }),
     },
   ];

@@ -14,7 +14,7 @@ interface Rpo {
 export function writesLost(report: Report): Rpo {
   const rpo = withPromise(
     report,
-    withJobLoss(report, withOtherClients(report, measuredLoss(report))),
+    withJobLoss(report, withOtherClients(report, withFence(report, measuredLoss(report)))),
   );
   return report.probes ? { ...rpo, more: `${rpo.more}; what probes wrote is not checked` } : rpo;
 }
@@ -32,6 +32,23 @@ function withPromise({ faults }: Report, answer: Rpo): Rpo {
     mode === 'promoted' ? `a replica took over; without one, ${promise}` : promise,
   ];
   return { ...answer, more: clauses.join('; ') };
+}
+
+/** Adds the setting that bounds what an isolated master lost. */
+function withFence(report: Report, rpo: Rpo): Rpo {
+  if (!lostWrites(report)) return rpo;
+  // Without a ledger, it is not known which fault lost the writes.
+  const isPlaced = report.operations.longestSurvivingGap?.lossesKnown === true;
+  const fence = report.faults.find(
+    (one) => one.writeFence && (one.survivingGap || !isPlaced),
+  )?.writeFence;
+  if (!fence) return rpo;
+  const { setting, ms } = fence;
+  const text =
+    ms === null
+      ? `nothing bounds a partition's loss until you set min-replicas-to-write and ${setting}`
+      : `${setting}${ms === undefined ? '' : ` (${formatMs(ms)})`} bounds a partition's loss`;
+  return { ...rpo, more: `${rpo.more}; ${text}` };
 }
 
 /** The load may lose nothing while clients with one address write to a replaced master. */

@@ -1,5 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
 import type { Report } from '../../model/report.ts';
+import { type AttemptGroup, attemptGroups, type Mark, markedText } from './marked.ts';
 
 /** The write outage of a run as it is shown. */
 export interface Rto {
@@ -11,10 +12,24 @@ export interface Rto {
   readonly lost: number;
   /** For how much of it the run itself kept the fault in force; null when no release ended it. */
   readonly heldMs: number | null;
+  /** Set when it is from a marked attempt. */
+  readonly mark?: Mark | undefined;
 }
 
 /** Null without load. Whether the host may have caused it is for `outageDecided` to say. */
-export function rtoOf({ operations, faults, checks }: Report): Rto | null {
+export function rtoOf(whole: Report): Rto | null {
+  const { report, mark } = groupOfRto(whole);
+  const rto = rtoOfGroup(report);
+  return rto && { ...rto, ...(mark && { mark }) };
+}
+
+/** The attempts with the longest write outage. */
+export function groupOfRto(whole: Report): AttemptGroup {
+  const msOf = ({ report }: AttemptGroup): number => rtoOfGroup(report)?.ms ?? 0;
+  return attemptGroups(whole).toSorted((a, b) => msOf(b) - msOf(a))[0] ?? { report: whole };
+}
+
+function rtoOfGroup({ operations, faults, checks }: Report): Rto | null {
   const { longestOutageMs, longestSurvivingGap: gap } = operations;
   if (longestOutageMs === null) return null;
   const isOpen =
@@ -37,6 +52,9 @@ export function rtoOf({ operations, faults, checks }: Report): Rto | null {
 }
 
 /** `4.9s`, `at least 26.6s` or `12.6s (held)`, for a cell of a table. */
-export function rtoText({ ms, atLeast, heldMs }: Pick<Rto, 'ms' | 'atLeast' | 'heldMs'>): string {
-  return `${atLeast === null ? '' : 'at least '}${formatMs(ms)}${heldMs === null ? '' : ' (held)'}`;
+export function rtoText({ ms, atLeast, heldMs, mark }: Omit<Rto, 'lost'>): string {
+  return markedText(
+    `${atLeast === null ? '' : 'at least '}${formatMs(ms)}${heldMs === null ? '' : ' (held)'}`,
+    mark,
+  );
 }

@@ -1,7 +1,7 @@
 import type { Report } from '../../model/report.ts';
 import { checkIds, type Finding } from '../../model/verdict/finding.ts';
 import type { CheckVerdict, Verdict } from '../../model/verdict/verdict.ts';
-import { isAppFigure, isOfReadiness } from '../answers/app-outage.ts';
+import { isAppFigure, isOfReadiness, probeConditions } from '../answers/app-outage.ts';
 import { awayText, conditionDifferences, dataText, hasPlainDelete } from './differences.ts';
 import { type Figure, figuresOf, isStarved } from './figures.ts';
 import { dependsOnPath, loadPathOf, pathChange } from './load-path.ts';
@@ -76,7 +76,7 @@ export function compareReports(
       .filter(({ id }) => !dependsOnPath(id) || pathChanges[at] === null)
       .filter(({ id }) => id !== 'redundancy' || awayText(report) === awayText(head))
       .filter(({ id }) => !growsWithData(id, head) || dataText(report) === dataText(head))
-      .filter(({ id }) => probeTarget(id, report) === probeTarget(id, head)),
+      .filter(({ id }) => probeConditions(report, id) === probeConditions(head, id)),
   );
   const figures = figuresAlike(head)
     .map((figure) =>
@@ -140,18 +140,15 @@ function pathNotes(changes: readonly (string | null)[]): readonly string[] {
 
 function withoutSurvivingGap(report: Report): Report {
   const { longestSurvivingGap: _, ...operations } = report.operations;
-  return { ...report, operations };
+  if (!report.attempts) return { ...report, operations };
+  const { longestSurvivingGap, ...unmarked } = report.attempts.unmarked;
+  return { ...report, operations, attempts: { ...report.attempts, unmarked } };
 }
 
 /** A sync takes longer with more data, and so does an outage that ends by a restart. */
 function growsWithData(id: Figure['id'], { faults }: Report): boolean {
   const restarts = faults.some(({ timeline }) => timeline.promotedMs === null);
   return id === 'redundancy' || ((id === 'outage' || isAppFigure(id)) && restarts);
-}
-
-/** What the probe of a figure tried; undefined for any other figure. */
-function probeTarget(id: Figure['id'], { probes }: Report): string | undefined {
-  return probes?.find(({ name }) => id === `probe:${name}`)?.target;
 }
 
 /** Whether the figure could have regressed. */

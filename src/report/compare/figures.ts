@@ -2,6 +2,7 @@ import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import { type AppFigureId, appFigureName, appOutages, isAppFigure } from '../answers/app-outage.ts';
+import { unmarkedPart } from '../answers/marked.ts';
 import { rtoOf } from '../answers/rto.ts';
 import { lostTally } from '../answers/tally.ts';
 import { timedFaults } from '../attempts.ts';
@@ -46,13 +47,14 @@ const latencySpreadMs = 10;
  * voted on (cluster-spec: half a ping period and a random election delay), so promotions anywhere
  * in it are equal, and the outage and the time without a replica depend on it. If the outage was
  * inconclusive because the host stalled, the times say nothing about the set-up and are left
- * out.
+ * out. So are those of marked attempts.
  */
-export function figuresOf(report: Report): readonly Figure[] {
+export function figuresOf(whole: Report): readonly Figure[] {
+  const report = unmarkedPart(whole);
   const { operations, checks } = report;
   const faults = timedFaults(report.faults);
   // The latencies are those of all requests, so they cannot leave an attempt out.
-  const p95Us = faults.length < report.faults.length ? null : operations.latencyUs.p95;
+  const p95Us = faults.length < whole.faults.length ? null : operations.latencyUs.p95;
   const spread = Math.max(
     0,
     ...faults.map(({ predictedMs, target }) => {

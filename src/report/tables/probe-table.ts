@@ -8,7 +8,7 @@ export type ProbeResult = NonNullable<Report['probes']>[number];
 
 export const probesTitle = 'Probes';
 export const probesNote =
-  'Each row is the worst fault of a probe. A probe shows availability only: it says nothing about lost data.';
+  'Each row is the worst fault of a probe, without the attempts that a repeat decided. A probe shows availability only: it says nothing about lost data.';
 export const probeHeads = [
   'probe',
   'result',

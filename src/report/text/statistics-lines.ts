@@ -37,15 +37,15 @@ export function detailLines(statistics: FailoverStatistics): readonly string[] {
   const { stages = [], confidence } = statistics;
   const bounds = rates(statistics)
     .filter(([, { of }]) => of > 0)
-    .map(([what, rate]) => `true rate of failovers that ${what}: ${boundText(rate, confidence)}`);
+    .map(([what, rate]) => `true rate of faults that ${what}: ${boundText(rate, confidence)}`);
   return [...stages.map(stageLine), ...bounds];
 }
 
-function failoversText(count: number): string {
-  return count === 1 ? '1 failover' : `${count.toLocaleString('en')} failovers`;
+function faultsText(count: number): string {
+  return count === 1 ? '1 fault' : `${count.toLocaleString('en')} faults`;
 }
 
-/** How many failovers failed or lost a write, and how long their outages were. */
+/** How many faults failed or lost a write, and how long their outages were. */
 export function failoverLines(
   statistics: FailoverStatistics,
   checks: Report['checks'] = [],
@@ -55,18 +55,27 @@ export function failoverLines(
   const hasFailedClient = checks.some(({ client, verdict }) => client && verdict === 'fail');
   const counts = rates(statistics).map(([what, rate]) => {
     const { count, of } = rate;
-    if (of === 0) return `inconclusive whether any of ${failoversText(failovers)} ${what}`;
-    const inconclusive = of < failovers ? ` (${failovers - of} more inconclusive)` : '';
+    if (of === 0) return `inconclusive whether any of ${faultsText(failovers)} ${what}`;
+    const superseded = rate === statistics.red ? (statistics.superseded ?? 0) : 0;
+    const undecided = undecidedText(failovers - of, superseded);
     const bound = of < minTrialsForBound ? '' : `; the true rate is ${boundText(rate, confidence)}`;
     const scope =
       hasFailedClient && rate === statistics.red ? ', not counting the failed clients' : '';
-    return `${count} of ${failoversText(of)} ${what}${scope}${inconclusive}${bound}`;
+    return `${count} of ${faultsText(failovers)} ${what}${scope}${undecided}${bound}`;
   });
   if (outageMs.max === null) return counts;
   return [
     ...counts,
-    `write outage per failover: p50 ${quantileText(outageMs.p50)}${p95Text(outageMs.p95)}, max ${formatMs(outageMs.max)}`,
+    `write outage per ${statistics.untimed ? 'decided ' : ''}fault: p50 ${quantileText(outageMs.p50)}${p95Text(outageMs.p95)}, max ${formatMs(outageMs.max)}`,
   ];
+}
+
+function undecidedText(count: number, superseded: number): string {
+  const parts = [
+    ...(superseded > 0 ? [`${superseded} needed another attempt`] : []),
+    ...(count > superseded ? [`${count - superseded} stayed inconclusive`] : []),
+  ];
+  return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
 }
 
 const stageTexts: Readonly<Record<StageStatistics['stage'], string>> = {

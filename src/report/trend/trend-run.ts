@@ -5,6 +5,7 @@ import type { mergedRuns } from '../../model/schema/report.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
 import { type AppFigureId, appOutages } from '../answers/app-outage.ts';
+import { unmarkedPart } from '../answers/marked.ts';
 import { timedFaults } from '../attempts.ts';
 import { causesOf } from '../causes.ts';
 import { conditionsOf, hasPlainDelete, probeTexts } from '../compare/differences.ts';
@@ -75,6 +76,14 @@ export function trendRunOf(report: Report, claimed = true): TrendRun {
   const excused = excusedFailure(report);
   const verdict = excused ? 'fail' : report.verdict;
   const figures = figuresOf(report);
+  const { attempts: _, ...ungrouped } = report;
+  const leftOut =
+    undecided(verdict) ??
+    (isStarved(report)
+      ? 'starved host'
+      : outageDecided(report.checks)
+        ? null
+        : 'inconclusive outage');
   return {
     id: run.id,
     seed: run.seed,
@@ -84,14 +93,9 @@ export function trendRunOf(report: Report, claimed = true): TrendRun {
     warnings,
     claimed: claimed && !excused,
     decides: (claimed && !excused) || report.verdict === 'fail',
-    leftOut:
-      undecided(verdict) ??
-      (isStarved(report)
-        ? 'starved host'
-        : outageDecided(report.checks)
-          ? null
-          : 'inconclusive outage'),
-    samples: samplesOf(report, figures),
+    leftOut,
+    // A run that is left out counts for nothing, and still shows its times.
+    samples: samplesOf(leftOut === null ? unmarkedPart(report) : ungrouped, figures),
     path: loadPathOf(report),
     spreadMs: figures.find(({ id }) => id === 'outage')?.spread ?? 0,
     informational: clients.flatMap((one) =>

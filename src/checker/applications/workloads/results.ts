@@ -1,19 +1,30 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
 import type { WorkloadResult } from '../../../model/application/workload.ts';
+import type { Span } from '../../../model/duration.ts';
 import type { CheckExemption } from '../../../model/verdict/exemption.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { includesSubject } from '../../../model/verdict/subject.ts';
-import { ofKind, type RunIndex } from '../../run-index.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { connectionOf } from '../connections/rows.ts';
 import type { ApplicationEvidence } from '../judge-applications.ts';
 import { showsUseOfRedis } from './exempt-clients.ts';
 import { type Exempt, exempt } from './outcome.ts';
 import { type WorkloadOutcome, workloadOutcomes } from './outcomes.ts';
 import { severities } from './survives.ts';
-import { crashedAgain, isDown, isJob, isUnproven, timelinesOf } from './timeline.ts';
+import {
+  crashedAgain,
+  isDown,
+  isJob,
+  isUnproven,
+  timelinesOf,
+  type WorkloadTimeline,
+} from './timeline.ts';
 
 interface InFault extends Pick<WorkloadOutcome, 'timeline' | 'declared' | 'verdict' | 'text'> {
   readonly faultId: string;
   readonly longestDownMs: number;
+  /** The same without the pods that the run added. */
+  readonly outageMs: number;
 }
 
 /**
@@ -27,20 +38,40 @@ export function workloadResults(
   const outcomes = perFault.flatMap((account) => {
     const { id: faultId, endUs } = account.fault;
     const finding = findings.find((one) => one.id === 'app-survives' && one.faultId === faultId);
+    const ofOwnPods = withoutAddedPods(run, account.fault);
     return workloadOutcomes(run, account).map((outcome): InFault => {
-      const lengths = outcome.timeline.down.map(
-        ({ fromUs, toUs }) => Math.min(toUs, endUs) - fromUs,
-      );
-      const longestDownMs = Math.round(Math.max(0, ...lengths) / 1000);
-      return { ...outcome, ...afterSteps(outcome, finding), faultId, longestDownMs };
+      const { timeline } = outcome;
+      const longestDownMs = longestMs(timeline.down, endUs);
+      const own = ofOwnPods.find(({ name }) => name === timeline.name) ?? timeline;
+      const outageMs = Math.min(longestDownMs, longestMs(own.down, endUs));
+      return { ...outcome, ...afterSteps(outcome, finding), faultId, longestDownMs, outageMs };
     });
   });
   const byName = Map.groupBy(outcomes, ({ timeline }) => timeline.name);
   return [...byName]
     .flatMap(([name, all]) => rowOf(name, all, perFault.length > 1) ?? [])
     .map((row) => ({ ...row, ...atEnd(row, findings), ...connectionOf(run, row.name) }))
+    .map((row): WorkloadResult => ({ ...row, usesRedis: showsUseOfRedis(run.events, row.name) }))
     .concat(idleCronJobs(run, outcomes))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+function longestMs(down: readonly Span[], endUs: number): number {
+  const lengthsUs = down.map(({ fromUs, toUs }) => Math.min(toUs, endUs) - fromUs);
+  return Math.round(Math.max(0, ...lengthsUs) / 1000);
+}
+
+/** The timelines of the pods from before a fault that adds pods; none for any other fault. */
+function withoutAddedPods({ events }: RunIndex, fault: IndexedFault): readonly WorkloadTimeline[] {
+  if (!traitsOf(fault).refusesClients) return [];
+  const { beginUs, endUs } = fault;
+  const old = new Set(
+    ofKind(events, 'pod').flatMap(({ atUs, pod }) => (atUs < beginUs ? pod.uid : [])),
+  );
+  return timelinesOf(
+    events.filter((event) => event.kind !== 'pod' || old.has(event.pod.uid)),
+    { fromUs: beginUs, toUs: endUs },
+  );
 }
 
 /** The result of one that no fault found in trouble, but the end of the run did. */
@@ -147,12 +178,14 @@ function rowOf(name: string, all: readonly InFault[], namesFault: boolean): Work
   if (worst === undefined) return null;
   const job = all.at(-1)?.timeline.job?.state;
   const isEventful = worst.timeline.exits.length > 0 || worst.longestDownMs > 0;
+  const notReadyMs = isJob({ name }) ? null : Math.max(...all.map((one) => one.longestDownMs));
   return {
     name,
     verdict: worst.verdict,
     reason: namesFault && isEventful ? `${worst.faultId}: ${worst.text}` : worst.text,
     exits: all.reduce((sum, { timeline }) => sum + timeline.exits.length, 0),
-    notReadyMs: isJob({ name }) ? null : Math.max(...all.map((one) => one.longestDownMs)),
+    notReadyMs,
+    ...(notReadyMs ? { outageMs: Math.max(...all.map((one) => one.outageMs)) } : {}),
     ...(job && { job }),
   };
 }

@@ -69,6 +69,7 @@ describe('a Deployment', () => {
         reason: 'stayed ready',
         exits: 0,
         notReadyMs: 0,
+        usesRedis: false,
       },
     ]);
   });

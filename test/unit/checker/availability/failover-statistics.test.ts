@@ -61,12 +61,12 @@ describe('the statistics of several failovers', () => {
     // both bounds: 1 - 0.05^(1/2)
     expect(statistics?.red.upper).toBeCloseTo(0.7764, 4);
     expect(statistics && statisticsLines(statistics)).toEqual([
-      '0 of 2 failovers failed a check',
-      '0 of 2 failovers lost an acknowledged write',
-      'write outage per failover: p50 100ms, max 7.5s',
+      '0 of 2 faults failed a check',
+      '0 of 2 faults lost an acknowledged write',
+      'write outage per fault: p50 100ms, max 7.5s',
     ]);
     expect(statistics && detailLines(statistics)).toContain(
-      'true rate of failovers that failed a check: at most 78 % (95 % confidence)',
+      'true rate of faults that failed a check: at most 78 % (95 % confidence)',
     );
   });
 

@@ -59,6 +59,23 @@ const working = (outageMs: number, waitedMs: number): Report => ({
   },
 });
 
+function delayed(report: Report, defaultTimeout: boolean): Report {
+  const target = { kind: 'image', image: 'cart', command: 'true' } as const;
+  const probe = {
+    name: 'cart',
+    timeoutMs: 2000,
+    everyMs: 250,
+    outageBudgetMs: null,
+    target,
+    defaultTimeout,
+  };
+  return {
+    ...report,
+    plan: { ...report.plan, probes: [probe] },
+    faults: report.faults.map((fault) => ({ ...fault, name: 'delay' })),
+  };
+}
+
 /** Ten nights like `base`, then three like `head`. */
 function trendOf(base: Report, head: Report): Trend {
   const runs = Array.from({ length: 13 }, (_, at) =>
@@ -74,7 +91,7 @@ test("a pass has the app's outage on every first screen", () => {
 });
 
 test('a workload that stayed ready is not said to have had no outage', () => {
-  expect(runScreens(unready(0)).join()).not.toContain('App outage');
+  for (const text of runScreens(unready(0))) expect(text).toMatch(/App outage.*Not measured/);
   expect(trendMarkdown(trendOf(unready(0), unready(0)))).not.toContain('app outage');
   expect(appOutageAnswer([unready(9000)])?.answer).toBe('9.0s');
 });
@@ -92,6 +109,19 @@ test.each([
   ['a probe that needs one more try', probed(4000), probed(6000), false],
   ['an inconclusive probe', probed(4000), probed(20_000, { verdict: 'inconclusive' }), false],
   ['a probe of another target', probed(4000), probed(20_000, { target: 'GET /pay' }), false],
+  [
+    'a probe whose timeout now grows',
+    delayed(probed(4000), false),
+    delayed(probed(20_000), true),
+    false,
+  ],
+  [
+    'a probe whose timeout always grew',
+    delayed(probed(4000), true),
+    delayed(probed(20_000), true),
+    true,
+  ],
+  ['a probe that now needs Redis', probed(0), probed(20_000), true],
   ['a new probe', plain, probed(20_000), false],
   ['a worker that lets jobs wait', working(5000, 5000), working(20_000, 20_000), true],
   ['a worker without jobs', working(5000, 5000), working(20_000, 5000), false],
@@ -116,4 +146,12 @@ test("a trend has the app's outage beside that of Redis", () => {
     expect(text).toContain('outage of probe cart 6.0s → 22.0s');
     expect(text).toMatch(/write outage.*app outage.*4\.5s.*22\.0s ▲/s);
   }
+});
+
+test.each([
+  [true, '9.0s'],
+  [false, 'Not measured'],
+])('a workload with usesRedis %s gives %s', (usesRedis, answer) => {
+  const workloads = (unready(9000).workloads ?? []).map((one) => ({ ...one, usesRedis }));
+  expect(appOutageAnswer([{ ...plain, workloads }])?.answer).toBe(answer);
 });

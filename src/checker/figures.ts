@@ -1,0 +1,100 @@
+/** What the headline figures need besides their values. Nothing here changes a verdict. */
+
+import { traitsOf } from '../fault/catalogue.ts';
+import type { FaultRecord } from '../model/fault.ts';
+import { areTogether } from '../model/fault-step.ts';
+import type { AttemptFigures, MarkedAttempts, OperationTotals } from '../model/report.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import { type Finding, isStalled } from '../model/verdict/finding.ts';
+import type { ApplicationEvidence } from './applications/judge-applications.ts';
+import { probeResults } from './applications/probes/probe-results.ts';
+import { workloadResults } from './applications/workloads/results.ts';
+import { budgetOf } from './availability/outage/budget.ts';
+import { longestOutageMs, outageSpan, unaffectedKeys } from './availability/outage/longest-gaps.ts';
+import { survivingGaps } from './availability/outage/surviving-gaps.ts';
+import { fencedAfterMs } from './data/fence.ts';
+import { applies } from './expectations.ts';
+import type { OpIndex } from './history.ts';
+import type { RunIndex } from './run-index.ts';
+
+/**
+ * The figures of the marked attempts and of the others; null when none is marked. One outage in
+ * doubt marks the whole attempt, so that all figures of a group come from the same attempts.
+ * @param findings including the superseded ones
+ */
+export function markedAttempts(
+  evidence: ApplicationEvidence,
+  findings: readonly Finding[],
+  records: readonly FaultRecord[],
+  lost: readonly OpIndex[] | null,
+): MarkedAttempts | null {
+  const { run, perFault } = evidence;
+  const inDoubt = findings.filter(marksAttempt);
+  const marks = run.faults.flatMap(({ id }) => {
+    const own = inDoubt.filter(({ faultId = '' }) => areTogether(run.plan.faults, faultId, id));
+    return own.length === 0 ? [] : { faultId: id, stalled: own.some(isStalled) };
+  });
+  if (marks.length === 0) return null;
+  const figuresOf = (isMarked: boolean): AttemptFigures => {
+    const has = (id?: string): boolean => marks.some(({ faultId }) => faultId === id) === isMarked;
+    const own = perFault.filter(({ fault }) => has(fault.id));
+    if (own.length === 0) return { longestOutageMs: null, probes: [], workloads: [] };
+    const chosen = records.map((record) => ({ ...record, untimed: !has(record.id) }));
+    const { totals } = survivingGaps(run, chosen, lost);
+    const found = findings.filter(({ faultId }) => has(faultId));
+    return {
+      ...totals,
+      longestOutageMs: totals.longestOutageMs ?? longestOutageMs(run),
+      ...outageBudget({ run, perFault: own }, totals),
+      probes: probeResults(evidence, found),
+      workloads: workloadResults({ run, perFault: own }, found),
+    };
+  };
+  return { marks, marked: figuresOf(true), unmarked: figuresOf(false) };
+}
+
+function marksAttempt(finding: Finding): boolean {
+  const { id, verdict, client, decidedBy } = finding;
+  if (verdict !== 'inconclusive' || client !== undefined) return false;
+  return checkTraits[id].aboutService && (decidedBy !== undefined || isStalled(finding));
+}
+
+/** The budget of the fault in which the longest write outage ended. */
+export function outageBudget(
+  { run, perFault }: ApplicationEvidence,
+  { longestSurvivingGap: gap }: Pick<OperationTotals, 'longestSurvivingGap'>,
+): Pick<OperationTotals, 'outageBudget'> {
+  if (!gap) return {};
+  const endUs = (gap.fromMs + gap.ms) * 1000;
+  const account = perFault.findLast(
+    ({ fault }) => fault.injectedUs !== null && (outageSpan(run, fault)?.fromUs ?? 0) < endUs,
+  );
+  const victim = account?.victims[0];
+  if (!account || !victim) return {};
+  const { fault } = account;
+  const isBudgeted =
+    (run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault)) &&
+    (unaffectedKeys(run, fault)?.has(gap.key ?? '') ?? true);
+  const ms = isBudgeted ? budgetOf(run, fault, victim.moments) : null;
+  return {
+    outageBudget: {
+      ms: ms === null ? null : Math.round(ms),
+      ...(traitsOf(fault).refusesWrites && { afterRefusal: true }),
+    },
+  };
+}
+
+/** For a master that was cut off from its replicas, the setting that makes it refuse writes. */
+export function writeFence(
+  run: RunIndex,
+  { id, target }: FaultRecord,
+): Pick<FaultRecord, 'writeFence'> {
+  const fault = run.faults.find((one) => one.id === id);
+  if (!fault || target.role !== 'master' || traitsOf(fault).losses !== 'cut-off') return {};
+  if (target.nodeId !== null) {
+    const ms = run.timing.silenceMs;
+    return { writeFence: { setting: 'cluster-node-timeout', ...(run.timingKnown && { ms }) } };
+  }
+  const ms = fencedAfterMs(run, fault, [target.uid]);
+  return { writeFence: { setting: 'min-replicas-max-lag', ...(ms !== undefined && { ms }) } };
+}
