@@ -12,8 +12,8 @@ import { reportTarget } from './target.ts';
 const baseline = '107f281d';
 const limit = 1.05;
 const rounds = 11;
-/** Passing runs with a probe, and with client libraries. */
-const recordings = ['applications/timeout-below-delay-control', 'stored-runs/clients'];
+/** Passing runs with a probe, and with a stall and a repeat. */
+const recordings = ['applications/timeout-below-delay-control', 'stored-runs/repeated'];
 
 function unpackRecording(name: string, parent: string): string {
   const path = join(import.meta.dirname, '..', 'test', 'fixtures', `${name}.json.br`);
