@@ -1,6 +1,7 @@
 import { type IncomingMessage, request } from 'node:http';
 import { isIP } from 'node:net';
 import { answerText, isRedirect, type ProbeTry } from '../model/application/probes/events.ts';
+import { timeoutHeader } from '../model/application/probes/probe.ts';
 import { formatMs } from '../model/duration.ts';
 import { describeError } from '../model/errors.ts';
 import { afterSockets } from '../platform/after-sockets.ts';
@@ -56,7 +57,10 @@ export function startProber(env: Environment, host?: string): Promise<HttpServic
       const json = index === undefined ? undefined : env[requestVariable(index)];
       if (incoming.method !== 'POST' || !json) return sendText(response, 404, 'no such probe\n');
       const endpoint = ip !== undefined && { host: ip, port: Number(port) };
-      sendJson(response, await sendRequest({ ...(JSON.parse(json) as ProbeRequest), ...endpoint }));
+      const planned = JSON.parse(json) as ProbeRequest;
+      const askedMs = hasProberToken(incoming) ? Number(incoming.headers[timeoutHeader]) : 0;
+      const timeoutMs = Math.max(askedMs || 0, planned.timeoutMs);
+      sendJson(response, await sendRequest({ ...planned, ...endpoint, timeoutMs }));
     },
     integer(env, 'PORT', proberPort, { low: 0, high: 65_535 }),
     host,

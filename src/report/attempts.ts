@@ -10,13 +10,16 @@ export function timedFaults(faults: readonly FaultRecord[]): readonly FaultRecor
 }
 
 /** One line for each repeat, and one for each finding that another attempt decided. */
-export function attemptLines({ faults, superseded = [] }: Report): readonly string[] {
+export function attemptLines({ faults, superseded = [], attempts }: Report): readonly string[] {
   const decided = ({ faultId, id, decidedBy, observed }: Finding): string =>
     `${faultId}: ${id} was inconclusive, and passed in ${decidedBy}. It saw: ${observed}`;
   return [...Map.groupBy(faults, ({ id }) => id)].flatMap(([id, [first]]) => [
     ...(first?.repeats === undefined ? [] : [`${id} repeats ${first.repeats}`]),
     ...superseded.filter(({ faultId }) => faultId === id).map(decided),
-    ...(first?.untimed ? [`${id}: its times are left out of the figures`] : []),
+    ...(first?.untimed ||
+    (superseded.length > 0 && attempts?.marks.some(({ faultId }) => faultId === id))
+      ? [`${id}: compare and trend leave its times out`]
+      : []),
   ]);
 }
 

@@ -2,6 +2,7 @@ import { formatMs } from '../../model/duration.ts';
 import { formatBytes } from '../../model/size.ts';
 import { type Answer, answerLabels } from '../answers/answers.ts';
 import { lostWritesText } from '../answers/losses.ts';
+import { markedText } from '../answers/marked.ts';
 import { notJudgedClause } from '../text/not-judged-text.ts';
 import { plural } from '../text/plural.ts';
 import type { MergedReport } from './merge.ts';
@@ -52,7 +53,10 @@ function writeOutage({ runs }: MergedReport): Pick<Answer, 'answer' | 'more'> {
     ...(undecided > 0 ? [doubt] : []),
   ];
   const isBound = rtos.some(({ atLeast }) => atLeast !== null);
-  return { answer: `${isBound ? 'At least ' : ''}${formatMs(longest.ms)}`, more: more.join('; ') };
+  return {
+    answer: markedText(`${isBound ? 'At least ' : ''}${formatMs(longest.ms)}`, longest.mark),
+    more: more.join('; '),
+  };
 }
 
 function faultTargets({ faults, runs }: MergedReport): Pick<Answer, 'answer' | 'more'> {

@@ -58,7 +58,12 @@ export function figureCells({ figures }: SuiteRow): readonly string[] {
   const rto =
     ms === null
       ? notMeasured
-      : rtoText({ ms, atLeast: outageExact ? null : 'never-ended', heldMs });
+      : rtoText({
+          ms,
+          atLeast: outageExact ? null : 'never-ended',
+          heldMs,
+          mark: figures.outageMark,
+        });
   return [
     figures.appOutage ? `${rto}; app ${figures.appOutage}` : rto,
     lostText(figures),

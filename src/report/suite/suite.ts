@@ -7,6 +7,7 @@ import type { Warning } from '../../model/verdict/warning.ts';
 import { appOutageAnswer } from '../answers/app-outage.ts';
 import { headline } from '../answers/headline.ts';
 import { findingOfLoss } from '../answers/losses.ts';
+import { unmarkedPart } from '../answers/marked.ts';
 import { rtoOf } from '../answers/rto.ts';
 import { lostTally } from '../answers/tally.ts';
 import { timedFaults } from '../attempts.ts';
@@ -99,6 +100,7 @@ function figuresOf(report: Report): RowFigures {
     ...(rto && rto.ms > (operations.longestOutageMs ?? 0) && { survivingGapMs: rto.ms }),
     outageExact: rto === null || rto.atLeast === null,
     ...(rto?.heldMs != null && { heldMs: rto.heldMs }),
+    ...(rto?.mark && { outageMark: rto.mark }),
     ...(app && { appOutage: app.answer.toLowerCase() }),
     // A loss that is proven but cannot be counted is at least one write.
     lost: lost === null ? null : Math.max(count, Number(lost)),
@@ -123,7 +125,7 @@ function degradedMs(report: Report): number | null {
     );
     return begins.length === 0 ? [] : [Math.max(0, Math.max(...ends) - Math.min(...begins))];
   });
-  return spans.length === 0 ? null : Math.max(...spans, rtoOf(report)?.ms ?? 0);
+  return spans.length === 0 ? null : Math.max(...spans, rtoOf(unmarkedPart(report))?.ms ?? 0);
 }
 
 interface SuiteInput extends Pick<SuiteReport, 'tool'> {

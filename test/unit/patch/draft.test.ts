@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } fro
 import { dirname, join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { findingKeys, lintProposals } from '../../../src/lint/proposals.ts';
+import { buildPatch } from '../../../src/patch/build.ts';
 import { whyNotOwn } from '../../../src/patch/draft-files.ts';
-import { makePatch } from '../../../src/patch/engine.ts';
 import type { Writer } from '../../../src/patch/ports.ts';
 import { drafted, serverWithClaim as server } from './drafted.ts';
 
@@ -126,12 +126,13 @@ describe('the engine', () => {
     ).open();
     const edited: number[] = [];
     const findings = vi.fn(findingKeys);
-    await makePatch({
+    await buildPatch({
       draft,
-      proposals: lintProposals((await draft.render())?.objects ?? []),
-      earlier: [],
+      causes: [],
+      only: null,
       findings,
-      followUps: lintProposals,
+      ofLint: lintProposals,
+      ofRuns: () => [],
       redact: (text) => text,
       onProposal: () => edited.push(draft.texts.size),
     });

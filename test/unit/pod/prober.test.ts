@@ -2,6 +2,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
+import { timeoutHeader } from '../../../src/model/application/probes/probe.ts';
 import { listen } from '../../../src/pod/http.ts';
 import { type ProbeRequest, type RequestResult, startProber } from '../../../src/pod/prober.ts';
 import { tokenHeader } from '../../../src/pod/token.ts';
@@ -34,10 +35,10 @@ async function proberOf(app: RequestListener, given: Partial<ProbeRequest> = {})
     server.close();
     await prober.stop(0, 0);
   });
-  return (path: string, token = 'token'): Promise<Response> =>
+  return (path: string, token = 'token', headers = {}): Promise<Response> =>
     fetch(`http://127.0.0.1:${prober.port}${path}`, {
       method: 'POST',
-      headers: tokenHeader(token),
+      headers: { ...tokenHeader(token), ...headers },
     });
 }
 
@@ -130,4 +131,13 @@ test('a page that hangs times out, and one that is cut off fails', async () => {
   expect((await tryOf(() => {}, { timeoutMs: 100 })).outcome).toBe('timeout');
   const cut = await tryOf((request, response) => response.write('a', () => request.socket.end()));
   expect(cut).toMatchObject({ outcome: 'failed', reason: expect.stringContaining('closed') });
+});
+
+test.each([
+  ['own', '150ms'],
+  ['token', '100ms'],
+])('only the run lengthens a timeout: %s waits %s', async (token, waited) => {
+  const call = await proberOf(() => {}, { timeoutMs: 100 });
+  const response = await call('/try/0', token, { [timeoutHeader]: '150' });
+  expect(await response.json()).toMatchObject({ reason: `no answer within ${waited}` });
 });
