@@ -79,7 +79,9 @@ describe.each([
 ])('%s', (_, url) => {
   test('it shows the verdict and a chart, makes no requests and logs no errors', async () => {
     const { page, requests, complaints } = await open(url());
-    expect(await page.locator('.verdict').innerText()).toMatch(/^(PASS|INCONCLUSIVE)$/);
+    expect(await page.locator('.verdict').innerText()).toMatch(
+      /^(PASS|PASS after a repeat|INCONCLUSIVE)$/,
+    );
     const chart = await page.locator('.chart svg:visible').first().boundingBox();
     expect(chart?.width ?? 0).toBeGreaterThan(600);
     expect(chart?.height ?? 0).toBeGreaterThan(300);

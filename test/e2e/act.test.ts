@@ -40,7 +40,9 @@ describe.skipIf(missing !== null)('act', () => {
     runUnderAct(copy, platform, variables, join(scratch, 'state'));
 
   function expectGreen({ exitCode, output }: Ended): void {
-    expect(output).toMatch(/PASS(, \d+ writes? lost)? {2}Master redis-cluster-\d deleted/);
+    expect(output).toMatch(
+      /PASS( after a repeat)?(, \d+ writes? lost)? {2}Master redis-cluster-\d deleted/,
+    );
     expect(output).toMatch(/## (✅|⚠️) Pass/); // summary.md, at the path that the output names
     const outputs = JSON.parse(/outputs: (\{.*\})/.exec(output)?.[1] ?? '{}') as unknown;
     expect(outputs).toEqual({

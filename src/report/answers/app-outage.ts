@@ -123,8 +123,9 @@ function ofWorkloads({ workloads = [], faults }: Report): readonly AppOutage[] {
     ({ name, verdict, notReadyMs, outageMs, usesRedis = true }): AppOutage | [] => {
       if (verdict === null || notReadyMs === null) return [];
       // Earlier releases did not tell the pods that the run added from the others.
-      const ms =
-        outageMs ?? (faults.some((one) => traitsOf(one.name).refusesClients) ? 0 : notReadyMs);
+      const addsPods = faults.some((one) => traitsOf(one.name).refusesClients);
+      if (outageMs === undefined && notReadyMs > 0 && addsPods) return [];
+      const ms = outageMs ?? notReadyMs;
       const atLeast = verdict !== 'pass';
       return {
         id: `not-ready:${name}`,
@@ -156,7 +157,9 @@ export function appOutageAnswer(reports: readonly Report[]): AppOutageAnswer | n
     .flatMap(({ report, mark }) => appOutages(report).map((one) => ({ ...one, mark })))
     .filter(({ id, ms, usesRedis }) => usesRedis && (ms > 0 || !isOfReadiness(id)))
     .sort((a, b) => b.ms - a.ms);
-  const parts = all.filter(({ id }, at) => all.findIndex((one) => one.id === id) === at);
+  const parts = all
+    .filter(({ id }, at) => all.findIndex((one) => one.id === id) === at)
+    .sort((a, b) => Number(b.verdict === 'fail') - Number(a.verdict === 'fail'));
   const measured = parts.map(({ text, verdict, mark }) =>
     mark
       ? `${text}, but ${mark.text}`

@@ -71,7 +71,7 @@ export function connectionsAfterRelease(run: ConnectionEvidence): readonly Occur
   const names = [...new Set(late.map(({ workload }) => workload))].join(', ');
   return [
     {
-      message: `${names} reached the new master only after the run released the silent one. A lost node does not come back, so a client that waits for it hangs; a slow or idle client looks the same`,
+      message: `${names} reached the new master only after the run released the silent one. Unless it is only slow or idle, it hangs when a node is lost`,
       evidence: late.map(({ faultId, workload, text }) => `${faultId}: ${workload}: ${text}`),
     },
   ];

@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import { type ProbePlan, podPeriodMs } from '../../../model/application/probes/probe.ts';
 import type { Span } from '../../../model/duration.ts';
@@ -219,8 +220,13 @@ function measure(
   const budgetUs = allowance.budgetMs * 1000;
   const dueUs = Math.max(firstUs, allowance.fromUs) + budgetUs;
   const { restart } = allowance;
+  // The app must serve through a mild delay, so failures that come and go count while it lasts.
+  const { delaysPackets, budgetsFromHealing } = traitsOf(fault);
+  const mustServe =
+    delaysPackets && !budgetsFromHealing && concurrentFaults(run, fault).length === 1;
+  const calmUs = mustServe ? given.redis.writableUs : faultOverUs;
   const calm = later.filter(
-    ({ startUs }) => faultOverUs !== null && startUs >= Math.max(faultOverUs, allowance.fromUs),
+    ({ startUs }) => calmUs !== null && startUs >= Math.max(calmUs, allowance.fromUs),
   );
   // The run's own restart would end failures that come and go, so the time before it counts too.
   const freedUs = Math.max(allowance.fromUs, fault.releasedUs ?? 0);

@@ -5,6 +5,7 @@ import { shortened } from '../../evidence.ts';
 import { weighed } from '../../guards/evidence-steps.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { probeLostPower } from '../powered-off.ts';
+import { wasSlowed } from './affected.ts';
 import { hasNoticed, rateLimited, redirected, unmeasured, unproven } from './doubts.ts';
 import { lastingFailures, type Outcome, overBudget, refusedBeforeFault } from './failures.ts';
 import { judgeTries } from './judge-tries.ts';
@@ -87,7 +88,13 @@ function findingOf(run: RunIndex, { whole, pods }: ProbeMeasures, usesRedis: boo
     ...(failures.length > 0 ? [] : all.flatMap((one) => unproven(run, one))),
   ].flatMap((one) => one ?? []);
   const lasting = doubts.find(({ doubt }) => doubt !== 'stall' && doubt !== 'election');
-  return { ...base, ...(lasting ?? failures[0] ?? doubts[0] ?? passed(whole, ofPods, usesRedis)) };
+  return {
+    ...base,
+    ...(lasting ??
+      failures[0] ??
+      doubts[0] ??
+      passed(whole, ofPods, usesRedis || wasSlowed(run, whole))),
+  };
 }
 
 function passed(measured: Measured, pods: readonly Measured[], usesRedis: boolean): Outcome {

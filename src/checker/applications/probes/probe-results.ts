@@ -1,11 +1,9 @@
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import { probeTargetText } from '../../../model/application/probes/probe.ts';
 import { lengthMs } from '../../../model/duration.ts';
 import type { TypeOf } from '../../../model/schema/nodes.ts';
 import type { probeResult } from '../../../model/schema/probe-results.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import type { RunIndex } from '../../run-index.ts';
-import { hasNoticed, isDueToStall } from './doubts.ts';
+import { wasAffected } from './affected.ts';
 import { isMeasured, type Measured, measureProbe, type ProbeEvidence } from './measure.ts';
 import { longest } from './outages.ts';
 import { triesOf } from './tries.ts';
@@ -63,35 +61,6 @@ export function probeResults(
     const excused = expectedRed && { excused: true };
     return { ...about, verdict, ...excused, reason: observed, ...worst.figures };
   });
-}
-
-/** An app may break only once Redis is back. A single failed try at that time may be chance. */
-function wasAffected(run: RunIndex, measured: Measured): boolean {
-  return (
-    hasNoticed(run, measured) ||
-    wasSlowed(run, measured) ||
-    measured.worst.failures.filter((one) => !isDueToStall(run, one)).length > 1
-  );
-}
-
-/** Scheduling alone makes a try this much slower, µs. */
-const jitterUs = 100_000;
-/** Fewer tries may be slow or quick by chance. */
-const leastTries = 3;
-
-/** A page that falls back after a timeout never fails, but is slow during the fault and hardly after it. */
-function wasSlowed(run: RunIndex, { tries, baseline, redis }: Measured): boolean {
-  const isSlow = ({ startUs, endUs }: ProbeTry): boolean =>
-    endUs - startUs > 2 * baseline.slowestUs + jitterUs;
-  const { during = [], after = [] } = Object.groupBy(tries, ({ startUs }) =>
-    startUs <= (redis.faultOverUs ?? Infinity) ? 'during' : 'after',
-  );
-  const slow = during.filter(isSlow);
-  if (slow.length < leastTries || slow.length <= after.filter(isSlow).length) return false;
-  if (slow.filter((one) => !isDueToStall(run, one)).length >= leastTries) return true;
-  // A busy host does not explain it if the probe was quick again while the host stayed busy.
-  const quick = after.filter((one) => !isSlow(one) && isDueToStall(run, one));
-  return slow.length > during.length / 2 && quick.length >= leastTries;
 }
 
 function rankOf({ verdict, expectedRed, decidedBy }: Finding): number {

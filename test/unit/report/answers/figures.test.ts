@@ -6,6 +6,7 @@ import type { Evidence } from '../../../../src/checker/run-index.ts';
 import { formatMs } from '../../../../src/model/duration.ts';
 import type { Report } from '../../../../src/model/report.ts';
 import { type Answer, answers, answerText } from '../../../../src/report/answers/answers.ts';
+import { appOutages } from '../../../../src/report/answers/app-outage.ts';
 import { compareReports } from '../../../../src/report/compare/compare.ts';
 import { figuresOf } from '../../../../src/report/compare/figures.ts';
 import { failoverLines } from '../../../../src/report/text/statistics-lines.ts';
@@ -86,6 +87,16 @@ describe("the app's outage", () => {
     ['never notices the fault', () => 'ok', /^Not measured: probe login .*--probe/],
     ['is slow once', outFor(21, 22, ['ok', 0.3]), /^Not measured/],
     ['is slow during the fault', outFor(20, 28, ['ok', 0.3]), /^Up to 1\.3s/],
+    [
+      'was also slow in its first try',
+      (s) => (s < 7 ? ['ok', 0.4] : outFor(20, 28, ['ok', 0.11])(s)),
+      /^Up to/,
+    ],
+    [
+      'fails now and then, also in the fault',
+      (s) => ([22.5, 60.5].includes(s) ? 'failed' : 'ok'),
+      /^Not measured/,
+    ],
     ['fails during the fault', outFor(20, 28), /^Up to 9\.0s: .*\(budget 13\.0s\)/],
   ])('by a probe that %s', (_, app, text) => {
     expect(shown(reportOf(probedRun(app)), 'app')).toMatch(text);
@@ -114,6 +125,13 @@ describe("the app's outage", () => {
     expect(shown(report, 'app')).toMatch(/^Not measured: to measure it/);
   });
 
+  test('has no figure to compare in a report that does not tell that pod from the others', () => {
+    const report = judged(recorded('app-outage-is-pod-start'));
+    const old = { ...report, workloads: report.workloads.map(({ outageMs: _, ...rest }) => rest) };
+    const hasFigure = (one) => appOutages(one).some(({ id }) => id === 'not-ready:Deployment/shop');
+    expect([report, old].map(hasFigure)).toEqual([true, false]);
+  });
+
   test('is the time for which an old pod was not ready in that fault', () => {
     const run = recorded('app-outage-is-pod-start');
     const faultUs = run.events.find(({ kind }) => kind === 'fault')?.atUs ?? 0;
@@ -137,3 +155,20 @@ test('a loss in a partition names the setting that bounds it', () => {
   );
   expect(shown(judged(calm), 'losses')).not.toContain('bounds');
 });
+
+test.each([
+  { failsForS: 30, verdict: 'fail' },
+  { failsForS: 3, verdict: 'pass' },
+])(
+  'a page that fails most tries for $failsForS s of a mild delay: $verdict',
+  ({ failsForS, verdict }) => {
+    const evidence = evidenceOf(recorded('page-fails-under-delay'));
+    const untilUs = evidence.events.find(({ kind }) => kind === 'fault').atUs + failsForS * 1e6;
+    const cured = (one) => (one.startUs > untilUs ? { ...one, outcome: 'ok', status: 200 } : one);
+    const events = evidence.events.map((one) =>
+      one.kind === 'probe-tries' ? { ...one, tries: one.tries.map(cured) } : one,
+    );
+    const { probes } = evaluate({ ...evidence, events });
+    expect(probes.find(({ name }) => name === 't62-hit').verdict).toBe(verdict);
+  },
+);
