@@ -92,6 +92,8 @@ export type FixOptions = {
   readonly write?: boolean | undefined;
   /** Patches only lint's findings, and runs nothing. */
   readonly lintOnly?: boolean | undefined;
+  /** Patches only these: `cure`, and the ids of lint rules, causes and warnings. */
+  readonly only?: ReadonlyArray<string> | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
   readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
@@ -143,13 +145,36 @@ export type FixResult = {
     /** Why `--write` changed no file. */
     readonly whyNotWritten?: string | undefined;
   };
+  readonly cure: null | {
+    readonly path: string;
+    readonly files: ReadonlyArray<string>;
+    readonly diff: string;
+    /** It ran without any hardening, and that patch is verified. */
+    readonly isVerified: boolean;
+    readonly needsMigration: boolean;
+    /** The pods, storage and memory that it adds, one line each. */
+    readonly costs: ReadonlyArray<string>;
+  };
+  /** What the owner should answer before reading the patch. */
+  readonly questions: ReadonlyArray<string>;
+  /** What `--only` named; null without it. */
+  readonly only: ReadonlyArray<string> | null;
   readonly migrations: ReadonlyArray<{
     readonly reason: string;
     readonly steps: ReadonlyArray<string>;
   }>;
+  readonly procedure: null | {
+    /** Of migration.md. */
+    readonly path: string;
+    readonly summary: string;
+    /** Otherwise its steps only take a copy. */
+    readonly isTested: boolean;
+  };
   readonly changes: ReadonlyArray<{
     readonly title: string;
     readonly workload: string;
+    /** It answers a failed check or an error of lint, or such a change needs it. Otherwise it is hardening. */
+    readonly isCure: boolean;
     /** Its reasons. */
     readonly findings: ReadonlyArray<{
       readonly source: "cause" | "lint" | "warning";
@@ -434,6 +459,10 @@ export type Report = {
       readonly promisedMs: null | number;
       readonly promise: string;
     };
+    readonly writeFence?: undefined | {
+      readonly setting: "cluster-node-timeout" | "min-replicas-max-lag";
+      readonly ms?: null | number | undefined;
+    };
     readonly predictedMs: null | {
       readonly lowMs: number;
       readonly highMs: number;
@@ -448,6 +477,20 @@ export type Report = {
     }> | undefined;
   }>;
   readonly operations: {
+    readonly longestOutageMs: null | number;
+    readonly longestSurvivingGap?: undefined | {
+      readonly key: null | string;
+      readonly fromMs: number;
+      readonly ms: number;
+      readonly lost: number;
+      readonly ended: boolean;
+      readonly lossesKnown: boolean;
+      readonly heldMs?: number | undefined;
+    };
+    readonly outageBudget?: undefined | {
+      readonly ms: null | number;
+      readonly afterRefusal?: boolean | undefined;
+    };
     readonly attempted: number;
     readonly ok: number;
     readonly rejected: number;
@@ -465,16 +508,6 @@ export type Report = {
       readonly p99: null | number;
       readonly max: null | number;
     };
-    readonly longestOutageMs: null | number;
-    readonly longestSurvivingGap?: undefined | {
-      readonly key: null | string;
-      readonly fromMs: number;
-      readonly ms: number;
-      readonly lost: number;
-      readonly ended: boolean;
-      readonly lossesKnown: boolean;
-      readonly heldMs?: number | undefined;
-    };
     readonly jobs?: undefined | {
       readonly processed: number;
       readonly redelivered: number;
@@ -487,6 +520,108 @@ export type Report = {
       readonly clockErrorMs: number;
       readonly lost: number;
       readonly unreported: number;
+    };
+  };
+  readonly attempts?: undefined | {
+    readonly marks: ReadonlyArray<{
+      readonly faultId: string;
+      readonly stalled: boolean;
+    }>;
+    readonly marked: {
+      readonly longestOutageMs: null | number;
+      readonly longestSurvivingGap?: undefined | {
+        readonly key: null | string;
+        readonly fromMs: number;
+        readonly ms: number;
+        readonly lost: number;
+        readonly ended: boolean;
+        readonly lossesKnown: boolean;
+        readonly heldMs?: number | undefined;
+      };
+      readonly outageBudget?: undefined | {
+        readonly ms: null | number;
+        readonly afterRefusal?: boolean | undefined;
+      };
+      readonly probes: ReadonlyArray<{
+        readonly name: string;
+        readonly target: string;
+        readonly verdict: "fail" | "inconclusive" | "pass";
+        readonly excused?: boolean | undefined;
+        readonly reason: string;
+        readonly faultId?: string | undefined;
+        readonly outageMs: null | number;
+        readonly outageAtMostMs: null | number;
+        readonly usesRedis?: boolean | undefined;
+        readonly intermittent?: boolean | undefined;
+        readonly budgetMs: null | number;
+        readonly afterRedis?: boolean | undefined;
+        readonly redisOutageMs: null | number;
+        readonly statuses?: ReadonlyArray<number> | undefined;
+        readonly pods?: ReadonlyArray<string> | undefined;
+        readonly lastError?: string | undefined;
+      }>;
+      readonly workloads: ReadonlyArray<{
+        readonly name: string;
+        readonly verdict: "fail" | "inconclusive" | "pass" | null;
+        readonly reason: string;
+        readonly exits: number;
+        readonly notReadyMs: null | number;
+        readonly outageMs?: number | undefined;
+        readonly usesRedis?: boolean | undefined;
+        readonly job?: "complete" | "failed" | "running" | "suspended" | undefined;
+        readonly connection?: undefined | {
+          readonly state: "missing" | "not-applicable" | "reached" | "unknown";
+          readonly text: string;
+        };
+      }>;
+    };
+    readonly unmarked: {
+      readonly longestOutageMs: null | number;
+      readonly longestSurvivingGap?: undefined | {
+        readonly key: null | string;
+        readonly fromMs: number;
+        readonly ms: number;
+        readonly lost: number;
+        readonly ended: boolean;
+        readonly lossesKnown: boolean;
+        readonly heldMs?: number | undefined;
+      };
+      readonly outageBudget?: undefined | {
+        readonly ms: null | number;
+        readonly afterRefusal?: boolean | undefined;
+      };
+      readonly probes: ReadonlyArray<{
+        readonly name: string;
+        readonly target: string;
+        readonly verdict: "fail" | "inconclusive" | "pass";
+        readonly excused?: boolean | undefined;
+        readonly reason: string;
+        readonly faultId?: string | undefined;
+        readonly outageMs: null | number;
+        readonly outageAtMostMs: null | number;
+        readonly usesRedis?: boolean | undefined;
+        readonly intermittent?: boolean | undefined;
+        readonly budgetMs: null | number;
+        readonly afterRedis?: boolean | undefined;
+        readonly redisOutageMs: null | number;
+        readonly statuses?: ReadonlyArray<number> | undefined;
+        readonly pods?: ReadonlyArray<string> | undefined;
+        readonly lastError?: string | undefined;
+      }>;
+      readonly workloads: ReadonlyArray<{
+        readonly name: string;
+        readonly verdict: "fail" | "inconclusive" | "pass" | null;
+        readonly reason: string;
+        readonly exits: number;
+        readonly notReadyMs: null | number;
+        readonly outageMs?: number | undefined;
+        readonly usesRedis?: boolean | undefined;
+        readonly job?: "complete" | "failed" | "running" | "suspended" | undefined;
+        readonly connection?: undefined | {
+          readonly state: "missing" | "not-applicable" | "reached" | "unknown";
+          readonly text: string;
+        };
+      }>;
     };
   };
   readonly warnings?: ReadonlyArray<Warning> | undefined;
@@ -753,6 +888,7 @@ export type Report = {
     readonly probes?: ReadonlyArray<{
       readonly name: string;
       readonly timeoutMs: number;
+      readonly defaultTimeout?: boolean | undefined;
       readonly everyMs: number;
       readonly outageBudgetMs: null | number;
       readonly target: {
@@ -893,6 +1029,8 @@ export type Report = {
     readonly reason: string;
     readonly exits: number;
     readonly notReadyMs: null | number;
+    readonly outageMs?: number | undefined;
+    readonly usesRedis?: boolean | undefined;
     readonly job?: "complete" | "failed" | "running" | "suspended" | undefined;
     readonly connection?: undefined | {
       readonly state: "missing" | "not-applicable" | "reached" | "unknown";
@@ -908,6 +1046,7 @@ export type Report = {
     readonly faultId?: string | undefined;
     readonly outageMs: null | number;
     readonly outageAtMostMs: null | number;
+    readonly usesRedis?: boolean | undefined;
     readonly intermittent?: boolean | undefined;
     readonly budgetMs: null | number;
     readonly afterRedis?: boolean | undefined;
@@ -919,6 +1058,8 @@ export type Report = {
   readonly statistics: null | {
     readonly confidence: number;
     readonly failovers: number;
+    readonly superseded?: number | undefined;
+    readonly untimed?: number | undefined;
     readonly red: {
       readonly count: number;
       readonly of: number;
@@ -965,6 +1106,7 @@ export type Report = {
   };
   readonly trials: {
     readonly failovers: number;
+    readonly superseded?: number | undefined;
     readonly red: {
       readonly count: number;
       readonly of: number;
@@ -1069,6 +1211,12 @@ export type Report = {
       readonly reason: string;
       readonly steps: ReadonlyArray<string>;
     }> | undefined;
+    readonly procedure?: undefined | {
+      readonly file: string;
+      readonly summary: string;
+      readonly isTested: boolean;
+    };
+    readonly costs?: ReadonlyArray<string> | undefined;
     readonly verification?: undefined | {
       readonly verdict: "error" | "fail" | "inconclusive" | "pass";
       readonly reasons: ReadonlyArray<string>;
