@@ -111,6 +111,8 @@ export async function buildPatch(given: BuildInput): Promise<BuiltPatch> {
   await extend(isCure, true);
   const { left: uncured } = patch;
   const cure = isHardened || patch.changes.length === 0 ? null : patch;
+  // A StatefulSet ends other findings of its Deployment, whose corrections would stand in its way.
+  await extend((one) => !isCure(one) && changesKind(one), false);
   await extend((one) => !isCure(one), false);
   // The owner is asked also where `only` leaves a finding out, because a change may have brought it.
   const doubted = ofLint(patch.source.objects).flatMap((proposal) => {
@@ -118,6 +120,10 @@ export async function buildPatch(given: BuildInput): Promise<BuiltPatch> {
     return doubt && question ? { proposal, reason: question } : [];
   });
   return { ...patch, left: [...uncured, ...patch.left, ...doubted], cure };
+}
+
+function changesKind({ correction: { goals = [] } }: Proposal): boolean {
+  return goals.some(({ kind }) => kind === 'stateful-set');
 }
 
 /** What one correction leaves is what the next one starts from. */

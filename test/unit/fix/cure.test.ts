@@ -235,6 +235,13 @@ describe('all changes fit the final state', () => {
     expect(lines).toMatch(/for host in watch-0\S* watch-1\S* watch-2/);
   });
 
+  test('a Deployment that becomes a StatefulSet gets no strategy first', async () => {
+    const { patch, left } = await fixed(
+      singleServer({ image: 'redis:7.0', volume: 'claim', config: ['save 900 1'] }),
+    );
+    expect([added(patch), left]).toEqual(['+kind: StatefulSet\n+  serviceName: kv', []]);
+  });
+
   test('every announced name resolves in other namespaces', async () => {
     const text = fixture('replicas-apart.yaml');
     const short = text.replaceAll('.shop.svc.cluster.local', '');

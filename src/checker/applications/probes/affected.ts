@@ -3,14 +3,14 @@ import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { hasNoticed, isDueToStall } from './doubts.ts';
 import type { Measured } from './measure.ts';
-import { isFailure } from './tries.ts';
+import type { ProbeOutage } from './outages.ts';
 
 /** Failures in a row count at any time. A single one may be chance, if the probe also fails without the fault. */
 export function wasAffected(run: RunIndex, measured: Measured): boolean {
   const { tries, baseline, redis, periodMs } = measured;
   const overUs = (redis.faultOverUs ?? Infinity) + periodMs * 1000;
-  const isFlaky =
-    baseline.failures > 0 || tries.some((one) => isFailure(one) && one.startUs > overUs);
+  const isApart = ({ failures: [first] }: ProbeOutage): boolean => (first?.startUs ?? 0) > overUs;
+  const isFlaky = baseline.failures > 0 || measured.outages.some(isApart);
   const telling = isFlaky ? tries.filter(({ outcome }) => outcome !== 'failed') : tries;
   return (
     hasNoticed(run, { ...measured, tries: telling }) ||
