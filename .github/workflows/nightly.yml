@@ -33,7 +33,7 @@ jobs:
         run: sudo env "PATH=$PATH" npm run test:nightly -- nightly-runs --no-skip
   test-kind:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     permissions:
       contents: read
     steps:

@@ -122,7 +122,7 @@ const entries = {
     detect: failedHooks,
     fix: {
       summary:
-        "Correct the command that failed. If it needs the Sentinel in its own pod, which stops meanwhile, ask another pod's Sentinel, or give that container a preStop hook that waits for the handover",
+        "Correct the command that failed; if it needs the Sentinel in its own pod, which stops meanwhile, ask another pod's Sentinel, or give that container a preStop hook that waits for the handover",
       // It may be the hook of any container of the pod.
       at: inWorkload,
     },

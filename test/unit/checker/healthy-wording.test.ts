@@ -14,6 +14,7 @@ describe('a healthy held delete is described', () => {
     expect(evaluation.findings.map(({ id }) => id)).toEqual(healthyWording.map(([id]) => id));
     expect(evaluation.operations).toEqual({
       attempted: 3760,
+      outageBudget: { ms: 13_000 },
       ok: 3612,
       rejected: 148,
       indeterminate: 0,
