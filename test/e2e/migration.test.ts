@@ -195,7 +195,11 @@ const sentinels = {
     ),
 };
 const underShell = {
-  command: ['sh', '-c', 'echo starting\nredis-server /conf/redis.conf --requirepass "$PASS"\necho stopped\n'],
+  command: [
+    'sh',
+    '-c',
+    'echo starting\nredis-server /conf/redis.conf --requirepass "$PASS"\necho stopped\n',
+  ],
   args: undefined,
 };
 const onEmptyDir = (image, ...config) =>
