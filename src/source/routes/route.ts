@@ -16,6 +16,10 @@ export interface Setting {
   readonly origin: Origin;
   /** Whether `envFrom` brought the variable, so that the container may have no use for it. */
   readonly isInherited: boolean;
+  /** For a key in a longer text: the label of that text, and the line from 0. */
+  readonly within?: { readonly text: string; readonly line: number };
+  /** A variable whose `$(NAME)` the kubelet leaves in the value. `value` has what was meant. */
+  readonly unexpanded?: string;
 }
 
 /** One host of a route, followed through its Service. */

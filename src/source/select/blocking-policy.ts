@@ -1,4 +1,5 @@
 /** Evaluates NetworkPolicies on manifests. What only a cluster knows counts as allowed. */
+import { portNumber } from '../../kube/service-ports.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { expressionsOf, matchesSelector, satisfies } from '../../model/kube/label-selector.ts';
@@ -20,7 +21,20 @@ export function blockingPolicy(index: SourceIndex, connection: Connection): Kube
   return blockingAt(index, connection, 'Ingress') ?? blockingAt(index, connection, 'Egress');
 }
 
-/** The same for one end. */
+/** A policy that isolates a workload's egress, if no rule may allow DNS, wherever the cluster runs it. */
+export function blockingLookups(index: SourceIndex, workload: KubeObject): KubeObject | undefined {
+  if (podSpecOf(workload).hostNetwork === true) return undefined;
+  const mayBeDns = ({ ipBlock, namespaceSelector }: JsonMap) =>
+    Boolean(ipBlock || namespaceSelector);
+  return isolating(
+    index,
+    workload,
+    'Egress',
+    ({ to, ports }) => allows(to, mayBeDns) && allows(ports, ({ protocol }) => protocol === 'UDP'),
+  );
+}
+
+/** As `blockingPolicy`, for one end. */
 export function blockingAt(
   index: SourceIndex,
   connection: Connection,
@@ -30,22 +44,33 @@ export function blockingAt(
   if ([from, to].some((one) => podSpecOf(one).hostNetwork === true)) return undefined;
   const side = direction === 'Ingress' ? 'from' : 'to';
   const [own, other] = [connection[side === 'from' ? 'to' : 'from'], connection[side]];
-  const selectorOf = ({ spec }: KubeObject) => asMap(spec).podSelector ?? {};
-  const policies = index
-    .ofKind(own, 'NetworkPolicy')
-    .filter((one) => groupOf(one) === 'networking.k8s.io' && directionsOf(one).includes(direction))
-    .filter((one) => maySelect(selectorOf(one), own));
   const isOther = ({ ipBlock, namespaceSelector, podSelector }: JsonMap) =>
     Boolean(ipBlock || namespaceSelector || index.areNear(own, other)) &&
     maySelectNamespace(namespaceSelector, other) &&
     hasLabels(namespaceSelector, connection) &&
     maySelect(podSelector ?? {}, other);
+  return isolating(
+    index,
+    own,
+    direction,
+    (rule) => allows(rule[side], isOther) && allows(rule.ports, (one) => hasPort(one, connection)),
+  );
+}
+
+function isolating(
+  index: SourceIndex,
+  own: KubeObject,
+  direction: 'Ingress' | 'Egress',
+  isAllowing: (rule: JsonMap) => boolean,
+): KubeObject | undefined {
+  const selectorOf = ({ spec }: KubeObject) => asMap(spec).podSelector ?? {};
+  const policies = index
+    .ofKind(own, 'NetworkPolicy')
+    .filter((one) => groupOf(one) === 'networking.k8s.io' && directionsOf(one).includes(direction))
+    .filter((one) => maySelect(selectorOf(one), own));
   const isAllowed = policies
     .flatMap(({ spec }) => asList(asMap(spec)[direction.toLowerCase()]).map(asMap))
-    .some(
-      (rule) =>
-        allows(rule[side], isOther) && allows(rule.ports, (one) => hasPort(one, connection)),
-    );
+    .some(isAllowing);
   return isAllowed
     ? undefined
     : policies.find((one) => matchesSelector(selectorOf(one), podLabelsOf(own)));
@@ -92,11 +117,7 @@ function hasLabels(selector: unknown, { namespaceLabels }: Connection): boolean 
 }
 
 function hasPort({ protocol, port, endPort }: JsonMap, connection: Connection): boolean {
-  const declared = asList(podSpecOf(connection.to).containers).flatMap((one) =>
-    asList(asMap(one).ports).map(asMap),
-  );
-  const numberOf = (value: unknown) =>
-    Number(declared.find(({ name }) => name === value)?.containerPort ?? value);
+  const numberOf = (value: unknown) => Number(portNumber(connection.to, value) ?? value);
   const wanted = numberOf(connection.port);
   if ((protocol ?? 'TCP') !== (connection.protocol ?? 'TCP')) return false;
   if (!port || Number.isNaN(wanted)) return true;

@@ -53,6 +53,8 @@ export interface Variable {
   readonly value: string | null;
   /** Where the value is written, or else where the container asks for it. */
   readonly origin: Origin;
+  /** Whether `envFrom` has this name, even if `env` overrides it. */
+  readonly isInEnvFrom?: boolean;
 }
 
 /** A container's variables by name, with the values that its ConfigMaps and Secrets give them. */
@@ -66,7 +68,7 @@ export function variablesOf(
     if (object === undefined) return [];
     return Object.entries(contentOf(object)).map(([name, value]) => {
       const path = [name in asMap(object.stringData) ? 'stringData' : 'data', name];
-      return { name, value: String(value), origin: { object, path } };
+      return { name, value: String(value ?? ''), origin: { object, path } };
     });
   };
   const whole = asList(spec.envFrom)
@@ -84,7 +86,13 @@ export function variablesOf(
       const entry = entries(configMapKeyRef, secretKeyRef).find((one) => one.name === String(key));
       return entry ? { ...entry, name: own.name } : { ...own, value: null };
     });
-  return new Map([...whole, ...single].map((one) => [one.name, one]));
+  const inherited = new Set(whole.map(({ name }) => name));
+  return new Map(
+    [...whole, ...single].map((one) => [
+      one.name,
+      { ...one, isInEnvFrom: inherited.has(one.name) },
+    ]),
+  );
 }
 
 /** A text with the known variables replaced, as the kubelet or a shell would do it. */
@@ -100,7 +108,7 @@ export function contentOf(object: KubeObject | undefined): JsonMap {
   if (object?.kind !== 'Secret') return { ...asMap(object?.binaryData), ...asMap(object?.data) };
   const decoded = Object.entries(asMap(object.data)).map(([key, value]) => [
     key,
-    Buffer.from(String(value), 'base64').toString('utf8'),
+    Buffer.from(String(value ?? ''), 'base64').toString('utf8'),
   ]);
   return { ...Object.fromEntries(decoded), ...asMap(object.stringData) };
 }

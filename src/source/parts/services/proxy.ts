@@ -1,10 +1,10 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import { type KubeObject, sortedByName } from '../../../model/kube/kube-object.ts';
+import { endsTls, isForWrites, isProxyProgram, listenerOf } from '../../routes/proxy-program.ts';
 import { indexWhole } from '../../select/left-out.ts';
 import { namesHost, podTexts } from '../../select/pod-texts.ts';
 import { podSpecOf } from '../../select/source-index.ts';
-import { endsTls, isForWrites, isProxyProgram, listenerOf } from '../../server/proxy-program.ts';
 import { declaredPorts } from '../../server/signs.ts';
 import { containersOf } from '../../server/texts.ts';
 import type { Setup } from '../../setup.ts';

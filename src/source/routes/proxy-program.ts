@@ -1,8 +1,8 @@
 /** Which container of a pod is a proxy, and which ports of a Service are its own. */
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
-import type { Container } from './pod.ts';
-import { imageWords, redisPort } from './signs.ts';
-import { commandOf, withoutComments, withVariables } from './texts.ts';
+import type { Container } from '../server/pod.ts';
+import { imageWords, redisPort } from '../server/signs.ts';
+import { commandOf, withoutComments, withVariables } from '../server/texts.ts';
 
 const followingProxy = /^(haproxy|predixy|(redis|valkey|sentinel)-(sentinel-)?(proxy|tunnel))\b/;
 const anyProxy =

@@ -1,0 +1,208 @@
+/** Follows a host through its Service and a proxy to the servers, without DNS. */
+import { objectName } from '../../kube/manifest-source.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { isHeadless, podPortOf, portsOf, serviceSpecOf } from '../../kube/service-ports.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { serviceLabels } from '../../model/kube/label-selector.ts';
+import { serverContainers } from '../parts/declared-servers.ts';
+import { maySelect, selects } from '../parts/redis-service.ts';
+import { blockingLookups, blockingPolicy } from '../select/blocking-policy.ts';
+import { redisWord, type SourceIndex } from '../select/source-index.ts';
+import { likelyNumber } from '../server/likely.ts';
+import { containersIn } from '../server/pod.ts';
+import type { Server } from '../server/server.ts';
+import { declaredPorts, redisPort, sentinelPort } from '../server/signs.ts';
+import { clusterDomain, namesHost } from './hosts.ts';
+import { listenerOf, runsOnlyProxy } from './proxy-program.ts';
+import type { Address, Defect } from './route.ts';
+
+/** What is behind a Service of this Redis. Both are empty when its selector fits no pod. */
+interface Backends<S extends Server> {
+  readonly servers: readonly S[];
+  readonly proxy: KubeObject | null;
+}
+
+export interface Network<S extends Server = Server> {
+  readonly index: SourceIndex;
+  /** Where objects go if they name no namespace. */
+  readonly namespace: string | undefined;
+  readonly services: readonly KubeObject[];
+  readonly backends: ReadonlyMap<KubeObject, Backends<S>>;
+  /** An operator's pods and Services are in no manifest. */
+  readonly hasOperator: boolean;
+}
+
+export function networkOf<S extends Server>(
+  index: SourceIndex,
+  servers: readonly S[],
+  namespace: string | undefined,
+): Network<S> {
+  const services = index.objects.filter(({ kind }) => kind === 'Service');
+  const hasOperator = index.objects.some(
+    (one) => isCustomResource(one) && redisWord.test(one.kind),
+  );
+  const backends = new Map<KubeObject, Backends<S>>();
+  const others = new Map<KubeObject, readonly KubeObject[]>();
+  for (const service of services.filter((one) => serviceLabels(one) !== null)) {
+    const near = servers.filter(({ workload }) => index.areNear(service, workload));
+    const selected = index.workloads.filter(
+      (one) => selects(service, one) && index.areNear(service, one),
+    );
+    const behind = near.filter(({ workload }) =>
+      selected.length > 0 ? selected.includes(workload) : maySelect([], service, workload),
+    );
+    const isDangling = (): boolean =>
+      near.length > 0 &&
+      !hasOperator &&
+      portsOf(service).some(({ port }) => port === redisPort) &&
+      !index.workloads.some((one) => maySelect([], service, one));
+    if (behind.length > 0 || isDangling()) backends.set(service, { servers: behind, proxy: null });
+    else others.set(service, selected);
+  }
+  const hosts = [...backends.keys(), ...servers.map(({ workload }) => workload)].map(
+    ({ metadata }) => metadata.name,
+  );
+  for (const [service, selected] of others) {
+    const proxy = selected.find(
+      (one) => mayBeProxy(index, service, one) && namesHost(index, one, hosts),
+    );
+    if (proxy) backends.set(service, { servers: [], proxy });
+  }
+  return { index, namespace, services, backends, hasOperator };
+}
+
+function mayBeProxy(index: SourceIndex, service: KubeObject, workload: KubeObject): boolean {
+  const pod = containersIn(workload, (kind, name) => index.named(workload, kind, name).at(-1));
+  const listens = portsOf(service).some(
+    (entry) =>
+      [entry.port, entry.targetPort].includes(redisPort) || listenerOf(pod, entry) === 'proxy',
+  );
+  return (
+    (listens || runsOnlyProxy(pod)) && serverContainers(index.objects, workload, 'data').size === 0
+  );
+}
+
+export interface Located {
+  readonly service: KubeObject | null;
+  readonly pod: string | null;
+  /** False if the host may be a namesake in another namespace. */
+  readonly isCertain: boolean;
+  /** Whether only a Service in the client's own namespace could have this name. */
+  readonly isLocal: boolean;
+}
+
+export function locate(
+  { index, namespace: home, services }: Network,
+  client: KubeObject,
+  host: string,
+): Located {
+  const isQualified = clusterDomain.test(host);
+  const labels = host.replace(clusterDomain, '').split('.');
+  const called = (name = ''): KubeObject[] =>
+    services.filter(({ metadata }) => metadata.name === name);
+  const [first = '', second] = labels;
+  const hasPod =
+    labels.length === 3 || (!isQualified && /-\d+$/.test(first) && called(second).length > 0);
+  const pod = hasPod ? (labels.shift() ?? null) : null;
+  const [name, namespace, ...domain] = labels;
+  // Charts are rendered for `default` when nothing names a namespace.
+  const isHere = (one: KubeObject): boolean =>
+    namespace === undefined
+      ? index.areNear(client, one)
+      : namespace === (one.metadata.namespace || home || 'default');
+  const mayBeHere = ({ metadata }: KubeObject): boolean =>
+    isQualified && (metadata.namespace || 'default') === 'default';
+  const named = domain.length > 0 ? [] : called(name);
+  const [service = null, another] = named.filter(named.some(isHere) ? isHere : mayBeHere);
+  const isDecided = service !== null && !another && serviceSpecOf(service).type !== 'ExternalName';
+  return {
+    service: isDecided ? service : null,
+    pod,
+    isCertain: service === null || isHere(service),
+    isLocal:
+      service === null &&
+      domain.length === 0 &&
+      isHere(client) &&
+      /^(?!localhost$)[a-z][a-z\d.-]*$/.test(host),
+  };
+}
+
+const knownPorts = new WeakMap<Server, readonly number[]>();
+
+/** With and without TLS. Where a script hides the port, a declared one or the usual one. */
+function listeningPorts(server: Server): readonly number[] {
+  const usual = server.kind === 'data' ? redisPort : sentinelPort;
+  const read = (): readonly number[] => {
+    const [plain, tls] = ['port', 'tls-port'].map((name) => likelyNumber(server, name));
+    const isHidden = server.setting('port').state !== 'default' && typeof plain !== 'number';
+    const guesses = isHidden ? [usual, declaredPorts(server.container.spec)[0]] : [plain ?? usual];
+    return [...guesses, tls].map(Number).filter(Boolean);
+  };
+  const ports = knownPorts.get(server) ?? read();
+  knownPorts.set(server, ports);
+  return ports;
+}
+
+type Followed<S extends Server> = Pick<Address<S>, 'proxy' | 'behind' | 'reached' | 'defect'>;
+
+export function follow<S extends Server>(
+  { index, backends }: Network<S>,
+  client: KubeObject,
+  { service, pod }: Located,
+  port: number,
+): Followed<S> {
+  const found = service && backends.get(service);
+  if (!service || !found) return { proxy: null, behind: [], reached: [], defect: null };
+  const { servers: behind } = found;
+  const podPort = (workload: KubeObject): number =>
+    (pod === null ? podPortOf(service, port, workload) : port) ?? Number.NaN;
+  const reached = behind.filter((server) =>
+    listeningPorts(server).includes(podPort(server.workload)),
+  );
+  const withSidecar = behind.find(
+    ({ containers, workload }) =>
+      listenerOf(containers, { port: podPort(workload) }, true) === 'proxy',
+  );
+  const proxy = found.proxy ?? (reached.length === 0 ? (withSidecar?.workload ?? null) : null);
+  const targets = proxy
+    ? [proxy]
+    : (reached.length > 0 ? reached : behind).map(({ workload }) => workload);
+  const defect = (): Defect | null => {
+    const name = objectName(service);
+    if (targets.length === 0) return { kind: 'selector', text: `${name} selects no pod` };
+    if (
+      pod === null &&
+      !isHeadless(service) &&
+      !portsOf(service).some((one) => one.port === port)
+    ) {
+      return { kind: 'port', text: `${name} has no port ${port}` };
+    }
+    const policies = targets.map((to) =>
+      blockingPolicy(index, { from: client, to, port: podPort(to) }),
+    );
+    const object = policies.includes(undefined) ? blockingLookups(index, client) : policies[0];
+    const what = policies.includes(undefined) ? 'DNS lookups of' : 'connections to';
+    return object
+      ? { kind: 'policy', text: `${objectName(object)} blocks ${what} ${name}`, object }
+      : null;
+  };
+  return { proxy, behind, reached, defect: defect() };
+}
+
+/** The port that the app's code must have where no setting names one: the first that leads to Redis. */
+export function assumedPort(
+  network: Network,
+  client: KubeObject,
+  located: Located,
+  usual: number,
+): number {
+  const listed = located.service ? portsOf(located.service).map(({ port }) => port) : [];
+  const servers = (located.service && network.backends.get(located.service)?.servers) ?? [];
+  if (listed.includes(usual) && located.service && !isHeadless(located.service)) return usual;
+  return (
+    [usual, ...listed, ...servers.flatMap(listeningPorts)].find((port) => {
+      const { reached, proxy, defect } = follow(network, client, located, port);
+      return defect?.kind !== 'port' && (reached.length > 0 || proxy !== null);
+    }) ?? usual
+  );
+}

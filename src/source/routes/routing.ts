@@ -1,0 +1,115 @@
+/** Works out the clients of a source and their routes. */
+import { asMap } from '../../model/json-value.ts';
+import { compareNames, type KubeObject } from '../../model/kube/kube-object.ts';
+import { declaredServer, serverContainers } from '../parts/declared-servers.ts';
+import { servesNeighbours } from '../parts/neighbours.ts';
+import type { ServerChoice } from '../parts/part.ts';
+import { markedPart, serversIn } from '../parts/redis-service.ts';
+import { workloadsOf } from '../parts/wanted-pods.ts';
+import { indexWhole, type SplitSource } from '../select/left-out.ts';
+import { podTexts, variablesOf } from '../select/pod-texts.ts';
+import { isBatch, redisWord, type SourceIndex } from '../select/source-index.ts';
+import { administration } from '../select/supporting-workloads.ts';
+import { type Container, containersIn } from '../server/pod.ts';
+import { type Server, serversOf } from '../server/server.ts';
+import { imageWords } from '../server/signs.ts';
+import { containerRoutes } from './container-routes.ts';
+import { networkOf } from './follow.ts';
+import { mentionOf } from './hosts.ts';
+import type { Client, Route, Routing } from './route.ts';
+
+interface Placed extends SplitSource {
+  /** Where the objects go if they name no namespace. */
+  readonly namespace?: string | undefined;
+}
+
+/** @param base of the release before, which shows what a host that no longer resolves was meant for */
+export function routingOf<S extends Server>(
+  source: Placed & { readonly servers: readonly S[] },
+  base?: Routing,
+): Routing<S> {
+  const index = indexWhole(source);
+  const network = networkOf(index, source.servers, source.namespace);
+  const services = [...network.backends.keys()];
+  const names = [...services, ...(base?.services ?? [])].map(({ metadata }) => metadata.name);
+  const mention = mentionOf([...redisWord.source.split('|'), ...new Set(names)]);
+  const parts = new Set([
+    ...source.servers.map(({ workload }) => workload),
+    ...[...network.backends.values()].map(({ proxy }) => proxy),
+  ]);
+  const baseNetwork = { ...network, services: base?.services ?? [] };
+  const clients = index.workloads.flatMap((workload): Client<S>[] => {
+    if (source.servers.length === 0 || parts.has(workload) || !hasPods(workload)) return [];
+    if ((markedPart(workload) ?? 'other') !== 'other') return [];
+    const name = `${workload.kind}/${workload.metadata.name}`;
+    const before = base?.clients.find((one) => one.name === name)?.routes ?? [];
+    const reading = { network, names, mention, base: { network: baseNetwork, routes: before } };
+    const containers = containersIn(workload, (kind, named) =>
+      index.named(workload, kind, named).at(-1),
+    );
+    const routes = containers.flatMap((container) => containerRoutes(reading, container));
+    const isOtherRedis = (): boolean =>
+      routes.every(({ unknown }) => unknown) &&
+      (['data', 'sentinel'] as const).some(
+        (kind) => serverContainers(index.objects, workload, kind).size > 0,
+      );
+    if (routes.length === 0 || isOtherRedis()) return [];
+    return [{ workload, name, role: roleOf(index, workload, containers), routes }];
+  });
+  return { index, services, clients: clients.sort((a, b) => compareNames(a.name, b.name)) };
+}
+
+/** @param source.redis the workloads of the data servers */
+export function routingAround(
+  source: Placed & { readonly redis: readonly KubeObject[] },
+  base?: Routing,
+): Routing {
+  const { objects, redis } = source;
+  const selected = new Map(
+    redis.map((one) => [one, declaredServer(objects, one, true)?.name ?? '']),
+  );
+  const servers = serversOf(objects, selected).filter(
+    ({ kind, workload }) =>
+      redis.includes(workload) ||
+      (kind === 'sentinel' &&
+        markedPart(workload) !== 'other' &&
+        !servesNeighbours(objects, workload, redis)),
+  );
+  return routingOf({ ...source, servers }, base);
+}
+
+export function routingOfSetup(
+  setup: Placed & { readonly selector: ServerChoice },
+  base?: Routing,
+): Routing {
+  const redis = new Set([...serversIn(setup.objects), ...workloadsOf(setup)]);
+  return routingAround({ ...setup, redis: [...redis] }, base);
+}
+
+/** Whether a variable or a mounted key of the route's container is this password. */
+export function holdsPassword(index: SourceIndex, { container }: Route, password: string): boolean {
+  return [
+    ...[...variablesOf(index, container).values()].map(({ value }) => value),
+    ...[...container.files.values()].map(({ text }) => text),
+  ].some((value) => value?.trim() === password.trim());
+}
+
+export function hasPods({ spec }: KubeObject): boolean {
+  const { replicas, suspend } = asMap(spec);
+  return replicas !== 0 && suspend !== true;
+}
+
+/** These programs ask each server for its role, or need no master. */
+const tool = /^(\w*(exporter|insight|commander)|haproxy|predixy|operator|prometheus)$/;
+
+function roleOf(
+  index: SourceIndex,
+  workload: KubeObject,
+  containers: readonly Container[],
+): Client['role'] {
+  const isTool = containers.every(
+    ({ isInit, spec }) => isInit || imageWords(spec).some((word) => tool.test(word)),
+  );
+  if (isTool || administration.test(podTexts(index, workload).script)) return 'tool';
+  return isBatch(workload) ? 'job' : 'app';
+}
