@@ -1,6 +1,7 @@
 /** Finds what each probe names among the set-up's objects. */
 
 import { podTemplatePath } from '../kube/pod-template.ts';
+import { isHeadless, portsOf } from '../kube/service-ports.ts';
 import type { ExecTarget, ProbePlan, UrlTarget } from '../model/application/probes/probe.ts';
 import { asList, asMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
@@ -85,15 +86,12 @@ export function addressOf(
 }
 
 function portOf(probe: ProbePlan, { port: given }: UrlTarget, service: KubeObject): number {
-  const { clusterIP, ports } = asMap(service.spec);
   // The name of a headless Service stands for its pods, so nothing maps its ports.
-  const isHeadless = clusterIP === 'None';
-  if (isHeadless && given !== null) return given;
-  const numbers = asList(ports)
-    .map(asMap)
+  if (isHeadless(service) && given !== null) return given;
+  const numbers = portsOf(service)
     .filter(({ protocol }) => (protocol ?? 'TCP') === 'TCP')
     .map(({ port, targetPort }) =>
-      Number(isHeadless && typeof targetPort === 'number' ? targetPort : port),
+      Number(isHeadless(service) && typeof targetPort === 'number' ? targetPort : port),
     );
   const wanted = given ?? (numbers.length === 1 ? numbers[0] : undefined) ?? 80;
   if (numbers.includes(wanted)) return wanted;

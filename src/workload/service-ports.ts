@@ -1,3 +1,4 @@
+import { portsOf } from '../kube/service-ports.ts';
 import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 
@@ -17,7 +18,11 @@ const pagePorts: readonly number[] = [80, 8080, 8000, 3000, 5000];
  * named.
  */
 export function portsToTry(service: KubeObject, wanted: string | null): readonly ServicePort[] {
-  const ports = portsOf(service);
+  const ports = portsOf(service).map(({ name = '', port, targetPort }) => ({
+    name,
+    port,
+    targetPort,
+  }));
   if (wanted !== null) {
     const named = ports.find(({ name, port }) => name === wanted || String(port) === wanted);
     if (named) return [named];
@@ -34,17 +39,6 @@ export function portsToTry(service: KubeObject, wanted: string | null): readonly
 /** `http (80)`, or only the number when the port has no name. */
 export function portText({ name, port }: ServicePort): string {
   return name === '' ? String(port) : `${name} (${port})`;
-}
-
-function portsOf(service: KubeObject): readonly ServicePort[] {
-  const { ports = [] } = service.spec as {
-    ports?: readonly {
-      readonly name?: string;
-      readonly port: number;
-      readonly targetPort?: number | string;
-    }[];
-  };
-  return ports.map(({ name = '', port, targetPort = port }) => ({ name, port, targetPort }));
 }
 
 /** The Service of the user's app. Its existence was checked before anything was touched. */

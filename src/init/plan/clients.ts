@@ -1,16 +1,15 @@
 /** The clients that a plan leaves out, and the settings that bring them along. */
 import { stringify } from 'yaml';
+import { isHeadless, portNumber, portsOf } from '../../kube/service-ports.ts';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
-import { type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redactByPattern } from '../../model/text/secret-patterns.ts';
-import { isHeadless, portsOf, selects } from '../../source/parts/redis-service.ts';
-import { mayBeClient, serviceClients } from '../../source/parts/services/service-clients.ts';
+import { selects } from '../../source/parts/redis-service.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
+import type { Client } from '../../source/routes/route.ts';
+import { routingAround } from '../../source/routes/routing.ts';
 import { indexWhole, type SplitSource } from '../../source/select/left-out.ts';
-import { namesHost, podTexts, variablesOf } from '../../source/select/pod-texts.ts';
 import { podSpecOf, type SourceIndex } from '../../source/select/source-index.ts';
-import { hostsOf } from '../../source/select/supporting-workloads.ts';
-import { containersIn } from '../../source/server/pod.ts';
 
 export interface LeftOutClient {
   /** `Deployment/web` */
@@ -25,36 +24,26 @@ export function leftOutClients(
   selector: string | null,
 ): readonly LeftOutClient[] {
   const index = indexWhole(source);
-  const { redis, sentinels } = serverWorkloads(source.objects, selector);
-  const ofServers = serviceClients({ ...source, redis }).map(({ workload }) => workload);
-  const sentinelHosts = hostsOf(index, sentinels);
-  return sortedByName(index.workloads).flatMap((one) => {
-    if (source.objects.includes(one) || !mayBeClient(index, one)) return [];
-    const workload = `${one.kind}/${one.metadata.name}`;
-    const isClient =
-      ofServers.includes(workload) ||
-      sentinelHosts.some((host) => namesHost(podTexts(index, one).configuration, host));
-    return isClient ? { workload, probe: probeOf(index, one) } : [];
-  });
+  return leftOutApps(source, selector)
+    .filter(({ routes }) => routes.some(({ unknown }) => unknown === null))
+    .map(({ name, workload }) => ({ workload: name, probe: probeOf(index, workload) }));
 }
 
-/** Names the other workloads with a variable for Redis. In a run they would not find the servers. */
+function leftOutApps(source: SplitSource, selector: string | null): readonly Client[] {
+  const { redis } = serverWorkloads(source.objects, selector);
+  return routingAround({ ...source, redis }).clients.filter(
+    ({ role, workload }) => role === 'app' && !source.objects.includes(workload),
+  );
+}
+
+/** Names the other workloads with a setting for Redis. In a run they would not find the servers. */
 export function possibleClientNotes(
   source: SplitSource,
-  known: readonly LeftOutClient[],
+  selector: string | null,
 ): readonly string[] {
-  const index = indexWhole(source);
-  const names = sortedByName(index.workloads).flatMap((one) => {
-    const name = `${one.kind}/${one.metadata.name}`;
-    if (source.objects.includes(one) || !mayBeClient(index, one)) return [];
-    const variables = containersIn(one, (kind, named) =>
-      index.named(one, kind, named).at(-1),
-    ).flatMap((container) => [...variablesOf(index, container).keys()]);
-    const variable = variables.find((key) => /(redis|valkey)\w*(host|ur[il]|addr)/i.test(key));
-    return variable && !known.some(({ workload }) => workload === name)
-      ? `${name} (${variable})`
-      : [];
-  });
+  const names = leftOutApps(source, selector)
+    .filter(({ routes }) => routes.every(({ unknown }) => unknown !== null))
+    .map(({ name, routes: [first] }) => `${name} (${first?.setting.name || first?.setting.label})`);
   if (names.length === 0) return [];
   return [
     `possible clients that are left out, whose address the files do not show to be this Redis: ${names.join(', ')}`,
@@ -66,27 +55,23 @@ const httpPorts: readonly unknown[] = [80, 3000, 5000, 8000, 8080];
 /** The readiness probe knows a path that works. Without one, only a port that is meant for HTTP serves. */
 function probeOf(index: SourceIndex, workload: KubeObject): JsonMap | null {
   const containers = asList(podSpecOf(workload).containers).map(asMap);
-  const declared = containers.flatMap(({ ports }) => asList(ports).map(asMap));
-  const numberOf = (port: unknown): unknown =>
-    declared.find(({ name }) => name !== undefined && name === port)?.containerPort ?? port;
+  const numberOf = (port: unknown): unknown => portNumber(workload, port) ?? port;
   const routes = index
     .ofKind(workload, 'Service')
     .filter((service) => index.objects.includes(service) && selects(service, workload))
     .flatMap((service) =>
-      portsOf(service)
-        .map(asMap)
-        .map(({ name, appProtocol, port, targetPort = port }) => {
-          const target = numberOf(targetPort);
-          const protocol = asText(appProtocol ?? name);
-          const isHttp =
-            /^(http|web)($|-)/.test(protocol ?? '') ||
-            (httpPorts.includes(port) && !/grpc|https|tls/.test(protocol ?? ''));
-          return {
-            target,
-            isHttp,
-            url: `http://${service.metadata.name}:${isHeadless(service) ? target : port}`,
-          };
-        }),
+      portsOf(service).map(({ name, appProtocol, port, targetPort }) => {
+        const target = numberOf(targetPort);
+        const protocol = asText(appProtocol ?? name);
+        const isHttp =
+          /^(http|web)($|-)/.test(protocol ?? '') ||
+          (httpPorts.includes(port) && !/grpc|https|tls/.test(protocol ?? ''));
+        return {
+          target,
+          isHttp,
+          url: `http://${service.metadata.name}:${isHeadless(service) ? target : port}`,
+        };
+      }),
     );
   const ofReadiness = containers.flatMap(({ name, readinessProbe }): JsonMap[] => {
     const { httpGet, exec } = asMap(readinessProbe);

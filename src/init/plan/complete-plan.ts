@@ -155,7 +155,11 @@ export async function completePlan(
       checkWith(some).catch((error: unknown) => usageError(error).message),
     );
     return {
-      ...withNotes(draft, [...notes, ...possibleClientNotes(rendered, found), ...warnings]),
+      ...withNotes(draft, [
+        ...notes,
+        ...possibleClientNotes(rendered, source.selector ?? null),
+        ...warnings,
+      ]),
       status: 'accepted',
       problem: null,
       needsKind,

@@ -1,8 +1,10 @@
 /** Finds a changed password for which the server and its client do not both restart. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { placeholder } from '../../source/routes/settings.ts';
 import { indexWhole, suppliersOf } from '../../source/select/left-out.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
 import { contentOf, hasWord, podTexts } from '../../source/select/pod-texts.ts';
@@ -10,9 +12,9 @@ import { isBatch, type SourceIndex, textsIn } from '../../source/select/source-i
 import { isEncryptedSecret } from '../../source/stand-ins/declared-secrets.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { asksForReload } from '../../source/upgrade/reloader.ts';
+import { appsOf } from '../clients.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
 import type { Subject } from '../subject.ts';
-import { appsOf } from './lost-access.ts';
 
 interface Releases {
   readonly now: SourceIndex;
@@ -28,10 +30,6 @@ interface Rotation {
 
 /** With these, a script may bring the other side up to date. */
 const updatesByScript = /\b(config\W+set|acl\W+(setuser|load)|rollout\W+restart)\b/i;
-
-/** What Flux, envsubst, a template or a vault's plugin replaces on the way to the cluster. */
-export const placeholder =
-  /\$\{.+\}|\{\{.+\}\}|<path:.+>|^(<.+>|\$\w+|\$\(.+\)|#\{.+\}#?|__\w+__)$|^(vault:|[\w+]+:\/\/[^@]+$)/;
 
 export function oneSidedPasswords(
   release: LintedRelease,

@@ -1,20 +1,17 @@
 /** Rules about where a client connects, and what it expects there. */
 import { objectName } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
+import { isHeadless, podPortOf, portNumber, portsOf } from '../../kube/service-ports.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { didYouMean } from '../../model/text/suggestion.ts';
-import { isHeadless, portsOf, selects } from '../../source/parts/redis-service.ts';
+import { selects } from '../../source/parts/redis-service.ts';
+import { clusterDomain } from '../../source/routes/hosts.ts';
+import type { Address, Route } from '../../source/routes/route.ts';
+import { variablesOf } from '../../source/select/pod-texts.ts';
 import { redisWord } from '../../source/select/source-index.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { redisPort, sentinelPort } from '../../source/server/signs.ts';
-import {
-  type Client,
-  type ClientProblem,
-  type ClientRule,
-  clusterDomain,
-  portOf,
-  type Route,
-} from '../clients.ts';
+import type { ClientProblem, ClientRule, Target } from '../clients.ts';
 import { isDefault } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 
@@ -22,35 +19,50 @@ import type { Subject } from '../subject.ts';
  * Whether the client depends on this address. A list needs only one that works, a variable may
  * override a file or a script, and charts often render the settings of a mode that is not in use.
  */
-function isNeeded(route: Route, { routes, variables }: Client): boolean {
-  const { variable, scheme, setting, port, isSure } = route;
-  const working = routes.filter(
-    (one) => one !== route && one.reached.length > 0 && missingPod(one) === null,
+function isNeeded(target: Target): boolean {
+  const { client, container, setting, scheme, host, port, addresses, isCertain } = target;
+  const works = (one: Address): boolean =>
+    (one.reached.length > 0 || one.proxy !== null) &&
+    one.defect?.kind !== 'port' &&
+    missingPod(one) === null;
+  const others = client.routes.filter(
+    (one) => one.container === container && one.setting !== setting,
   );
-  if (!isSure || working.some((one) => one.setting === setting)) return false;
-  if (variable === '') {
-    const mayBeOverridden = [...variables.keys()].some((name) =>
-      /redis.*(url|host|port|addr)/i.test(name),
-    );
-    return scheme !== '' && working.length === 0 && !mayBeOverridden;
+  const working = others.filter((one) => one.addresses.some(works));
+  if (!isCertain || addresses.some((one) => (one.host !== host || one.port !== port) && works(one)))
+    return false;
+  if (setting.kind !== 'variable') {
+    const mayBeOverridden = others.some((one) => one.setting.kind === 'variable');
+    return (scheme !== '' || setting.name !== '') && working.length === 0 && !mayBeOverridden;
   }
-  const isOfMode = ({ variable: name }: Route) => /sentinel|cluster|tls|ssl/i.test(name);
-  if (isOfMode(route) || port === sentinelPort) return working.length === 0;
-  return !working.some(
-    (one) => isOfMode(one) || one.related.some(({ name }) => name === variable && scheme === ''),
-  );
+  const isOfMode = (one: Route): boolean => /sentinel|cluster|tls|ssl/i.test(one.setting.name);
+  if (isOfMode(target) || port === sentinelPort) return working.length === 0;
+  return !working.some((one) => isOfMode(one) || (one.related.includes(setting) && scheme === ''));
 }
 
-function problemOf(route: Route, isError: boolean, mistake: string): ClientProblem {
+function problemOf(
+  target: Target,
+  isError: boolean,
+  mistake: string,
+  setting = target.setting,
+): ClientProblem {
   return {
-    origin: route.origin,
+    origin: setting.origin,
     severity: isError ? 'error' : 'warning',
-    message: `${route.setting} ${mistake}`,
+    message: `${setting.label} ${mistake}`,
+    // A file may have keys for a profile that is not in use.
+    ...(target.setting.within && target.scheme === '' && { errorIfNew: true }),
   };
 }
 
+/** The port without TLS. Where a script hides it, the usual one. */
+function portOf(server: Subject): number {
+  const usual = server.kind === 'data' ? redisPort : sentinelPort;
+  return Number(settingValue(server, 'port', String(usual)) ?? usual);
+}
+
 /** Why the name of a StatefulSet's pod does not resolve; null when it may. */
-function missingPod({ pod, service, behind }: Route): string | null {
+function missingPod({ pod, service, behind }: Address): string | null {
   const [, owner, ordinal] = /^(.+)-(\d+)$/.exec(pod ?? '') ?? [];
   const server = behind.find(({ workload }) => objectName(workload) === `StatefulSet ${owner}`);
   if (!server || !service) return null;
@@ -65,37 +77,44 @@ function missingPod({ pod, service, behind }: Route): string | null {
     : null;
 }
 
-function unknownHost(route: Route, client: Client): ClientProblem | null {
-  const { host, pod, service, origin } = route;
+function unknownHost(target: Target): ClientProblem | null {
+  const { host, pod, service, setting, defect } = target;
   if (service) {
-    const why = missingPod(route);
+    const why = missingPod(target);
     if (why === null) return null;
     return problemOf(
-      route,
-      isNeeded(route, client),
+      target,
+      isNeeded(target),
       `names pod ${pod} of ${objectName(service)}, but ${why}`,
     );
   }
-  const { index, release, routes, container, variables } = client;
-  const isLocal = clusterDomain.test(host) || !/[._]|^localhost$/.test(host);
-  if (!isLocal || !route.variable || container.pod.hostAliases || routes.some((one) => one.service))
-    return null;
-  // A bare word under another name may be a switch or a master's name.
-  if (!route.scheme && !/host|addr|node/i.test(route.variable)) return null;
+  const { index, release, client, container } = target;
+  const name = host.split('.')[pod === null ? 0 : 1] ?? '';
+  if (defect === null) {
+    const isLocal =
+      /^[a-z\d.-]+$/.test(host) && (clusterDomain.test(host) || !/\.|^localhost$/.test(host));
+    const hasService = client.routes.some((one) =>
+      one.addresses.some((address) => address.service),
+    );
+    if (!isLocal || setting.kind !== 'variable' || container.pod.hostAliases || hasService)
+      return null;
+    if (index.named(client.workload, 'Service', name).some(({ spec }) => asMap(spec).externalName))
+      return null;
+  }
   // An operator's Services are in no manifest.
   if (index.objects.some((one) => isCustomResource(one) && redisWord.test(one.kind))) return null;
   const services = release.servers
     .flatMap(({ selectedBy }) => selectedBy)
     .filter(({ kind }) => kind === 'Service');
   const names = services.map(({ metadata }) => metadata.name);
-  const name = host.split('.')[pod === null ? 0 : 1] ?? '';
   const namespace = services[names.indexOf(name)]?.metadata.namespace;
   const mayBeSecret =
-    origin.object.kind === 'Secret' || !variables.get(route.variable)?.value?.includes(host);
+    setting.origin.object.kind === 'Secret' ||
+    !variablesOf(index, container).get(setting.name)?.value?.includes(host);
   return {
     ...problemOf(
-      route,
-      false,
+      target,
+      defect !== null && isNeeded(target),
       `names ${mayBeSecret ? 'a host' : `host ${host}`} for which these manifests have no Service`,
     ),
     hint: namespace ? `; Service ${name} is in namespace ${namespace}` : didYouMean(name, names),
@@ -118,90 +137,94 @@ function podPorts(server: Subject, behind: readonly Subject[]): number[] {
   return [portOf(server), ...set, ...declared];
 }
 
+function hasOtherPods({ index, service, behind }: Target): boolean {
+  return index.workloads.some(
+    (one) => service && selects(service, one) && !behind.some(({ workload }) => workload === one),
+  );
+}
+
 /** The Service has the client's port, and leads it to one that the pods lack. */
-function wrongTarget(route: Route, client: Client, port: number): ClientProblem | null {
-  const { service, behind, pod } = route;
+function wrongTarget(target: Target): ClientProblem | null {
+  const { service, behind, pod, port } = target;
   if (service === null || isHeadless(service) || pod !== null || behind.length === 0) return null;
   const index = portsOf(service).findIndex((one) => one.port === port);
   const entry = portsOf(service)[index];
-  const hasOtherPods = client.index.workloads.some(
-    (one) => selects(service, one) && !behind.some(({ workload }) => workload === one),
-  );
-  if (entry === undefined || hasOtherPods) return null;
-  const { targetPort = port } = entry;
+  if (entry === undefined || hasOtherPods(target)) return null;
+  const { targetPort } = entry;
   const ports = behind.flatMap((server) => podPorts(server, behind));
-  const names = behind
-    .flatMap(({ containers }) => containers)
-    .flatMap(({ spec }) => asList(spec.ports).map((one) => asMap(one).name));
   const mayExist =
     typeof targetPort === 'string'
-      ? names.includes(targetPort)
+      ? behind.some(({ workload }) => portNumber(workload, targetPort))
       : ports.includes(targetPort) || ports.includes(Number.NaN);
   if (mayExist) return null;
-  const isOnlyPort = route.port !== null || portsOf(service).length === 1;
+  const isOnlyPort = target.portSetting !== null || portsOf(service).length === 1;
   return {
     origin: { object: service, path: ['spec', 'ports', index] },
-    severity: isOnlyPort && isNeeded(route, client) ? 'error' : 'warning',
-    message: `${route.setting} names ${objectName(service)}, whose port ${port} leads to targetPort ${targetPort}, which its pods do not have`,
+    severity: isOnlyPort && isNeeded(target) ? 'error' : 'warning',
+    message: `${target.setting.label} names ${objectName(service)}, whose port ${port} leads to targetPort ${targetPort}, which its pods do not have`,
   };
 }
 
-function wrongPort(route: Route, client: Client): ClientProblem | null {
-  const { service, behind, scheme, portVariable, related, options } = route;
+function wrongPort(target: Target): ClientProblem | null {
+  const { service, behind, scheme, port, portSetting, related } = target;
+  if (service === null) return null;
   const isComplete =
     /^(redis|valkey)$/.test(scheme) &&
-    !/sentinel|port/i.test(options + related.map(({ name }) => name).join());
-  const port = route.port ?? (isComplete ? redisPort : null);
-  if (service === null) return null;
-  const misdirected = wrongTarget(route, client, port ?? redisPort);
-  if (misdirected !== null || port === null) return misdirected;
+    !target.masterName &&
+    !related.some(({ name }) => /sentinel/i.test(name));
+  const misdirected = wrongTarget(target);
+  if (misdirected !== null || (portSetting === null && !isComplete)) return misdirected;
   // A name of pods leads to their own ports, whatever the Service lists.
-  const isDirect = isHeadless(service) || route.pod !== null;
+  const isDirect = isHeadless(service) || target.pod !== null;
   const listed = portsOf(service).map((one) => Number(one.port));
   const ports = isDirect ? behind.flatMap((server) => podPorts(server, behind)) : listed;
   if (ports.length === 0 || ports.includes(port)) return null;
-  const hasOtherPods =
-    isDirect &&
-    client.index.workloads.some(
-      (one) => selects(service, one) && !behind.some(({ workload }) => workload === one),
-    );
-  const isKnown = !ports.includes(Number.NaN) && !hasOtherPods;
+  const isKnown = !ports.includes(Number.NaN) && !(isDirect && hasOtherPods(target));
   if (!isKnown && listed.includes(port)) return null;
   // The host may go with another of the client's ports, such as that for the Sentinels.
   const hasOtherPort =
-    portVariable &&
+    portSetting !== target.setting &&
     related.some(({ value }) => value && ports.some((one) => one > 0 && one === Number(value)));
-  const setting = portVariable ? `variable ${portVariable.name}` : route.setting;
   const lacks = isDirect
     ? `the pods of ${objectName(service)} do not have`
     : `${objectName(service)} does not have`;
   return {
-    origin: (portVariable ?? route).origin,
-    severity: isKnown && !hasOtherPort && isNeeded(route, client) ? 'error' : 'warning',
-    message: `${setting} ${route.port === null ? 'implies' : 'names'} port ${port}, which ${lacks}`,
+    ...problemOf(
+      target,
+      isKnown && !hasOtherPort && isNeeded(target),
+      `${portSetting === null ? 'implies' : 'names'} port ${port}, which ${lacks}`,
+      portSetting ?? target.setting,
+    ),
     hint: ` (only ${[...new Set(ports.filter(Boolean))].join(', ')})`,
   };
 }
 
-function wrongMode(route: Route, client: Client): ClientProblem | null {
-  const { reached, scheme, variable, options, service, port } = route;
+function wrongMode(target: Target): ClientProblem | null {
+  const { reached, scheme, mode, database, service, port, portSetting } = target;
   // Where the port is hidden, it is not known which process answers.
   if (
     !service ||
     reached.length === 0 ||
-    reached.some((one) => settingValue(one, 'port', '') === null)
+    (port !== sentinelPort && reached.some((one) => settingValue(one, 'port', '') === null))
   )
     return null;
   const found = (isProven: boolean, wanted: string, actual: string) =>
     problemOf(
-      route,
-      isProven && isNeeded(route, client),
+      target,
+      isProven && isNeeded(target),
       `${wanted}, but its port of ${objectName(service)} leads to ${actual}`,
     );
-  if (/^(rediss|valkeys)$/.test(scheme) && port !== null)
+  const isPlainPort = reached.some(
+    (one) => (podPortOf(service, port, one.workload) ?? port) === portOf(one),
+  );
+  if (/^(rediss|valkeys)$/.test(scheme) && portSetting !== null && isPlainPort)
     return found(true, 'asks for TLS', 'a port without TLS');
-  if (reached.some(({ kind }) => kind === 'sentinel')) return null;
-  if (/sentinel/.test(scheme) || /sentinel(s|_(host|node|addr)\w*)$/i.test(variable)) {
+  if (reached.some(({ kind }) => kind === 'sentinel')) {
+    return mode === 'plain' && target.client.role !== 'tool'
+      ? { ...found(true, 'asks for a data server', 'a Sentinel'), errorIfNew: true }
+      : null;
+  }
+  if (mode === 'sentinel') {
     return found(/sentinel/.test(scheme), 'asks for a Sentinel', 'a data server');
   }
   if (
@@ -210,14 +233,13 @@ function wrongMode(route: Route, client: Client): ClientProblem | null {
   ) {
     return found(true, 'asks for a cluster', 'a server without cluster mode');
   }
-  const database = scheme && /^\/([1-9]\d?)(\?|$)/.exec(options)?.[1];
   const lacksIt = (one: Subject) =>
-    Number(settingValue(one, 'databases', '16') ?? Number.NaN) <= Number(database);
+    Number(settingValue(one, 'databases', '16') ?? Number.NaN) <= database;
   if (database && reached.every((one) => !one.isCluster && lacksIt(one))) {
-    return found(true, `selects database ${database}`, 'a server with too few databases');
+    return found(scheme !== '', `selects database ${database}`, 'a server with too few databases');
   }
   return database && reached.every((one) => one.isCluster && isDefault(one, 'cluster-databases'))
-    ? found(true, `selects database ${database}`, 'a cluster, which has only database 0')
+    ? found(scheme !== '', `selects database ${database}`, 'a cluster, which has only database 0')
     : null;
 }
 
@@ -226,7 +248,8 @@ export const clientAddressRules: readonly ClientRule[] = [
     id: 'client-host-unknown',
     description: "a client's address of Redis names a Service or a pod that the manifests lack",
     severity: {
-      errorWhen: "the client's only address is a pod name that the StatefulSet does not give",
+      errorWhen:
+        "the client's only address is a pod name that the StatefulSet does not give, or a local name that a change brings in place of Redis's",
     },
     fix: { summary: 'Correct the host; if it is created elsewhere, suppress this rule' },
     confirm: 'kubectl get services,endpointslices',
@@ -250,7 +273,7 @@ export const clientAddressRules: readonly ClientRule[] = [
   {
     id: 'client-mode-wrong',
     description:
-      'a client asks for TLS, a Sentinel, a cluster or a database that its address does not offer',
+      'a client asks for TLS, a Sentinel, a data server, a cluster or a database that its address does not offer',
     severity: { errorWhen: 'a URL says so, and no other setting may replace it' },
     fix: {
       summary: 'Make the address fit the server; if the app does not use it, suppress this rule',

@@ -12,8 +12,8 @@ import { isBatch, type SourceIndex, textsIn } from '../../source/select/source-i
 import { makersOf } from '../../source/select/supporting-workloads.ts';
 import { declaredSecrets } from '../../source/stand-ins/declared-secrets.ts';
 import { type SecretUse, secretUses } from '../../source/stand-ins/secret-uses.ts';
+import { appsOf } from '../clients.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
-import { appsOf } from './lost-access.ts';
 
 interface Use extends Pick<SecretUse, 'name' | 'reader' | 'path' | 'keys' | 'isWhole' | 'reads'> {
   readonly mayBeBlank?: boolean;

@@ -1,48 +1,17 @@
 /** What stands between the clients and the servers. */
-import { imagesOf } from '../../kube/pod-template.ts';
 import { asMap } from '../../model/json-value.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
 import { oneServer } from '../../remedy/workload.ts';
+import { type ProxyLine, type Section, sectionsOf } from '../../source/routes/proxy-config.ts';
+import { isProxyProgram } from '../../source/routes/proxy-program.ts';
 import { likelyNumber } from '../../source/server/likely.ts';
-import type { Origin } from '../../source/server/pod.ts';
+import { containersIn } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
+import { containersOf } from '../../source/server/texts.ts';
 import { isDefault, type LintRule } from '../rule.ts';
 import { hasSeveralPods, type Namespace } from '../subject.ts';
 import { servicesOf } from './access.ts';
-
-interface ProxyLine {
-  readonly words: readonly string[];
-  readonly origin: Origin;
-}
-
-/** A section of haproxy.cfg. Its lines begin with those of the defaults before it. */
-interface Section {
-  readonly head: ProxyLine;
-  readonly lines: ProxyLine[];
-}
-
-function sectionsIn(text: string, file: Origin): readonly Section[] {
-  const sections: Section[] = [];
-  for (const [line, content] of text.split('\n').entries()) {
-    const own = {
-      words: content.replace(/#.*/, '').trim().split(/\s+/),
-      origin: { ...file, line },
-    };
-    const [keyword = ''] = own.words;
-    if (!/^(global|defaults|frontend|backend|listen|resolvers|peers)$/.test(keyword)) {
-      sections.at(-1)?.lines.push(own);
-      continue;
-    }
-    const from = own.words.at(-2) === 'from' ? own.words.at(-1) : undefined;
-    const defaults = sections.findLast(
-      ({ head: { words } }) =>
-        words[0] === 'defaults' && (from ? words[1] === from : keyword !== 'defaults'),
-    );
-    sections.push({ head: own, lines: [...(defaults?.lines ?? [])] });
-  }
-  return sections;
-}
 
 const unitsMs: Readonly<Record<string, number>> = {
   '': 1,
@@ -94,16 +63,17 @@ const backendsByNamespace = new WeakMap<Namespace, readonly Backend[]>();
 function backendsIn(namespace: Namespace): readonly Backend[] {
   const known = backendsByNamespace.get(namespace);
   if (known) return known;
-  const proxies = JSON.stringify(
-    namespace.objects.filter((one) => imagesOf(one).some((image) => image.includes('haproxy'))),
-  );
-  const backends = namespace.objects
-    .filter(({ kind, metadata }) => kind === 'ConfigMap' && proxies.includes(`"${metadata.name}"`))
-    .flatMap((object) =>
-      Object.entries(asMap(object.data)).flatMap(([key, text]) =>
-        impatientBackends(sectionsIn(String(text), { object, path: ['data', key] })),
-      ),
-    );
+  const found = namespace.objects
+    .filter((one) => containersIn(one).some(isProxyProgram))
+    .flatMap((one) => containersOf(namespace.objects, one))
+    .flatMap((container) => impatientBackends(sectionsOf(container)))
+    .filter(({ head }) => head.origin.object.kind === 'ConfigMap');
+  // Several containers may mount one file.
+  const byPlace = found.map((one) => {
+    const { object, path, line } = one.head.origin;
+    return [[object.metadata.name, path, line].join(), one] as const;
+  });
+  const backends = [...new Map(byPlace).values()];
   backendsByNamespace.set(namespace, backends);
   return backends;
 }

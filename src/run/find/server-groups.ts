@@ -2,8 +2,8 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';
 import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import type { NodeView } from '../../model/view.ts';
-import { mentions, textOf } from '../../source/parts/mentions.ts';
 import { owningResource } from '../../source/parts/operators.ts';
+import { isConfiguredWith } from '../../source/routes/hosts.ts';
 import { liveServerPods, podUidOf, type WorldState } from '../../topology/state.ts';
 
 /** The pods of Redis servers that belong together, sorted by name. */
@@ -30,10 +30,9 @@ export function serverGroupsOf(
   }
   const all = [...byWorkload].map(([name, pods]) => ({ name, pods }));
   const names = new Map(all.map(({ name, pods }) => [name, hostNames(objects, name, pods)]));
-  const jobs = objects.filter(({ kind }) => kind === 'Job').map((job) => textOf(objects, job));
+  const jobs = objects.filter(({ kind }) => kind === 'Job');
   const groups: Group[] = [];
   for (const own of all) {
-    const text = textOf(objects, objects.find(isWorkload(own.name)));
     const related = groups.filter(({ members }) =>
       members.some((other) => {
         const otherNames = names.get(other.name) ?? [];
@@ -42,9 +41,11 @@ export function serverGroupsOf(
           shareService(objects, own.pods, other.pods) ||
           reportsPeer(world, own.pods, other.pods, otherNames) ||
           reportsPeer(world, other.pods, own.pods, ownNames) ||
-          mentions(text, otherNames) ||
-          mentions(textOf(objects, objects.find(isWorkload(other.name))), ownNames) ||
-          jobs.some((job) => mentions(job, ownNames) && mentions(job, otherNames))
+          isConfiguredWith(objects, objects.find(isWorkload(own.name)), otherNames) ||
+          isConfiguredWith(objects, objects.find(isWorkload(other.name)), ownNames) ||
+          jobs.some((job) =>
+            [ownNames, otherNames].every((some) => isConfiguredWith(objects, job, some)),
+          )
         );
       }),
     );

@@ -1,5 +1,6 @@
 /** Finds a Service that leads nowhere, as with a wrong targetPort, by connecting to it. */
-import { isHeadless, portsOf, serversIn } from '../../source/parts/redis-service.ts';
+import { isHeadless, portsOf } from '../../kube/service-ports.ts';
+import { serversIn } from '../../source/parts/redis-service.ts';
 import { servicesOfClients } from '../../source/parts/services/service-clients.ts';
 import { SetupBroken, type TopologyContext } from '../context.ts';
 import { redisServers } from '../watch/world.ts';

@@ -5,12 +5,13 @@ import { UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
+import { isConfiguredWith } from '../routes/hosts.ts';
 import { likelyLines } from '../server/likely.ts';
 import { type Server, serversOf, settingValue } from '../server/server.ts';
 import { mountedFiles, withoutComments } from '../server/texts.ts';
 import type { Setup } from '../setup.ts';
 import { dataServerOf } from './declared-servers.ts';
-import { mentions, textOf } from './mentions.ts';
+import { hostNamesOf } from './neighbours.ts';
 import { markedPart, maySelect, podOf, serversIn } from './redis-service.ts';
 import { selectorAdvice, selectorOf } from './setup-selector.ts';
 import { serverWorkloads } from './workloads.ts';
@@ -97,15 +98,9 @@ function namedServers(
   objects: readonly KubeObject[],
   redis: Group,
 ): (workload: KubeObject) => Group {
-  const hosts = redis.map((server) =>
-    [server, ...objects.filter((service) => maySelect(objects, service, server))].map(
-      ({ metadata }) => metadata.name,
-    ),
-  );
-  return (workload) => {
-    const text = textOf(objects, workload);
-    return redis.filter((_, index) => mentions(text, hosts[index] ?? []));
-  };
+  const hosts = redis.map((server) => hostNamesOf(objects, server));
+  return (workload) =>
+    redis.filter((_, index) => isConfiguredWith(objects, workload, hosts[index] ?? []));
 }
 
 function replicasOf({ spec }: KubeObject): number {

@@ -1,7 +1,7 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isConfiguredWith } from '../routes/hosts.ts';
 import { serverContainers } from './declared-servers.ts';
-import { mentions, textOf } from './mentions.ts';
 import { maySelect } from './redis-service.ts';
 
 /** The workloads with a data server that are not among `servers`. */
@@ -38,10 +38,14 @@ export function namesServers(
   workload: KubeObject,
   servers: readonly KubeObject[],
 ): boolean {
-  const hosts = servers.flatMap((server) => [
-    server,
-    ...objects.filter((service) => maySelect(objects, service, server)),
-  ]);
-  const names = hosts.map(({ metadata }) => metadata.name);
-  return names.length > 0 && mentions(textOf(objects, workload), names);
+  return isConfiguredWith(
+    objects,
+    workload,
+    servers.flatMap((server) => hostNamesOf(objects, server)),
+  );
+}
+
+export function hostNamesOf(objects: readonly KubeObject[], server: KubeObject): readonly string[] {
+  const services = objects.filter((service) => maySelect(objects, service, server));
+  return [server, ...services].map(({ metadata }) => metadata.name);
 }

@@ -1,4 +1,5 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { isHeadless, podPortOf, portsOf, serviceSpecOf } from '../../kube/service-ports.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import { compareNames, type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';
@@ -97,7 +98,7 @@ export function dataPort(
 /** The Service without those labels in its selector that the workload's pods may only get later. */
 function withTemplateSelector(service: KubeObject, workload: KubeObject): KubeObject {
   const given = podOf(workload).metadata?.labels ?? {};
-  const asked = Object.entries((service.spec as ServiceSpec).selector ?? {});
+  const asked = Object.entries(serviceSpecOf(service).selector ?? {});
   // A pod's name selects its StatefulSet even without another label.
   const namesItsPod = asked.some(
     ([label, value]) =>
@@ -106,7 +107,7 @@ function withTemplateSelector(service: KubeObject, workload: KubeObject): KubeOb
   );
   const known = Object.fromEntries(asked.filter(([label]) => label in given));
   const selector = { ...(namesItsPod && given), ...known };
-  return { ...service, spec: { ...(service.spec as ServiceSpec), selector } };
+  return { ...service, spec: { ...serviceSpecOf(service), selector } };
 }
 
 /** Like `selects`, also for a Service that asks for a role or for a single pod's name. */
@@ -152,7 +153,11 @@ export function serviceOf(
     return portsOf(object)
       .toSorted((a, b) => Number(b.port === wanted.usual) - Number(a.port === wanted.usual))
       .flatMap((entry) => {
-        const leads = selected.some((workload) => leadsToServer(object, entry, workload, wanted));
+        const leads = selected.some(
+          (workload) =>
+            podPortOf(object, entry.port, workload) ===
+            (wanted.server(workload)?.port ?? Number.NaN),
+        );
         const { name } = object.metadata;
         return selected.length > 0 ? [{ name, port: entry.port, leads }] : [];
       });
@@ -200,51 +205,8 @@ function headlessPort(service: KubeObject, { port, isComputed }: Server): number
   return isComputed && !listed.includes(port) ? (listed[0] ?? port) : port;
 }
 
-interface ServiceEntry {
-  readonly name?: string;
-  readonly port: number;
-  readonly targetPort?: number | string;
-}
-
-interface ServiceSpec {
-  readonly type?: string;
-  readonly clusterIP?: string;
-  readonly selector?: Readonly<Record<string, string>>;
-  readonly ports?: readonly ServiceEntry[];
-}
-
-export function portsOf({ kind, spec }: KubeObject): readonly ServiceEntry[] {
-  return kind === 'Service' ? ((spec as ServiceSpec).ports ?? []) : [];
-}
-
 export function selects(service: KubeObject, workload: KubeObject): boolean {
   return serviceSelects(service, podOf(workload).metadata?.labels ?? {});
-}
-
-/** A headless Service resolves to the pods, so its `port` counts and not its `targetPort`. */
-function leadsToServer(
-  service: KubeObject,
-  { port, targetPort = port }: ServiceEntry,
-  workload: KubeObject,
-  wanted: ServerKind,
-): boolean {
-  const pod = podOf(workload);
-  const server = wanted.server(workload);
-  if (server === null) return false;
-  if (isHeadless(service)) return port === server.port;
-  if (typeof targetPort === 'number') return targetPort === server.port;
-  const { containers = [] } = (pod.spec ?? {}) as {
-    containers?: readonly {
-      ports?: readonly { name?: string; containerPort: number }[];
-    }[];
-  };
-  return containers.some(({ ports = [] }) =>
-    ports.some(({ name, containerPort }) => name === targetPort && containerPort === server.port),
-  );
-}
-
-export function isHeadless({ kind, spec }: KubeObject): boolean {
-  return kind === 'Service' && (spec as ServiceSpec).clusterIP === 'None';
 }
 
 export function podOf(workload: KubeObject): KubeObject {

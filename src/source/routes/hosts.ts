@@ -1,6 +1,6 @@
 /** The one reader of addresses: which hosts a setting names, and in which form. */
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { SourceIndex } from '../select/source-index.ts';
+import { indexSource, type SourceIndex } from '../select/source-index.ts';
 import { containersIn } from '../server/pod.ts';
 import { partOfName } from './connection.ts';
 import type { Setting } from './route.ts';
@@ -25,7 +25,7 @@ export interface WrittenAddress {
   readonly options: string;
 }
 
-const mark = String.raw`\$\{[^}]*\}|\$\([^)]*\)|\{\{[^}]*\}\}|<[\w-]+>|%\w+%`;
+const mark = String.raw`\$\{[^}]*\}|\$\([^)]*\)|\{\{[^}]*\}\}|<[\w-]+>|%\w+%|\$(?=\w)`;
 const host = String.raw`(?:${mark}|[\w.-])+`;
 const hostAndPort = new RegExp(String.raw`(${host})(?::(\d+|${mark}))?`, 'g');
 const hostList = String.raw`${hostAndPort.source}(?:(?:[,;] ?|(?<=:\d+) )${hostAndPort.source}(?![\w=]))*`;
@@ -38,7 +38,7 @@ const url = new RegExp(
   'g',
 );
 const hostInText = new RegExp(
-  String.raw`(?<lookup>\b(?:nslookup|getent a?hosts|dig|ping)\s+["']?)?(?<![\w.$<{%-])(?<name>${host})(?::(?<port>\d+|${mark})|(?=[\s"',]+(?<near>\d{2,5})\b))?`,
+  String.raw`(?<lookup>\b(?:nslookup|getent a?hosts|dig|ping)\s+["']?)?(?<![\w.$<{%-])(?<name>${host})(?::(?<port>\d+|${mark})|(?=[\s"',]+(?<near>\d{2,5})\b)|)`,
   'g',
 );
 /** In `sentinel down-after-milliseconds NAME 5000` the master's name looks like a host with a port. */
@@ -103,7 +103,7 @@ function hostsInText(text: string): WrittenAddress[] {
 /** Whether a host begins with one of the names, alone or after the name of a pod or an SRV record. */
 export function isHostOf(written: string, names: readonly string[]): boolean {
   const [first = '', second = ''] = written.replace(/^_[\w-]+\._tcp\./, '').split('.');
-  const isPod = /[\d})%>]$/.test(first);
+  const isPod = /[\d})%>]$|\$/.test(first);
   const candidates = [first, ...(isPod ? [first.replace(/-(\d+|\W.*)$/, ''), second] : [])];
   return candidates.some((one) => names.includes(one));
 }
@@ -126,6 +126,21 @@ export function namesHost(
     .some(
       (setting) => counts(setting) && mention.test(setting.value ?? '') && hasHost(setting, names),
     );
+}
+
+const indexes = new WeakMap<readonly KubeObject[], SourceIndex>();
+
+/** As `namesHost`, for a part of Redis. Two set-ups may inherit each other's addresses from one ConfigMap. */
+export function isConfiguredWith(
+  objects: readonly KubeObject[],
+  workload: KubeObject | undefined,
+  names: readonly string[],
+): boolean {
+  const index = indexes.get(objects) ?? indexSource(objects, () => null);
+  indexes.set(objects, index);
+  return (
+    workload !== undefined && namesHost(index, workload, names, ({ isInherited }) => !isInherited)
+  );
 }
 
 export function scriptNamesHost(script: string, name: string): boolean {

@@ -2,26 +2,15 @@
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { Container } from '../server/pod.ts';
 import { imageWords, redisPort } from '../server/signs.ts';
-import { commandOf, withoutComments, withVariables } from '../server/texts.ts';
+import { type Listener, listenersOf } from './proxy-config.ts';
 
 const followingProxy = /^(haproxy|predixy|(redis|valkey|sentinel)-(sentinel-)?(proxy|tunnel))\b/;
 const anyProxy =
   /(^|[/-])(haproxy|envoy|twemproxy|nutcracker|predixy|corvus|camellia)([-:@]|$)|(redis|valkey|sentinel)[\w-]*(proxy|tunnel)/;
 
-/** HAProxy's `bind`, Predixy's `Bind`, or a Sentinel proxy's `-listen`: the addresses, then the options. */
-const listenSetting = /(?:(?<![\w-])[Bb]ind[ \t]+|-listen[= ])(\S+)(?=(.*))/g;
-/** No other pod reaches a loopback address or a Unix socket. */
-const localAddress = /^(ipv[46]@)?(127\.|localhost:|\[?::1\]?:)|^(unix@|abns@|\/)/;
 /** A proxy often has a port that leads to the replicas, and others that are not for Redis. */
 const forReads = /^(?!.*write).*(read|replica|slave|(^|-)ro$)/;
 const notForRedis = /metric|stat|export|health|probe|http|sentinel/;
-
-interface Listener {
-  /** NaN where a variable hides it. */
-  readonly port: number;
-  readonly isLocal: boolean;
-  readonly hasTls: boolean;
-}
 
 interface PortOfService {
   readonly name?: unknown;
@@ -54,8 +43,11 @@ export function listenerOf(
 ): 'proxy' | 'other' | 'undecided' {
   const proxies = running(pod).filter(isProxyProgram);
   if (proxies.length === 0) return 'other';
-  if (declaredPort(proxies, targetPort) || runsOnlyProxy(pod)) return 'proxy';
   const listeners = listenersIn(pod);
+  const target = Number(declaredPort(pod, targetPort)?.containerPort ?? targetPort);
+  if (port !== redisPort && listeners.some((one) => one.isHttp && one.port === target))
+    return 'other';
+  if (declaredPort(proxies, targetPort) || runsOnlyProxy(pod)) return 'proxy';
   const ports = listeners.filter(({ isLocal }) => !isLocal).map((one) => one.port);
   if (ports.includes(Number(targetPort))) return 'proxy';
   if (hasServer || declaredPort(running(pod), targetPort)) return 'other';
@@ -106,22 +98,4 @@ function listenersIn(pod: readonly Container[]): readonly Listener[] {
   const known = pod.filter(isProxyProgram);
   const own = (known.length > 0 ? known : running(pod)).flatMap(listenersOf);
   return own.length > 0 ? own : pod.filter(({ isInit }) => isInit).flatMap(listenersOf);
-}
-
-function listenersOf(container: Container): readonly Listener[] {
-  const { env } = container.spec;
-  const values = asList(env).map((entry) => String(asMap(entry).value));
-  const files = [...container.files.values()].map(({ text }) => text);
-  const text = withoutComments([commandOf(container), ...values, ...files].join('\n'));
-  return [...withVariables(text, env).matchAll(listenSetting)].flatMap(
-    ([, list = '', options = '']) =>
-      list
-        .replaceAll(/["']/g, '')
-        .split(',')
-        .map((address) => ({
-          port: Number(address.split(':').at(-1)),
-          isLocal: localAddress.test(address),
-          hasTls: /\sssl(\s|$)/.test(options),
-        })),
-  );
 }

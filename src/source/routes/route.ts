@@ -143,3 +143,15 @@ export function otherHeirs<S extends Server>(
         origin.path.at(-1) === setting.origin.path.at(-1),
     );
 }
+
+/** Whether a client may find the master through Sentinels, whichever other addresses it has. */
+export function asksSentinels({ routes }: Client): boolean {
+  return routes.some(
+    ({ mode, unknown, addresses }) =>
+      mode === 'sentinel' &&
+      (unknown?.mayBeThisRedis ||
+        addresses.some(
+          ({ behind, proxy }) => proxy || behind.some(({ kind }) => kind === 'sentinel'),
+        )),
+  );
+}

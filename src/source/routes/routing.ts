@@ -3,12 +3,11 @@ import { asMap } from '../../model/json-value.ts';
 import { compareNames, type KubeObject } from '../../model/kube/kube-object.ts';
 import { declaredServer, serverContainers } from '../parts/declared-servers.ts';
 import { servesNeighbours } from '../parts/neighbours.ts';
-import type { ServerChoice } from '../parts/part.ts';
-import { markedPart, serversIn } from '../parts/redis-service.ts';
-import { workloadsOf } from '../parts/wanted-pods.ts';
+import { partOf, type ServerChoice } from '../parts/part.ts';
+import { markedPart, podOf } from '../parts/redis-service.ts';
 import { indexWhole, type SplitSource } from '../select/left-out.ts';
 import { podTexts, variablesOf } from '../select/pod-texts.ts';
-import { isBatch, redisWord, type SourceIndex } from '../select/source-index.ts';
+import { isBatch, isWorkload, redisWord, type SourceIndex } from '../select/source-index.ts';
 import { administration } from '../select/supporting-workloads.ts';
 import { type Container, containersIn } from '../server/pod.ts';
 import { type Server, serversOf } from '../server/server.ts';
@@ -66,7 +65,10 @@ export function routingAround(
 ): Routing {
   const { objects, redis } = source;
   const selected = new Map(
-    redis.map((one) => [one, declaredServer(objects, one, true)?.name ?? '']),
+    redis.map((one) => [
+      one,
+      declaredServer(objects, one, markedPart(one) !== 'sentinel')?.name ?? '',
+    ]),
   );
   const servers = serversOf(objects, selected).filter(
     ({ kind, workload }) =>
@@ -82,8 +84,10 @@ export function routingOfSetup(
   setup: Placed & { readonly selector: ServerChoice },
   base?: Routing,
 ): Routing {
-  const redis = new Set([...serversIn(setup.objects), ...workloadsOf(setup)]);
-  return routingAround({ ...setup, redis: [...redis] }, base);
+  const redis = setup.objects.filter(
+    (one) => isWorkload(one) && !isBatch(one) && partOf(podOf(one), setup.selector) === 'redis',
+  );
+  return routingAround({ ...setup, redis }, base);
 }
 
 /** Whether a variable or a mounted key of the route's container is this password. */

@@ -17,7 +17,7 @@ const quotedOrComment = /("[^"\n]*"|'[^'\n]*')|(?<!\S)(?:#|\/\/\s).*/g;
 /** Longer lines are data or minified code. */
 const maxLineLength = 4096;
 /** `getenv("NAME", "default")`, in any language. */
-const lookupWithDefault = /(?<![\w.])[\w.]+\(["']([A-Z]\w+)["'],\s*["']?([^\s"')]*)["']?\)/g;
+const lookupWithDefault = /(?<![\w.])[\w.]+\(["']([A-Z]\w*)["'],\s*["']?([^\s"')]*)["']?\)/g;
 
 const keyForms = [
   String.raw`(?:--|-D)(?<flag>[a-z][\w.-]*)(?:=|\s+(?!-))`,

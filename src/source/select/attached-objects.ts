@@ -2,6 +2,7 @@
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { namesHost, scriptNamesHost } from '../routes/hosts.ts';
 import { bindingsOf } from './accounts.ts';
 import {
   declaredPorts,
@@ -11,7 +12,7 @@ import {
   serviceSelector,
   targetsOf,
 } from './pod-selectors.ts';
-import { namesHost, podTexts } from './pod-texts.ts';
+import { podTexts } from './pod-texts.ts';
 import { isBatch, ownNameOf, podSpecOf, redisWord, type SourceIndex } from './source-index.ts';
 
 /** The label selector by which an object applies to pods; null when it has none. */
@@ -88,10 +89,12 @@ export function calledServices(
   workload: KubeObject,
   isApp: boolean,
 ): readonly KubeObject[] {
-  const { script, configuration } = podTexts(index, workload);
+  const { script } = podTexts(index, workload);
   return index
     .ofKind(workload, 'Service')
-    .filter(({ metadata }) => namesHost(isApp ? configuration : script, metadata.name));
+    .filter(({ metadata: { name } }) =>
+      isApp ? namesHost(index, workload, [name]) : scriptNamesHost(script, name),
+    );
 }
 
 /** The workloads that get some of a Service's traffic. A port's name leads only to pods that have it. */

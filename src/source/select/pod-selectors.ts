@@ -1,4 +1,5 @@
-import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import { containerPortsOf, portsOf } from '../../kube/service-ports.ts';
+import { asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import {
   expressionsOf,
@@ -6,7 +7,7 @@ import {
   satisfies,
   serviceLabels,
 } from '../../model/kube/label-selector.ts';
-import { podLabelsOf, podSpecOf, type SourceIndex } from './source-index.ts';
+import { podLabelsOf, type SourceIndex } from './source-index.ts';
 
 const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 /** Kubernetes adds these to a workload's pods. */
@@ -71,18 +72,14 @@ export function selectsPodsOf(resource: KubeObject, selector: unknown): boolean 
 
 /** The numbers and names of the ports that a Service sends traffic to. */
 export function targetsOf(service: KubeObject): readonly unknown[] {
-  return asList(asMap(service.spec).ports)
-    .map(asMap)
-    .map(({ port, targetPort = port }) => targetPort);
+  return portsOf(service).map(({ targetPort }) => targetPort);
 }
 
 /** The numbers and names of the ports that a workload's containers declare. */
 export function declaredPorts(workload: KubeObject): readonly unknown[] {
-  return asList(podSpecOf(workload).containers)
-    .flatMap((container) => asList(asMap(container).ports).map(asMap))
-    .flatMap(({ name, containerPort }) =>
-      name === undefined ? [containerPort] : [name, containerPort],
-    );
+  return containerPortsOf(workload).flatMap(({ name, containerPort }) =>
+    name === undefined ? [containerPort] : [name, containerPort],
+  );
 }
 
 function requirementsOf(selector: unknown): readonly Requirement[] {

@@ -2,7 +2,6 @@
 
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { mentions } from '../parts/mentions.ts';
 import { below, type Container, containersIn, type Origin } from '../server/pod.ts';
 import { commandOf, namedFiles, withoutComments } from '../server/texts.ts';
 import { type SourceIndex, textsIn } from './source-index.ts';
@@ -96,7 +95,7 @@ export function variablesOf(
 }
 
 /** A text with the known variables replaced, as the kubelet or a shell would do it. */
-export function withValues(text: string, variables: ReadonlyMap<string, Variable>): string {
+function withValues(text: string, variables: ReadonlyMap<string, Variable>): string {
   return text.replaceAll(
     /\$(?:\((\w+)\)|\{(\w+)\}|(\w+))/g,
     (whole, ...names) => variables.get(names[0] ?? names[1] ?? names[2])?.value ?? whole,
@@ -120,22 +119,4 @@ function escaped(name: string): string {
 /** Whether a text has this name as a whole word; a pod's index may follow. */
 export function hasWord(text: string, name: string): boolean {
   return new RegExp(`(?<![\\w.-])${escaped(name)}(-\\d+)?(?![\\w-])`).test(text);
-}
-
-/** A setting whose key says that it is an address, up to its value, in any usual format or language. */
-const addressKey = String.raw`(host(_?name)?|addr(ess(es)?)?|server|endpoint|node|ur[il])s?(["']?[ \t]*(:-?|=>?|>)|["'],)(\s*[-[]\s*|[ \t]*)\\?["']?`;
-
-/** Whether a text uses the name of a Service as a host. */
-export function namesHost(text: string, name: string): boolean {
-  if (!/^[a-z][a-z\d-]*$/.test(name) || !text.includes(name)) return false;
-  const afterFlag = `(\\s-h|--host[= ]|nslookup|getent a?hosts|\\bdig|\\bping|://|@)\\s*["']?${name}(?![\\w-])`;
-  const ofPod = `[\\d})]\\.${name}(?![\\w-])`;
-  const ofSetting = `${addressKey}${name}(?![\\w.:/-])`;
-  // A connection string of StackExchange.Redis, as in `kv,abortConnect=false`.
-  const withOptions = `["']${name},\\s*\\w+=`;
-  return (
-    mentions(text, [name]) ||
-    new RegExp(`${afterFlag}|${ofPod}|${withOptions}`).test(text) ||
-    new RegExp(ofSetting, 'i').test(text)
-  );
 }

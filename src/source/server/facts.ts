@@ -1,3 +1,4 @@
+import { portNumber, portsOf } from '../../kube/service-ports.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { asList, asMap, asText, fieldAt, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -200,13 +201,10 @@ function podDomainOf({ kind, spec }: KubeObject, services: readonly KubeObject[]
       };
 }
 
-function leadsTo({ spec }: KubeObject, port: number, container: Container): boolean {
-  const declared = asList(container.spec.ports)
-    .map(asMap)
-    .find(({ containerPort }) => containerPort === port);
-  return asList(asMap(spec).ports)
-    .map(asMap)
-    .some((one) => one.port === port && [undefined, port, declared?.name].includes(one.targetPort));
+function leadsTo(service: KubeObject, port: number, { origin }: Container): boolean {
+  return portsOf(service).some(
+    (one) => one.port === port && portNumber(origin.object, one.targetPort) === port,
+  );
 }
 
 const tlsOptions = { cacert: 'tls-ca-cert-file', cert: 'tls-cert-file', key: 'tls-key-file' };

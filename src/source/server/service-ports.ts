@@ -1,17 +1,19 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { portsOf } from '../../kube/service-ports.ts';
+import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { serviceLabels } from '../../model/kube/label-selector.ts';
 
 /** For each workload, the numbered target ports of the Services that select its pods. */
 export function servicePortsIn(
   objects: readonly KubeObject[],
 ): (workload: KubeObject) => readonly number[] {
-  const services = objects.flatMap(({ kind, metadata, spec }) => {
-    const { selector, ports, type } = asMap(spec);
-    if (kind !== 'Service' || type === 'ExternalName') return [];
-    const targets = asList(ports).map((port) => asMap(port).targetPort ?? asMap(port).port);
+  const services = objects.flatMap((service) => {
+    const selector = serviceLabels(service);
+    if (selector === null) return [];
+    const targets = portsOf(service).map(({ targetPort }) => targetPort);
     return {
-      namespace: metadata.namespace,
+      namespace: service.metadata.namespace,
       labels: labelTexts(selector),
       ports: targets.filter((port) => typeof port === 'number'),
     };

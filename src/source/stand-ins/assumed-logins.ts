@@ -8,7 +8,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { secretEntries } from '../login/secret.ts';
 import { serverContainers } from '../parts/declared-servers.ts';
 import { maySelect } from '../parts/redis-service.ts';
-import { namesHost, podTexts } from '../select/pod-texts.ts';
+import { namesHost } from '../routes/hosts.ts';
 import { indexSource } from '../select/source-index.ts';
 import { containersIn } from '../server/pod.ts';
 import { type DeclaredSecret, declarationsFor, originOf } from './declared-secrets.ts';
@@ -65,7 +65,6 @@ export function assumedLogins(source: Source): readonly AssumedLogin[] {
     if (madeUp === undefined || isShared) return [];
     // It may have a password that the user gave in another form, such as a URL.
     if (named.length === 0 && !source.password().isRandom) return [];
-    const { configuration } = podTexts(index, workload);
     const name = `${workload.kind}/${workload.metadata.name}`;
     // A plain value cannot be the made-up password, so only stand-ins let it log in.
     const places = (list: readonly Password[]) =>
@@ -75,7 +74,11 @@ export function assumedLogins(source: Source): readonly AssumedLogin[] {
       workload: name,
       namesRedis:
         named.length > 0 ||
-        services.some(({ metadata }) => namesHost(configuration, metadata.name)),
+        namesHost(
+          index,
+          workload,
+          services.map(({ metadata }) => metadata.name),
+        ),
       secret: madeUp.secret,
       isFromOtherPlace:
         ofServers.length > 0 &&

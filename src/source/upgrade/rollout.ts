@@ -8,6 +8,7 @@ import {
   isRewrittenHook,
 } from '../../kube/helm/chart-hooks.ts';
 import { immutableChanges } from '../../kube/immutable-fields.ts';
+import { portsOf } from '../../kube/service-ports.ts';
 import {
   asReplacingExpired,
   isAlwaysRecreated,
@@ -21,7 +22,6 @@ import { changesReplicaCount, type HiddenChanges, type Resize } from '../../mode
 import { asMap, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { partLabel } from '../parts/part.ts';
-import { portsOf } from '../parts/redis-service.ts';
 import { sentinelContainer } from '../parts/server-container.ts';
 import { contentOf } from '../select/pod-texts.ts';
 import type { SetupChart } from '../source.ts';

@@ -19,7 +19,13 @@ function proxied(defaults: string, own = '', port = 6379): Parts {
   const text = `defaults\n  ${defaults}\nfrontend in\n  default_backend kv\nbackend kv\n  ${own}\n  server a redis:${port} check on-marked-down shutdown-sessions\n`;
   const metadata = { name: 'proxy' };
   const spec = {
-    containers: [{ name: 'proxy', image: 'haproxy:3.0' }],
+    containers: [
+      {
+        name: 'proxy',
+        image: 'haproxy:3.0',
+        volumeMounts: [{ name: 'conf', mountPath: '/etc/haproxy' }],
+      },
+    ],
     volumes: [{ name: 'conf', configMap: metadata }],
   };
   return {

@@ -10,8 +10,8 @@ import type { PodState } from '../../../model/kube/pod.ts';
 import { neighboursOf } from '../../../source/parts/neighbours.ts';
 import { markedPart, maySelect, selects } from '../../../source/parts/redis-service.ts';
 import { redisPort, sentinelPort } from '../../../source/parts/server-container.ts';
+import { namesHost } from '../../../source/routes/hosts.ts';
 import { podReferences } from '../../../source/select/named-objects.ts';
-import { namesHost, podTexts } from '../../../source/select/pod-texts.ts';
 import { indexSource, podSpecOf } from '../../../source/select/source-index.ts';
 import { supportingWorkloads } from '../../../source/select/supporting-workloads.ts';
 import type { Setup } from '../../../source/setup.ts';
@@ -70,8 +70,7 @@ function declarationsOf(deployed: Deployed): readonly Declaration[] {
   const replaced = [...(upgrade?.rolledOthers.map(nameOf) ?? []), ...(upgrade?.deleted ?? [])];
 
   const namedBy = (object: KubeObject): string | null => {
-    const { configuration } = podTexts(index, object);
-    const service = services.find(({ metadata }) => namesHost(configuration, metadata.name));
+    const service = services.find(({ metadata }) => namesHost(index, object, [metadata.name]));
     if (service) return `Service ${service.metadata.name}`;
     const secret = secretsOf(object).find((name) => secrets.has(name));
     return secret === undefined ? null : `Secret ${secret}`;

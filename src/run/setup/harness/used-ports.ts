@@ -1,12 +1,13 @@
 /** The ports to which our pods connect, so that our NetworkPolicies open no others. */
 
 import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { portsOf } from '../../../kube/service-ports.ts';
 import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isUsersCluster } from '../../../model/provider-traits.ts';
 import { exporterPorts } from '../../../source/parts/exporters.ts';
-import { portsOf, selects } from '../../../source/parts/redis-service.ts';
+import { selects } from '../../../source/parts/redis-service.ts';
 import { proxyService } from '../../../source/parts/services/proxy.ts';
 import type { ServerWorkloads } from '../../../source/parts/workloads.ts';
 import { probedObjects } from '../../../source/probe-targets.ts';

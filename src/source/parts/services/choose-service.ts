@@ -1,4 +1,6 @@
 /** Chooses the Service for a client with one address, by what the manifests show. */
+
+import { isHeadless } from '../../../kube/service-ports.ts';
 import { asMap } from '../../../model/json-value.ts';
 import { compareNames, type KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceLabels } from '../../../model/kube/label-selector.ts';
@@ -7,13 +9,7 @@ import { podTexts } from '../../select/pod-texts.ts';
 import { indexSource, podLabelsOf } from '../../select/source-index.ts';
 import { serversOf, settingValue } from '../../server/server.ts';
 import { declaredPorts, redisPort } from '../../server/signs.ts';
-import {
-  dataPort,
-  isHeadless,
-  maySelect,
-  redisService,
-  type ServicePort,
-} from '../redis-service.ts';
+import { dataPort, maySelect, redisService, type ServicePort } from '../redis-service.ts';
 import { type ClientSource, serviceClients } from './service-clients.ts';
 
 export interface ChosenService extends ServicePort {

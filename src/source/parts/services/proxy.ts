@@ -1,27 +1,20 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { isHeadless, portsOf } from '../../../kube/service-ports.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import { type KubeObject, sortedByName } from '../../../model/kube/kube-object.ts';
 import { endsTls, isForWrites, isProxyProgram, listenerOf } from '../../routes/proxy-program.ts';
-import { indexWhole } from '../../select/left-out.ts';
-import { namesHost, podTexts } from '../../select/pod-texts.ts';
+import { asksSentinels } from '../../routes/route.ts';
+import { routingAround } from '../../routes/routing.ts';
 import { podSpecOf } from '../../select/source-index.ts';
 import { declaredPorts } from '../../server/signs.ts';
 import { containersOf } from '../../server/texts.ts';
 import type { Setup } from '../../setup.ts';
 import { namesServers, neighboursOf, servesNeighbours } from '../neighbours.ts';
 import { partOf } from '../part.ts';
-import {
-  isHeadless,
-  markedPart,
-  podOf,
-  portsOf,
-  type ServicePort,
-  selects,
-  serviceOf,
-} from '../redis-service.ts';
+import { markedPart, podOf, type ServicePort, selects, serviceOf } from '../redis-service.ts';
 import { redisPort } from '../server-container.ts';
 import { workloadsOf } from '../wanted-pods.ts';
-import { type ClientSource, mayAskSentinels, mayBeClient } from './service-clients.ts';
+import type { ClientSource } from './service-clients.ts';
 
 /**
  * The Service of a proxy: the first on Redis's port that selects a workload without a server, or
@@ -75,25 +68,24 @@ export function clientsProxy(
 ): ServicePort | null {
   const first = proxyService(objects, servers);
   if (first === null) return null;
-  const index = indexWhole({ objects, leftOut });
-  const clients = index.workloads
-    .filter(
-      (one) => ![...servers, ...behind(objects, first)].includes(one) && mayBeClient(index, one),
-    )
-    .map((one) => podTexts(index, one).configuration);
-  const named = objects.filter(
-    ({ kind, metadata: { name } }) =>
-      kind === 'Service' && !forReads.test(name) && clients.some((text) => namesHost(text, name)),
+  const clients = routingAround({ objects, leftOut, redis: servers }).clients.filter(
+    ({ role }) => role === 'app',
+  );
+  const addresses = clients.flatMap(({ routes }) => routes).flatMap((route) => route.addresses);
+  const named = notForReads(objects).filter((one) =>
+    addresses.some(({ service }) => service === one),
   );
   const ofClients = proxyService(objects, servers, named);
-  if (ofClients === null && clients.some(mayAskSentinels)) return null;
+  if (ofClients === null && clients.some(asksSentinels)) return null;
   const { name, port: usual } = ofClients ?? first;
   const own = behind(objects, { name, port: usual });
   if (!own.some((one) => servers.includes(one) || namesServers(objects, one, servers))) return null;
   const service = objects.filter((one) => one.kind === 'Service' && one.metadata.name === name);
   const writable = writablePorts(objects, servers, service, 'proxy').map(({ port }) => port);
   const isNamed = (port: number): boolean =>
-    clients.some((text) => new RegExp(`(?<![\\w-])${name}(\\.[\\w.-]+)?:${port}\\b`).test(text));
+    addresses.some(
+      (one) => one.service?.metadata.name === name && one.portSetting && one.port === port,
+    );
   const port = [usual, ...writable].find(isNamed) ?? usual;
   const entry = service.flatMap(portsOf).find((one) => one.port === port) ?? { port };
   return own.some((one) => endsTls(containersOf(objects, one), entry)) ? null : { name, port };

@@ -1,16 +1,9 @@
-/** Which Services of Redis the workloads of a source name, whether a run deploys them or not. */
-
-import { isCustomResource } from '../../../kube/scope.ts';
+/** Which Services of Redis the apps of a source use, whether a run deploys them or not. */
 import type { ServiceClient } from '../../../model/event/service-clients.ts';
-import { asList, asMap } from '../../../model/json-value.ts';
 import { compareNames, type KubeObject } from '../../../model/kube/kube-object.ts';
-import { serviceLabels } from '../../../model/kube/label-selector.ts';
-import { indexWhole } from '../../select/left-out.ts';
-import { namesHost, podTexts } from '../../select/pod-texts.ts';
-import { isBatch, podSpecOf, redisWord, type SourceIndex } from '../../select/source-index.ts';
-import { administration } from '../../select/supporting-workloads.ts';
-import { imageWords, redisPort, sentinelPort } from '../../server/signs.ts';
-import { dataPort, markedPart, maySelect, portsOf } from '../redis-service.ts';
+import { type Address, asksSentinels } from '../../routes/route.ts';
+import { routingAround } from '../../routes/routing.ts';
+import { dataPort } from '../redis-service.ts';
 
 export interface ClientSource {
   readonly objects: readonly KubeObject[];
@@ -27,84 +20,43 @@ interface NamedService extends ServiceClient {
   readonly fitsNoPod: boolean;
 }
 
-/** These programs ask each server for its role, or need no master. */
-const infrastructure = /^(\w*(exporter|insight|commander)|haproxy|predixy|operator|prometheus)$/;
-/** The host name of a single pod, such as `kv-0.kv-pods` or `kv-$i.kv-pods`. */
-const podHost = /(?<![\w-])[\w-]+-(?:\d+|\$[({]?\w+[)}]?)\.([a-z][\w.-]*)/g;
-/** A value that may be the name of a driver, as in `CACHE_STORE=redis`. */
-const driverName = /"value":"(redis|valkey)"/g;
-
-/** Each workload with each Service of the servers that it names, sorted. */
+/** Each app with each Service of the data port that it names, sorted. */
 export function serviceClients(source: ClientSource): NamedService[] {
-  return namedServices(source, (one, selected) => dataPort(one, selected, source.objects) !== null);
+  return namedServices(
+    source,
+    (service) => dataPort(service, source.redis, source.objects) !== null,
+  );
 }
 
-/** Each workload with each Service for Redis that it names, wherever its ports and its selector lead. */
+/** Each app with each Service for Redis that it names, wherever its ports and its selector lead. */
 export function servicesOfClients(source: ClientSource): readonly NamedService[] {
   return namedServices(source, () => true);
 }
 
 function namedServices(
-  { objects, leftOut = [], redis }: ClientSource,
-  isWanted: (service: KubeObject, selected: readonly KubeObject[]) => boolean,
+  source: ClientSource,
+  isWanted: (service: KubeObject) => boolean,
 ): NamedService[] {
-  const index = indexWhole({ objects, leftOut });
-  const services = index.objects.filter((one) => {
-    if (one.kind !== 'Service' || !redis.some((server) => index.areNear(server, one))) return false;
-    const selected = redis.filter((server) => maySelect(index.workloads, one, server));
-    if (selected.length === 0) return selectsNothing(index, one);
-    return objects.includes(one) && isWanted(one, selected);
-  });
-  return index.workloads
-    .filter((one) => !redis.includes(one) && mayBeClient(index, one))
+  const fitsNoPod = ({ defect }: Address): boolean => defect?.kind === 'selector';
+  const hasData = ({ behind }: Address): boolean => behind.some(({ kind }) => kind === 'data');
+  return routingAround(source)
+    .clients.filter(({ role }) => role === 'app')
     .flatMap((client) => {
-      const text = podTexts(index, client).configuration;
-      const namedIn = (part: string): KubeObject[] =>
-        services.filter((service) => names(index, client, part, service));
-      const withDomains = text.replaceAll(podHost, '@$1');
-      const sure = namedIn(withDomains.replaceAll(driverName, ''));
-      const plain = mayAskSentinels(text) ? [] : namedIn(text.replaceAll(podHost, ''));
-      return (sure.length > 0 ? sure : namedIn(withDomains)).map((service) => ({
-        workload: `${client.kind}/${client.metadata.name}`,
-        service: service.metadata.name,
-        isPlain: plain.includes(service),
-        fitsNoPod: selectsNothing(index, service),
-      }));
+      const all = client.routes.flatMap(({ addresses }) => addresses);
+      return [...Map.groupBy(all, ({ service }) => service)].flatMap(([service, addresses]) => {
+        if (service === null) return [];
+        const leads =
+          addresses.some(hasData) && source.objects.includes(service) && isWanted(service);
+        if (!leads && !addresses.some(fitsNoPod)) return [];
+        return {
+          workload: client.name,
+          service: service.metadata.name,
+          isPlain:
+            !asksSentinels(client) &&
+            addresses.some(({ pod, proxy, defect }) => !pod && !proxy && defect?.kind !== 'port'),
+          fitsNoPod: !leads,
+        };
+      });
     })
     .sort((a, b) => compareNames(a.workload, b.workload) || compareNames(a.service, b.service));
-}
-
-/** By a client's configuration, because it may close its connection to a Sentinel as soon as it has the answer. */
-export function mayAskSentinels(configuration: string): boolean {
-  return new RegExp(`sentinel|${sentinelPort}`, 'i').test(configuration);
-}
-
-/** Jobs and whatever forms, repairs or watches Redis do not take the app's path. */
-export function mayBeClient(index: SourceIndex, workload: KubeObject): boolean {
-  if ((markedPart(workload) ?? 'other') !== 'other') return false;
-  if (isBatch(workload) || asMap(workload.spec).replicas === 0) return false;
-  if (administration.test(podTexts(index, workload).script)) return false;
-  return !asList(podSpecOf(workload).containers).every((container) =>
-    imageWords(asMap(container)).some((word) => infrastructure.test(word)),
-  );
-}
-
-/** Whether a Service is meant for Redis by its port, but its selector fits no pod of the source. */
-function selectsNothing({ objects, workloads }: SourceIndex, service: KubeObject): boolean {
-  return (
-    Object.keys(serviceLabels(service) ?? {}).length > 0 &&
-    portsOf(service).some(({ port }) => port === redisPort) &&
-    !workloads.some((one) => maySelect(workloads, service, one)) &&
-    // An operator's pods are in no manifest.
-    !objects.some((one) => isCustomResource(one) && redisWord.test(one.kind))
-  );
-}
-
-/** A Service of the same name in another namespace is another one. */
-function names(index: SourceIndex, client: KubeObject, text: string, service: KubeObject): boolean {
-  const { name, namespace } = service.metadata;
-  if (!namesHost(text, name)) return false;
-  if (!namespace || text.includes(`${name}.${namespace}`)) return true;
-  const unqualified = text.replaceAll(new RegExp(`${name}\\.[a-z]`, 'g'), '');
-  return index.areNear(client, service) && namesHost(unqualified, name);
 }
