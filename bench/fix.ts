@@ -9,9 +9,9 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { lastRelease, ownCli } from './beside-release.ts';
 import { unpackRelease } from './release.ts';
+import { compare } from './target.ts';
 
 const [maxFixRatio, maxLintRatio, maxGrowthRatio] = [40, 1.1, 12];
-const turns = 5;
 
 const [given, ...flags] = process.argv.slice(2);
 
@@ -30,17 +30,6 @@ function wallMs([program = '', ...args]: readonly string[], expected: string): n
   if (!stdout?.includes(expected))
     throw new Error(`${args.join(' ')}: no ${expected} in\n${stdout}${stderr}`);
   return performance.now() - startMs;
-}
-
-/** The two take turns, and each counts with its best time. */
-function compare(title: string, own: () => number, other: () => number, maxRatio: number): void {
-  const pairs = Array.from({ length: turns }, () => [own(), other()] as const);
-  const best = (side: 0 | 1) => Math.round(Math.min(...pairs.map((pair) => pair[side])));
-  const ratio = best(0) / best(1);
-  console.log(
-    `${title}: ${best(0)} ms / ${best(1)} ms = ${ratio.toFixed(2)} (at most ${maxRatio})`,
-  );
-  if (ratio > maxRatio) process.exitCode = 1;
 }
 
 /** The CPU time of this process's ended children: cutime and cstime in proc(5), in ticks of 10 ms. */

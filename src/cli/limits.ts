@@ -135,7 +135,7 @@ export const ruleLimits: LimitsById<string> = {
     'The rule accepts a preStop hook that waits for the failover, however briefly. It reports a hook with `SENTINEL FAILOVER` only if that hook also pauses writes.',
   ],
   'destructive-command-added': [
-    'A new destructive command, such as `FLUSHALL` in a Job, is only a warning, unless you set `fail-on: warning`. A command inside an image is not seen.',
+    'A new destructive command, such as `FLUSHALL` in a Job, is an error only in the change that brings it. A command inside an image is not seen.',
   ],
   'claims-left-behind': [
     'Lint does not compare the PersistentVolumeClaims that an operator creates. It also misses that Redis leaves its volumes behind when it moves to or from the namespace `default`, or a namespace that the manifests do not name. Set `fail-on: warning`, so that the skipped upgrade fails the step.',
@@ -152,13 +152,13 @@ export const ruleLimits: LimitsById<string> = {
     'A host that the manifests lack may exist elsewhere, so a misspelt Service is only a warning, unless you set `fail-on: warning`.',
   ],
   'client-port-wrong': [
-    'Lint reads URLs, `host:port`, and pairs of variables such as `REDIS_HOST` and `REDIS_PORT`. It misses an address inside an image or a secret store, a host and a port under separate keys of a file, and the Services that an operator creates. Run your app to test those.',
+    'Lint [reads variables, flags and mounted files](reference/routes.md#what-is-read). It misses an address inside an image or a secret store, and the Services that an operator creates. Run your app to test those.',
   ],
   'client-mode-wrong': [
     "Lint cannot see which client the app's code creates, so it misses a plain client of a cluster. Run your app to test that.",
   ],
   'client-master-name-wrong': [
-    'Lint reads the name from a URL or a variable, not from a separate key of a file. It says nothing if the Sentinels compute theirs.',
+    'Where a script computes the name, lint warns at most. A run asks the Sentinels.',
   ],
   'client-password-wrong': [
     'Lint compares passwords only if the manifests show both, the server has no ACL, and the client connects to it without Sentinels. A client without any password gets a warning only from the change that leaves it so.',
@@ -166,7 +166,7 @@ export const ruleLimits: LimitsById<string> = {
   'service-removed': [knownClients],
   'policy-blocks-client': [
     knownClients,
-    "Lint checks a NetworkPolicy's `namespaceSelector` only for `kubernetes.io/metadata.name`, and only if the workload names its namespace. It assumes that other namespace labels and any `ipBlock` match your app. It does not check access to DNS. Review such changes by hand.",
+    "Lint checks a NetworkPolicy's `namespaceSelector` only for `kubernetes.io/metadata.name`, and only if the workload names its namespace. It assumes that other namespace labels and any `ipBlock` match your app. Any egress rule for UDP to another namespace counts as access to DNS. Review such changes by hand.",
   ],
   'password-changed-on-one-side': [
     knownClients,

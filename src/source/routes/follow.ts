@@ -7,7 +7,7 @@ import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { serverContainers } from '../parts/declared-servers.ts';
 import { maySelect, selects } from '../parts/redis-service.ts';
 import { blockingLookups, blockingPolicy } from '../select/blocking-policy.ts';
-import { redisWord, type SourceIndex } from '../select/source-index.ts';
+import { podLabelsOf, redisWord, type SourceIndex } from '../select/source-index.ts';
 import { likelyNumber } from '../server/likely.ts';
 import { containersIn } from '../server/pod.ts';
 import type { Server } from '../server/server.ts';
@@ -43,20 +43,27 @@ export function networkOf<S extends Server>(
   );
   const backends = new Map<KubeObject, Backends<S>>();
   const others = new Map<KubeObject, readonly KubeObject[]>();
-  for (const service of services.filter((one) => serviceLabels(one) !== null)) {
-    const near = servers.filter(({ workload }) => index.areNear(service, workload));
-    const selected = index.workloads.filter(
-      (one) => selects(service, one) && index.areNear(service, one),
+  const serversIn = Map.groupBy(servers, ({ workload }) => workload);
+  const withLabel = workloadsByLabel(index.workloads);
+  for (const service of services) {
+    const wanted = Object.entries(serviceLabels(service) ?? {}).map((label) =>
+      withLabel(label.join('=')),
     );
-    const behind = near.filter(({ workload }) =>
-      selected.length > 0 ? selected.includes(workload) : maySelect([], service, workload),
-    );
-    const isDangling = (): boolean =>
-      near.length > 0 &&
+    if (wanted.length === 0) continue;
+    // A label that no template has is set at run time.
+    const [rarest = index.workloads] = wanted
+      .filter(({ length }) => length > 0)
+      .sort((a, b) => a.length - b.length);
+    const near = rarest.filter((one) => index.areNear(service, one));
+    const exact = near.filter((one) => selects(service, one));
+    const selected = exact.length > 0 ? exact : near.filter((one) => maySelect([], service, one));
+    const behind = selected.flatMap((one) => serversIn.get(one) ?? []);
+    const isDangling =
+      selected.length === 0 &&
       !hasOperator &&
       portsOf(service).some(({ port }) => port === redisPort) &&
-      !index.workloads.some((one) => maySelect([], service, one));
-    if (behind.length > 0 || isDangling()) backends.set(service, { servers: behind, proxy: null });
+      servers.some(({ workload }) => index.areNear(service, workload));
+    if (behind.length > 0 || isDangling) backends.set(service, { servers: behind, proxy: null });
     else others.set(service, selected);
   }
   const hosts = [...backends.keys(), ...servers.map(({ workload }) => workload)].map(
@@ -69,6 +76,21 @@ export function networkOf<S extends Server>(
     if (proxy) backends.set(service, { servers: [], proxy });
   }
   return { index, namespace, services, backends, hasOperator };
+}
+
+function workloadsByLabel(
+  workloads: readonly KubeObject[],
+): (label: string) => readonly KubeObject[] {
+  const pairs = workloads.flatMap((workload) =>
+    Object.entries(podLabelsOf(workload)).map((label) => ({ label: label.join('='), workload })),
+  );
+  const groups = new Map(
+    [...Map.groupBy(pairs, ({ label }) => label)].map(([label, some]) => [
+      label,
+      some.map(({ workload }) => workload),
+    ]),
+  );
+  return (label) => groups.get(label) ?? [];
 }
 
 function mayBeProxy(index: SourceIndex, service: KubeObject, workload: KubeObject): boolean {
