@@ -12,6 +12,7 @@ const benchmarks = {
   fill: 'fill.ts',
   fix: 'fix.ts',
   init: 'init.ts',
+  routes: 'routes.ts',
   judging: 'judging.ts',
   kind: 'kind-reuse.ts',
   'kind-sentinel': 'kind-sentinel.ts',
