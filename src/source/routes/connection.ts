@@ -118,8 +118,10 @@ export function connectionOf(
     // REDIS_PASSWORD also goes with CACHE_REDIS_HOST, and with the URL of a broker.
     ...all.filter(({ name, within }) => {
       const { part, connection } = readName(name);
-      const isGeneral = connection !== '' && connection.replace(redisWord, '') === '';
-      return !within && isGeneral && part === 'password';
+      if (within || part !== 'password' || !/(redis|valkey)$/.test(connection)) return false;
+      const isItsAddress = (one: Setting): boolean =>
+        partOfName(one.name) === 'address' && readName(one.name).connection === connection;
+      return connection.replace(redisWord, '') === '' || !all.some(isItsAddress);
     }),
   ];
   const find = (part: Part, fits: (one: Setting) => boolean = () => true): Setting | null => {

@@ -189,7 +189,11 @@ function addressOf<S extends Server>(
       pod,
       defect: (isOurs ? urlDefect(setting, written) : missing()) ?? followed.defect,
     },
-    isCertain: former.isCertain,
+    // Manifests without a namespace go to the one that their clients have always named.
+    isCertain:
+      former.isCertain ||
+      (network.namespace === undefined &&
+        before?.addresses.some((one) => one.host === host && !one.defect) === true),
   };
 }
 

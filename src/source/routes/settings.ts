@@ -1,8 +1,9 @@
 /** A container's variables, flags and mounted files, as one list of settings. */
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { cachedByText } from '../../model/text/text-cache.ts';
 import { variablesOf } from '../select/pod-texts.ts';
-import { isEncrypted, type SourceIndex, textsIn } from '../select/source-index.ts';
+import { isEncrypted, redisWord, type SourceIndex, textsIn } from '../select/source-index.ts';
 import { type Container, linesBelow } from '../server/pod.ts';
 import { commandOf } from '../server/texts.ts';
 import type { Setting } from './route.ts';
@@ -12,6 +13,7 @@ import { keysIn } from './text-keys.ts';
 export const placeholder =
   /\$\{.+\}|\{\{.+\}\}|<path:.+>|^(<.+>|\$\w+|\$\(.+\)|#\{.+\}#?|__\w+__)$|^(vault:|[\w+]+:\/\/[^@]+$)/;
 
+const redisFile = /^file (redis|valkey)\.(ya?ml|json|toml|properties)$/;
 const programFile = /\.(py|[cm]?[jt]s|rb|php|lua|exs?|go|java)$/;
 /** A variable may hold flags or a whole file. */
 const holdsKeys = /(^|\s)-\S+[= ]|^\{\s*"|\n./;
@@ -49,7 +51,8 @@ export function settingsOf(index: SourceIndex, container: Container, mention: Re
     return (isProgram ? keysIn(whole, true) : keysOfFile(whole)).map(({ name, value, line }) => ({
       isInherited: false,
       ...text,
-      name,
+      // The name of a file such as redis.yaml stands for the outermost key.
+      name: name !== '' && redisFile.test(label) && !redisWord.test(name) ? `redis.${name}` : name,
       label: name === '' ? label : `${name} in ${label}`,
       value: value === null ? null : withVariables(value, variables),
       origin: linesBelow(origin, line),
@@ -94,6 +97,7 @@ function variableSettings(index: SourceIndex, container: Container): ReadonlyMap
     .sort((a, b) => a.position - b.position);
   for (const { name, value: given, origin } of inOrder) {
     const entry = entries.get(name);
+    if (given === null && isUnset(index, workload, entry)) continue;
     const isNamespace =
       valueAt(entry, ['valueFrom', 'fieldRef', 'fieldPath']) === 'metadata.namespace';
     const written = isNamespace ? workload.metadata.namespace || 'default' : given;
@@ -120,4 +124,10 @@ function variableSettings(index: SourceIndex, container: Container): ReadonlyMap
     });
   }
   return settings;
+}
+
+/** An optional key that a ConfigMap of the source lacks sets no variable. */
+function isUnset(index: SourceIndex, workload: KubeObject, entry: unknown): boolean {
+  const { name, optional } = asMap(valueAt(entry, ['valueFrom', 'configMapKeyRef']));
+  return optional === true && index.named(workload, 'ConfigMap', name).length > 0;
 }
