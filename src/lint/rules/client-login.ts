@@ -195,7 +195,7 @@ function noPassword({
   );
   const hasOne =
     login.password !== null ||
-    related.some(({ name }) => namesPassword(name)) ||
+    related.some(({ name, value }) => namesPassword(name) && value !== '') ||
     [...variablesOf(index, container).keys()].some(isOfRedis);
   if (!server || hasOne) return null;
   return {

@@ -53,7 +53,8 @@ export function addressesIn({
   name,
   value,
 }: Pick<Setting, 'kind' | 'name' | 'value'>): WrittenAddress[] {
-  const text = value?.trim() ?? '';
+  // Parsers of URLs drop the line end that a Secret's password may have.
+  const text = value?.trim().replace('\n@', '@') ?? '';
   if (text === '') return [];
   const urls = [...text.matchAll(url)].flatMap(([, scheme = '', rest = '']) => {
     const parts = partsOf(rest.replace(/[,;)\]\\]+$/, ''));
