@@ -1,3 +1,4 @@
+import { ignoredIds, ignoreEntries, ignoreLine } from '../kube/ignore-annotation.ts';
 import { objectName } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
@@ -10,7 +11,6 @@ import type { Origin } from '../source/server/pod.ts';
 import type { Source } from '../source/source.ts';
 import { clientRules, lintRules, serverRules } from './catalogue.ts';
 import { clientProblems } from './clients.ts';
-import { ignoredIds, ignoreEntries, ignoreLine } from './ignore-annotation.ts';
 import { fixWriter } from './own-fix.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import type { LintedRelease } from './rule.ts';

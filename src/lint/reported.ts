@@ -1,11 +1,12 @@
 /** The rules about settings, applied to what the running servers report. */
+
+import { ignoreEntries } from '../kube/ignore-annotation.ts';
 import { placeOf } from '../kube/place.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isRunRule, isSettingRule, type ReportedSettings } from '../model/setting-rules.ts';
 import type { ProposedFinding } from '../remedy/remedy.ts';
 import type { Setting } from '../source/server/settings.ts';
 import { serverRules } from './catalogue.ts';
-import { ignoreEntries } from './ignore-annotation.ts';
 import { fixWriter } from './own-fix.ts';
 import { originOf } from './rule.ts';
 import { type Subject, subjectsOf } from './subject.ts';

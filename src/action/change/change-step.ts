@@ -1,5 +1,5 @@
+import type { IgnoreEntry } from '../../kube/ignore-annotation.ts';
 import { isComparison } from '../../lint/catalogue.ts';
-import type { IgnoreEntry } from '../../lint/ignore-annotation.ts';
 import { UsageError } from '../../model/errors.ts';
 import { upgradeFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';

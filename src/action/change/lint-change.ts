@@ -1,6 +1,6 @@
+import type { IgnoreEntry } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { isComparison } from '../../lint/catalogue.ts';
-import type { IgnoreEntry } from '../../lint/ignore-annotation.ts';
 import { type LintSource, lintSource, readSource } from '../../lint/lint.ts';
 import type { LintFinding, LintResult } from '../../lint/result.ts';
 import { UsageError } from '../../model/errors.ts';

@@ -1,6 +1,6 @@
 import { reasonsOf } from '../../checker/compose.ts';
 import { evaluate } from '../../checker/evaluate.ts';
-import type { IgnoreEntry } from '../../lint/ignore-annotation.ts';
+import type { IgnoreEntry } from '../../kube/ignore-annotation.ts';
 import { ImageGoneError, UsageError } from '../../model/errors.ts';
 import { upgradeFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';

@@ -1,10 +1,5 @@
 /** Tells the user which line accepts a change, and where it goes. */
-import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
-import { placeOf } from '../../kube/place.ts';
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { isCustomResource } from '../../kube/scope.ts';
-import { isComparison, serverRules } from '../../lint/catalogue.ts';
-import { failsOn } from '../../lint/gate.ts';
+
 import {
   annotationPaths,
   entriesAt,
@@ -12,7 +7,13 @@ import {
   ignoreAnnotation,
   ignoreLine,
   reasonPlaceholder,
-} from '../../lint/ignore-annotation.ts';
+} from '../../kube/ignore-annotation.ts';
+import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { placeOf } from '../../kube/place.ts';
+import { podTemplatePath } from '../../kube/pod-template.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { isComparison, serverRules } from '../../lint/catalogue.ts';
+import { failsOn } from '../../lint/gate.ts';
 import type { LintFinding, LintResult } from '../../lint/result.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';

@@ -5,7 +5,7 @@ import {
   type IgnoreEntry,
   ignoreEntries,
   reasonPlaceholder,
-} from '../../lint/ignore-annotation.ts';
+} from '../../kube/ignore-annotation.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Report } from '../../model/report.ts';
 import { type CheckId, checkIds, checkTraits } from '../../model/verdict/checks.ts';

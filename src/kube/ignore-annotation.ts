@@ -1,9 +1,9 @@
-import { objectError } from '../kube/manifest-source.ts';
-import { podTemplatePath } from '../kube/pod-template.ts';
 import { valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { didYouMean } from '../model/text/suggestion.ts';
 import { checkIds } from '../model/verdict/checks.ts';
+import { objectError } from './manifest-source.ts';
+import { podTemplatePath } from './pod-template.ts';
 
 /** Lists the rules to suppress and the checks to waive: `ID, ID (REASON)`. */
 export const ignoreAnnotation = 'redis-k8s-chaos/lint-ignore';
