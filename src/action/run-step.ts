@@ -3,9 +3,11 @@ import * as core from '@actions/core';
 import { freshInstall } from '../checker/structure/fresh-install.ts';
 import * as patchLint from '../lint/proposals.ts';
 import { lintSettings } from '../lint/reported.ts';
+import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
+import { emptySource } from '../plan/plan-source.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { lossOfPass } from '../report/answers/losses.ts';
@@ -14,6 +16,7 @@ import { summaryText } from '../report/summary-text.ts';
 import { launch, newRunId } from '../run/launch.ts';
 import { isInterrupted } from '../run/run.ts';
 import { journalDir } from '../run/undo/journal.ts';
+import { planFrom } from '../source/plan-from.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
 import { annotate, annotationsOf, runAnnotations } from './annotations.ts';
 import { heldAgainst } from './baseline.ts';
@@ -30,6 +33,8 @@ import { publishSummary } from './summary.ts';
 export interface StepResult {
   readonly outcome: 'success' | 'failure';
   readonly verdict: Verdict;
+  /** Reads the events of a single run. */
+  readonly events?: () => readonly RunEvent[];
 }
 
 /** What differs for the second run of a step. */
@@ -117,7 +122,31 @@ export async function runStep(
     const concluded = conclude(report, failOnInconclusive);
     const held = baseline === null || (await heldAgainst(baseline, reportDir));
     const tolerated = failOn !== 'warning' || hasNoWarnings(report);
-    return { outcome: held && tolerated ? concluded : 'failure', verdict };
+    const events = () => readEvents(reportDir);
+    return { outcome: held && tolerated ? concluded : 'failure', verdict, events };
+  } finally {
+    progress.end();
+  }
+}
+
+/** Installs the plan's set-up and tries its clients' routes, with no load and no fault. */
+export async function installStep(
+  { probes: _, ...plan }: Plan,
+  signal: AbortSignal,
+): Promise<readonly RunEvent[]> {
+  const startUs = systemClock.nowUs();
+  const [runId, keptIn] = [newRunId(), actionStateDir()];
+  const values = { assertOnly: true };
+  const { faults, load } = await planFrom(null, { ...emptySource, values }, 'kind');
+  const { mustFail: _expected, ...assert } = plan.assert;
+  const quiet: Plan = { ...plan, faults, load, assert, keep: 'never' };
+  saveRun({ runId, journalDir: journalDir(keptIn), keep: quiet.keep });
+  const progress = openStepLog(() => (systemClock.nowUs() - startUs) / 1000);
+  try {
+    const options = { runId, stateDir: keptIn, progress, signal, triesRoutes: true };
+    const { failure, reportDir } = await launch(quiet, options);
+    if (failure !== null) throw failure;
+    return readEvents(reportDir);
   } finally {
     progress.end();
   }

@@ -1,4 +1,5 @@
 import type { EventLines } from '../model/application/event-lines/event-lines.ts';
+import type { RouteResult } from '../model/application/routes.ts';
 import type { WorkloadResult } from '../model/application/workload.ts';
 import type { FaultRecord } from '../model/fault.ts';
 import { areTogether, type FaultPlan, firstAttemptOf } from '../model/fault-step.ts';
@@ -18,6 +19,7 @@ import type { Warning } from '../model/verdict/warning.ts';
 import { applicationExemptions } from './applications/exemptions.ts';
 import { finalStates } from './applications/judge-applications.ts';
 import { type ProbeResult, probeResults } from './applications/probes/probe-results.ts';
+import { routeResults } from './applications/routes.ts';
 import { workloadResults } from './applications/workloads/results.ts';
 import { failoverStatistics } from './availability/failover-statistics.ts';
 import { failoverTrials } from './availability/failover-trials.ts';
@@ -70,6 +72,8 @@ export interface Evaluation {
   readonly clients?: readonly ClientResult[];
   /** Left out when the user has none besides Redis. */
   readonly workloads?: readonly WorkloadResult[];
+  /** Left out when the run looked for none. */
+  readonly routes?: readonly RouteResult[];
   /** Left out when the plan has no probe. */
   readonly probes?: readonly ProbeResult[];
   /** Left out when no pod printed event lines. */
@@ -157,6 +161,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   );
   const workloads = workloadResults({ run, perFault }, findings);
   const probes = probeResults({ run, perFault }, findings);
+  const routes = routeResults(run.events);
   const attempts = markedAttempts({ run, perFault }, all, records, lost);
   const projection = project(run);
   const untested = embeddedGaps(run);
@@ -166,6 +171,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const notJudged = notJudgedOf(
     [
       ...applicationExemptions(input),
+      ...input.routes.exemptions,
       ...(lines?.exemptions ?? []),
       ...declaredExemptions(observed),
     ].filter(({ check }) => !run.notApplicable.includes(check)),
@@ -193,6 +199,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     beside: compareStopModes(run, records),
     ...(judged.length > 0 && { clients: judged.map(({ result }) => result) }),
     ...(workloads.length > 0 && { workloads }),
+    ...(routes && { routes }),
     ...(probes.length > 0 && { probes }),
     ...(lines && { eventLines: lines.results }),
     ...(projection && { projection }),

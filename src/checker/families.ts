@@ -5,6 +5,7 @@ import { judgeLines } from './applications/event-lines/judge-lines.ts';
 import { withFirstStepDowntime } from './applications/first-step-downtime.ts';
 import { judgeApplications } from './applications/judge-applications.ts';
 import { withRestartNote } from './applications/powered-off.ts';
+import { type JudgedRoutes, judgeRoutes } from './applications/routes.ts';
 import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
 import { type JudgedClient, judgeClient } from './clients/judge-client.ts';
 import { withAllowedLoss } from './data/allowed-loss.ts';
@@ -36,6 +37,7 @@ interface FinalInput extends LiveInput {
   readonly load: LoadResult;
   readonly dataFindings: readonly Finding[];
   readonly clients: readonly JudgedClient[];
+  readonly routes: JudgedRoutes;
 }
 
 type Checks<Input> = (input: Input) => readonly Finding[] | Finding | null;
@@ -92,6 +94,7 @@ const families: Readonly<Record<string, CheckFamily>> = {
     wasReached: hasInjected,
     check: ({ clients }) => clients.flatMap(({ finding }) => finding ?? []),
   },
+  routes: { live: false, wasReached: hasInjected, check: ({ routes }) => routes.findings },
   applications: {
     live: true,
     wasReached: hasInjected,
@@ -135,6 +138,7 @@ export function finalInput(
         withAllowedLoss(withDataSet(withUserKeys(dataKept, run), run, windows), run),
       ]
     : [];
+  const lines = eventLines && hasInjected(run) ? judgeLines(run, perFault, eventLines) : null;
   const reference = { run, perFault, windows, dataKept, findings: dataFindings };
   return {
     run,
@@ -142,7 +146,8 @@ export function finalInput(
     load,
     dataFindings,
     clients: clients.map((client) => judgeClient(reference, client)),
-    lines: eventLines && hasInjected(run) ? judgeLines(run, perFault, eventLines) : null,
+    lines,
+    routes: judgeRoutes({ run, perFault }, lines?.findings),
   };
 }
 

@@ -116,6 +116,7 @@ function wordsFor(symptom: Symptom, run: RunIndex, { id, faultId, cause }: Findi
     case 'lock-held-twice':
     case 'persistent-errors':
     case 'probe-outage':
+    case 'route-lost':
       return null;
     default: {
       const words = violationHeadline(symptom, addressesBefore(run, faultId));

@@ -62,6 +62,10 @@ export const checkLimits: LimitsById<CheckId> = {
     'A changed value is missed if servers of another role still have the old one on the fresh install.',
     "The finding names the server's main configuration file, even if an included file keeps the old value.",
   ],
+  'routes-kept': [
+    "A route shows what the settings allow, and not what the client's library does with them. An address in the image is not seen.",
+    'NetworkPolicies are evaluated on the manifests. Other kinds of policy and meshes are not judged.',
+  ],
   'service-keeps-master': [
     'The check cannot know that a client only reads. Waive it for such a client.',
   ],

@@ -1,6 +1,7 @@
 import type { AssumedLoginEvent } from './application/assumed-login.ts';
 import type { ConnectionsEvent } from './application/connections.ts';
 import type { ProbeTriesEvent } from './application/probes/events.ts';
+import type { RoutesEvent } from './application/routes.ts';
 import type { WatcherFailedEvent } from './application/watcher.ts';
 import type { WorkloadEvent } from './application/workload.ts';
 import type { ClientLibraryEvents } from './event/client.ts';
@@ -47,6 +48,7 @@ export type EventBody =
   | WorkloadEvent
   | AssumedLoginEvent
   | ConnectionsEvent
+  | RoutesEvent
   | ProbeTriesEvent
   | DataEvent
   | DiskEvent

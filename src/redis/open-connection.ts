@@ -2,6 +2,9 @@ import { formatAddress } from './address.ts';
 import { Connection, type ConnectionOptions } from './connection.ts';
 import { isReplyError, NotSentError } from './outcome.ts';
 
+/** The reply to AUTH of a server that has no password. */
+export const needlessPassword = /no password is set|without any password configured/;
+
 /**
  * Opens a connection, with TLS where it is used, and logs in.
  * @throws NotSentError with the cause: no connection, a certificate that one side refuses, a failed
@@ -57,8 +60,7 @@ async function authenticate(
     });
   } catch (error) {
     // A server without a password accepts everybody, as it does with any other client.
-    const needless = /no password is set|without any password configured/;
-    if (isReplyError(error) && needless.test(error.message)) return;
+    if (isReplyError(error) && needlessPassword.test(error.message)) return;
     if (borrowed && isReplyError(error) && (await letsIn(connection))) return;
     throw error;
   }

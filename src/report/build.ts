@@ -38,6 +38,7 @@ export function buildReport(input: ReportInput): Report {
     ...testedData(events),
     ...(evaluation.clients && { clients: evaluation.clients }),
     ...(evaluation.workloads && { workloads: evaluation.workloads }),
+    ...(evaluation.routes && { routes: evaluation.routes }),
     ...(evaluation.probes && { probes: evaluation.probes }),
     ...(evaluation.eventLines && { eventLines: evaluation.eventLines }),
     statistics: evaluation.statistics,

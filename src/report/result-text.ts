@@ -8,6 +8,7 @@ import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { replayConditions, replayOf, shellWord } from './replay.ts';
 import { faultCell } from './tables/client-table.ts';
+import { routeLines } from './tables/route-table.ts';
 import { workloadsNote } from './tables/workload-table.ts';
 import { badgeText } from './text/badge.ts';
 import { shortCauseLines } from './text/cause-lines.ts';
@@ -49,6 +50,7 @@ export function resultLines(
     ...labelled('', environmentText(report)),
     ...caveats(report).flatMap((text) => labelled('NOTE  ', text, { tone: 'dim' })),
     ...shortWarningLines(report.warnings),
+    ...(report.routes ? ['', ...routeLines(report.routes)] : []),
     '',
     ...labelled(`${mark}  `, rest.trimStart(), { tone }),
     ...shortCauseLines(report),

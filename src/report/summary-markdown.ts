@@ -22,6 +22,7 @@ import { clientsMarkdown } from './tables/client-table.ts';
 import { doseHeads, doseRows } from './tables/dose-rows.ts';
 import { eventLinesMarkdown } from './tables/event-line-table.ts';
 import { probesMarkdown } from './tables/probe-table.ts';
+import { routesMarkdown } from './tables/route-table.ts';
 import { markdownTable } from './tables/tables.ts';
 import { signedText, sinceText, timelineRows } from './tables/timeline-rows.ts';
 import { workloadsMarkdown } from './tables/workload-table.ts';
@@ -70,6 +71,7 @@ export function detailsMarkdown(report: Report, charts: readonly string[] = []):
     patchMarkdown(report.patch),
     clientsMarkdown(report.clients),
     workloadsMarkdown(report.workloads, report.eventLines),
+    routesMarkdown(report.routes),
     probesMarkdown(report.probes),
     eventLinesMarkdown(report.eventLines),
     warningsMarkdown(report.warnings),

@@ -16,6 +16,7 @@ import { clientLines, clientsTitle } from './tables/client-table.ts';
 import { doseRows } from './tables/dose-rows.ts';
 import { eventLineLines, eventLinesTitle } from './tables/event-line-table.ts';
 import { probeLines, probesTitle } from './tables/probe-table.ts';
+import { routeLines, routesTitle } from './tables/route-table.ts';
 import { workloadLines, workloadsTitle } from './tables/workload-table.ts';
 import { diagnosticLines, withDiagnostics } from './text/diagnostics-text.ts';
 import { environmentText } from './text/environment-text.ts';
@@ -103,6 +104,8 @@ function sectionLines(report: Report): Line[] {
     ...clientLines(report.clients).map((line) => `  ${line}`.trimEnd()),
     ...(report.workloads ? ['', heading(workloadsTitle)] : []),
     ...workloadLines(report.workloads, report.eventLines),
+    ...(report.routes ? ['', heading(routesTitle)] : []),
+    ...routeLines(report.routes),
     ...(report.probes ? ['', heading(probesTitle)] : []),
     ...probeLines(report.probes).map((line) => `  ${line}`),
     ...(report.eventLines ? ['', heading(eventLinesTitle)] : []),

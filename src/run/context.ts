@@ -33,6 +33,8 @@ export interface RunContext {
   readonly clients?: readonly PackedClient[];
   /** What was done for the set-up's chart; left out when it is applied with the rest. */
   readonly installation?: Installation;
+  /** Has an assert-only run try the clients' routes, for a pull request's comparison. */
+  readonly triesRoutes?: boolean | undefined;
   readonly provider: Provider;
   readonly recorder: Recorder;
   readonly folder: ReportFolder;

@@ -23,7 +23,10 @@ export function newRunId(): string {
 }
 
 interface LaunchOptions
-  extends Pick<RunOptions, 'lintSettings' | 'patchLint' | 'freshInstall' | 'onFirstFault'> {
+  extends Pick<
+    RunOptions,
+    'lintSettings' | 'patchLint' | 'freshInstall' | 'onFirstFault' | 'triesRoutes'
+  > {
   readonly runId: string;
   /** Holds the journal and the kubeconfigs of created clusters; it must outlive the run. */
   readonly stateDir: string;
@@ -69,6 +72,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     lintSettings: options.lintSettings,
     patchLint: options.patchLint,
     freshInstall: options.freshInstall,
+    triesRoutes: options.triesRoutes,
     onFirstFault: options.onFirstFault,
     where: { ...(await whereOf(plan, runId, signal)), ...(read && { read }) },
     ...(verifyFix && { runPatched }),

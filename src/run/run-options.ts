@@ -29,6 +29,8 @@ export interface RunOptions {
   readonly runPatched?: RunPatched;
   /** For an upgrade: what another run saw of a fresh install of the new set-up, to compare with. */
   readonly freshInstall?: FreshInstallEvent | undefined;
+  /** Has an assert-only run try the clients' routes, for a pull request's comparison. */
+  readonly triesRoutes?: boolean | undefined;
   /** Called right before the first fault is injected. */
   readonly onFirstFault?: ((installed: Installed) => void) | undefined;
   /** Lint's rules for the settings that the servers report; left out: they are not linted. */

@@ -32,6 +32,7 @@ import { currentExpectation } from './fault/rollout/upgrade.ts';
 import { ownProxy, refuseForeignSentinels } from './find/foreign-servers.ts';
 import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
 import { chooseKeys, type RunKeys } from './keys.ts';
+import { readyAfterForming } from './load/apps-after-forming.ts';
 import { awaitAcknowledgedLoad, steadyLoad } from './load/load.ts';
 import { openWorkload } from './load/open-workload.ts';
 import { plainClients } from './load/plain-clients.ts';
@@ -40,12 +41,13 @@ import { prepareKeyRemoval, removeOwnKeys } from './load/remove-keys.ts';
 import { phase } from './phase.ts';
 import { measureRates } from './profile/measure-rates.ts';
 import { recordProfiles } from './profile/record-profiles.ts';
+import { type RetryRoutes, tryRoutes } from './routes/try-routes.ts';
 import { connect } from './setup/start/connect.ts';
 import { deploy, watchAndObserve } from './setup/start/deploy.ts';
 import { form } from './setup/start/form.ts';
 import { throwIfInfrastructureFailed } from './setup/start/infrastructure-failure.ts';
 import { recordPlacement } from './setup/start/placement.ts';
-import { awaitRedisPods } from './setup/start/ready.ts';
+import { awaitOtherPods, awaitRedisPods } from './setup/start/ready.ts';
 import { awaitHealthy, awaitSettled, awaitSteadyPods } from './setup/start/settle.ts';
 import { dialAnnounced } from './watch/announced.ts';
 import { possibleTiltMs, recoveryTimeoutMs } from './watch/fault-timing.ts';
@@ -87,6 +89,10 @@ async function runPhases(context: RunContext): Promise<void> {
   );
   await recordPlacement(observed, formedBy === 'tool' ? 'tool' : 'set-up');
   if (context.plan.faults.assertOnly) {
+    if (context.triesRoutes) {
+      await (formedBy === 'tool' ? readyAfterForming(observed) : awaitOtherPods(observed));
+      await tryRoutes(observed, expectation);
+    }
     await phase(context, 'window', () => watchOnly(observed, expectation));
     await recordProfiles(observed, 'before', null);
     await measureRates(observed);
@@ -101,6 +107,7 @@ async function runPhases(context: RunContext): Promise<void> {
   let audited = false;
 
   try {
+    const retryRoutes = await tryRoutes(observed, expectation);
     await using clients = startClients(
       observed,
       (context.clients ?? []).map(
@@ -128,7 +135,7 @@ async function runPhases(context: RunContext): Promise<void> {
       await recordKeyspaces(observed, 'verified', faultId);
     };
     const consumers = watchConsumers(observed);
-    const during = { keys, load, expectation, clients, applications, consumers };
+    const during = { keys, load, expectation, clients, applications, consumers, retryRoutes };
     await injectFaults(observed, during, verify, load.contradiction);
     await consumers.finish();
     await applications.finish();
@@ -150,6 +157,7 @@ interface UnderLoad {
   readonly clients: Clients;
   readonly applications: Applications;
   readonly consumers: ConsumerWatch;
+  readonly retryRoutes: RetryRoutes | null;
 }
 
 type VerifyData = (faultId: string, recovered: boolean) => Promise<void>;
@@ -229,6 +237,7 @@ async function failover(
       ]);
       // Their time counts from the injection, so it has run during the waits above.
       await Promise.all([clients.afterFault(healed), applications.afterFault(healed)]);
+      if (results[0]) await during.retryRoutes?.(healed);
       return results;
     });
     recovered = stayed;

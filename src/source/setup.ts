@@ -11,9 +11,13 @@ import type { ServerFacts } from '../model/server-facts.ts';
 import type { Credentials, OpenQuestions } from './login/credentials.ts';
 import type { ServerChoice } from './parts/part.ts';
 import type { ChosenService } from './parts/services/choose-service.ts';
+import type { routingAround } from './routes/routing.ts';
 import type { SetupChart } from './source.ts';
 import type { ImageChange } from './upgrade/image-changes.ts';
 import type { DescribedRollout } from './upgrade/rollout.ts';
+
+/** The user's objects with their own namespaces, images and policies, from which routes are read. */
+export type ClientSource = Parameters<typeof routingAround>[0];
 
 /** What is deployed, and how its parts are told apart. Prepared before anything is touched. */
 export interface Setup {
@@ -84,7 +88,7 @@ export interface Setup {
   readonly liveSecrets?: readonly KubeObject[];
   /** What the fault `upgrade` rolls out, with its passwords; left out without that fault. */
   readonly upgrade?: DescribedRollout &
-    Pick<Setup, 'user' | 'password' | 'sentinelPassword'> & {
+    Pick<Setup, 'user' | 'password' | 'sentinelPassword' | 'clientSource'> & {
       /** Where its parts are in the user's files. */
       readonly places: readonly AnchoredPlace[];
       readonly servers: readonly ServerFacts[];
@@ -110,6 +114,8 @@ export interface Setup {
   readonly probeRedisMode?: string | undefined;
   /** What `--only-redis` dropped; left out without it. */
   readonly leftOut?: readonly KubeObject[];
+  /** Left out where no routes are tried: for the shipped set-ups, and with `--existing`. */
+  readonly clientSource?: ClientSource;
   /** What is made up in place of what production supplies; the Secrets are among the objects. */
   readonly standIns?: readonly StandIn[];
   /** The workloads whose password may be right only thanks to those. */

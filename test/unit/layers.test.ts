@@ -120,6 +120,7 @@ const subfolders: Readonly<Record<string, readonly string[]>> = {
     'jobs',
     'clients',
     'consumers',
+    'routes',
     'fault',
     'load',
     'data',

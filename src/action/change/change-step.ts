@@ -9,10 +9,11 @@ import { commentNote, commentVerdict } from '../comment.ts';
 import type { ActionInputs } from '../inputs.ts';
 import { annotateFindings } from '../lint-step.ts';
 import { setOutputs } from '../outputs.ts';
-import { maskPassword, runStep, type StepResult } from '../run-step.ts';
+import { installStep, maskPassword, runStep, type StepResult } from '../run-step.ts';
 import { logFolded, logText } from '../step-log.ts';
 import { announce } from '../summary.ts';
 import { requireBase } from './base-checkout.ts';
+import { haveRoutesChanged } from './changed-routes.ts';
 import { compareWithBase } from './compare-with-base.ts';
 import {
   gateChange,
@@ -23,6 +24,7 @@ import {
   waiversOf,
 } from './lint-change.ts';
 import { NotTested } from './not-tested.ts';
+import { routesStep } from './routes-step.ts';
 import { secondRedis } from './second-redis.ts';
 import { type Upgrade, upgradeStep } from './upgrade-step.ts';
 import { showWayThrough, wayAfter } from './waiver-line.ts';
@@ -30,8 +32,8 @@ import { showWayThrough, wayAfter } from './waiver-line.ts';
 type Outcome = StepResult['outcome'];
 
 /**
- * The Action with `base`: nothing for a change that leaves Redis as it is; otherwise lint, the
- * plan's run and the upgrade from the base, until one of them fails.
+ * The Action with `base`: no fault for a change that leaves Redis as it is; otherwise lint, the
+ * plan's run, the clients' routes and the upgrade from the base, until one of them fails.
  */
 export async function changeStep(
   base: string,
@@ -39,6 +41,7 @@ export async function changeStep(
   inputs: ActionInputs,
   signal: AbortSignal,
   run: typeof runStep = runStep,
+  install: typeof installStep = installStep,
 ): Promise<Outcome> {
   if (hasUpgrade(plan)) {
     throw new UsageError('input base: it adds the upgrade itself, so the plan must not name one');
@@ -53,9 +56,18 @@ export async function changeStep(
   } = await compareWithBase(base, plan, inputs, signal);
   setOutputs({ changed: String(whyRun !== null), 'upgrade-verdict': 'skipped' });
   const notTested = new NotTested();
+  const routes = baseSettings && { base, baseSettings, plan, inputs, notTested, install };
   if (whyRun === null) {
-    const ofClients = await gateClients({ base, baseSettings, plan, inputs, notTested }, signal);
-    if (ofClients === 'failure') return 'failure';
+    const linted = await lintChange({ base, baseSettings, plan, inputs, notTested }, signal);
+    if ((await gateClients(linted, inputs)) === 'failure') return 'failure';
+    if (routes && changesRoutes(linted, plan)) {
+      const { outcome, verdict } = await routesStep(routes, null, signal);
+      setOutputs({ verdict });
+      if (outcome === 'failure') return 'failure';
+      if (verdict === 'pass')
+        commentVerdict('pass', 'Redis is unchanged', "Only its clients' routes were tested.");
+      return notTested.conclude(inputs.failOn);
+    }
     if ((await notTested.conclude(inputs.failOn)) === 'failure') return 'failure';
     const why = 'the set-up, the plan and the workflow are the same as in the base';
     await announce('notice', 'no run', why);
@@ -80,10 +92,17 @@ export async function changeStep(
       await showWayThrough(wayAfter[first.verdict]);
       return 'failure';
     }
+    const isSameRedis = 'why' in from && from.level === 'notice';
+    const compared =
+      routes && first.events && (!isSameRedis || changesRoutes(linted, plan))
+        ? await routesStep(routes, first.events(), signal)
+        : first;
+    if (compared.outcome === 'failure') return 'failure';
     if ('why' in from) {
       await notTested.skipped(upgradeFault, from.why, from.level);
     } else {
-      const upgrade = { ...tested, base, from, first, linted, waivers, notTested, run };
+      const soFar = compared.verdict === 'pass' ? first : compared;
+      const upgrade = { ...tested, base, from, first: soFar, linted, waivers, notTested, run };
       if ((await upgradeStep(upgrade, signal)) === 'failure') return 'failure';
     }
     return await notTested.conclude(inputs.failOn);
@@ -93,6 +112,11 @@ export async function changeStep(
     const sorted = findings.toSorted((a, b) => Number(isComparison(b)) - Number(isComparison(a)));
     if (sorted.length > 0) logFolded("lint's annotations", () => annotateFindings(sorted));
   }
+}
+
+function changesRoutes(linted: LintedChange | null, { setup, faults }: Plan): boolean {
+  if (!linted?.sides.base || faults.assertOnly) return false;
+  return haveRoutesChanged(linted.sides.head, linted.sides.base, setup);
 }
 
 /** Reviewers see each new waiver, also one that no run needs. */

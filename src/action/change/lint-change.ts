@@ -106,17 +106,16 @@ function hiddenErrors(linted: LintedChange): readonly string[] {
 
 /** For a change that needs no run: reports only what it breaks in the workloads that are left out. */
 export async function gateClients(
-  change: Change,
-  signal: AbortSignal,
+  result: LintedChange | null,
+  inputs: ActionInputs,
 ): Promise<'success' | 'failure'> {
-  const result = await lintChange(change, signal);
   const findings =
     result?.findings.filter(
       (one) => one.isNew ?? (isComparison(one) && one.severity === 'error'),
     ) ?? [];
   if (result === null || findings.length === 0) return 'success';
   annotateFindings(findings);
-  return gateChange({ ...result, findings }, change.inputs);
+  return gateChange({ ...result, findings }, inputs);
 }
 
 /** A release name that only comes from a chart's folder says nothing about production. */

@@ -19,6 +19,7 @@ import { eventLineCauses } from './service/event-lines.ts';
 import { appNeedsFastNetwork, stoppedWithoutDns } from './service/network.ts';
 import { outageCauses } from './service/outage.ts';
 import { probeCauses } from './service/probes.ts';
+import { routeCauses } from './service/routes.ts';
 import { workloadCauses } from './service/workloads.ts';
 import { addressCauses } from './topology/addresses.ts';
 import { membershipCauses } from './topology/membership.ts';
@@ -50,6 +51,7 @@ const entries = [
   appNeedsFastNetwork,
   ...eventLineCauses,
   ...probeCauses,
+  ...routeCauses,
   ...diskCauses,
   ...dataLossCauses,
   ...writeLossCauses,
@@ -77,7 +79,8 @@ export function withCause(finding: Finding, context: CauseContext): Finding {
     if (match === false) continue;
     const advice = narrow?.(context, general, finding.symptoms ?? []) ?? general;
     const [down] = symptomsOfKind(finding.symptoms ?? [], 'workload-down');
-    const place = context.blocking?.place ?? down?.place;
+    const [lost] = symptomsOfKind(finding.symptoms ?? [], 'route-lost');
+    const place = lost?.place ?? context.blocking?.place ?? down?.place;
     const fix = { ...fixOf(advice, context), ...(place && { place }) };
     const text = (match === true ? explanation : `${explanation}. ${match}`) + choice;
     return { ...finding, cause: { id }, why: `${text}. ${fix.summary}`, explanation: text, fix };

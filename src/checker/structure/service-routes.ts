@@ -12,8 +12,12 @@ export function plainRoutes(
   const sentinels = ofKind(events, 'connections-before')
     .flatMap(({ servers }) => servers)
     .filter(({ role }) => role === 'sentinel');
+  const annotated = ofKind(events, 'routes')
+    .flatMap(({ clients }) => clients)
+    .flatMap(({ workload, reason }) => (reason ? workload : []));
   return ofKind(events, 'service-clients')
     .flatMap(({ clients }) => clients)
+    .filter(({ workload }) => !annotated.includes(workload))
     .filter(({ workload }) => sentinels.every((one) => connectedPods(one, workload) === 0))
     .map((client) => ({ ...client, ...serversBehind(world, client.service) }));
 }

@@ -32,6 +32,7 @@ import { restartedByLiveness } from './liveness-restarts.ts';
 import { oldValueWarnings } from './old-values.ts';
 import { notSpread } from './placement.ts';
 import { projectionWarnings } from './projection.ts';
+import { brokenRoutes, fallenRoutes, needlessPasswords } from './routes.ts';
 import { serverWarnings } from './servers.ts';
 import {
   clientsOfAllRoles,
@@ -108,6 +109,29 @@ const entries = {
     fix: {
       summary: "Make the Service's selector match the labels of the servers' pods",
       at: [],
+    },
+  },
+  'route-broken': {
+    summary: "a client's own address and login did not work before any fault",
+    detect: brokenRoutes,
+    fix: { summary: 'Correct the setting, or remove it if the client does not use it', at: [] },
+  },
+  'route-degraded': {
+    summary:
+      'a route could no longer write or connect after a recovery, and its client did not fail',
+    detect: fallenRoutes,
+    fix: {
+      summary: 'If the client writes there, give it an address that follows the master',
+      at: [],
+    },
+  },
+  'client-password-unused': {
+    summary: 'a client has a password for a server that asks for none',
+    detect: needlessPasswords,
+    fix: {
+      summary:
+        'Start the server with --requirepass, because the official image reads no password from a variable, or take the password out of the client',
+      at: inWorkload,
     },
   },
   'readiness-delays-clients': {

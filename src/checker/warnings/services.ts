@@ -34,6 +34,8 @@ export function clientsOfAllRoles(run: RunIndex): readonly Occurrence[] {
 
 /** Plain clients whose Service had no endpoint while the servers were healthy. */
 export function clientsOfEmptyServices(run: RunIndex): readonly Occurrence[] {
+  // `route-broken` says so where the routes were tried.
+  if (ofKind(run.events, 'routes').length > 0) return [];
   const world = healthyWorld(run);
   return ofKind(run.events, 'service-clients')
     .flatMap(({ clients }) => clients)

@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/verdict/finding.ts';
+import type { Place } from '../../model/verdict/fix.ts';
 import type { Advice } from '../fixes/advice.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 
@@ -8,6 +9,8 @@ export interface Occurrence {
   readonly evidence: readonly string[];
   /** For a fix that belongs in the workload of this fault's victim. */
   readonly fault?: IndexedFault;
+  /** The line that the evidence names. */
+  readonly place?: Place;
 }
 
 /** One entry of the catalogue. */

@@ -21,7 +21,8 @@ export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonl
         ...evidence,
         ...(message === last.message ? [] : [message]),
       ]);
-    const fix = fixOf(advice, fixContext(run, last.fault ?? null));
+    const placed = { ...advice, ...(last.place && { place: last.place }) };
+    const fix = fixOf(placed, fixContext(run, last.fault ?? null));
     return { id, message: last.message, evidence: shortened([...new Set(lines)]), fix };
   });
 }

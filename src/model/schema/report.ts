@@ -25,6 +25,7 @@ import { notJudged } from './not-judged.ts';
 import { plan } from './plan.ts';
 import { probeResult } from './probe-results.ts';
 import { projection } from './projection.ts';
+import { routeResult } from './route-results.ts';
 import { workloadResult } from './workload-results.ts';
 
 const writeOutage = {
@@ -279,6 +280,9 @@ export const report = object(
     eventLines: optional(eventLineResults),
     workloads: optional(
       list(workloadResult, 'The workloads that are not Redis; left out when there are none'),
+    ),
+    routes: optional(
+      list(routeResult, 'The routes of the clients; left out when none were looked for'),
     ),
     probes: optional(list(probeResult, 'The probes; left out when the plan has none')),
     statistics: orNull(statistics),

@@ -479,6 +479,21 @@ const entries = {
     excusedByPlan: true,
     decidedByRepeat: false, // a Job that failed, or a workload that is down, takes no part in it
   },
+  'routes-kept': {
+    passesWhen: 'each client that could write or read with its own settings still can',
+    failure: 'A client lost its route to Redis',
+    breaks: 'service',
+    appliesTo: 'workloads, deployed or not, whose manifests show an address of Redis',
+    passNeeds: 'subjects',
+    canFail: true,
+    aboutData: null,
+    aboutService: false,
+    suspendedBy: [],
+    followsDamage: true,
+    excusedByClaims: true,
+    excusedByPlan: true,
+    decidedByRepeat: false,
+  },
   'probe-recovers': {
     passesWhen: 'each probe succeeds again within its budget',
     failure: 'A probe did not recover in time',

@@ -6,6 +6,7 @@ export type Subject = NonNullable<Finding['subjects']>[number];
 /** The checks whose failure is one of the user's application, and not of Redis. */
 export const applicationChecks: readonly CheckId[] = [
   'app-survives',
+  'routes-kept',
   'app-consumers-resume',
   'probe-recovers',
   'work-resumes',

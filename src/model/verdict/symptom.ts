@@ -1,5 +1,6 @@
 import type { LineSymptom } from '../application/event-lines/symptoms.ts';
 import type { ProbeSymptom } from '../application/probes/symptom.ts';
+import type { RouteSymptom } from '../application/routes.ts';
 import type { WorkloadSymptom } from '../application/workload.ts';
 import type { WritesRefusedEvent } from '../event/counter.ts';
 import type { Violation } from './violation.ts';
@@ -154,6 +155,7 @@ export type Symptom =
   | ConsumerSymptom
   | ProbeSymptom
   | LineSymptom
+  | RouteSymptom
   | UpgradeSymptom
   | WorkloadSymptom
   | KilledSymptom;

@@ -24,6 +24,7 @@ import { notJudgedClause } from '../text/not-judged-text.ts';
 import { plural } from '../text/plural.ts';
 import { appFigureName, appOutageAnswer, isAppFigure } from './app-outage.ts';
 import { lossOfPass } from './losses.ts';
+import { lostRouteCaveat } from './lost-route.ts';
 import { markedText, unmarkedPart } from './marked.ts';
 import { writesLost } from './rpo-answer.ts';
 import { groupOfRto, type Rto, rtoOf, rtoText } from './rto.ts';
@@ -59,12 +60,17 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
   const app = appOutageAnswer([report]);
   const verdict = result(report);
   const more = `${verdict.more}${notJudgedClause(report.notJudged, report.faults)}`;
+  const caveat = lostRouteCaveat(report);
+  const ofLoad = (one: Answered): Answered =>
+    caveat === null
+      ? one
+      : { ...one, more: `${one.more}; ${caveat}`, tone: one.tone === 'bad' ? 'bad' : 'open' };
   return [
     { topic: 'verdict', label: answerLabels.verdict, ...verdict, more },
     { topic: 'target', label: answerLabels.target, ...faultTargets(injected) },
-    { topic: 'outage', label: answerLabels.outage, ...writeOutage(injected) },
+    { topic: 'outage', label: answerLabels.outage, ...ofLoad(writeOutage(injected)) },
     ...(app ? [{ topic: 'app', label: answerLabels.app, ...app } as const] : []),
-    { topic: 'losses', label: answerLabels.losses, ...writesLost(report) },
+    { topic: 'losses', label: answerLabels.losses, ...ofLoad(writesLost(report)) },
     ...consumerPause(report),
     ...(trend ? [{ topic: 'trend', label: answerLabels.trend, ...trend } as const] : []),
   ];

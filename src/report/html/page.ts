@@ -23,6 +23,7 @@ import { html, type Markup, nothing } from './markup.ts';
 import { type NodeFile, nodeFiles } from './node-files.ts';
 import { previousRunSection } from './previous-run-section.ts';
 import { probeSection } from './probe-section.ts';
+import { routeSection } from './route-section.ts';
 import { foldedSection, type LinkedSection, sectionLinks } from './section.ts';
 import { workloadSection } from './workload-section.ts';
 
@@ -63,6 +64,7 @@ export function htmlPage({ report, evidence, files, logs = [], lastTime }: PageI
     ['notes', 'Recovery and notes', runNotes(report, lastTime, charts)],
     ['probes', 'Probes', probeSection(report)],
     ['workloads', 'Workloads', workloadSection(report)],
+    ['routes', 'Routes', routeSection(report)],
     ['event-lines', 'Jobs and locks', eventLineSection(report)],
     ['clients', 'Clients', clientSection(report)],
     ['requests', 'Anomalies', anomalousRequests(accounts, run.history, run.events, report.checks)],

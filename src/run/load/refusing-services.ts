@@ -10,12 +10,12 @@ const attempts = 10;
 const pauseMs = 500;
 
 /**
- * The load may take another Service than a workload of the source does, so it would not show this.
+ * The load may take another Service than a deployed workload does, so it would not show this.
  * @throws SetupBroken when such a Service refuses connections on every port
  */
 export async function throwIfClientsRefused(context: TopologyContext): Promise<void> {
   const { setup, recorder } = context;
-  const named = servicesOfClients({ ...setup, redis: serversIn(setup.objects) });
+  const named = servicesOfClients({ objects: setup.objects, redis: serversIn(setup.objects) });
   const hasPods = (service: string): boolean =>
     Boolean(recorder.world.endpoints.get(service)?.length);
   // A Service for a role may be empty by right, and a client with a second address may not need it.

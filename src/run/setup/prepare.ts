@@ -30,7 +30,7 @@ import { standInFields, withStandIns } from '../../source/stand-ins/stand-ins.ts
 import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 import { changesByToImages, serverImages } from '../../source/upgrade/image-changes.ts';
 import { hasUpgrade, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
-import { newAccess } from './harness/access.ts';
+import { dialableServices, newAccess } from './harness/access.ts';
 import { appUnderLoad, defaultAppService } from './harness/app-under-load.ts';
 import { withBullmq } from './harness/bullmq-app.ts';
 import { awayFromLostNodes } from './harness/control-plane.ts';
@@ -91,9 +91,11 @@ export async function prepareSetup(
     objects: next.setup.objects,
     before: first.setup.objects,
   };
-  const alsoProbed = plan.faults.fromBase ? next.source.objects : [];
   const assembleBoth = async (from: Credentials, to: Credentials) =>
-    [await first.assemble(from, openings, alsoProbed), await next.assemble(to, openings)] as const;
+    [
+      await first.assemble(from, openings, next.source.objects),
+      await next.assemble(to, openings),
+    ] as const;
   // Until the first servers have answered, it may be unknown whether the upgrade adds a login.
   const { toLogin } = plan.faults;
   const isOpen = toLogin !== undefined && first.open?.password === true;
@@ -114,11 +116,11 @@ export async function prepareSetup(
 /** A set-up with the credentials that the flags give. */
 interface Provisional extends PreparedSetup {
   readonly open: OpenQuestions | null;
-  /** @param alsoProbed the objects of a pull request, which its probes may name */
+  /** @param upgraded the objects after an upgrade, which routes and a pull request's probes may name */
   assemble(
     credentials: Credentials,
     openings?: Openings,
-    alsoProbed?: readonly KubeObject[],
+    upgraded?: readonly KubeObject[],
   ): Promise<PreparedSetup>;
 }
 
@@ -205,14 +207,22 @@ async function prepareOne(
     ...serverImages(sentinels, servers.sentinelPorts, 'sentinel'),
   ];
   const imageChanges = changesByToImages(plan, images);
+  const clientSource = {
+    objects: userObjects,
+    leftOut: source.leftOut,
+    redis,
+    namespace,
+  };
   const ownOpenings = openingsOf(plan, userObjects, servers);
   return { ...(await assemble(given)), open, assemble };
 
   async function assemble(
     credentials: Credentials,
     openings = ownOpenings,
-    alsoProbed: readonly KubeObject[] = [],
+    upgraded: readonly KubeObject[] = [],
   ): Promise<PreparedSetup> {
+    const alsoProbed = plan.faults.fromBase ? upgraded : [];
+    const services = [...new Set([...access.services, ...dialableServices(upgraded)])];
     const probes = plan.faults.fromBase && alsoProbed.length === 0 ? [] : planned;
     const targets = { ...probed, objects: [...alsoProbed, ...userObjects] };
     const policies =
@@ -226,10 +236,15 @@ async function prepareOne(
     const hasImageProbe = probes.some(({ target }) => target.kind === 'image');
     const connection = hasImageProbe ? connectionSettings(appInput) : {};
     const appAndObserver = withLoadBalancerSettings(
-      await harnessObjects(appObjects, credentials, access, {
-        alone: forwarded,
-        withData: (plan.load.dataBytes ?? 0) > 0,
-      }),
+      await harnessObjects(
+        appObjects,
+        credentials,
+        { ...access, services },
+        {
+          alone: forwarded,
+          withData: (plan.load.dataBytes ?? 0) > 0,
+        },
+      ),
       plan.provider,
     );
     const harness = [
@@ -285,6 +300,7 @@ async function prepareOne(
       ...(redisService && { redisService }),
       ...(source.chart && { chart: source.chart }),
       ...(source.leftOut && { leftOut: source.leftOut }),
+      ...(!shipped && !setup.existing && { clientSource }),
       ...(imageChanges.length > 0 && { imageChanges }),
       token: access.token,
       ...(plan.provider.podPatch !== undefined && { podPatch: patch }),

@@ -100,6 +100,7 @@ export async function executeRun(
       provider,
       onSetupChange,
       keyCleanup,
+      triesRoutes: options.triesRoutes,
       state: { extensionLeftMs: 0, keySamples: new Map() },
       ...services,
     };

@@ -25,7 +25,7 @@ export interface ObserverQuestions {
   askAll(
     address: string,
     argvs: readonly (readonly string[])[],
-    options?: { auth?: boolean },
+    options?: { auth?: boolean; tls?: boolean; timeoutMs?: number; kind?: 'sentinel' },
   ): Promise<readonly AskReply[]>;
   /** Writes, verifies or removes some blocks of the data set. */
   data(request: DataRequest): Promise<DataReply>;
@@ -62,7 +62,7 @@ export function observerQuestions(http: ObserverHttp, signal: AbortSignal): Obse
       ),
     async askAll(address, argvs, options) {
       if (argvs.length === 0) return [];
-      const answer = await http.post('/ask', { address, argvs, ...options, timeoutMs: 5000 }, 8000);
+      const answer = await http.post('/ask', { address, argvs, timeoutMs: 5000, ...options }, 8000);
       return (answer as AskBatchReply).replies;
     },
     data: (request) =>

@@ -5,6 +5,7 @@ import { vi } from 'vitest';
 import { changeStep } from '../../../src/action/change/change-step.ts';
 import { beginComment, endComment } from '../../../src/action/comment.ts';
 import { readInputs } from '../../../src/action/inputs.ts';
+import type { RunEvent } from '../../../src/model/event.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
@@ -27,6 +28,8 @@ interface Options {
   readonly reports?: readonly Report[];
   /** The error that ends the upgrade. */
   readonly failure?: Error;
+  /** The events of the installs that only try routes, in order. */
+  readonly installs?: readonly (readonly RunEvent[])[];
 }
 
 /** Does the step on shallow checkouts of two commits, and records its runs in place of making them. */
@@ -58,6 +61,15 @@ export async function pullRequest(before: Files, changes: Files, options: Option
   vi.stubEnv('GITHUB_WORKFLOW_REF', `org/shop/${workflow}@refs/pull/1/merge`);
   runner.with({ plan: 'plan.yaml', base, ...options.inputs });
   const runs: Plan[] = [];
+  const installs: Plan[] = [];
+  const install = async (one: Plan): Promise<readonly RunEvent[]> => {
+    installs.push(one);
+    return (
+      options.installs?.[installs.length - 1] ?? [
+        { atUs: 0, kind: 'routes', faultId: null, clients: [] },
+      ]
+    );
+  };
   const cwd = process.cwd();
   process.chdir(workspace);
   try {
@@ -65,18 +77,33 @@ export async function pullRequest(before: Files, changes: Files, options: Option
     const plan = await planFrom(inputs.planPath, inputs.source, 'kind');
     const { signal } = new AbortController();
     beginComment();
-    const outcome = await changeStep(inputs.base ?? '', plan, inputs, signal, async (...args) => {
-      const [one, , , followUp] = args;
-      const report = options.reports?.[runs.length] ?? reportOf();
-      runs.push(one);
-      const passes =
-        followUp?.isSetAside(report, options.failure ?? null) || report.verdict === 'pass';
-      return { outcome: passes ? 'success' : 'failure', verdict: report.verdict };
-    });
+    const outcome = await changeStep(
+      inputs.base ?? '',
+      plan,
+      inputs,
+      signal,
+      async (...args) => {
+        const [one, , , followUp] = args;
+        const report = options.reports?.[runs.length] ?? reportOf();
+        runs.push(one);
+        const passes =
+          followUp?.isSetAside(report, options.failure ?? null) || report.verdict === 'pass';
+        return { outcome: passes ? 'success' : 'failure', verdict: report.verdict };
+      },
+      install,
+    );
     const faults = runs.map((one) => one.faults.name);
     endComment(outcome);
     const { 'comment-file': _, ...outputs } = runner.values('GITHUB_OUTPUT');
-    return { outcome, runs, faults, log: runner.log(), outputs, comment: runner.comment() };
+    return {
+      outcome,
+      runs,
+      installs,
+      faults,
+      log: runner.log(),
+      outputs,
+      comment: runner.comment(),
+    };
   } finally {
     endComment('error');
     process.chdir(cwd);

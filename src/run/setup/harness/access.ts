@@ -17,12 +17,17 @@ export function newAccess(
   userObjects: readonly KubeObject[],
   provider: ProviderPlan,
 ): Access {
-  const services = userObjects
-    .filter(({ kind, spec }) => kind === 'Service' && asMap(spec).type !== 'ExternalName')
-    .map(({ metadata }) => metadata.name);
+  const services = dialableServices(userObjects);
   const isOpen = mayExpose(provider, 'app');
   const page = shipped ? (isOpen ? 'public' : 'token') : 'none';
   return { token: newToken(), observerToken: newToken(), runId, page, services };
+}
+
+/** An ExternalName may lead out of the run. */
+export function dialableServices(userObjects: readonly KubeObject[]): readonly string[] {
+  return userObjects
+    .filter(({ kind, spec }) => kind === 'Service' && asMap(spec).type !== 'ExternalName')
+    .map(({ metadata }) => metadata.name);
 }
 
 /** Not derived from the seed or the run's id, because those are printed. */

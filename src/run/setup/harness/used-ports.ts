@@ -11,6 +11,7 @@ import { selects } from '../../../source/parts/redis-service.ts';
 import { proxyService } from '../../../source/parts/services/proxy.ts';
 import type { ServerWorkloads } from '../../../source/parts/workloads.ts';
 import { probedObjects } from '../../../source/probe-targets.ts';
+import { routingAround } from '../../../source/routes/routing.ts';
 import { contentOf, hasWord } from '../../../source/select/pod-texts.ts';
 import { podSpecOf, textsIn } from '../../../source/select/source-index.ts';
 import { defaultAppService } from './app-under-load.ts';
@@ -32,6 +33,8 @@ export function openingsOf(
     proxyService(objects, servers)?.name,
   ];
   const probed = probedObjects(probes);
+  const hasPolicy = objects.some(({ kind }) => kind === 'NetworkPolicy');
+  const routed = hasPolicy ? routingAround({ objects, redis }).services : [];
   const isUsed = (service: KubeObject): boolean => {
     const { name } = service.metadata;
     const selected = workloads.filter((workload) => selects(service, workload));
@@ -40,6 +43,7 @@ export function openingsOf(
       selected.length === 0 ||
       selected.some((workload) => servers.includes(workload)) ||
       named.includes(name) ||
+      routed.includes(service) ||
       probed.includes(`service/${name}`) ||
       // A server may announce the address of a proxy.
       isExposed(service) ||

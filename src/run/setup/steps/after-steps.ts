@@ -44,9 +44,16 @@ export async function afterSteps(
   const remarks = [...made.remarks, ...setup.remarks];
   const ofSteps = { operators, before: made.applied, releases: made.releases ?? [] };
   const { standIns } = made;
+  const clientSource = setup.clientSource && { ...setup.clientSource, leftOut: made.leftOut };
   return {
     ...context,
     plan,
-    setup: { ...setup, remarks, ...ofSteps, ...(standIns && { standIns }) },
+    setup: {
+      ...setup,
+      remarks,
+      ...ofSteps,
+      ...(standIns && { standIns }),
+      ...(clientSource && { clientSource }),
+    },
   };
 }

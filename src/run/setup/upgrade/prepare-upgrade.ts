@@ -118,6 +118,7 @@ export function withUpgrade(
       user,
       password,
       sentinelPassword,
+      ...clientSourceAfter(setup, next.setup, rollout.deleted),
       places: placesOf(next.setup),
       servers: factsOfServers(next.setup),
       declared: declaredFacts(next.setup),
@@ -128,6 +129,19 @@ export function withUpgrade(
       ...(chart && { chart }),
     },
   };
+}
+
+/** A client may go on using a Service or a Secret that the new set-up lacks and nothing deletes. */
+function clientSourceAfter(
+  { clientSource: old }: Setup,
+  { clientSource: next }: Setup,
+  deleted: readonly string[] = [],
+): Pick<Setup, 'clientSource'> {
+  if (!old || !next) return {};
+  const staying = without(old.objects, [...next.objects, ...(next.leftOut ?? [])]).filter(
+    (one) => (one.kind === 'Service' || isConfiguration(one)) && !deleted.includes(nameOf(one)),
+  );
+  return { clientSource: { ...next, objects: [...next.objects, ...staying] } };
 }
 
 /** The Secrets and ConfigMaps that `helm upgrade` would delete, although a pod may still need them. */

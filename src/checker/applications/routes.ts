@@ -1,0 +1,164 @@
+/** `routes-kept`: a client fails if it loses what its routes could do before the first fault. */
+import {
+  type RouteResult,
+  rankOf,
+  stateOf,
+  type TriedClient,
+  type TriedRoute,
+  works,
+} from '../../model/application/routes.ts';
+import { workloadNameOf } from '../../model/application/workload.ts';
+import type { RunEvent } from '../../model/event.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
+import type { CheckExemption } from '../../model/verdict/exemption.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import {
+  type ClientChange,
+  routeChanges,
+  sameRoute,
+  seenAtMaster,
+} from '../../rules/route-changes.ts';
+import type { WorldState } from '../../topology/state.ts';
+import { shortened } from '../evidence.ts';
+import { during, ofKind } from '../run-index.ts';
+import type { ApplicationEvidence } from './judge-applications.ts';
+
+const id = 'routes-kept';
+
+/** Undefined when the run did not try them then. */
+export function triedClients(
+  events: readonly RunEvent[],
+  faultId: string | null = null,
+): readonly TriedClient[] | undefined {
+  return ofKind(events, 'routes').find((one) => one.faultId === faultId)?.clients;
+}
+
+export interface JudgedRoutes {
+  readonly findings: readonly Finding[];
+  readonly exemptions: readonly CheckExemption[];
+}
+
+/** @param ofLines the findings of the event lines, which show a worker that polls of connections miss */
+export function judgeRoutes(
+  { run, perFault }: ApplicationEvidence,
+  ofLines: readonly Finding[] = [],
+): JudgedRoutes {
+  const before = triedClients(run.events) ?? [];
+  const findings: Finding[] = [];
+  const exemptions: CheckExemption[] = [];
+  let lost: readonly string[] = [];
+  for (const { fault } of perFault) {
+    // Without a recovery there is no try, and Redis's own checks have the reason.
+    const after = triedClients(run.events, fault.id);
+    if (!after) continue;
+    const working = [
+      ...seenAtMaster(during(ofKind(run.events, 'connections-recovered'), fault)),
+      ...workloadsUnderLoad(run.events, fault.before),
+      ...ofLines
+        .filter((one) => one.id === 'work-resumes' && one.faultId === fault.id)
+        .flatMap(({ verdict, subjects = [] }) => (verdict === 'pass' ? subjects : []))
+        .map(({ name }) => name),
+    ];
+    const isLinted = run.plan.faults.fromBase === true;
+    const all = routeChanges(before, after, { working, isLinted, isFresh: false });
+    // A loss counts against the fault that caused it.
+    const changes = all.filter((one) => one.result !== 'lost' || !lost.includes(one.workload));
+    lost = all.flatMap(({ workload, result }) => (result === 'lost' ? workload : []));
+    const finding = routesFinding(changes, 'after the recovery');
+    if (finding) findings.push({ ...finding, faultId: fault.id });
+    for (const change of changes) {
+      const { workload: name, result } = change;
+      // `app-survives` judges a deployed client whose route tells nothing.
+      if (result !== 'excused' && after.some((one) => one.workload === name && one.isDeployed))
+        continue;
+      const exemption = exemptionOf(change);
+      const subject = { kind: 'workload', name } as const;
+      if (exemption) exemptions.push({ ...exemption, check: id, subject, faultId: fault.id });
+    }
+  }
+  return { findings, exemptions };
+}
+
+/** The load's own checks see whether these work. */
+function workloadsUnderLoad(
+  events: readonly RunEvent[],
+  { pods, endpoints }: WorldState,
+): string[] {
+  const listed = ofKind(events, 'app').flatMap(({ service }) => endpoints.get(service) ?? []);
+  return [...pods.values()].flatMap(({ pod }) =>
+    pod.ips.some((ip) => listed.includes(ip)) ? workloadNameOf(pod) : [],
+  );
+}
+
+function exemptionOf({
+  result,
+  route,
+  excuse,
+}: ClientChange): Pick<CheckExemption, 'type' | 'reason'> | null {
+  if (excuse) return { type: 'route-excused', reason: excuse };
+  if (result === 'unjudged') {
+    const why = route.counts ? route.text : 'the app may not use it';
+    return { type: 'route-unknown', reason: `${route.name}: ${why}` };
+  }
+  return result === 'kept' && route.login === 'assumed'
+    ? { type: 'route-login', reason: 'only its login, which the manifests do not show' }
+    : null;
+}
+
+export function routeText(workload: string, { name, text }: TriedRoute): string {
+  return `${name} of ${workload}: ${text}`;
+}
+
+/** Null when no client could be judged. */
+export function routesFinding(changes: readonly ClientChange[], when: string): Finding | null {
+  const { lost, unobserved, kept } = Object.groupBy(changes, ({ result }) => result);
+  const deciding = lost ?? unobserved ?? kept ?? [];
+  const [first] = deciding;
+  if (!first) return null;
+  const { workload, route } = first;
+  const who = deciding.length > 1 ? `${workload} and ${deciding.length - 1} more` : workload;
+  const common = {
+    id,
+    expected: checkTraits[id].passesWhen,
+    evidence: shortened(deciding.map((one) => routeText(one.workload, one.route))),
+    subjects: deciding.map((one) => ({ kind: 'workload' as const, name: one.workload })),
+  } as const;
+  if (lost) {
+    const loss = `${who} could no longer ${works(route) ? 'write to' : 'use'} Redis ${when}`;
+    return {
+      ...common,
+      verdict: 'fail',
+      headline: loss,
+      observed: `${loss}, by ${route.name}: ${route.text}`,
+      symptoms: [{ kind: 'route-lost', workload, outcome: route.outcome, place: route.place }],
+    };
+  }
+  if (!unobserved)
+    return { ...common, verdict: 'pass', observed: `${who} still reached Redis ${when}` };
+  const observed = `the route of ${who} was not observed: ${route.text}`;
+  return { ...common, verdict: 'inconclusive', doubt: 'unobserved', observed };
+}
+
+/** The rows of the report; undefined when no routes were tried. */
+export function routeResults(events: readonly RunEvent[]): readonly RouteResult[] | undefined {
+  const later = ofKind(events, 'routes').flatMap((one) =>
+    one.faultId === null ? [] : one.clients,
+  );
+  return triedClients(events)?.flatMap(({ workload, routes }) =>
+    routes.map((route) => {
+      const [worst] = later
+        .flatMap((client) => (client.workload === workload && sameRoute(route, client)) || [])
+        .sort((a, b) => rankOf(a) - rankOf(b));
+      const { service, isPlain, text } = worst ?? route;
+      return {
+        workload,
+        setting: route.name,
+        service,
+        isPlain,
+        before: stateOf(route),
+        after: worst ? stateOf(worst) : null,
+        detail: text,
+      };
+    }),
+  );
+}

@@ -1,0 +1,45 @@
+/** Holds the routes on a fresh install of a pull request against those on one of its base. */
+import { stateOf } from '../model/application/routes.ts';
+import type { RunEvent } from '../model/event.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import { routeChanges, seenAtMaster } from '../rules/route-changes.ts';
+import { routesFinding, triedClients } from './applications/routes.ts';
+import { symptomsOfKind } from './causes/cause.ts';
+import { routeCauses } from './causes/service/routes.ts';
+import { ofKind } from './run-index.ts';
+import { fallsOf } from './warnings/routes.ts';
+
+/** Whether a route may have been better in the base. */
+export function needsBaseRoutes(head: readonly RunEvent[]): boolean {
+  return (triedClients(head) ?? []).some(({ routes, isTool }) =>
+    routes.some(
+      (one) => one.counts && (stateOf(one) === 'broken' || (stateOf(one) === 'reads' && !isTool)),
+    ),
+  );
+}
+
+export function compareRoutes(
+  base: readonly RunEvent[],
+  head: readonly RunEvent[],
+): { readonly finding: Finding | null; readonly warnings: readonly string[] } {
+  const changes = routeChanges(triedClients(base) ?? [], triedClients(head) ?? [], {
+    working: seenAtMaster(ofKind(head, 'connections-before').slice(0, 1)),
+    isLinted: true,
+    isFresh: true,
+  });
+  const warnings = fallsOf(changes.filter(({ result }) => result !== 'lost')).map(
+    ({ message }) => message,
+  );
+  const finding = routesFinding(changes, 'with this change');
+  const [lost] = symptomsOfKind(finding?.symptoms ?? [], 'route-lost');
+  const cause = lost && routeCauses.find(({ matches }) => matches([lost]));
+  if (!finding || !cause) return { finding, warnings };
+  const {
+    id,
+    explanation,
+    fix: { summary },
+  } = cause;
+  const why = `${explanation}. ${summary}`;
+  const fix = { summary, place: lost.place };
+  return { finding: { ...finding, cause: { id }, explanation, why, fix }, warnings };
+}

@@ -1,0 +1,51 @@
+/** What the tries of the clients' routes show without failing a client. */
+import { stateOf, type TriedRoute } from '../../model/application/routes.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import { type ClientChange, routeChanges } from '../../rules/route-changes.ts';
+import { routeText, triedClients } from '../applications/routes.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
+import type { Occurrence } from './warning.ts';
+
+type Run = Pick<RunIndex, 'events'>;
+
+function atStart({ events }: Run, fits: (route: TriedRoute) => boolean) {
+  return (triedClients(events) ?? []).flatMap(({ workload, routes }) =>
+    routes.filter((one) => one.counts && fits(one)).map((route) => ({ workload, route })),
+  );
+}
+
+export function brokenRoutes(run: Run): readonly Occurrence[] {
+  return atStart(run, (route) => stateOf(route) === 'broken').map(({ workload, route }) => ({
+    message: `A route was broken before any fault, by ${routeText(workload, route)}`,
+    evidence: [],
+    place: route.place,
+  }));
+}
+
+export function needlessPasswords(run: Run): readonly Occurrence[] {
+  return atStart(run, ({ login }) => login === 'needless').map(({ workload, route }) => ({
+    message: `${workload} has a password for Redis, but the server has none. It lets everybody in, and answers AUTH with an error that most client libraries raise`,
+    evidence: [routeText(workload, route)],
+  }));
+}
+
+export function fallsOf(changes: readonly ClientChange[]): readonly Occurrence[] {
+  return changes.flatMap(({ workload, fallen }) =>
+    fallen.map((route) => ({
+      message: `A route that worked ${stateOf(route) === 'reads' ? 'now only reads' : 'is now broken'}, by ${routeText(workload, route)}`,
+      evidence: [],
+      place: route.place,
+    })),
+  );
+}
+
+export function fallenRoutes({ events }: Run, findings: readonly Finding[]): readonly Occurrence[] {
+  const failed = findings
+    .filter(({ id, verdict }) => id === 'routes-kept' && verdict === 'fail')
+    .flatMap(({ subjects = [] }) => subjects.map(({ name }) => name));
+  const circumstances = { working: [], isLinted: false, isFresh: false };
+  const changes = ofKind(events, 'routes')
+    .filter(({ faultId }) => faultId !== null)
+    .flatMap(({ clients }) => routeChanges(triedClients(events) ?? [], clients, circumstances));
+  return fallsOf(changes.filter(({ workload }) => !failed.includes(workload)));
+}

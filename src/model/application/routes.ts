@@ -1,0 +1,79 @@
+import type { TypeOf } from '../schema/nodes.ts';
+import type { routeResult } from '../schema/route-results.ts';
+import type { Place } from '../verdict/fix.ts';
+
+export type RouteResult = TypeOf<typeof routeResult>;
+export type RouteState = RouteResult['before'];
+
+const stateOfOutcome = {
+  master: 'writes',
+  replica: 'reads',
+  mixed: 'reads', // a master and replicas behind one Service
+  defect: 'broken', // in the manifests, so nothing was dialled
+  unreachable: 'broken',
+  refused: 'broken', // the login, the database, the master name or the mode
+  unread: 'unknown', // the address may be one of this Redis
+  elsewhere: 'unknown',
+  'server-error': 'unknown', // such as LOADING, which any client gets
+  unobserved: 'unknown', // a failure of the observer, or a host stall
+} as const satisfies Record<string, RouteState>;
+
+export interface RouteTry {
+  readonly outcome: keyof typeof stateOfOutcome;
+  /** A clause without any value of a setting. */
+  readonly text: string;
+  /** `assumed`: the run's own login stood in. `needless`: the server has no password. */
+  readonly login?: 'assumed' | 'needless';
+}
+
+export interface TriedRoute extends RouteTry {
+  readonly container: string;
+  /** The setting: `variable REDIS_HOST`. */
+  readonly name: string;
+  readonly service: string | null;
+  readonly place: Place;
+  /** False for an init container's route and an uncertain one, which decide no client's state. */
+  readonly counts: boolean;
+  /** Whether `--through` with the Service takes the same way. */
+  readonly isPlain: boolean;
+  /** The object and key from which `envFrom` brought the address. */
+  readonly key?: string;
+}
+
+export interface TriedClient {
+  /** `KIND/NAME`. */
+  readonly workload: string;
+  readonly isDeployed: boolean;
+  readonly isTool: boolean;
+  /** The reason in its annotation for `routes-kept`. */
+  readonly reason?: string;
+  readonly routes: readonly TriedRoute[];
+}
+
+/** The last try of every route, once the set-up has formed (no fault) or has recovered. */
+export interface RoutesEvent {
+  readonly kind: 'routes';
+  readonly faultId: string | null;
+  readonly clients: readonly TriedClient[];
+}
+
+export interface RouteSymptom extends Pick<TriedRoute, 'outcome' | 'place'> {
+  readonly kind: 'route-lost';
+  readonly workload: string;
+}
+
+export function stateOf({ outcome }: Pick<RouteTry, 'outcome'>): RouteState {
+  return stateOfOutcome[outcome];
+}
+
+export function rankOf(route: RouteTry): number {
+  return ['broken', 'unknown', 'reads', 'writes'].indexOf(stateOf(route));
+}
+
+export function works(route: RouteTry): boolean {
+  return stateOf(route) === 'writes' || stateOf(route) === 'reads';
+}
+
+export function bestOf<T extends RouteTry>(routes: readonly T[]): T | undefined {
+  return routes.toSorted((a, b) => rankOf(b) - rankOf(a))[0];
+}

@@ -1,0 +1,114 @@
+/** Compares two tries of the clients' routes: around a fault, or on the two sides of a pull request. */
+import {
+  bestOf,
+  rankOf,
+  stateOf,
+  type TriedClient,
+  type TriedRoute,
+  works,
+} from '../model/application/routes.ts';
+import type { RunEvent } from '../model/event.ts';
+import { serversIn } from './workloads/connected.ts';
+
+export interface Circumstances {
+  /** The deployed workloads that were seen to work after the change. */
+  readonly working: readonly string[];
+  /** Lint has compared the manifests, and has decided on their defects. */
+  readonly isLinted: boolean;
+  /** Both tries are of fresh installs. */
+  readonly isFresh: boolean;
+}
+
+export interface ClientChange {
+  readonly workload: string;
+  /** `excused` is a loss that only warns. */
+  readonly result: 'kept' | 'lost' | 'excused' | 'unobserved' | 'unjudged';
+  /** The route that shows the result. */
+  readonly route: TriedRoute;
+  readonly excuse?: string;
+  /** Its routes that are worse than before, whatever the result. */
+  readonly fallen: readonly TriedRoute[];
+}
+
+export function routeChanges(
+  before: readonly TriedClient[],
+  after: readonly TriedClient[],
+  { working, isLinted, isFresh }: Circumstances,
+): readonly ClientChange[] {
+  return after.flatMap((client): ClientChange | [] => {
+    const { workload, reason } = client;
+    const old = formerSelf(client, before, after);
+    const [had, has] = [counted(old), counted(client)];
+    const [was, best] = [bestOf(had), bestOf(has.filter((one) => stateOf(one) !== 'unknown'))];
+    const fallen = client.routes.filter((one) => hasFallen(sameRoute(one, old), one));
+    const change = (result: ClientChange['result'], route = best ?? client.routes[0]) =>
+      route ? { workload, result, route, fallen } : ([] as []);
+    if (best && stateOf(best) === 'writes') return change('kept');
+    const unobserved = [...has, ...had].find(({ outcome }) => outcome === 'unobserved');
+    if (unobserved) return change('unobserved', unobserved);
+    if (!was || !best || !hasFallen(was, best))
+      return change(best && works(best) ? 'kept' : 'unjudged');
+
+    const successors = had
+      .filter((one) => rankOf(one) === rankOf(was))
+      .flatMap((one) => sameRoute(one, client) ?? []);
+    const open =
+      successors.find((one) => !one.counts || stateOf(one) === 'unknown') ??
+      has.find(({ outcome }) => outcome === 'unread' || outcome === 'server-error');
+    const [route = best] = successors;
+    // A connection through a Service of all roles reaches the master by chance.
+    if (working.includes(workload) && route.outcome !== 'mixed') return change('kept');
+    if (client.isTool && works(best)) return { workload, result: 'kept', route, fallen: [] };
+    const heirKeeps = ({ key }: TriedRoute): boolean =>
+      key !== undefined &&
+      after.flatMap(counted).some((one) => one.key === key && rankOf(one) >= rankOf(was));
+    // A reader's old annotation must not hide a change that cuts it off.
+    const isWaived = reason !== undefined && (works(best) || !isFresh || reason !== old?.reason);
+    const excuse = [
+      isWaived && `its annotation accepts the loss: ${reason}`,
+      open && `its ${open.name} may still work`,
+      [route, ...successors].every(heirKeeps) && 'it only inherits an address that others can use',
+      isLinted && route.outcome === 'defect' && 'lint judges this defect',
+      !isFresh && workload.startsWith('Job/') && 'a Job does not run again after a fault',
+    ].find((one) => typeof one === 'string');
+    return excuse ? { workload, result: 'excused', route, fallen, excuse } : change('lost', route);
+  });
+}
+
+function counted(client: TriedClient | undefined): readonly TriedRoute[] {
+  return client?.routes.filter(({ counts }) => counts) ?? [];
+}
+
+function hasFallen(was: TriedRoute | undefined, now: TriedRoute): boolean {
+  return was !== undefined && works(was) && stateOf(now) !== 'unknown' && rankOf(now) < rankOf(was);
+}
+
+export function sameRoute(route: TriedRoute, client?: TriedClient): TriedRoute | undefined {
+  const same = client?.routes.filter(
+    ({ container, name }) => container === route.container && name === route.name,
+  );
+  // One file or script may hold several addresses.
+  return same?.find(({ service }) => service === route.service) ?? same?.[0];
+}
+
+/** A renamed client is known by its container and setting. */
+function formerSelf(
+  client: TriedClient,
+  before: readonly TriedClient[],
+  after: readonly TriedClient[],
+): TriedClient | undefined {
+  return (
+    before.find(({ workload }) => workload === client.workload) ??
+    before
+      .filter(({ workload }) => !after.some((one) => one.workload === workload))
+      .find((gone) => client.routes.some((route) => sameRoute(route, gone)))
+  );
+}
+
+/** The workloads that these events show connected to a master. */
+export function seenAtMaster(events: readonly RunEvent[]): readonly string[] {
+  return events
+    .flatMap(serversIn)
+    .filter(({ role }) => role === 'master')
+    .flatMap(({ workloads }) => workloads.map(({ workload }) => workload));
+}

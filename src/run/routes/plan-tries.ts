@@ -1,0 +1,106 @@
+/** Turns the routes of the source into what the observer dials. */
+import { ignoreEntries } from '../../kube/ignore-annotation.ts';
+import { objectName } from '../../kube/manifest-source.ts';
+import { placeOf } from '../../kube/place.ts';
+import type { RouteTry, TriedClient, TriedRoute } from '../../model/application/routes.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
+import { holdsPassword } from '../../source/routes/routing.ts';
+import type { Setup } from '../../source/setup.ts';
+import type { Dial, DialLogin } from './dial.ts';
+
+interface PlannedRoute extends Omit<TriedRoute, keyof RouteTry> {
+  /** For each address, its dial or the result that needs none. */
+  readonly tries: readonly (Dial | RouteTry)[];
+}
+
+export interface PlannedClient extends Omit<TriedClient, 'routes'> {
+  readonly routes: readonly PlannedRoute[];
+}
+
+export interface Deployed extends Pick<Setup, 'user' | 'password' | 'sentinelPassword' | 'tls'> {
+  readonly objects: readonly KubeObject[];
+  /** The values of the stand-in Secrets. */
+  readonly madeUp: readonly string[];
+}
+
+export function planTries(routing: Routing, deployed: Deployed): readonly PlannedClient[] {
+  return routing.clients.map(({ workload, name, role, routes }) => {
+    const reason = ignoreEntries(workload).find(({ id }) => id === 'routes-kept')?.reason;
+    return {
+      workload: name,
+      isDeployed: deployed.objects.includes(workload),
+      isTool: role === 'tool',
+      ...(reason && { reason }),
+      routes: routes.map((route) => planRoute(routing, deployed, route)),
+    };
+  });
+}
+
+function planRoute(routing: Routing, deployed: Deployed, route: Route): PlannedRoute {
+  const { container, setting, addresses, unknown } = route;
+  const { object, path, line } = setting.origin;
+  return {
+    container: container.name,
+    name: setting.label,
+    service: addresses.find(({ service }) => service)?.service?.metadata.name ?? null,
+    place: placeOf(object, path, line),
+    counts: route.isCertain && !container.isInit,
+    isPlain: route.mode === 'plain' && addresses.every(({ pod }) => pod === null),
+    ...(setting.isInherited && { key: `${objectName(object)} ${path.at(-1)}` }),
+    tries: unknown
+      ? [{ outcome: unknown.mayBeThisRedis ? 'unread' : 'elsewhere', text: unknown.reason }]
+      : addresses.map((address) => dialOf(routing, deployed, route, address)),
+  };
+}
+
+function dialOf(
+  { index, services }: Routing,
+  deployed: Deployed,
+  route: Route,
+  { service, pod, port, proxy, reached, defect }: Address,
+): Dial | RouteTry {
+  // Whether a selector finds pods shows in the Service's endpoints.
+  if (defect && defect.kind !== 'selector') return { outcome: 'defect', text: defect.text };
+  if (!service || !services.includes(service) || !(port >= 1 && port <= 65_535))
+    return { outcome: 'elsewhere', text: 'its address is none of this Redis' };
+  const absent = [service, proxy].find((one) => one && !deployed.objects.includes(one));
+  if (absent) return { outcome: 'unread', text: `the run leaves out ${objectName(absent)}` };
+  if (route.tls && !deployed.tls)
+    return { outcome: 'unread', text: 'it uses TLS, for which the run has no certificate' };
+
+  const loginOf = (login: Login, ownUser: string | null, own: string | null): DialLogin => {
+    const user = login.user?.value;
+    const held = own !== null && !login.password && holdsPassword(index, route, own) ? own : null;
+    const password = login.password?.value ?? held;
+    // Production's password cannot be held against a made-up one.
+    const isMadeUp =
+      password !== own && deployed.madeUp.some((one) => [own, password].includes(one));
+    // Where the servers have named users, the app's code may name one.
+    const lacksUser = user === null || (user === undefined && (ownUser ?? 'default') !== 'default');
+    if (password !== null && !isMadeUp && !lacksUser) {
+      // An app strips the line end of a mounted password.
+      const isOwn = login.password?.kind === 'file' && password.trim() === own?.trim();
+      const sent = isOwn ? own : password;
+      return { words: user ? [user, sent] : [sent], isAssumed: false };
+    }
+    const words = own === null ? [] : ownUser ? [ownUser, own] : [own];
+    return { words, isAssumed: own !== null || login.password !== null };
+  };
+  const forSentinels = loginOf(route.sentinelLogin, null, deployed.sentinelPassword);
+  const sentinel = {
+    master: route.masterName?.value ?? null,
+    login: forSentinels.isAssumed ? { ...forSentinels, words: [] } : forSentinels,
+  };
+  return {
+    service: service.metadata.name,
+    pod,
+    port,
+    proxy: proxy && `${proxy.kind}/${proxy.metadata.name}`,
+    listener: reached[0]?.kind ?? null,
+    login: loginOf(route.login, deployed.user, deployed.password),
+    sentinel: route.mode === 'sentinel' ? sentinel : null,
+    database: route.database,
+    tls: deployed.tls ? route.tls : true,
+  };
+}
