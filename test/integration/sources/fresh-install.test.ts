@@ -16,14 +16,12 @@ const example = readFileSync(join(root, 'examples/sentinel.yaml'), 'utf8').repla
   'redis:7.0',
 );
 const moreReplicas = changeOf('service-of-one-server.yaml', 'replicas: 1', 'replicas: 3');
+const programs = { main: toolProgram('action'), post: toolProgram('post') };
 const options = { tags: 'nightly' } as const;
 
 async function upgradeOf(change: ChangedManifests, verdict: 'pass' | 'fail') {
   using _slot = await takeRunSlot('few');
-  await using step = openChangeStep(change, {
-    main: toolProgram('action'),
-    post: toolProgram('post'),
-  });
+  await using step = openChangeStep(change, programs);
   const { exitCode, output } = await step.startMain().ended;
   expect(step.outputs()['upgrade-verdict'], output).toBe(verdict);
   expect(exitCode, output).toBe(verdict === 'pass' ? 0 : 1);
@@ -52,11 +50,11 @@ test("the example's start script brings that setting to the same Sentinels", opt
 });
 
 test("replicas behind a left-out app's only Service fail the step", options, async () => {
-  const report = await upgradeOf(moreReplicas, 'fail');
-  expect(redChecks(report)).toEqual(['service-keeps-master']);
-  expect(finding(report, 'service-keeps-master').observed).toMatch(
-    /^Service kv .*kv-1, kv-2.*shop/,
-  );
+  using _slot = await takeRunSlot('few');
+  await using step = openChangeStep(moreReplicas, programs);
+  const { exitCode, output } = await step.startMain().ended;
+  expect(exitCode, output).toBe(1);
+  expect(output).toMatch(/^::error title=routes-kept.*shop.*Service kv .*kv-1, kv-2/m);
 });
 
 test('replicas pass when that Service selects only the master', options, async () => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { client, tried } from '../checker/applications/tried-routes.ts';
 import { secret, server } from '../lint/releases.ts';
 import { pullRequest, redis } from './pull-request.ts';
 
@@ -62,4 +63,26 @@ test('a new password that restarts neither Redis nor the app fails', async () =>
   );
   expect(outcome).toBe('failure');
   expect(log).toMatch(/^::error .*refuse the next pod of Deployment web/m);
+});
+
+test.each([
+  [['master'], 'success'],
+  [['refused', 'refused'], 'success'],
+  [['refused', 'master'], 'failure'],
+] as const)(
+  'another database, with the tries %j, is a %s without a fault',
+  async (tries, expected) => {
+    const { outcome, faults, installs, log } = await pullRequest(
+      shop(6379),
+      { 'deploy/web.yaml': app(6379)['deploy/web.yaml'].replace('6379/0', '6379/3') },
+      { installs: tries.map((one) => [tried([client([one])])]) },
+    );
+    expect([outcome, faults, installs.length]).toEqual([expected, [], tries.length]);
+    expect(/^::error title=routes-kept.*web\.yaml,line=13/m.test(log)).toBe(expected === 'failure');
+  },
+);
+
+test('a new tag of the app installs nothing', async () => {
+  const { runs, installs } = await pullRequest(shop(6379), app(6379, 'web:2'));
+  expect([runs, installs]).toEqual([[], []]);
 });

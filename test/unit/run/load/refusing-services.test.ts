@@ -34,7 +34,7 @@ const pod = {
   containers: [{ name: 'redis', image: 'redis:8' }],
 };
 
-/** A server behind the Service `front`, and a left-out client of `host`. Addresses answer with these errors. */
+/** A server behind the Service `front`, and a deployed client of `host`. Addresses answer with these errors. */
 function asked(
   errors: Record<string, string>,
   host = 'front',
@@ -51,8 +51,7 @@ function asked(
     signal: new AbortController().signal,
     clock: { sleep: async () => {} },
     setup: {
-      objects: [server, { ...front, spec: { ...front.spec, selector } }],
-      leftOut: [client],
+      objects: [server, { ...front, spec: { ...front.spec, selector } }, client],
       redisPorts: new Map([['redis', 6379]]),
       redisService: { name: 'front', port: 6379 },
     },

@@ -1,0 +1,112 @@
+import { expect, test } from 'vitest';
+import { compareRoutes } from '../../../../src/checker/compare-routes.ts';
+import type { TriedClient } from '../../../../src/model/application/routes.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import { routeSection } from '../../../../src/report/html/route-section.ts';
+import { resultText } from '../../../../src/report/result-text.ts';
+import { routesMarkdown } from '../../../../src/report/tables/route-table.ts';
+import { reportOf } from '../../action/report.ts';
+import { check, failedChecks, judge } from '../judging.ts';
+import { at } from '../small-index.ts';
+import { client, type RouteSketch, tried } from './tried-routes.ts';
+
+const around = (before: TriedClient[], after: TriedClient[], ...more: RunEvent[]) =>
+  judge({ events: (events) => [...events, tried(before), tried(after, 'f1'), ...more] });
+
+test.each([
+  ['master', 'replica', 'route-leads-to-replica'],
+  ['master', 'mixed', 'route-leads-to-replica'],
+  ['master', 'refused', 'route-refused'],
+  ['replica', 'unreachable', 'route-leads-nowhere'],
+] as const)("a fall from %s to %s fails at the client's line", (before, after, id) => {
+  const result = around([client([before])], [client([after])]);
+  expect(failedChecks(result)).toEqual(['routes-kept']);
+  expect(check(result, 'routes-kept')).toMatchObject({
+    cause: { id },
+    fix: { place: { line: 13 } },
+  });
+});
+
+const uncertain = { counts: false };
+const excused = 'route-degraded route-excused';
+
+// biome-ignore format: one case in each line
+test.each<[string, RouteSketch[], RouteSketch[], string, Partial<TriedClient>?]>([
+  ['a kept route', ['master'], ['master'], 'pass'],
+  ['a reader', ['replica'], ['replica'], 'pass'],
+  ['a second route that writes', ['master', 'master'], ['replica', 'master'], 'pass route-degraded'],
+  ['a route that never worked', ['refused'], ['refused'], 'route-broken route-unknown'],
+  ['a route that became unknown', ['master'], ['unread'], 'route-unknown'],
+  ["the server's own error", ['master'], ['server-error'], 'route-unknown'],
+  ['a fall beside a hidden address', ['master', 'unread'], ['replica', 'unread'], excused],
+  ['a fall beside another Redis', ['master', 'elsewhere'], ['replica', 'elsewhere'], 'fail'],
+  ['a fall beside an uncertain route', ['master', uncertain], ['replica', uncertain], 'fail'],
+  ['the fall of an uncertain route', [uncertain], [{ ...uncertain, outcome: 'replica' }], 'route-degraded route-unknown'],
+  ['a missing last try', ['master'], ['unobserved'], 'inconclusive'],
+  ['a missing first try', ['unobserved'], ['replica'], 'inconclusive'],
+  ['a hidden password', ['master'], [{ login: 'assumed' }], 'pass route-login'],
+  ['a tool that still reads', ['master'], ['replica'], 'pass', { isTool: true }],
+  ['a tool that is cut off', ['master'], ['unreachable'], 'fail', { isTool: true }],
+  ['an annotated client', ['master'], ['replica'], excused, { reason: 'only reads' }],
+  ['a Job', ['master'], ['replica'], excused, { workload: 'Job/seed' }],
+])('%s (%j, then %j) gives: %s', (_, before, after, expected, more = {}) => {
+  const { findings, warnings, notJudged = [] } = around([client(before, more)], [client(after, more)]);
+  const said = [
+    ...findings.flatMap(({ id, verdict }) => (id === 'routes-kept' ? verdict : [])),
+    ...warnings.map(({ id }) => id).filter((id) => id.startsWith('route-')),
+    ...notJudged.map(({ type }) => type),
+  ];
+  expect(said.join(' ')).toBe(expected);
+});
+
+test.each([
+  ['master', 'pass'],
+  ['replica', 'fail'],
+] as const)('a fallen client that is connected to a %s gives %s', (role, verdict) => {
+  const workloads = [{ workload: 'Deployment/web', pods: 1, connections: 1 }];
+  const servers = [{ pod: 'redis-3', role, workloads, unknownAddresses: 0 }];
+  const look = at(59_000, { kind: 'connections-recovered', servers });
+  const result = around([client(['master'])], [client(['replica'])], look);
+  expect(check(result, 'routes-kept').verdict).toBe(verdict);
+});
+
+test.each([
+  ['master', []],
+  ['refused', ['routes-kept']],
+] as const)('an inherited address whose other heir gets %s fails %j', (other, failed) => {
+  const heirs = (...outcomes: ('master' | 'refused')[]) =>
+    outcomes.map((outcome, at) => client([{ outcome, key: 'URL' }], { workload: `Pod/${at}` }));
+  expect(failedChecks(around(heirs('master', 'master'), heirs('refused', other)))).toEqual(failed);
+});
+
+test("the result has the table, and does not let the load's figures stand for a failed client", () => {
+  const { findings, routes = [] } = around([client(['master'])], [client(['replica'])]);
+  const text = resultText(reportOf({ verdict: 'fail', checks: findings, routes }), 'report');
+  const flat = text.replaceAll(/\s+/g, ' ');
+  expect(flat).toContain('Deployment/web variable URL_0 kv writes reads');
+  expect(flat.match(/not for Deployment\/web \(--through kv/g)).toHaveLength(2);
+  expect(routesMarkdown(routes)).toContain('| kv | writes | reads |');
+  expect(JSON.stringify(routeSection({ routes }))).toContain('<td>reads</td>');
+});
+
+const reader = { reason: 'only reads' };
+
+test.each([
+  [
+    'a renamed client that falls',
+    client(['master']),
+    client(['replica'], { workload: 'Job/2' }),
+    true,
+  ],
+  ['an old reader that is cut off', client(['replica'], reader), client(['refused'], reader), true],
+  ['a newly annotated client', client(['master']), client(['refused'], reader), false],
+  ['a defect, which lint judges', client(['master']), client(['defect']), false],
+  [
+    'a move to another Redis',
+    client(['master', 'replica']),
+    client(['elsewhere', 'replica']),
+    false,
+  ],
+])('a pull request with %s', (_, base, head, fails) => {
+  expect(compareRoutes([tried([base])], [tried([head])]).finding?.verdict === 'fail').toBe(fails);
+});
