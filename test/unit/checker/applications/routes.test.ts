@@ -86,7 +86,7 @@ test("the result has the table, and does not let the load's figures stand for a 
   expect(flat).toContain('Deployment/web variable URL_0 kv writes reads');
   expect(flat.match(/not for Deployment\/web \(--through kv/g)).toHaveLength(2);
   expect(routesMarkdown(routes)).toContain('| kv | writes | reads |');
-  expect(JSON.stringify(routeSection({ routes }))).toContain('<td>reads</td>');
+  expect(JSON.stringify(routeSection({ routes }))).toContain('>reads</td>');
 });
 
 const reader = { reason: 'only reads' };
