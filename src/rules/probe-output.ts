@@ -1,5 +1,5 @@
 /** Reads what a failed try of a probe printed. */
-import { isRedisError, quotedReply } from './workloads/redis-error.ts';
+import { mayExplainFailure, quotedReply } from './workloads/redis-error.ts';
 
 const stackFrame = /^\s+(at|File|from) /;
 /** An error with its message, as opposed to a line of source code that names one. */
@@ -19,7 +19,7 @@ export function decisiveLine(output: string): string {
   const candidates = errors.length > 0 ? errors : lines;
   return (
     candidates.findLast((line) => quotedReply(line) !== null) ??
-    candidates.findLast(isRedisError) ??
+    candidates.findLast(mayExplainFailure) ??
     errors.at(-1) ??
     output
   );

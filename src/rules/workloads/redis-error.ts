@@ -3,6 +3,15 @@
 const errorReply =
   /\b(?:READONLY|CLUSTERDOWN|MASTERDOWN|TRYAGAIN|NOREPLICAS|NOAUTH|WRONGPASS|WRONGTYPE|NOPERM|NOSCRIPT|NOGROUP|MISCONF|EXECABORT|UNBLOCKED|OOM command|MOVED \d+|LOADING (?:Redis|Valkey))\b|against a read only replica/;
 const redisName = /redis(?!tr|cover)|valkey|jedis|lettuce|sentinel|\b2?6379\b/i;
+/** Errors that only a client library has. redis-py names just the address, and ioredis and node-redis nothing. */
+const libraryConnectError =
+  /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server|No master found for |Connection is closed\.|The client is closed|(?:Could not|Unable to) connect to (?:Redis|Valkey)|[Aa]ll sentinels .{0,30}unreachable|redis: connection pool timeout/;
+/** `redis.exceptions.TimeoutError`, `Redis::CannotConnectError`, `JedisConnectionException` */
+const libraryException =
+  /\b(?:(?:redis|valkey)\.(?:exceptions|sentinel)\.|P?[Rr]edis\\|Redis|Valkey|Jedis|MaxRetriesPerRequest)[\w:\\]{0,60}(?:Error|Exception)\b|\[ioredis\] Unhandled error/;
+/** As libc, Node, Go and Java word them. Any other service's socket has the same. */
+const socketError =
+  /\bE(?:CONN[A-Z]+|NOTFOUND|HOSTUNREACH|AI_AGAIN|TIMEDOUT|PIPE)\b|[Cc]onnect(?:ion)? (?:refused|reset|timed out|closed by)|[Bb]roken pipe|No route to host|Name or service not known|failure in name resolution|(?:dial|read|write) tcp|Socket closed unexpectedly|UnknownHostException/;
 const failure =
   /error|exception|fatal|panic|fail|unable|can't|cannot|could not|refused|reset|closed|lost|timeout|timed out/i;
 
@@ -11,9 +20,27 @@ export function isErrorReply(line: string): boolean {
   return errorReply.test(line);
 }
 
-/** Whether a line has such a reply, or a failure beside the name or port of Redis or a client. */
+/** Whether a line has a reply of Redis, or an error of a client library or of its socket. */
 export function isRedisError(line: string): boolean {
-  return isErrorReply(line) || (redisName.test(line) && failure.test(line));
+  return (
+    isErrorReply(line) ||
+    refusalIn(line) !== undefined ||
+    libraryException.test(line) ||
+    isConnectError(line)
+  );
+}
+
+/** For choosing a line to quote, never for a verdict: `"redis": "up", "failed": 0` matches too. */
+export function mayExplainFailure(line: string): boolean {
+  return isRedisError(line) || (redisName.test(line) && failure.test(line));
+}
+
+function isConnectError(line: string): boolean {
+  return (
+    libraryConnectError.test(line) ||
+    libraryException.exec(line)?.[0].includes('Connect') ||
+    (redisName.test(line) && socketError.test(line))
+  );
 }
 
 /** Some libraries, such as redis-py, drop the code of an error reply and keep its text. */
@@ -48,11 +75,6 @@ export function isLoginRefusal(code: string | null | undefined): boolean {
 /** Stands in place of a reply's code for a client that does not reach a server. */
 export const noConnection = 'connection errors';
 
-const connectFailure = /connect|ECONN|ENOTFOUND|EHOSTUNREACH|EAI_AGAIN|dial tcp|no master found/i;
-/** redis-py names only the address or the master, and ioredis and node-redis nothing once they have given up. */
-const unnamedConnectFailure =
-  /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server|No master found for |Connection is closed\.|The client is closed/;
-
 /** What keeps a running client from Redis, by a line of its log. A bare text may be another service's. */
 export function troubleIn(
   line: string,
@@ -60,7 +82,5 @@ export function troubleIn(
   const error = refusalIn(line);
   if (error) return { error };
   if (line.includes('Authentication required.')) return { error: 'NOAUTH', isBare: true };
-  const cannotConnect =
-    unnamedConnectFailure.test(line) || (isRedisError(line) && connectFailure.test(line));
-  return cannotConnect ? { error: noConnection } : undefined;
+  return isConnectError(line) ? { error: noConnection } : undefined;
 }

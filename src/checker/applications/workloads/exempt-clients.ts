@@ -3,7 +3,11 @@ import { workloadNameOf } from '../../../model/application/workload.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import type { FinalState } from '../../../model/verdict/subject.ts';
 import { wasEverConnected } from '../../../rules/workloads/connected.ts';
-import { isRedisError, refusalIn } from '../../../rules/workloads/redis-error.ts';
+import {
+  isRedisError,
+  mayExplainFailure,
+  refusalIn,
+} from '../../../rules/workloads/redis-error.ts';
 import { isClaimed } from '../../expectations.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
 import { standInDoubt } from '../stand-in-refusal.ts';
@@ -146,7 +150,7 @@ export function exemptState(
       ...(displacedBy !== null && { faultId: displacedBy }),
     };
   }
-  const said = log?.lines.findLast(isRedisError) ?? log?.lines.at(-1);
+  const said = log?.lines.findLast(mayExplainFailure) ?? log?.lines.at(-1);
   const advice = `if it needs more time, raise --green-within; ${howToLeaveOut}`;
   return { state: 'unknown', text: `${text}${said ? ` (${said})` : ''}; ${advice}`, evidence };
 }

@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import {
+  isRedisError,
+  mayExplainFailure,
+  noConnection,
+  troubleIn,
+} from '../../../src/rules/workloads/redis-error.ts';
+
+test.each([
+  '{"redis": "connected", "failed": 0}',
+  'connected to redis:6379 with timeout=5s',
+  'redis pool: connections=4 closed=2 redisErrors=0',
+])('loose words count against no client: %s', (line) => {
+  expect([isRedisError(line), troubleIn(line), mayExplainFailure(line)]).toEqual([
+    false,
+    undefined,
+    true,
+  ]);
+});
+
+test.each([
+  'Error: connect ECONNREFUSED 10.0.0.1:6379',
+  'dial tcp: lookup redis on 10.96.0.10:53: no such host',
+  'Error 111 connecting to kv:7000. Connection refused.',
+  'Could not connect to Redis at kv:7000: Try again',
+  'redis.clients.jedis.exceptions.JedisConnectionException: Unexpected end of stream.',
+  'Redis::CannotConnectError',
+  'redis: all sentinels specified in configuration are unreachable',
+])('an error of a library or its socket counts: %s', (line) => {
+  expect([isRedisError(line), troubleIn(line)]).toEqual([true, { error: noConnection }]);
+});
+
+test("another service's socket does not count", () => {
+  expect(isRedisError('Error: connect ECONNREFUSED 10.0.0.1:5432')).toBe(false);
+});
