@@ -1,12 +1,17 @@
 import { replySymptoms } from '../../../checker/structure/start/start-symptoms.ts';
+import { placeOf } from '../../../kube/place.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import { gotSentinel } from '../../../pod/observer/server-view.ts';
 import { tlsProblemOf } from '../../../redis/tls.ts';
+import { placeText } from '../../../report/text/fix-text.ts';
 import { secretReferences } from '../../../source/login/secret-references.ts';
 import { leadsToServers, serversIn } from '../../../source/parts/redis-service.ts';
 import { authFlag } from '../../../source/parts/server-access.ts';
 import { sentinelPort } from '../../../source/parts/server-container.ts';
+import { serversUnderTest } from '../../../source/places.ts';
+import { unexpandedDirectives } from '../../../source/server/mistakes.ts';
+import type { Server } from '../../../source/server/server.ts';
 import { unseenViolation } from '../../../topology/presence.ts';
 import { livePods } from '../../../topology/state.ts';
 import { type ObservedContext, type RunContext, SetupBroken } from '../../context.ts';
@@ -60,6 +65,23 @@ function tlsRefused(context: RunContext): InfrastructureError | null {
   return new InfrastructureError(`${tlsProblem} (${views[0]?.pod}: ${first})`);
 }
 
+/** Lint's finding about a password that is a variable's name. No flag would mend that. */
+function literalPasswordError(
+  { setup }: RunContext,
+  kind: Server['kind'],
+  refusal: string,
+): InfrastructureError | null {
+  const found = serversUnderTest(setup)
+    .filter((server) => server.kind === kind)
+    .flatMap(unexpandedDirectives)
+    .find(({ name }) => name === 'requirepass');
+  if (!found) return null;
+  const { object, path, line } = found.origin;
+  return new InfrastructureError(
+    `the run cannot log in (${refusal}), and lint finds variable-not-expanded at ${placeText(placeOf(object, path, line))}: the server takes the variable's name for its password, because Redis expands none; pass it in the container's args as $(NAME), with NAME defined in env`,
+  );
+}
+
 function sentinelLoginError(context: RunContext, refusal: string): InfrastructureError {
   return new InfrastructureError(
     `the Sentinels refuse ${context.setup.sentinelPassword === null ? 'the password of the servers' : 'the password of --sentinel-auth'} (${refusal}); pass theirs with --sentinel-auth env:VARIABLE or --sentinel-auth secret:NAME/KEY`,
@@ -105,9 +127,14 @@ export function refusedLogin(context: RunContext): InfrastructureError | null {
   const byTls = tlsRefused(context);
   if (byTls !== null) return byTls;
   const refusal = loginRefused(context);
-  if (refusal !== null) return loginError(context, refusal);
+  if (refusal !== null)
+    return literalPasswordError(context, 'data', refusal) ?? loginError(context, refusal);
   const bySentinels = sentinelsRefuse(context);
-  return bySentinels === null ? null : sentinelLoginError(context, bySentinels);
+  if (bySentinels === null) return null;
+  return (
+    literalPasswordError(context, 'sentinel', bySentinels) ??
+    sentinelLoginError(context, bySentinels)
+  );
 }
 
 /**

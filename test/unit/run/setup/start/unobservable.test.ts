@@ -9,6 +9,7 @@ import { refusedLogin, whyUnobservable } from '../../../../../src/run/setup/star
 import { partLabel } from '../../../../../src/source/parts/part.ts';
 import { podState } from '../../../checker/script-cluster.ts';
 import { ipOf } from '../../../checker/script-plan.ts';
+import { store } from '../../../source/select/objects.ts';
 
 /** An unreachable server is classified as an infrastructure error or a broken set-up. */
 interface Told {
@@ -79,6 +80,7 @@ function contextOf(told: Told): TopologyContext {
   });
   return {
     setup: {
+      selector: null,
       user: null,
       sentinelPassword: told.sentinelPassword ?? null,
       password: told.password ?? null,
@@ -291,4 +293,15 @@ test('parses IPv4 and IPv6 listeners, and separates loopback-only ports', () => 
   ].join('\n');
   expect(parseListening(text)).toEqual({ open: [6379, 8080], loopback: [80, 9090] });
   expect(parseListening('')).toEqual({ open: [], loopback: [] });
+});
+
+test.each([
+  ['$REDIS_PASSWORD', /variable-not-expanded at StatefulSet store/],
+  ['tulip', /pass it with --auth/],
+])('a refused login with requirepass %s gives %s', (word, message) => {
+  const context = contextOf({ status: 'refused', error: 'NOAUTH Authentication required.' });
+  const objects = [store({ container: { args: ['--requirepass', word] } })];
+  expect(refusedLogin({ ...context, setup: { ...context.setup, objects } })?.message).toMatch(
+    message,
+  );
 });
