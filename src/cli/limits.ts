@@ -96,6 +96,9 @@ export const warningLimits: LimitsById<keyof typeof warningCatalogue> = {
     "The warning needs `SLOWLOG`, and knows only Redis's own commands whose work grows with the data.",
     'A few slow calls among many quick ones give no warning, because a starved host causes the same.',
   ],
+  'config-not-loaded': [
+    'The warning needs `CONFIG GET`, and misses a server that loads another file than the mounted one. `--existing` does not look for it.',
+  ],
   'snapshot-not-loaded': [
     "The warning needs `CONFIG GET`, `head` in the container, and the server's log from its start. `--existing --assert-only` does not look for it.",
     'It misses a snapshot under another name or folder, one that a save has overwritten, and one beside an append-only file that was loaded.',

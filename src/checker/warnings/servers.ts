@@ -72,6 +72,19 @@ function unloadedSnapshots({ events }: Run): readonly Occurrence[] {
   });
 }
 
+function unloadedConfigs({ events }: Run): readonly Occurrence[] {
+  return (ofKind(events, 'server-settings').at(-1)?.servers ?? []).flatMap(({ pod, unloaded }) => {
+    if (unloaded === undefined) return [];
+    return {
+      message: `The mounted configuration file ${unloaded.path} is not loaded, so the run tested the server without its settings`,
+      evidence: [
+        `${pod} reports no configuration file, and differs in ${unloaded.names.join(', ')}`,
+      ],
+      place: unloaded.place,
+    };
+  });
+}
+
 /** What the servers show without any fault. */
 export const serverWarnings = {
   'keys-command': {
@@ -111,5 +124,10 @@ export const serverWarnings = {
         'Keep a copy of the snapshot, start from it with appendonly no, run CONFIG SET appendonly yes, and turn appendonly on in the configuration once that rewrite has ended',
       at: atSetting('appendonly'),
     },
+  },
+  'config-not-loaded': {
+    summary: 'a server started without the configuration file that its container mounts',
+    detect: unloadedConfigs,
+    fix: { summary: "Pass the file's path as the server's first argument", at: [] },
   },
 } satisfies Record<string, WarningEntry>;

@@ -1,3 +1,4 @@
+import type { Place } from '../verdict/fix.ts';
 import type { ServiceRoute } from './service-clients.ts';
 
 export type SettingsEvent = ServerSettingsEvent | FreshInstallEvent;
@@ -25,6 +26,12 @@ export interface ServerSettings {
   readonly role: 'master' | 'replica' | 'sentinel';
   /** The configuration file that it started from; null without one. */
   readonly configFile: string | null;
+  /** A mounted configuration that it did not load, with the names of the settings that differ. */
+  readonly unloaded?: {
+    readonly path: string;
+    readonly names: readonly string[];
+    readonly place: Place;
+  };
   /** By the words of the directive: `maxmemory`, `sentinel failover-timeout mymaster`. */
   readonly settings: Readonly<Record<string, string>>;
   /** Why some or all of them are missing. `isRefused` is false if the server did not answer. */

@@ -3,8 +3,10 @@ import { asList } from '../../model/json-value.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { remarksOfKind } from '../../model/remark.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
+import { serversUnderTest } from '../../source/places.ts';
 import type { TopologyContext } from '../context.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
+import { withUnloadedConfig } from './unloaded-config.ts';
 
 type Setting = readonly [name: string, value: string];
 
@@ -34,11 +36,13 @@ export async function recordSettings(
     ...redisServers(context).map((server) => readSettings(context, server, false)),
     ...sentinelServers(context).map((server) => readSettings(context, server, true)),
   ]);
+  const { objects } = (stage === 'upgraded' && context.setup.upgrade) || context.setup;
+  const declared = serversUnderTest({ ...context.setup, objects });
   const untried = remarksOfKind(context.setup.remarks, 'untested-hook');
   context.recorder.record({
     kind: 'server-settings',
     stage,
-    servers,
+    servers: servers.map((one) => withUnloadedConfig(one, declared)),
     ...(stage === 'upgraded' && { untried }),
   });
 }

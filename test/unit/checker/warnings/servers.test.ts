@@ -4,6 +4,9 @@ import type { EventBody } from '../../../../src/model/event.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
 import { parseClusterNodes } from '../../../../src/redis/cluster-nodes.ts';
 import { commandTimes } from '../../../../src/redis/slow-commands.ts';
+import { withUnloadedConfig } from '../../../../src/run/evidence/unloaded-config.ts';
+import { serversOf } from '../../../../src/source/server/server.ts';
+import { object, store } from '../../source/select/objects.ts';
 import { profile } from '../profile/build-profile.ts';
 import { at } from '../small-index.ts';
 
@@ -90,4 +93,43 @@ describe('master-without-slots', () => {
 test('a snapshot that was not loaded is named', () => {
   const event = profile('kv-0', { unloadedSnapshot: '/data/dump.rdb' });
   expect(said(event).join()).toMatch(/^snapshot-not-loaded: \/data\/dump.rdb in kv-0/);
+});
+
+describe('a mounted file', () => {
+  function mounting(text: string, configFile: string | null = null) {
+    const declared = serversOf([
+      object('ConfigMap', 'conf', { data: { main: text } }),
+      store({
+        container: { volumeMounts: [{ name: 'conf', mountPath: '/conf' }] },
+        pod: { volumes: [{ name: 'conf', configMap: { name: 'conf' } }] },
+      }),
+    ]);
+    const settings = { appendonly: 'no', maxmemory: '1024', requirepass: '[the password]' };
+    const reported = {
+      pod: 'store-0',
+      workload: 'store',
+      role: 'master',
+      configFile,
+      settings,
+    } as const;
+    return said({
+      kind: 'server-settings',
+      stage: 'installed',
+      servers: [withUnloadedConfig(reported, declared)],
+    });
+  }
+
+  test('that the server did not load is a warning', () => {
+    expect(mounting('# durable\nappendonly yes\nmaxmemory 1kb')).toEqual([
+      'config-not-loaded: store-0 reports no configuration file, and differs in appendonly',
+    ]);
+  });
+
+  test.each([
+    ['is overridden by an argument', 'appendonly yes', '/conf/main'],
+    ['is in force without its path', 'maxmemory 1kb\nrequirepass tulip', null],
+    ['is a script', 'cat <<EOF\nappendonly yes\nEOF', null],
+  ])('that %s is none', (_, text, configFile) => {
+    expect(mounting(text, configFile)).toEqual([]);
+  });
 });

@@ -1,0 +1,44 @@
+import { placeOf } from '../../kube/place.ts';
+import { type ServerSettings, secretValues } from '../../model/event/settings.ts';
+import { configBytes } from '../../model/server-facts.ts';
+import type { Server } from '../../source/server/server.ts';
+import { wordsOf } from '../../source/server/settings.ts';
+import { isSentinelConfig, withoutComments } from '../../source/server/texts.ts';
+
+/**
+ * Adds the mounted configuration of a server that reports no file. A setting must differ too, because
+ * a server also reads its standard input and `--include`.
+ */
+export function withUnloadedConfig(
+  reported: ServerSettings,
+  declared: readonly Server[],
+): ServerSettings {
+  if (reported.configFile !== null || reported.role === 'sentinel') return reported;
+  const server = declared.find(
+    ({ kind, workload }) => kind === 'data' && workload.metadata.name === reported.workload,
+  );
+  for (const [path, { text, origin }] of server?.container.files ?? []) {
+    const names = isSentinelConfig.test(text) ? [] : differingSettings(text, reported.settings);
+    if (names.length > 0)
+      return { ...reported, unloaded: { path, names, place: placeOf(origin.object, origin.path) } };
+  }
+  return reported;
+}
+
+/** None unless the server knows most of the lines as settings. */
+function differingSettings(text: string, settings: ServerSettings['settings']): readonly string[] {
+  const lines = withoutComments(text)
+    .split('\n')
+    .map(wordsOf)
+    .filter(({ length }) => length > 0);
+  const known = lines.filter(([name = '']) => Object.hasOwn(settings, name));
+  if (known.length * 2 <= lines.length) return [];
+  const hidden: readonly unknown[] = Object.values(secretValues);
+  const last = new Map(known.map(([name = '', ...words]) => [name, words]));
+  return [...last].flatMap(([name, [value = '', ...more]]) => {
+    // The server rewrites lists and paths, and a script may fill in variables.
+    const isComparable =
+      more.length === 0 && !/[$./]/.test(value) && !hidden.includes(settings[name]);
+    return isComparable && String(configBytes(value) ?? value) !== settings[name] ? name : [];
+  });
+}
