@@ -5,7 +5,9 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import { busOffset } from '../redis/address.ts';
 import { serversUnderTest } from './places.ts';
 import { blockingAt } from './select/blocking-policy.ts';
+import { podTexts } from './select/pod-texts.ts';
 import { indexSource, isWorkload, podSpecOf } from './select/source-index.ts';
+import { supportingWorkloads } from './select/supporting-workloads.ts';
 import { likelyNumber } from './server/likely.ts';
 import type { Server } from './server/server.ts';
 import { serverFacts } from './server-facts.ts';
@@ -18,7 +20,7 @@ export function declaredFacts(setup: Declared): DeclaredFacts {
     workloads: setup.objects
       .filter(isWorkload)
       .map((one) => ({ name: one.metadata.name, has: featuresOf(one) })),
-    blockedLinks: blockedLinks(setup),
+    ...blockedLinks(setup),
   };
 }
 
@@ -44,18 +46,46 @@ const dnsPod: KubeObject = {
 };
 
 /** Only the running servers show which of these they need, and whether the cluster enforces policies. */
-function blockedLinks(setup: Declared): readonly BlockedLink[] {
-  if (!setup.objects.some(({ kind }) => kind === 'NetworkPolicy')) return [];
-  return blocksAmong(serversUnderTest(setup), setup.objects).map(
-    ({ purpose, direction, policy, from, to, port }) => ({
-      purpose,
-      direction,
-      policy: placeOf(policy),
-      from: { workload: from.metadata.name },
-      to: { workload: to.metadata.name, port },
-    }),
+function blockedLinks(setup: Declared): Omit<DeclaredFacts, 'workloads'> {
+  const { objects } = setup;
+  if (!objects.some(({ kind }) => kind === 'NetworkPolicy')) return { blockedLinks: [] };
+  const servers = serversUnderTest(setup);
+  return {
+    blockedLinks: blocksAmong(servers, objects).map(recorded),
+    blockedJobs: formingJobs(servers, objects)
+      .flatMap((job) => blocksFrom(job, servers.flatMap(formingLink), objects))
+      .map(recorded),
+  };
+}
+
+function recorded({ purpose, direction, policy, from, to, port }: Block): BlockedLink {
+  return {
+    purpose,
+    direction,
+    policy: placeOf(policy),
+    from: { workload: from.metadata.name },
+    to: { workload: to.metadata.name, port },
+  };
+}
+
+/** A Job that works through `kubectl exec` needs no connection to the servers. */
+function formingJobs(
+  servers: readonly Server[],
+  objects: readonly KubeObject[],
+): readonly KubeObject[] {
+  const index = indexSource(objects, () => null);
+  const core = { servers: servers.map(({ workload }) => workload), neighbours: [], ports: [] };
+  return supportingWorkloads(index, core).filter(
+    (one) => one.kind === 'Job' && !/\bkubectl\b.*\bexec\b/.test(podTexts(index, one).script),
   );
 }
+
+function formingLink(server: Server): readonly Link[] {
+  const port = server.kind === 'data' && serverFacts(server, [])?.port;
+  return port ? [{ purpose: 'forming', to: server.workload, port }] : [];
+}
+
+type Link = Pick<Block, 'purpose' | 'to' | 'port'>;
 
 interface Block extends Pick<BlockedLink, 'purpose' | 'direction'> {
   readonly policy: KubeObject;
@@ -64,32 +94,38 @@ interface Block extends Pick<BlockedLink, 'purpose' | 'direction'> {
   readonly port: number;
 }
 
-/** The servers' namespace is taken to have only the labels that the objects declare. */
 export function blocksAmong(
   servers: readonly Server[],
   objects: readonly KubeObject[],
 ): readonly Block[] {
-  const index = indexSource(objects, (one) => (one === dnsPod ? 'kube-system' : 'own'));
-  const namespaceLabels = asMap(objects.find(({ kind }) => kind === 'Namespace')?.metadata.labels);
-  return servers.flatMap((server) => {
-    const from = server.workload;
-    const toPeers = servers
-      .flatMap((peer) => linksBetween(server, peer))
-      .map((link) => ({ ...link, namespaceLabels }));
-    const toDns = { purpose: 'lookup', to: dnsPod, port: 53, protocol: 'UDP' } as const;
-    return [...toPeers, toDns].flatMap((link) =>
-      (['Egress', 'Ingress'] as const).flatMap((direction) => {
-        const policy = blockingAt(index, { ...link, from }, direction);
-        return policy ? { ...link, from, direction, policy } : [];
-      }),
-    );
-  });
+  return servers.flatMap((server) =>
+    blocksFrom(
+      server.workload,
+      servers.flatMap((peer) => linksBetween(server, peer)),
+      objects,
+    ),
+  );
 }
 
-function linksBetween(
-  from: Server,
-  peer: Server,
-): readonly { purpose: BlockedLink['purpose']; to: KubeObject; port: number }[] {
+/** The servers' namespace is taken to have only the labels that the objects declare. */
+function blocksFrom(
+  from: KubeObject,
+  links: readonly Link[],
+  objects: readonly KubeObject[],
+): readonly Block[] {
+  const index = indexSource(objects, (one) => (one === dnsPod ? 'kube-system' : 'own'));
+  const namespaceLabels = asMap(objects.find(({ kind }) => kind === 'Namespace')?.metadata.labels);
+  const toPeers = links.map((link) => ({ ...link, namespaceLabels }));
+  const toDns = { purpose: 'lookup', to: dnsPod, port: 53, protocol: 'UDP' } as const;
+  return [...toPeers, toDns].flatMap((link) =>
+    (['Egress', 'Ingress'] as const).flatMap((direction) => {
+      const policy = blockingAt(index, { ...link, from }, direction);
+      return policy ? { ...link, from, direction, policy } : [];
+    }),
+  );
+}
+
+function linksBetween(from: Server, peer: Server): readonly Link[] {
   const [to, port] = [peer.workload, serverFacts(peer, [])?.port];
   // No policy keeps a pod from itself.
   if (port === undefined || (to === from.workload && from.replicas === 1)) return [];

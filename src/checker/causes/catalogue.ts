@@ -25,7 +25,7 @@ import { addressCauses } from './topology/addresses.ts';
 import { membershipCauses } from './topology/membership.ts';
 import { placementCauses } from './topology/placement.ts';
 import { promotionCauses } from './topology/promotion.ts';
-import { reachabilityCauses } from './topology/reachability.ts';
+import { policyBlocksJob, reachabilityCauses } from './topology/reachability.ts';
 import { replicationCauses } from './topology/replication.ts';
 import { securityAndMetricsCauses } from './topology/security-and-metrics.ts';
 import { sentinelCauses } from './topology/sentinels.ts';
@@ -33,6 +33,7 @@ import { sentinelCauses } from './topology/sentinels.ts';
 /** The first match wins, so a root cause comes before its consequences. */
 const entries = [
   stoppedWithoutDns,
+  policyBlocksJob,
   ...startCauses,
   ...orderedStartCauses,
   ...scaleInCauses,
@@ -80,7 +81,7 @@ export function withCause(finding: Finding, context: CauseContext): Finding {
     const advice = narrow?.(context, general, finding.symptoms ?? []) ?? general;
     const [down] = symptomsOfKind(finding.symptoms ?? [], 'workload-down');
     const [lost] = symptomsOfKind(finding.symptoms ?? [], 'route-lost');
-    const place = lost?.place ?? context.blocking?.place ?? down?.place;
+    const place = lost?.place ?? advice.place ?? context.blocking?.place ?? down?.place;
     const fix = { ...fixOf(advice, context), ...(place && { place }) };
     const text = (match === true ? explanation : `${explanation}. ${match}`) + choice;
     return { ...finding, cause: { id }, why: `${text}. ${fix.summary}`, explanation: text, fix };

@@ -64,6 +64,8 @@ export interface DeclaredFacts {
   /** `has`: the probes and hooks of any of the workload's containers. */
   readonly workloads: readonly { readonly name: string; readonly has: readonly PodFeature[] }[];
   readonly blockedLinks: readonly BlockedLink[];
+  /** From the Jobs that form the set-up to its servers. Old versions did not record it. */
+  readonly blockedJobs?: readonly BlockedLink[];
 }
 
 /** Who connects to whom: replica to master, node to node, Sentinel to server, Sentinel to Sentinel. */
@@ -71,7 +73,7 @@ export type LinkPurpose = 'replication' | 'bus' | 'monitoring' | 'election';
 
 /** A connection that the servers may need, and that their NetworkPolicies do not allow. */
 export interface BlockedLink {
-  readonly purpose: LinkPurpose | 'lookup';
+  readonly purpose: LinkPurpose | 'lookup' | 'forming';
   /** A policy that isolates the pods in that direction. */
   readonly policy: Place;
   readonly direction: 'Ingress' | 'Egress';

@@ -149,7 +149,9 @@ export const addressCauses = [
     explanation: 'Clients are sent to an address that does not lead to the node',
     matches: (symptoms, context) =>
       context.fault === null
-        ? has(symptoms, 'clients-astray', 'own-address')
+        ? has(symptoms, 'clients-astray') ||
+          // A node learns its own address from the first peer that it meets.
+          symptomsOfKind(symptoms, 'own-address').some(({ own }) => !own.startsWith(':'))
         : firstSymptom('clients-astray')(symptoms, context) &&
           !has(context.violations, 'other-node'),
     fix: {

@@ -82,6 +82,24 @@ function hangsBehindFirstPod(world: WorldState, workload: string): boolean {
   return hanging.length > 0 && pods.filter(({ phase }) => phase === 'Running').length === 1;
 }
 
+/** What the policies forbid to a forming Job that has run, while every server is still alone. */
+function blocksOfJobs({ declared, world }: CauseContext): readonly BlockedLink[] {
+  const areAlone = [...world.views.values()].every(
+    ({ server }) => server?.replication.role === 'master' && server.nodes.length <= 1,
+  );
+  const hasRun = ({ from }: BlockedLink): boolean =>
+    [...world.pods.values()].some(
+      ({ pod }) =>
+        workloadOf(pod) === from.workload &&
+        pod.containers.some(({ state, restarts }) => state !== 'waiting' || restarts > 0),
+    );
+  return world.views.size > 1 && areAlone ? (declared?.blockedJobs ?? []).filter(hasRun) : [];
+}
+
+function allowText(blocks: readonly BlockedLink[]): string {
+  return `In a NetworkPolicy, allow ${[...new Set(blocks.map(trafficText))].join(', and ')}`;
+}
+
 function trafficText({ purpose, direction, from, to }: BlockedLink): string {
   const target = purpose === 'lookup' ? 'DNS (UDP port 53)' : `${to.workload} on port ${to.port}`;
   return `${direction.toLowerCase()} from ${from.workload} to ${target}`;
@@ -177,6 +195,28 @@ const announcers: Readonly<
   },
 };
 
+/** Comes before the crashes and the addresses: the Job may exit, and a lone node knows no address. */
+export const policyBlocksJob = {
+  id: 'network-policy-blocks-job',
+  checks: ['topology-formed'],
+  evidence:
+    "The set-up's NetworkPolicies keep its forming Job from the servers, and no server has joined another",
+  explanation: 'The Job that forms the set-up cannot connect to the servers',
+  headline: 'A NetworkPolicy kept the forming Job from the servers',
+  matches: (symptoms, context) => {
+    const [block] = isOtherFailure(symptoms) ? [] : blocksOfJobs(context);
+    return (
+      block !== undefined &&
+      `${block.policy.object} applies, and no policy allows ${trafficText(block)}`
+    );
+  },
+  fix: { summary: "Allow the Job's pods to reach the servers' port and DNS", at: [] },
+  narrow: (context, fix) => {
+    const blocks = [...blocksOfJobs(context), ...enforcedBlocks(context)];
+    return blocks[0] ? { ...fix, summary: allowText(blocks), place: blocks[0].policy } : null;
+  },
+} as const satisfies Cause;
+
 /** Servers that run and cannot connect to each other. The broken links that follow come later. */
 export const reachabilityCauses = [
   {
@@ -201,7 +241,7 @@ export const reachabilityCauses = [
     },
     narrow: (context, fix) => {
       const blocks = enforcedBlocks(context);
-      const summary = `In a NetworkPolicy, allow ${[...new Set(blocks.map(trafficText))].join(', and ')}`;
+      const summary = allowText(blocks);
       // The remedy does not open DNS, and its bare example fits only blocked ingress.
       const hasRemedy =
         context.servers?.length && blocks.some(({ purpose }) => purpose !== 'lookup');

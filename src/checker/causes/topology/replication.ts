@@ -11,6 +11,7 @@ import { anySymptom, type Cause, checksOfService, has, symptomsOfKind } from '..
 import type { CauseContext } from '../context.ts';
 
 const checks = ['replication-restored'] as const;
+const checksOfLink = [...checks, 'topology-converged'] as const;
 
 function replicasIn({ views }: WorldState) {
   return [...views.values()]
@@ -27,7 +28,24 @@ function hasReplicaLog({ diagnosis }: CauseContext): boolean {
   return diagnosis.syncs.some(({ role, lines }) => role === 'replica' && lines.length > 0);
 }
 
-/** A readiness probe may require the link, so a refused sync explains a replica that is not ready. */
+/**
+ * Adds the broken links of unready pods, because a readiness probe may require the link. An unready
+ * pod with a sound link shows that the probe fails for another reason.
+ */
+function withLinksOfUnready(
+  symptoms: readonly Symptom[],
+  { violations }: CauseContext,
+): readonly Symptom[] {
+  const broken = (['link-down', 'dials-elsewhere', 'follows-itself'] as const).flatMap((kind) =>
+    symptomsOfKind(violations, kind),
+  );
+  const links = symptomsOfKind(symptoms, 'pod-not-ready').map(({ pod, reason }) =>
+    broken.filter((link) => link.pod === pod && !reason),
+  );
+  return links.every(({ length }) => length > 0) ? [...symptoms, ...links.flat()] : symptoms;
+}
+
+/** Before a fault, and for a replica that refuses the observer, only its log shows the link. */
 function isUnreadyWithoutSync(symptoms: readonly Symptom[], { diagnosis }: CauseContext): boolean {
   const unready = symptomsOfKind(symptoms, 'pod-not-ready').map(({ pod }) => pod);
   return diagnosis.syncs.some(({ pod, lines }) => unready.includes(pod) && syncRefusal(lines));
@@ -84,13 +102,14 @@ const followMasterByName: Advice = {
 export const replicationCauses = [
   {
     id: 'server-listed-twice',
-    checks: [...checks, 'no-ghosts'],
+    checks: [...checksOfLink, 'no-ghosts'],
     evidence: 'A Sentinel lists one pod under two addresses',
     explanation:
       'The Sentinels know one server under two names, such as its host name and its address, and treat it as two. When they promote it they also make it a replica of itself, and then no server accepts writes',
-    matches: (symptoms, { violations }) =>
+    matches: (symptoms, context) =>
       has(symptoms, 'listed-twice') ||
-      (has(symptoms, 'follows-itself') && has(violations, 'listed-twice')),
+      (has(withLinksOfUnready(symptoms, context), 'follows-itself') &&
+        has(context.violations, 'listed-twice')),
     fix: {
       summary:
         "Set replica-announce-ip to the pod's host name, spelled as in sentinel monitor, so that it has only one name",
@@ -107,11 +126,11 @@ export const replicationCauses = [
   },
   {
     id: 'replica-of-itself',
-    checks,
+    checks: checksOfLink,
     evidence: 'A server replicates from its own address',
     explanation:
       'A server was made a replica of itself, so it accepts no writes and receives no data',
-    matches: anySymptom('follows-itself'),
+    matches: (symptoms, context) => has(withLinksOfUnready(symptoms, context), 'follows-itself'),
     fix: {
       summary:
         'The start script must handle the case that the master it is told about is its own pod',
@@ -125,11 +144,12 @@ export const replicationCauses = [
   },
   {
     id: 'replica-has-old-master-address',
-    checks,
+    checks: checksOfLink,
     evidence: 'After the fault a replica connects to an address that its master does not have',
     explanation:
       "The replica still connects to its master's old address. When both were down together, Redis never tells it the new one",
-    matches: (symptoms, { fault }) => fault !== null && has(symptoms, 'dials-elsewhere'),
+    matches: (symptoms, context) =>
+      context.fault !== null && has(withLinksOfUnready(symptoms, context), 'dials-elsewhere'),
     fix: {
       summary: "Introduce the master's new address with CLUSTER MEET at each start",
       remedy: remedies.meetPeers,
@@ -138,11 +158,14 @@ export const replicationCauses = [
   },
   {
     id: 'replica-follows-missing-master',
-    checks,
+    checks: checksOfLink,
     evidence: "A replica's link is down, and its master's address leads to no live pod",
     explanation:
       'The replica connects to an address that no Redis pod has any more, and was not given the new master',
-    matches: (symptoms) => symptomsOfKind(symptoms, 'link-down').some(({ astray }) => astray),
+    matches: (symptoms, context) =>
+      symptomsOfKind(withLinksOfUnready(symptoms, context), 'link-down').some(
+        ({ astray }) => astray,
+      ),
     fix: followMasterByName,
   },
   {
@@ -167,12 +190,12 @@ export const replicationCauses = [
   },
   {
     id: 'replica-follows-dead-master',
-    checks,
+    checks: checksOfLink,
     evidence: "A replica's link is down, and its master is unreachable",
     explanation: 'The replica still follows a master that does not answer, and was given no other',
-    matches: (symptoms, { violations }) =>
-      symptomsOfKind(symptoms, 'link-down').some(({ master }) =>
-        symptomsOfKind(violations, 'unreachable').some(
+    matches: (symptoms, context) =>
+      symptomsOfKind(withLinksOfUnready(symptoms, context), 'link-down').some(({ master }) =>
+        symptomsOfKind(context.violations, 'unreachable').some(
           ({ server }) => server === (typeof master === 'string' ? master : master.pod),
         ),
       ),
@@ -185,7 +208,7 @@ export const replicationCauses = [
     explanation: 'A replica cannot sync from its master, so it cannot replace it',
     matches: (symptoms, context) => {
       const isDown =
-        has(symptoms, 'link-down') ||
+        has(withLinksOfUnready(symptoms, context), 'link-down') ||
         isUnreadyWithoutSync(symptoms, context) ||
         (has(symptoms, ...unreplicated) &&
           replicasIn(context.world).some(({ masterLink }) => masterLink === 'down'));

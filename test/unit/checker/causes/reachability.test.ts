@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
 import { declaredFacts } from '../../../../src/source/declared-facts.ts';
-import { object, store } from '../../source/select/objects.ts';
+import { object, script, store, workload } from '../../source/select/objects.ts';
 import {
   hostOf,
   ipOf,
@@ -191,3 +192,61 @@ describe('an announced address', () => {
     expect(why('Failed trying to load the MASTER synchronization DB')).not.toContain(hostOf(0));
   });
 });
+
+describe('a policy beside a forming Job', () => {
+  const create = 'redis-cli --cluster create redis-0.redis:6379';
+  function unformed({ admitted = ['redis'], command = create, state = 'running', known = 1 }) {
+    const from = admitted.map((app) => ({ podSelector: { matchLabels: { app } } }));
+    const objects = [
+      store({ spec: { replicas: 3 } }, 'redis'),
+      workload('Job', 'form', { container: script(command) }),
+      object('NetworkPolicy', 'wall', { spec: { podSelector: {}, ingress: [{ from }] } }),
+    ];
+    const nodes = Array(known).fill({ flags: ['myself'], ip: '' });
+    const world = worldOf(0, {
+      views: [0, 1, 2].map((at) => viewWith(at, { role: 'master' }, { nodes })),
+    });
+    const containers = [{ state, restarts: 0 } as ContainerState];
+    const pod = podOf(9, { owner: { kind: 'Job', name: 'form' }, containers });
+    return explained(
+      failed('topology-formed', { kind: 'own-address', pod: 'redis-0', own: ':6379', right: [] }),
+      {
+        world: { ...world, pods: new Map([...world.pods, [pod.uid, { pod, part: 'other' }]]) },
+        declared: declaredFacts({ objects, selector: null }),
+      },
+    );
+  }
+
+  test('is named when it blocks the Job', () => {
+    expect(unformed({}).fix).toEqual({
+      summary: 'In a NetworkPolicy, allow ingress from form to redis on port 6379',
+      place: { object: 'NetworkPolicy wall' },
+    });
+  });
+
+  test.each([
+    { admitted: ['redis', 'form'] },
+    { command: `kubectl exec redis-0 -- ${create}` },
+    { state: 'waiting' },
+    { known: 3 },
+  ])('is not blamed with %j, and neither is the empty address', (change) => {
+    expect(unformed(change).cause).toBeUndefined();
+  });
+});
+
+test.each([
+  [['redis-1'], {}, 'replica-cannot-sync'],
+  [['redis-1'], { astray: true }, 'replica-follows-missing-master'],
+  [['redis-0', 'redis-1'], {}, undefined],
+] as const)(
+  'unready pods %j, with the link of redis-1 down (%j), have the cause %s',
+  (pods, more, id) => {
+    const unready = pods.map(
+      (pod) => ({ kind: 'pod-not-ready', pod, phase: 'Running', reason: null }) as const,
+    );
+    const violations = [
+      { kind: 'link-down', pod: 'redis-1', master: 'redis-0', link: 'down', ...more },
+    ] as const;
+    expect(explained(failed('topology-converged', ...unready), { violations }).cause?.id).toBe(id);
+  },
+);
