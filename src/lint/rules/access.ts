@@ -4,6 +4,8 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
+import { mayHaveClients } from '../../source/parts/services/role-services.ts';
+import { routingOf } from '../../source/routes/routing.ts';
 import {
   getsNoPassword,
   lacksMasterauth,
@@ -202,7 +204,8 @@ export const accessRules: readonly LintRule[] = [
   {
     id: 'master-service-selects-replicas',
     severity: 'error',
-    description: 'a Service that is named after the master selects every pod',
+    description:
+      'a Service that is named after the master selects every pod, unless all clients are seen to use other addresses',
     fix: {
       summary:
         'Select by a role label that a sidecar keeps current, or let clients ask the Sentinels',
@@ -210,13 +213,17 @@ export const accessRules: readonly LintRule[] = [
     },
     confirm: '--fault master-delete',
     of: 'data',
-    check(server) {
+    check(server, _, leftOut = []) {
       if (server.isCluster || !followsItsOwnKind(server)) return null;
-      const service = servicesOf(server).find(({ metadata, spec }) => {
+      const named = servicesOf(server).filter(({ metadata, spec }) => {
         // A role label with a default in the template is changed at run time.
         const hasRole = /role|master|primary|leader/i.test(JSON.stringify(asMap(spec).selector));
         return isMasterServiceName(metadata.name) && asMap(spec).clusterIP !== 'None' && !hasRole;
       });
+      const { objects, servers } = server.namespace;
+      const service = named.find((one) =>
+        mayHaveClients(one, routingOf({ objects, leftOut, servers })),
+      );
       if (!service || writeRules(server, 'services')?.length !== 0) return null;
       return {
         origin: { object: service, path: ['spec', 'selector'] },

@@ -1,5 +1,11 @@
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { roleServices, servicesByRuntimeLabel } from '../../source/parts/services/role-services.ts';
+import { dataPort, serversIn } from '../../source/parts/redis-service.ts';
+import {
+  mayHaveClients,
+  roleServices,
+  servicesByRuntimeLabel,
+} from '../../source/parts/services/role-services.ts';
+import { routingOfSetup } from '../../source/routes/routing.ts';
 import { livePods } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
 
@@ -11,7 +17,14 @@ export function endpointChanges({
   recorder,
   setup,
 }: Pick<RunContext, 'recorder' | 'setup'>): (slices: readonly KubeObject[]) => void {
-  const byRole = new Set(roleServices(setup.objects, setup.selector));
+  const { objects, redisService } = setup;
+  // The load may only ask the Sentinels at another port of the same Service.
+  const carriesLoad = (service: KubeObject): boolean =>
+    service.metadata.name === redisService?.name &&
+    dataPort(service, serversIn(objects), objects) === redisService.port;
+  const isUsed = (service: KubeObject): boolean =>
+    carriesLoad(service) || mayHaveClients(service, routingOfSetup(setup));
+  const byRole = new Set(roleServices(objects, setup.selector, isUsed));
   const known = new Map<string, string>();
   return (slices) => {
     for (const service of servicesByRuntimeLabel(setup.objects, livePods(recorder.world))) {

@@ -4,6 +4,7 @@ import { serverRules } from '../../../src/lint/catalogue.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
+import { workload } from '../source/select/objects.ts';
 import { mounts, objectsWith, type Parts, shell } from './build.ts';
 import { defectCases } from './defect-cases.ts';
 import { operatingCases } from './operating-cases.ts';
@@ -36,6 +37,8 @@ const service = (name: string, selector: object = {}, more: object = {}) => ({
   metadata: { name },
   spec: { selector: { app: 'redis', ...selector }, ports: [{ port: 6379 }], ...more },
 });
+const appOf = (host: string) =>
+  workload('Deployment', 'app', { container: { env: [{ name: 'REDIS_HOST', value: host }] } });
 const budget = (app: string) => ({
   apiVersion: 'policy/v1',
   kind: 'PodDisruptionBudget',
@@ -289,11 +292,15 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     ],
   },
   'master-service-selects-replicas': {
-    wrong: [{ ...watched(), others: [service('redis-master')] }],
+    wrong: [
+      { ...watched(), others: [service('redis-master')] },
+      { ...watched(), others: [service('redis-master'), appOf('redis-master')] },
+    ],
     right: [
       [service('redis-master', { role: 'master' })],
       [service('redis')],
       [service('redis-master', {}, { clusterIP: 'None' })],
+      [service('redis-master'), service('redis'), appOf('redis')],
       [service('redis-master'), ...mayPatch('services')],
     ].map((others) => ({ ...watched(), others })),
   },

@@ -3,6 +3,7 @@ import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceLabels, serviceSelects } from '../../../model/kube/label-selector.ts';
 import { type PodState, workloadOf } from '../../../model/kube/pod.ts';
 import { isMasterServiceName } from '../../../rules/master-service.ts';
+import type { Route, Routing } from '../../routes/route.ts';
 import { partOf, type ServerChoice } from '../part.ts';
 import { leadsToServers } from '../redis-service.ts';
 
@@ -22,10 +23,12 @@ const builtInLabels: ReadonlySet<string> = new Set([
  * a sidecar or an operator must move it with the role. Also those that are named after the master but
  * select several pods without asking for a role, or only one of several by its name: sooner or later
  * their clients reach a replica.
+ * @param isUsed whether a Service of that second kind has clients
  */
 export function roleServices(
   objects: readonly KubeObject[],
   selector: ServerChoice,
+  isUsed: (service: KubeObject) => boolean = () => true,
 ): ReadonlySet<string> {
   const templates = objects.flatMap((object) => {
     const { template, replicas = 1 } = (object.spec ?? {}) as {
@@ -70,16 +73,31 @@ export function roleServices(
         const pods = selected.reduce((sum, { replicas }) => sum + replicas, 0);
         // Names such as `redis-master-0` and `redis-master-1` are those of single pods.
         if (pods < 2 || (podNameLabel in selector && /\d$/.test(metadata.name))) return false;
-        return selected.some(({ object, labels }) =>
-          leadsToServers(
-            { ...service, spec: { ...asMap(spec), selector: labels } },
-            [object],
-            objects,
-          ),
+        return (
+          isUsed(service) &&
+          selected.some(({ object, labels }) =>
+            leadsToServers(
+              { ...service, spec: { ...asMap(spec), selector: labels } },
+              [object],
+              objects,
+            ),
+          )
         );
       })
       .map(({ metadata }) => metadata.name),
   );
+}
+
+/** False only if the source shows apps of this Redis, and no client may send commands to the Service. */
+export function mayHaveClients(service: KubeObject, { clients }: Routing): boolean {
+  const mayUse = ({ mode, unknown, addresses }: Route): boolean =>
+    mode === 'plain' &&
+    (unknown?.mayBeThisRedis || addresses.some((one) => one.service === service));
+  const showsApp = clients.some(
+    ({ role, routes }) =>
+      role === 'app' && routes.some(({ isCertain, unknown }) => isCertain && !unknown),
+  );
+  return !showsApp || clients.some(({ role, routes }) => role !== 'tool' && routes.some(mayUse));
 }
 
 /**

@@ -5,7 +5,10 @@ import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
 import { endpointChanges } from '../../../../src/run/watch/endpoint-changes.ts';
 import { openRecorder } from '../../../../src/run/watch/recorder.ts';
+import { partLabel } from '../../../../src/source/parts/part.ts';
 import { topologyOf } from '../../../../src/topology/catalogue.ts';
+import { emptyWorld } from '../../../../src/topology/state.ts';
+import * as build from '../../source/select/objects.ts';
 import { ipOf, podOf, worldOf } from '../../topology/replication-world.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -104,5 +107,39 @@ describe('a Service of one pod may stay with it', () => {
     ],
   ])('%s', (_, selector, workloads, running) => {
     expect(afterFailover(selector, workloads, running)(0)).toEqual([]);
+  });
+});
+
+describe('a Service over all pods with master in its name', () => {
+  const name = 'shop-master';
+  const app = (...values: string[]) =>
+    values.map((value, at) =>
+      build.workload('Deployment', `app-${at}`, {
+        container: { env: [{ name: 'REDIS_URL', value }] },
+      }),
+    );
+  const other = 'redis://store:6379';
+
+  test.each([
+    ['is judged without any client', [], undefined, true],
+    ['is judged for its client', app(other, `redis://${name}:6379`), undefined, true],
+    ['is judged beside an unknown address', app(other, 'redis://<HOST>:6379'), undefined, true],
+    ['is judged for the load', app(other), { name, port: 6379 }, true],
+    ['is not judged for a load that asks its Sentinels', app(other), { name, port: 26_379 }, false],
+    ['is not judged when the clients use another', app(other), undefined, false],
+  ])('%s', (_, leftOut, redisService, isJudged) => {
+    const objects = [
+      build.store({ spec: { replicas: 3 }, labels: { [partLabel]: 'redis' } }),
+      build.service('store'),
+      build.service(name, 6379, { app: 'store' }),
+    ];
+    const events: object[] = [];
+    const recorder = { world: emptyWorld, record: (event: object) => events.push(event) };
+    const setup = { objects, leftOut, redisService, selector: null };
+    const metadata = { name, labels: { 'kubernetes.io/service-name': name } };
+    endpointChanges({ recorder, setup } as unknown as RunContext)([
+      build.object('EndpointSlice', name, { metadata }),
+    ]);
+    expect(events.map((event) => 'byRole' in event)).toEqual([isJudged]);
   });
 });
