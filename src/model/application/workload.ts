@@ -20,7 +20,7 @@ export type WorkloadEvent =
 export interface DeclaredWorkload {
   /** `KIND/NAME`, as `workloadNameOf` gives it. */
   readonly name: string;
-  /** What it names of this Redis, such as `Service redis`; null when it names nothing. */
+  /** Where its route leads, as `Service redis`; null without one. Old versions also named a Secret. */
   readonly names: string | null;
   /** It is a part of the set-up: a proxy, an operator, an exporter, or a Job that forms or repairs Redis. */
   readonly supportsRedis?: true;

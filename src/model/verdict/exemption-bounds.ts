@@ -15,7 +15,8 @@ export const exemptionBounds = {
   'back-off': 'Only after an outage without a budget; it must work at the end of the run',
   'idle-job': 'Only a Job or CronJob that did no successful work around the fault',
   'redis-down': 'Only while Redis itself is down or late, which its own checks report',
-  unwatched: 'Only what the run could not read; all that it did read is judged',
+  unwatched:
+    'Only what the run could not read, or took for a part of Redis; all that it did read is judged',
   'other-shard': 'Only a subscriber on servers that no fault hit',
   'channel-replaced': 'Only if a new channel has a like name and stays; never one in --subscribers',
   'loss-allowed': 'Only with --loss any; changed values and duplicates still fail',

@@ -126,7 +126,7 @@ function missingClient(
   { objects }: SetupFacts,
 ): string | null {
   if (!needsClient || plan.load.clients?.length) return null;
-  const workloads = declareWorkloads({ objects, serverPods: [], ports: [] });
+  const workloads = declareWorkloads({ objects, ports: [] });
   // The manifests lack the Service that an operator creates, so any workload may name it.
   const hasClient = workloads.some(
     ({ object, workload: { supportsRedis, names } }) =>

@@ -85,7 +85,7 @@ export function workloadsInFault(
     if (declared.names === null && !isConnected) {
       return exempt(
         'unrelated',
-        'it was not seen connected to this Redis, and names neither its Service nor its Secret',
+        'it was not seen connected to this Redis, and its settings show no address of it',
       );
     }
     const displacement = displacementOf(timeline, declared);

@@ -5,28 +5,26 @@ import { isCustomResource } from '../../../kube/scope.ts';
 import type { DeclaredWorkload } from '../../../model/application/workload.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import { serviceSelects } from '../../../model/kube/label-selector.ts';
-import type { PodState } from '../../../model/kube/pod.ts';
 import { neighboursOf } from '../../../source/parts/neighbours.ts';
-import { markedPart, maySelect, selects } from '../../../source/parts/redis-service.ts';
+import { markedPart, selects, serversIn } from '../../../source/parts/redis-service.ts';
 import { redisPort, sentinelPort } from '../../../source/parts/server-container.ts';
-import { namesHost } from '../../../source/routes/hosts.ts';
-import { podReferences } from '../../../source/select/named-objects.ts';
-import { indexSource, podSpecOf } from '../../../source/select/source-index.ts';
+import { routingAround } from '../../../source/routes/routing.ts';
+import { groupOf, indexSource, isBatch, podSpecOf } from '../../../source/select/source-index.ts';
 import { supportingWorkloads } from '../../../source/select/supporting-workloads.ts';
 import type { Setup } from '../../../source/setup.ts';
 import { type DescribedRollout, nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
 
 export interface Deployed extends Pick<Setup, 'objects' | 'before'> {
   readonly upgrade?: Pick<DescribedRollout, 'objects' | 'rolledOthers' | 'deleted' | 'chart'>;
-  /** The live pods with a server or a Sentinel, which an operator may have made. */
-  readonly serverPods: readonly Pick<PodState, 'labels'>[];
+  readonly namespace?: string;
   readonly ports: readonly number[];
 }
 
 export interface Declaration {
   readonly object: KubeObject;
   readonly workload: DeclaredWorkload;
+  /** Only its script or its rights suggest that it manages Redis, so the result names it. */
+  readonly isPresumedPart?: boolean;
 }
 
 /** The workloads of the set-up, and those that the plan's upgrade adds. */
@@ -47,10 +45,10 @@ export function declareWorkloads(deployed: Deployed): readonly Declaration[] {
 }
 
 function declarationsOf(deployed: Deployed): readonly Declaration[] {
-  const { before = [], upgrade, serverPods, ports } = deployed;
+  const { before = [], upgrade, namespace, ports } = deployed;
   const known = new Set(deployed.objects.map(nameOf));
   const objects = [...deployed.objects, ...before.filter((one) => !known.has(nameOf(one)))];
-  const index = indexSource(objects, () => null);
+  const index = indexSource(withOnlyOperatorRoles(objects), () => null);
   const servers = index.workloads.filter((one) => /^(redis|sentinel)$/.test(markedPart(one) ?? ''));
   const others = index.workloads.filter((one) => (markedPart(one) ?? 'other') === 'other');
   const neighbours = neighboursOf(objects, servers);
@@ -59,42 +57,39 @@ function declarationsOf(deployed: Deployed): readonly Declaration[] {
     neighbours,
     ports: [...ports, redisPort, sentinelPort],
   });
-  const services = objects.filter(
-    (service) =>
-      service.kind === 'Service' &&
-      (servers.some((server) => maySelect(objects, service, server)) ||
-        serverPods.some(({ labels }) => serviceSelects(service, labels)) ||
-        supporting.some((proxy) => selects(service, proxy))),
-  );
-  const secrets = new Set(servers.flatMap(secretsOf));
+  const { clients, services } = routingAround({ objects, namespace, redis: serversIn(objects) });
   const replaced = [...(upgrade?.rolledOthers.map(nameOf) ?? []), ...(upgrade?.deleted ?? [])];
 
-  const namedBy = (object: KubeObject): string | null => {
-    const service = services.find(({ metadata }) => namesHost(index, object, [metadata.name]));
-    if (service) return `Service ${service.metadata.name}`;
-    const secret = secretsOf(object).find((name) => secrets.has(name));
-    return secret === undefined ? null : `Secret ${secret}`;
-  };
   return others.map((object) => {
-    const isPart =
-      supporting.includes(object) || neighbours.includes(object) || runsOnlyExporter(object);
+    const client = clients.find(({ workload }) => workload === object);
+    const routes = client?.routes ?? [];
+    const used = services.find((one) =>
+      routes.some(({ addresses }) => addresses.some(({ service }) => service === one)),
+    );
+    const isApp =
+      client?.role === 'app' && routes.some(({ isCertain, unknown }) => isCertain && !unknown);
+    const supports = supporting.includes(object) && !isApp;
+    const isPart = supports || neighbours.includes(object) || runsOnlyExporter(object);
     const workload: DeclaredWorkload = {
       name: `${object.kind}/${object.metadata.name}`,
-      names: namedBy(object),
+      names: used ? `Service ${used.metadata.name}` : null,
       ...(isPart && { supportsRedis: true }),
       ...(replaced.includes(nameOf(object)) && { upgraded: true }),
       place: placeOf(before.find((one) => nameOf(one) === nameOf(object)) ?? object),
     };
-    return { object, workload };
+    const isProxy = services.some((service) => selects(service, object));
+    return { object, workload, isPresumedPart: supports && !isProxy && !isBatch(object) };
   });
 }
 
-/** A Secret for pulling images says nothing about Redis. */
-function secretsOf(workload: KubeObject): readonly string[] {
-  const forImages = asList(podSpecOf(workload).imagePullSecrets).map((one) => asMap(one).name);
-  return podReferences(workload)
-    .filter(({ kind, name }) => kind === 'Secret' && !forImages.includes(name))
-    .map(({ name }) => name);
+/** Rights to a custom resource show its operator. Rights to pods show nothing: task launchers have them. */
+function withOnlyOperatorRoles(objects: readonly KubeObject[]): readonly KubeObject[] {
+  const groups = new Set<unknown>(objects.filter(isCustomResource).map(groupOf));
+  return objects.filter(
+    ({ kind, rules }) =>
+      !kind.endsWith('Role') ||
+      asList(rules).some((rule) => asList(asMap(rule).apiGroups).some((one) => groups.has(one))),
+  );
 }
 
 function runsOnlyExporter(workload: KubeObject): boolean {

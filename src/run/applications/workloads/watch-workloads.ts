@@ -13,7 +13,6 @@ import {
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { describeError } from '../../../model/errors.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
-import { liveServerPods } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
 import { countErrors } from '../../profile/error-counts.ts';
 import type { ApplicationWatcher, HealedFault } from '../watcher.ts';
@@ -33,6 +32,11 @@ export function watchWorkloads(run: TopologyContext): ApplicationWatcher | null 
   if (setup.shipped) return null;
   if (setup.existing !== null) return followWorkloads(context, [], true);
   const declarations = declarationsOf(run);
+  for (const { workload } of declarations.filter(({ isPresumedPart }) => isPresumedPart)) {
+    const subject = { kind: 'workload', name: workload.name } as const;
+    const reason = 'it seems to manage Redis, so it was not watched as a client';
+    run.recorder.record({ kind: 'unwatched', check: 'app-survives', subject, reason });
+  }
   return declarations.every(supportsRedis) ? null : followWorkloads(context, declarations, false);
 }
 
@@ -46,10 +50,9 @@ function supportsRedis({ workload }: Declaration): boolean {
   return workload.supportsRedis === true;
 }
 
-function declarationsOf({ setup, recorder }: TopologyContext): readonly Declaration[] {
+function declarationsOf({ setup }: TopologyContext): readonly Declaration[] {
   return declareWorkloads({
     ...setup,
-    serverPods: liveServerPods(recorder.world),
     ports: [...setup.redisPorts.values(), ...setup.sentinelPorts.values()],
   });
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import { declareWorkloads } from '../../../../../src/run/applications/workloads/declare.ts';
 import { partLabel } from '../../../../../src/source/parts/part.ts';
+import * as build from '../../../source/select/objects.ts';
 
 const object = (kind: string, name: string, rest: object): KubeObject =>
   ({ apiVersion: 'v1', kind, metadata: { name }, ...rest }) as KubeObject;
@@ -25,14 +26,14 @@ const setup = [
 ];
 
 function declared(...own: readonly KubeObject[]) {
-  const all = declareWorkloads({ objects: [...setup, ...own], serverPods: [], ports: [] });
+  const all = declareWorkloads({ objects: [...setup, ...own], ports: [] });
   return all.map((one) => one.workload);
 }
 
 test.each<[string, object, string | null]>([
   ['a variable', url('cache'), 'Service cache'],
   ['a ConfigMap', { envFrom: [{ configMapRef: { name: 'settings' } }] }, 'Service cache'],
-  ["the servers' Secret", password, 'Secret login'],
+  ["the servers' Secret", password, null],
   ['another host and the Secret for images', url('elsewhere'), null],
 ])('finds what a workload names of Redis in %s', (_, container, names) => {
   const [found, ...rest] = declared(workload('Deployment', 'worker', container));
@@ -70,9 +71,28 @@ test('an upgrade deploys what it adds or replaces, and not what it keeps or remo
       rolledOthers: [app('rolled')],
       deleted: ['Deployment gone'],
     },
-    serverPods: [],
     ports: [],
   });
   const deployed = all.filter((one) => one.workload.deployedByUpgrade);
   expect(deployed.map((one) => one.object.metadata.name)).toEqual(['rolled', 'new']);
+});
+
+const wait = build.script('redis-cli ping');
+const launch = build.script('redis-cli lpop tasks; kubectl create -f task.yaml');
+
+test.each([
+  ['rights to pods and a route', '', { ...wait, ...url('cache') }, false],
+  ['rights to pods and no route', '', wait, false],
+  ['kubectl and a route', '', { ...launch, ...url('cache') }, false],
+  ['kubectl and no route', '', launch, true],
+  ['rights to a custom resource', 'example.com', {}, true],
+])('tells an app from a part by %s', (_, group, container, isPart) => {
+  const objects = [
+    ...setup,
+    object('Redis', 'store', { apiVersion: 'example.com/v1' }),
+    ...build.account('own', { apiGroups: [group], resources: ['pods'], verbs: ['patch'] }),
+    build.workload('Deployment', 'worker', { container, pod: { serviceAccountName: 'own' } }),
+  ];
+  const [found] = declareWorkloads({ objects, ports: [] });
+  expect([found?.workload.supportsRedis ?? false, found?.isPresumedPart]).toEqual([isPart, isPart]);
 });
