@@ -28,6 +28,15 @@ export interface Design {
   readonly passwordIn?: 'variable' | 'env-from' | 'file' | 'literal';
   readonly liveness?: 'ping' | 'tcp';
   readonly web?: 'reconnects' | 'connects-once';
+  /** How the worker gets its address; left out: a variable each for host and port. */
+  readonly addressIn?: 'url' | 'host-and-port' | 'env-from' | 'file';
+  /** How the worker gets the password; left out: in `REDIS_PASSWORD`. */
+  readonly loginIn?: 'url' | 'other-variable' | 'file';
+  /** The worker asks no Sentinel, and its Service selects the first master's pod. */
+  readonly hasPinnedService?: true;
+  readonly hasPodRights?: true;
+  /** The unrelated workload has its password in the Secret of Redis. */
+  readonly hasSharedSecret?: true;
   readonly headlessSuffix?: string;
   readonly readSuffix?: string;
   readonly orderSeed?: number;
@@ -167,6 +176,13 @@ export const bases: readonly Base[] = [
     weight: 1,
     design: { topology: 'sentinel', failureTimeoutMs: 15_000, outageBudgetSeconds: 8 },
     failingCheck: 'outage-within-budget',
+  },
+  {
+    name: 'sentinel-service-stays-behind',
+    weight: 0,
+    chance: 0.04,
+    design: { topology: 'sentinel', hasPinnedService: true, hasWorker: true, isOnlyRedis: true },
+    failingCheck: 'routes-kept',
   },
   { name: 'cluster', weight: 3, design: { topology: 'cluster' }, otherRows: failoverRows },
   {

@@ -21,6 +21,12 @@ export const changes: Readonly<Record<string, Change>> = {
     chance: 0.5,
     make: ({ pick }) => ({ name: pick(['kv', 'cache', 'sessions-db', 'broker']) }),
   },
+  // Without a client in the source, the name of a Service counts.
+  'master-in-name': {
+    chance: 0.15,
+    fits: ({ hasPinnedService }) => !hasPinnedService,
+    make: ({ pick }) => ({ name: pick(['shop-master-redis', 'primary-cache']), hasWorker: true }),
+  },
   labels: { chance: 0.4, make: () => ({ labelKey: 'app.kubernetes.io/name' }) },
   port: { chance: 0.3, make: ({ pick }) => ({ port: pick([6380, 7000]) }) },
   'service-port': { chance: 0.15, fits: hasOneAddress, make: () => ({ servicePort: 6400 }) },
@@ -37,6 +43,19 @@ export const changes: Readonly<Record<string, Change>> = {
   unrelated: { chance: 0.25, make: () => ({ hasUnrelated: true }) },
   'network-policy': { chance: 0.3, make: () => ({ hasPolicy: true }) },
   worker: { chance: 0.25, make: () => ({ hasWorker: true }) },
+  'client-address': {
+    chance: 0.3,
+    make: ({ pick }) => ({
+      addressIn: pick(['url', 'host-and-port', 'env-from', 'file']),
+      hasWorker: true,
+    }),
+  },
+  'client-login': {
+    chance: 0.4,
+    make: ({ pick }) => ({ loginIn: pick(['url', 'other-variable', 'file']) }),
+  },
+  'pod-rights': { chance: 0.15, make: () => ({ hasPodRights: true, hasWorker: true }) },
+  'shared-secret': { chance: 0.2, make: () => ({ hasSharedSecret: true, hasUnrelated: true }) },
   web: {
     chance: 0.25,
     fits: (base) => hasOneAddress(base) && !base.web,
@@ -90,7 +109,8 @@ export const changes: Readonly<Record<string, Change>> = {
   proxy: {
     chance: 0.4,
     // A proxy that checks the role may lead to a master that was replaced while it was silent.
-    fits: ({ topology, row }) => topology === 'sentinel' && /delete|kill/.test(row),
+    fits: ({ topology, row, hasPinnedService }) =>
+      topology === 'sentinel' && !hasPinnedService && /delete|kill/.test(row),
     make: ({ pick }) => ({
       proxyPort: pick([6379, 7379]),
       ...pick([{}, { hasProxySidecar: true }]),

@@ -16,15 +16,19 @@ import {
 } from './servers.ts';
 
 const metricsPort = 9121;
+const otherPassword = 'of-another-store';
 const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
 
 export function objectsOf(design: Design): object[] {
   const { name } = namesOf(design);
   const secret = object('v1', 'Secret', `${name}-auth`, {
-    stringData: { REDIS_PASSWORD: password },
+    stringData: {
+      REDIS_PASSWORD: password,
+      ...(design.hasSharedSecret && { DATABASE_PASSWORD: otherPassword }),
+    },
   });
   return [
-    ...when(design.passwordIn && design.passwordIn !== 'literal', secret),
+    ...when(hasSecret(design), secret),
     ...services(design),
     ...redisWorkload(design, 'server'),
     ...when(design.hasReplicaWorkload, ...redisWorkload(design, 'replica')),
@@ -34,10 +38,18 @@ export function objectsOf(design: Design): object[] {
     ),
     ...when(design.proxyPort, ...proxy(design)),
     ...when(design.hasPolicy, policy(design)),
-    ...when(design.hasWorker, worker(design)),
+    ...when(design.hasWorker, ...worker(design)),
     ...when(design.web, web(design), service('web', { app: 'web' }, 'http', 80)),
-    ...when(design.hasUnrelated, unrelated(), service('archive', { app: 'archive' }, 'sql', 5432)),
+    ...when(
+      design.hasUnrelated,
+      unrelated(design),
+      service('archive', { app: 'archive' }, 'sql', 5432),
+    ),
   ];
+}
+
+function hasSecret({ passwordIn }: Design): boolean {
+  return passwordIn !== undefined && passwordIn !== 'literal';
 }
 
 function when(condition: unknown, ...items: object[]): object[] {
@@ -98,6 +110,15 @@ function services(design: Design): object[] {
     ...when(
       design.readSuffix,
       service(`${name}-${design.readSuffix}`, role('replica', 1), 'redis', port),
+    ),
+    ...when(
+      design.hasPinnedService,
+      service(
+        `${name}-writer`,
+        { 'statefulset.kubernetes.io/pod-name': `${name}-0` },
+        'redis',
+        port,
+      ),
     ),
     ...when(design.hasExporter, service(`${name}-metrics`, servers, 'metrics', metricsPort)),
   ];
@@ -285,15 +306,88 @@ function clientVariables(design: Design): object[] {
   ];
 }
 
-/** Connects anew for each write, so it survives every fault. */
-function worker(design: Design): object {
+/** How a container gets a setting, and the shell expression that reads it there. */
+interface Given {
+  readonly read: string;
+  readonly env?: object[];
+  /** The content of the worker's ConfigMap. */
+  readonly data?: object;
+}
+
+function workerAddress(design: Design, asksSentinels: boolean): Given {
+  const { host, port } = design.hasPinnedService
+    ? { host: `${namesOf(design).name}-writer`, port: design.port }
+    : addressOf(design);
+  const login = design.passwordIn && design.loginIn === 'url' ? ':$(TOKEN)@' : '';
+  const url = asksSentinels
+    ? `redis+sentinel://${login}${host}:${port}/${masterName}`
+    : `redis://${login}${host}:${port}/0`;
+  const data = { REDIS_HOST: host, REDIS_PORT: String(port) };
+  const read = '$REDIS_HOST:$REDIS_PORT';
+  return {
+    variables: { read, env: Object.entries(data).map(([name, value]) => ({ name, value })) },
+    'env-from': { read, data },
+    'host-and-port': {
+      read: '$REDIS_ADDR',
+      env: [{ name: 'REDIS_ADDR', value: `${host}:${port}` }],
+    },
+    url: {
+      read: '$(echo "$BROKER_URL" | cut -d/ -f3 | cut -d@ -f2)',
+      env: [{ name: 'BROKER_URL', value: url }],
+    },
+    file: {
+      read: `$(sed -n 's/.*: //p' /settings/app.yaml | paste -sd:)`,
+      data: { 'app.yaml': `redis:\n  host: ${host}\n  port: ${port}\n` },
+    },
+  }[login ? 'url' : (design.addressIn ?? 'variables')];
+}
+
+function workerLogin(design: Design): Given {
+  const { loginIn } = design;
+  if (loginIn === 'file' && hasSecret(design)) return { read: '$(cat /secret/REDIS_PASSWORD)' };
+  const name = loginIn ? 'TOKEN' : 'REDIS_PASSWORD';
+  return { read: `$${name}`, env: passwordVariable(design).map((one) => ({ ...one, name })) };
+}
+
+/** Connects anew for each write, so it survives every fault that its route does. */
+function worker(design: Design): object[] {
+  const name = 'worker';
+  const asksSentinels = clientTopology(design) === 'sentinel' && !design.hasPinnedService;
+  const [address, login] = [workerAddress(design, asksSentinels), workerLogin(design)];
   const cli = `timeout 2 ${namesOf(design).cli}`;
-  const given = '-h "$REDIS_HOST" -p "$REDIS_PORT"';
+  const given = `-h "\${at%:*}" -p "\${at#*:}"`;
   const asked = `-h "$(${cli} ${given} sentinel get-master-addr-by-name ${masterName} | head -n 1)" -p ${design.port}`;
-  const login = design.passwordIn ? 'REDISCLI_AUTH="$REDIS_PASSWORD" ' : '';
-  const write = `${login}${cli} -c ${clientTopology(design) === 'sentinel' ? asked : given} set heartbeat "$(date)"`;
-  const command = ['sh', '-c', `while true; do ${write}; sleep 1; done`];
-  return app('worker', { image: design.image, command, env: clientVariables(design) });
+  const auth = design.passwordIn ? `REDISCLI_AUTH="${login.read}" ` : '';
+  const write = `${auth}${cli} -c ${asksSentinels ? asked : given} set heartbeat "$(date)"`;
+  const volumes = Object.entries({
+    ...(address.data && design.addressIn === 'file' && { settings: { configMap: { name } } }),
+    ...(!login.env && { secret: { secret: { secretName: `${namesOf(design).name}-auth` } } }),
+  }).map(([name, source]) => ({ name, ...source }));
+  const container = {
+    image: design.image,
+    command: ['sh', '-c', `at=${address.read}\nwhile true; do ${write}; sleep 1; done`],
+    env: [...(login.env ?? []), ...(address.env ?? [])],
+    envFrom: when(address.data && design.addressIn === 'env-from', { configMapRef: { name } }),
+    volumeMounts: volumes.map(({ name }) => ({ name, mountPath: `/${name}` })),
+  };
+  return [
+    ...when(address.data, object('v1', 'ConfigMap', name, { data: address.data })),
+    ...when(design.hasPodRights, ...podRights(name)),
+    app(name, container, { volumes, ...(design.hasPodRights && { serviceAccountName: name }) }),
+  ];
+}
+
+function podRights(name: string): object[] {
+  const apiGroup = 'rbac.authorization.k8s.io';
+  const rules = [{ apiGroups: [''], resources: ['pods'], verbs: ['create', 'patch', 'delete'] }];
+  return [
+    object('v1', 'ServiceAccount', name, {}),
+    object(`${apiGroup}/v1`, 'Role', name, { rules }),
+    object(`${apiGroup}/v1`, 'RoleBinding', name, {
+      roleRef: { apiGroup, kind: 'Role', name },
+      subjects: [{ kind: 'ServiceAccount', name }],
+    }),
+  ];
 }
 
 /** A page that writes to Redis over a connection that it keeps. */
@@ -329,11 +423,14 @@ http.server.HTTPServer(("", 8000), Page).serve_forever()
   });
 }
 
-function unrelated(): object {
+function unrelated(design: Design): object {
+  const name = 'DATABASE_PASSWORD';
+  const secretKeyRef = { name: `${namesOf(design).name}-auth`, key: name };
+  const isShared = design.hasSharedSecret && hasSecret(design);
   return app('archive', {
     image: 'node:24-slim',
     command: ['sleep', '86400'],
-    env: [{ name: 'DATABASE_PASSWORD', value: 'of-another-store' }],
+    env: [{ name, ...(isShared ? { valueFrom: { secretKeyRef } } : { value: otherPassword }) }],
     ports: [{ name: 'sql', containerPort: 5432 }],
   });
 }

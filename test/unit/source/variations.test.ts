@@ -1,5 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import { lintSource, readSource } from '../../../src/lint/lint.ts';
+import { declareWorkloads } from '../../../src/run/applications/workloads/declare.ts';
 import { prepareSetup } from '../../../src/run/setup/prepare.ts';
 import { candidatesOf } from '../../../src/source/login/candidates.ts';
 import { serversIn } from '../../../src/source/parts/redis-service.ts';
@@ -65,6 +66,16 @@ test.each(variations.map((one) => [one.seed, describeVariation(one), one] as con
     } else if (!canFailOver(design) || design.proxyPort) {
       const { host, port } = addressOf(design);
       expect(setup.redisService).toMatchObject({ name: host, port });
+    }
+
+    if (!design.isOnlyRedis) {
+      const clients = declareWorkloads({ ...setup, ports: [design.port] }).flatMap(
+        ({ object, workload }) =>
+          workload.names && !workload.supportsRedis ? object.metadata.name : [],
+      );
+      expect(clients.sort()).toEqual(
+        [design.web && 'web', design.hasWorker && 'worker'].filter(Boolean),
+      );
     }
 
     if (!variation.base.failingCheck) {
