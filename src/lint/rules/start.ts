@@ -7,6 +7,7 @@ import { variableMark } from '../../remedy/goal.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import type { Correction } from '../../remedy/remedy.ts';
 import { crlfFiles } from '../../source/render/crlf-scripts.ts';
+import { isAbsent } from '../../source/server/file-tests.ts';
 import {
   misspeltDirectives,
   unexecutableScripts,
@@ -155,6 +156,25 @@ export const startRules: readonly LintRule[] = [
               : [],
         },
         message: `${file.key} has CRLF line ends, and a shell takes the CR for a part of each line`,
+      };
+    },
+  },
+  {
+    id: 'config-file-missing',
+    severity: 'error',
+    description: "nothing provides the server's configuration file",
+    fix: { summary: 'Mount the file at that path, or correct the path' },
+    confirm: '--fault noop',
+    of: 'both',
+    check({ settings: { file }, launch, start, container }) {
+      if (file === null || launch === null || launch.isConditional || !start.isComplete)
+        return null;
+      // The first step is the container's command, which the later ones spell out.
+      if (!isAbsent(container, file, start.steps.slice(1, start.steps.indexOf(launch))))
+        return null;
+      return {
+        origin: launch.wordOrigins?.[1] ?? launch.origin,
+        message: `the server exits, because no volume, script or image provides ${file}`,
       };
     },
   },

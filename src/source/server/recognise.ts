@@ -1,6 +1,7 @@
 /** Decides which containers of a declared pod run a data server or a Sentinel, for every command. */
 
 import { asList } from '../../model/json-value.ts';
+import { plainImage } from './images.ts';
 import type { Container, MountedFile } from './pod.ts';
 import {
   declaredPorts,
@@ -29,9 +30,6 @@ export interface Recognised extends Start {
   readonly isGuess?: true;
 }
 
-/** Images whose entry point only starts the server, in /data. */
-export const plainImage =
-  /^((docker\.io\/|mirror\.gcr\.io\/)?redis|(.*\/)?(library\/redis|valkey(-io)?\/valkey))(:|@|$)/;
 /** Matches a command that starts a server or a Sentinel, and not a host or a file of that name. */
 const startCommand =
   /(?:^[ \t]*|\bexec[ \t]+|[;&|][ \t]*|(?<!\/)\/)(?:redis|valkey|keydb|redis-stack)-(?:server|sentinel)(?![\w.:/-]|["']? +(?:-v|--version)\b).*/gm;

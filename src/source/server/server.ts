@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { plainImage } from './images.ts';
 import { type Container, containersIn, type Lookup } from './pod.ts';
 import {
   launchesIn,
-  plainImage,
   type Recognised,
   recognise,
   type ServerKind,

@@ -1,4 +1,5 @@
 import { asList } from '../../model/json-value.ts';
+import { bitnamiStart } from './images.ts';
 import { type Container, linesBelow, mountAt, type Origin } from './pod.ts';
 import { computed, podAddress } from './shell.ts';
 import { baseName, environmentOf, fileAt, type Step, type Trace } from './trace.ts';
@@ -84,7 +85,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     blindUntil = directives.length;
   };
   const mention = (text: string, origin: Origin) => {
-    for (const word of canonical(text).match(/[a-z][a-z-]+/g) ?? []) mentions.set(word, origin);
+    for (const word of canonical(text).match(/[a-z][a-z_-]+/g) ?? []) mentions.set(word, origin);
   };
 
   function add(words: readonly string[], origin: Origin, isSure: boolean, isVerbatim = false) {
@@ -127,10 +128,13 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
   /** A file that the scripts write. */
   function readWritten(path: string, isSure: boolean): void {
     let isWritten = false;
+    const firstDirective = directives.length;
     for (const { container: writer, trace } of traces) {
       for (const [index, step] of trace.steps.entries()) {
         const { program, words, output, input, origin } = step;
-        const sure = isSure && !step.isConditional;
+        // A function's lines are not in the order of its calls, but a copy comes before the rest.
+        const sure =
+          isSure && (!step.isConditional || (step.isAlwaysCalled === true && program === 'cp'));
         const operands = words.slice(1).filter((word) => !word.startsWith('-'));
         const sources = copiers.includes(program) ? copiedTo(path, operands) : [];
         if (output !== path && sources.length === 0) {
@@ -146,6 +150,10 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
           continue;
         }
         isWritten = true;
+        if (sure && (sources.length > 0 || /^[^>\n]*[^>\d]>(?![>&])/.test(step.text))) {
+          // The new content may come from the old one, so the earlier lines are neither sure nor gone.
+          for (const old of directives.slice(firstDirective)) mention(old.name, old.origin);
+        }
         if (program === 'echo' || program === 'printf') {
           addLines(printed(step), () => origin, sure);
           understood.add(step);
@@ -170,28 +178,50 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     if (traces.some(({ trace }) => !trace.isComplete)) blind();
   }
 
-  const [first, ...rest] = launch?.words.slice(1) ?? [];
-  const file = first !== undefined && !first.startsWith('--') ? first : null;
-  if (launch === null) blind();
-  else {
-    understood.add(launch);
-    if (file !== null) read(file, true);
+  function addFlags(
+    given: readonly string[],
+    originAt: (index: number) => Origin,
+    isVerbatim = false,
+  ) {
     const flags: { words: string[]; origin: Origin }[] = [];
-    for (const [index, word] of [first ?? '', ...rest].entries()) {
-      const origin = launch.wordOrigins?.[index + 1] ?? launch.origin;
+    for (const [index, word] of given.entries()) {
+      const origin = originAt(index);
       const last = flags.at(-1)?.words;
       if (word.startsWith('--')) flags.push({ words: wordsOf(word.slice(2)), origin });
       // A variable that is not a flag's first value may hold further flags.
-      else if (word === computed && index > 0 && last?.length !== 1)
-        flags.push({ words: [word], origin });
+      else if (word === computed && last?.length !== 1) flags.push({ words: [word], origin });
       else last?.push(word);
     }
     for (const { words, origin } of flags)
-      if (words.join() !== 'sentinel') add(words, origin, true, launch.wordOrigins !== undefined);
+      if (words.join() !== 'sentinel') add(words, origin, true, isVerbatim);
+  }
+
+  const bitnami = bitnamiStart(container, environmentOf(container));
+  const [first, ...rest] = launch?.words.slice(1) ?? [];
+  const file = first !== undefined && !first.startsWith('--') ? first : null;
+  if (bitnami) {
+    for (const { text, origin } of bitnami.lines) addLines(text, () => origin, true);
+    for (const { text, origin } of bitnami.flags) addFlags(wordsOf(text), () => origin);
+    mention(bitnami.undecided.join(' '), container.origin);
+    for (const step of traces.at(-1)?.trace.steps ?? []) understood.add(step);
+  } else if (launch === null) blind();
+  else {
+    understood.add(launch);
+    if (file !== null) read(file, true);
+    const { words, wordOrigins, origin, text } = launch;
+    addFlags(
+      words.slice(1),
+      (index) => wordOrigins?.[index + 1] ?? origin,
+      wordOrigins !== undefined,
+    );
+    for (const step of traces.at(-1)?.trace.steps ?? []) {
+      const array = /^(\w+)\+?=\(/.exec(step.text)?.[1];
+      if (array && !step.isConditional && text.includes(`${array}[@]`)) understood.add(step);
+    }
     // With `-`, the server reads more directives from standard input.
     if (rest.includes('-') || traces.at(-1)?.trace.isComplete === false) blind();
   }
-  if (takesExtraFlags(container)) {
+  if (!bitnami && takesExtraFlags(container)) {
     const extra = environmentOf(container).get('VALKEY_EXTRA_FLAGS') ?? '';
     for (const [flag] of extra.matchAll(/--\S+/g)) mention(flag, container.origin);
     // A variable that is not a flag's first value may hold further flags.
@@ -201,7 +231,12 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     for (const step of trace.steps) {
       // The first step is the container's command, which the later ones spell out.
       const isCommand = step === trace.steps[0] && trace.steps.length > 1;
-      if (!understood.has(step) && !isCommand) mention(step.text, step.origin);
+      if (understood.has(step) || isCommand) continue;
+      // DATA_DIR is no mention of `dir`, unless a filter replaces that placeholder in the file.
+      mention(
+        filters.includes(step.program) ? step.text.replaceAll('_', ' ') : step.text,
+        step.origin,
+      );
     }
   }
   for (const { text, origin } of later)

@@ -10,6 +10,12 @@ export const podAddress = '\ue001';
 /** A variable in a word: its name, and the default of `${NAME:-DEFAULT}`. */
 export const variableMark = /\ue002([\w@]+)(?:-([^\ue003]*))?\ue003/g;
 
+/** Begins an array of bash, and each of its elements. */
+export const arrayMark = '\ue004';
+
+/** A command runs only if the one at index `test` ends as `succeeds` says. Null for any other condition. */
+export type Guard = { readonly test: number; readonly succeeds: boolean } | null;
+
 export interface ShellCommand {
   /** Without quotes and redirections. */
   readonly words: readonly string[];
@@ -19,6 +25,8 @@ export interface ShellCommand {
   readonly line: number;
   /** In a branch, a loop or a function, or after `&&` or `||`. */
   readonly isConditional: boolean;
+  /** Its conditions, apart from the call of its function. */
+  readonly guards: readonly Guard[];
   /** The operator that ends it: `|`, `&`, `&&`, `||`, `;`. */
   readonly end: string;
   /** The function that it is part of. */
@@ -36,13 +44,17 @@ interface Block {
   /** The index of its first command. */
   readonly first: number;
   readonly within: string | null;
+  /** The conditions around the block. */
+  readonly outer: readonly Guard[];
+  /** Those of the present branch. */
+  own: readonly Guard[];
 }
 
 const blank = /(?:[ \t\r]|\\\n)+|#[^\n]*/y;
 const operator = /\n|&&|\|\||;;|\([ \t]*\)|&(?!>)|[;|()]/y;
 const redirection = /(\d?|&)(<<<|<<-?|>>|[<>]&|[<>])[ \t]*/y;
 const plain = /[^\s'"\\$`;&|()<>]+/y;
-const variable = /\$(?:([A-Za-z_]\w*|[\d@])|\{([\w@]+)(?::?-([^}$`"']*))?\})/y;
+const variable = /\$(?:([A-Za-z_]\w*|[\d@])|\{([\w@]+|\w+\[@\])(?::?-([^}$`"']*))?\})/y;
 const opens: Readonly<Record<string, Block['kind']>> = {
   if: 'branch',
   while: 'branch',
@@ -51,6 +63,9 @@ const opens: Readonly<Record<string, Block['kind']>> = {
   case: 'case',
   '{': 'group',
 };
+
+/** Bounds the work for deeply nested blocks. */
+const maxGuards = 16;
 
 export function parseShell(script: string): readonly ShellCommand[] {
   const commands: Draft[] = [];
@@ -61,6 +76,17 @@ export function parseShell(script: string): readonly ShellCommand[] {
   let closed: Block | undefined;
   let definition: string | null = null;
   let isChained = false;
+  let chain: Guard = null;
+  const negated = new Set<number>();
+  const guardBy = (test: number, succeeds: boolean): Guard => ({
+    test,
+    succeeds: succeeds !== negated.has(test),
+  });
+  const guards = (): readonly Guard[] => {
+    const { outer = [], own = [] } = blocks.at(-1) ?? {};
+    const all = [...outer, ...own, ...(isChained ? [chain] : [])];
+    return all.length > maxGuards ? [null] : all;
+  };
 
   const take = (pattern: RegExp) => {
     pattern.lastIndex = at;
@@ -79,6 +105,7 @@ export function parseShell(script: string): readonly ShellCommand[] {
       text: '',
       line,
       isConditional,
+      guards: guards(),
       end: ';',
       within,
       output: null,
@@ -93,11 +120,29 @@ export function parseShell(script: string): readonly ShellCommand[] {
       kind: kind === 'group' && !isPlain ? 'branch' : kind,
       first: commands.length,
       within,
+      outer: guards(),
+      own: kind === 'group' ? [] : [null],
     });
     definition = null;
   };
+  const enterBranch = (keyword: string) => {
+    const block = blocks.at(-1);
+    if (keyword === '!') negated.add(commands.length);
+    if (!block) return;
+    const [first = null, ...later] = block.own;
+    if (keyword === 'then' && commands.length === block.first + 1)
+      block.own = [guardBy(block.first, true)];
+    if ((keyword === 'else' || keyword === 'elif') && later.length === 0) {
+      block.own = [
+        first && { ...first, succeeds: !first.succeeds },
+        ...(keyword === 'elif' ? [null] : []),
+      ];
+    }
+  };
   const finish = (end: string, offset: number) => {
     if (current) commands.push(Object.assign(current, { end, text: script.slice(start, offset) }));
+    if (end === '&&' || end === '||')
+      chain = current && !isChained ? guardBy(commands.length - 1, end === '&&') : null;
     if (current || end !== '\n')
       isChained = end === '&&' || end === '||' || (end === '|' && isChained);
     current = null;
@@ -161,6 +206,7 @@ export function parseShell(script: string): readonly ShellCommand[] {
     if (current === null) {
       const kind = Object.hasOwn(opens, text) ? opens[text] : undefined;
       if (kind) open(kind);
+      enterBranch(text);
       if (text === 'function' && take(blank)) definition = word();
       if (['fi', 'done', 'esac', '}'].includes(text)) {
         closed = blocks.pop();
@@ -193,8 +239,7 @@ function readWord(text: string, from: number): Read {
     } else if (char === '"') part = readQuoted(text, at + 1, '"');
     else if (char === '\\') part = { word: (text[at + 1] ?? '').replace('\n', ''), end: at + 2 };
     else if (char === '$' || char === '`') part = readExpansion(text, at);
-    // An array of bash.
-    else if (char === '(' && word.endsWith('=')) part = { word: computed, end: closing(text, at) };
+    else if (char === '(' && word.endsWith('=')) part = readArray(text, at);
     else {
       plain.lastIndex = at;
       const match = plain.exec(text);
@@ -204,6 +249,15 @@ function readWord(text: string, from: number): Read {
     word += part.word;
     at = part.end;
   }
+}
+
+function readArray(text: string, from: number): Read {
+  const end = closing(text, from);
+  const inner = text.slice(from + 1, end - 1);
+  const elements = inner.includes('=(')
+    ? [computed]
+    : parseShell(inner).flatMap(({ words }) => words);
+  return { word: ['', '', ...elements].join(arrayMark), end };
 }
 
 /** Text in double quotes, or a here-document. */
@@ -232,7 +286,10 @@ function readExpansion(text: string, at: number): Read {
   const [whole, bare, braced, fallback] = variable.exec(text) ?? [];
   if (whole !== undefined) {
     const suffix = fallback === undefined ? '' : `-${fallback}`;
-    return { word: `\ue002${bare ?? braced}${suffix}\ue003`, end: at + whole.length };
+    return {
+      word: `\ue002${bare ?? braced?.replace('[@]', '@')}${suffix}\ue003`,
+      end: at + whole.length,
+    };
   }
   if (text[at] === '`') return { word: computed, end: closing(text, at) };
   const next = text[at + 1] ?? ' ';

@@ -1,10 +1,19 @@
 import { posix } from 'node:path';
 import { asList, asMap } from '../../model/json-value.ts';
+import { fileTest } from './file-tests.ts';
+import { bitnamiLibrary } from './images.ts';
 import { below, type Container, linesBelow, type MountedFile, type Origin } from './pod.ts';
-import { computed, parseShell, podAddress, type ShellCommand, variableMark } from './shell.ts';
+import {
+  arrayMark,
+  computed,
+  parseShell,
+  podAddress,
+  type ShellCommand,
+  variableMark,
+} from './shell.ts';
 
 /** A command that a container may run, with the variables replaced that the manifests decide. */
-export interface Step extends Omit<ShellCommand, 'line'> {
+export interface Step extends Omit<ShellCommand, 'line' | 'guards'> {
   /** Without `exec` and wrappers such as `tini`. */
   readonly words: readonly string[];
   /** The program's name, without its folder. */
@@ -14,6 +23,8 @@ export interface Step extends Omit<ShellCommand, 'line'> {
   readonly wordOrigins?: readonly Origin[];
   /** The shell surely stays as its parent. */
   readonly isChild: boolean;
+  /** It is in a function that is always called, and has no condition there. */
+  readonly isAlwaysCalled?: boolean;
   /** `set -e` is in force. */
   readonly stopsOnError: boolean;
 }
@@ -52,9 +63,9 @@ export function environmentOf({ spec }: Container): Map<string, string> {
   return values;
 }
 
-/** `$(NAME)`, which the kubelet replaces in a container's command. */
 /** The kubelet defines these for each Service of the namespace, and expands them too. */
 const serviceVariable = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;
+/** `$(NAME)`, which the kubelet replaces in a container's command. */
 const reference = /(?<!\$)\$\(([A-Za-z_]\w*)\)/g;
 
 function bounded(value: string): string {
@@ -80,6 +91,7 @@ export function traceStart(container: Container, entrypoint: readonly string[] =
     container,
     all.map(({ word }) => word),
     all.map((one) => one.origin),
+    true,
   );
 }
 
@@ -115,7 +127,13 @@ interface Scope {
   stopsOnError: boolean;
 }
 
-function trace(container: Container, argv: readonly string[], origins: readonly Origin[]): Trace {
+/** @param isStart a probe or a hook also finds the files that the container has written by then */
+function trace(
+  container: Container,
+  argv: readonly string[],
+  origins: readonly Origin[],
+  isStart = false,
+): Trace {
   const steps: Step[] = [];
   const env = environmentOf(container);
   let isComplete = argv.length > 0;
@@ -179,7 +197,7 @@ function trace(container: Container, argv: readonly string[], origins: readonly 
     const isShell =
       file && (!file.text.startsWith('#!') || /^#!.*\b(ba|da|a|z|k)?sh\b/.test(file.text));
     if (file && isShell) runScript(file.text, file.origin, caller, scope, false);
-    else isComplete = false;
+    else if (!bitnamiLibrary.test(path)) isComplete = false;
   }
 
   function runScript(text: string, origin: Origin, caller: Step, scope: Scope, isInline: boolean) {
@@ -188,13 +206,32 @@ function trace(container: Container, argv: readonly string[], origins: readonly 
       return;
     }
     const commands = parseShell(text);
-    for (const command of commands) {
-      const isConditional = caller.isConditional || command.isConditional;
+    const results = new Map<number, boolean | null>();
+    const constants = new Set<string>();
+    const alwaysCalled = new Set(
+      commands.flatMap(({ isConditional, words }) => (isConditional ? [] : words[0])),
+    );
+    for (const [index, command] of commands.entries()) {
+      const met = command.guards.map((guard) => {
+        const result = (guard && results.get(guard.test)) ?? null;
+        return result === null ? null : result === guard?.succeeds;
+      });
+      if (met.includes(false)) continue;
+      const isGuarded = caller.isConditional || met.includes(null);
       const within = caller.within ?? command.within;
-      const expand = (word: string) => expanded(word, scope, within !== null, container);
-      const words = command.words.flatMap((word) =>
-        word === '\ue002@\ue003' && within === null ? scope.operands : expand(word),
+      const isConditional = isGuarded || within !== null;
+      const isKnown = (name: string) => within === null || constants.has(name);
+      const expand = (word: string) => expanded(word, scope, isKnown, container);
+      const words = command.words.flatMap(
+        (word) => (within === null && listOf(word, scope)) || expand(word),
       );
+      results.set(
+        index,
+        !isConditional && isStart && isComplete ? fileTest(container, words, steps) : null,
+      );
+      const assigned = isConditional ? undefined : assignment.exec(words.at(-1) ?? '')?.[1];
+      if (assigned && isAssignedOnce(assigned, text)) constants.add(assigned);
+      if (words[0] === 'return') alwaysCalled.delete(within ?? '');
       const called = applied(words, command.text, isConditional, scope);
       // Most shells replace themselves with the last command of `-c`.
       const mayReplace = words[0] === 'exec' || (isInline && command === commands.at(-1));
@@ -205,6 +242,7 @@ function trace(container: Container, argv: readonly string[], origins: readonly 
           end: command.end,
           isConditional,
           within,
+          isAlwaysCalled: within !== null && !isGuarded && alwaysCalled.has(within),
           output: command.output === null ? caller.output : expand(command.output),
           input: command.input === null ? null : expand(command.input),
           origin: linesBelow(origin, command.line),
@@ -213,6 +251,7 @@ function trace(container: Container, argv: readonly string[], origins: readonly 
         },
         scope,
       );
+      if (words[0] === 'exit' && met.length > 0 && !isConditional) return;
     }
   }
 
@@ -249,13 +288,34 @@ export function baseName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-function expanded(word: string, scope: Scope, inFunction: boolean, { spec }: Container): string {
+/** Whether a script has the name only once, apart from its expansions. */
+function isAssignedOnce(name: string, script: string): boolean {
+  return script.match(new RegExp(String.raw`(?<!\w|\$\{?)${name}\b`, 'g'))?.length === 1;
+}
+
+/** The words of `"$@"` or of `"${NAME[@]}"`; null for another word. */
+function listOf(word: string, { operands, variables, unsettled }: Scope): readonly string[] | null {
+  const name = /^\ue002(\w*)@\ue003$/.exec(word)?.[1];
+  if (!name) return name === '' ? operands : null;
+  const value = variables.get(name);
+  return value?.startsWith(arrayMark) && !unsettled.has(name)
+    ? value.split(arrayMark).slice(2)
+    : null;
+}
+
+function expanded(
+  word: string,
+  scope: Scope,
+  isKnown: (name: string) => boolean,
+  { spec }: Container,
+): string {
   if (!word.includes('\ue002')) return word;
   return word.replaceAll(variableMark, (_, name: string, fallback?: string) => {
-    if (inFunction || scope.unsettled.has(name)) return computed;
+    if (!isKnown(name) || scope.unsettled.has(name)) return computed;
     if (/^\d+$/.test(name)) return scope.operands[Number(name) - 1] ?? computed;
     const value = scope.variables.get(name);
     if (value === undefined) return spec.envFrom ? computed : (fallback ?? computed);
+    if (value.startsWith(arrayMark)) return computed;
     return value || (fallback ?? '');
   });
 }
@@ -268,10 +328,18 @@ function applied(words: readonly string[], text: string, isConditional: boolean,
   for (const word of end < 0 ? words : words.slice(0, end)) {
     const [, name, appends, value = ''] = assignment.exec(word) ?? [];
     if (name === undefined) continue;
-    if (isConditional || appends || end >= 0) scope.unsettled.add(name);
+    const array = scope.variables.get(name);
+    if (appends && value.startsWith(arrayMark) && array?.startsWith(arrayMark)) {
+      // Flags that a branch appends stay in the text, which hides those settings.
+      const isPlain = /^..--(?!include)[a-z]/.test(value) && text.includes('--');
+      const added = !isConditional ? value.slice(1) : isPlain ? '' : arrayMark + computed;
+      scope.variables.set(name, bounded(array + added));
+    } else if (isConditional || appends || end >= 0) scope.unsettled.add(name);
     else scope.variables.set(name, bounded(value));
   }
-  if (['for', 'read', 'unset'].includes(first)) for (const name of rest) scope.unsettled.add(name);
+  for (const [, name = ''] of text.matchAll(/(?<![\w{])(\w+)\[/g)) scope.unsettled.add(name);
+  if (['for', 'read', 'unset', 'mapfile', 'readarray'].includes(first))
+    for (const name of rest) scope.unsettled.add(name);
   if (first === ':')
     for (const [, name = ''] of text.matchAll(/\$\{(\w+):?=/g)) scope.unsettled.add(name);
   if (first === 'shift')

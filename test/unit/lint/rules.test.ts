@@ -102,6 +102,18 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     wrong: [{ script: [start], files: { 'start.sh': `#!/bin/sh\r\n${start}\r\n` } }],
     right: [{ script: [start], files: { 'redis.conf': 'appendonly yes\r\n' } }],
   },
+  'config-file-missing': {
+    wrong: [
+      { container: { command: ['redis-server', '/etc/redis/redis.conf'] } },
+      { script: ['exec redis-server /conf/other.conf'] },
+    ],
+    right: [
+      { container: { image: 'shop/redis:1', command: ['redis-server', '/etc/redis/redis.conf'] } },
+      { script: ['cp /conf/* /etc/', 'exec redis-server /etc/redis.conf'] },
+      { script: ['cd /tmp', 'touch redis.conf', 'exec redis-server /tmp/redis.conf'] },
+      { script: ['exec redis-server /data/redis.conf'] },
+    ],
+  },
   'server-daemonizes': {
     wrong: [{ conf: ['daemonize yes'] }],
     right: [

@@ -71,8 +71,8 @@ describe('a setting', () => {
   });
 
   test.each<[string, Parts]>([
-    ['a branch', writing(`if [ -f /x ]; then echo 'appendonly yes' > ${own}; fi`)],
-    ['&&', writing(`[ -f /x ] &&`, `  echo 'appendonly yes' > ${own}`)],
+    ['a branch', writing(`if [ -f /data/x ]; then echo 'appendonly yes' > ${own}; fi`)],
+    ['&&', writing(`[ -f /data/x ] &&`, `  echo 'appendonly yes' > ${own}`)],
     ['sed', { conf: yes, ...writing(`cp /conf/redis.conf ${own}`, `sed -i /appendonly/d ${own}`) }],
     ['a variable that is a whole line', writing(`echo "$EXTRA" > ${own}`)],
     ['a function that appends its operands', writing(`add() { echo "$@" >> ${own}; }`, 'add "$1"')],
@@ -87,7 +87,10 @@ describe('a setting', () => {
     [
       'two ways to start',
       {
-        script: ['if [ -f /x ]; then exec redis-server --appendonly yes; fi', 'exec redis-server'],
+        script: [
+          'if [ -f /data/x ]; then exec redis-server --appendonly yes; fi',
+          'exec redis-server',
+        ],
       },
     ],
     [
@@ -102,7 +105,7 @@ describe('a setting', () => {
     ],
     [
       "another image's entry point",
-      { container: { image: 'bitnami/redis', command: [], ports: [{ containerPort: 6379 }] } },
+      { container: { image: 'shop/redis', command: [], ports: [{ containerPort: 6379 }] } },
     ],
     ['a script that calls itself', { script: ['/conf/start.sh', 'exec redis-server'] }],
   ])('is hidden by %s', (_, parts) => {
@@ -112,7 +115,7 @@ describe('a setting', () => {
   test('has no value where a branch assigns it', () => {
     expect(
       appendonly({
-        script: ['aof=yes', '[ -f /x ] && aof=no', 'exec redis-server --appendonly $aof'],
+        script: ['aof=yes', '[ -f /data/x ] && aof=no', 'exec redis-server --appendonly $aof'],
       }),
     ).toBeNull();
   });
@@ -163,4 +166,103 @@ test('the shell reader ends on any text', () => {
     }),
     { numRuns: 2000, seed: 1 },
   );
+});
+
+const copy = `cp /conf/redis.conf ${own}`;
+const withArray = (...lines: string[]): Parts => ({
+  script: [...lines, `exec redis-server "\${ARGS[@]}"`],
+});
+const bitnami = (env: object, more = {}): Parts => ({
+  container: {
+    image: 'bitnamilegacy/redis:7.4',
+    command: [],
+    env: Object.entries(env).map(([name, value]) => ({ name, value })),
+    ...more,
+  },
+});
+
+test.each<[string, string, Parts]>([
+  ['an array', 'yes', withArray('ARGS=()', 'ARGS+=("--appendonly" yes)')],
+  [
+    'an array that a branch extends',
+    'hidden',
+    withArray('ARGS=(--appendonly no)', 'check && ARGS+=(--appendonly yes)'),
+  ],
+  [
+    'an array with other flags in a branch',
+    'no',
+    withArray('ARGS=(--appendonly no)', 'check && ARGS+=(--port 1)'),
+  ],
+  [
+    'an array with a file in a branch',
+    'hidden',
+    withArray('ARGS=(--appendonly no)', 'check && ARGS+=(--include /x)'),
+  ],
+  ['an array with a changed element', 'hidden', withArray('ARGS=(--appendonly no)', 'ARGS[1]=yes')],
+  [
+    'a test of a mounted file',
+    'yes',
+    writing(`if [[ -f /conf/redis.conf ]];then ${copy}; else echo appendonly no >${own}; fi`),
+  ],
+  [
+    'a negated test',
+    'yes',
+    writing(`if ! [ -f /conf/redis.conf ]; then echo appendonly no >${own}; else ${copy}; fi`),
+  ],
+  [
+    'a test of a file that nothing provides',
+    'yes',
+    writing(copy, `[ -f /extra/a.conf ] && cat /extra/a.conf >>${own}`),
+  ],
+  [
+    'a test of a written file',
+    'hidden',
+    writing(copy, 'fetch >/a.conf', `[ -f /a.conf ] && cat /a.conf >>${own}`),
+  ],
+  [
+    'a test of a file on a claim',
+    'hidden',
+    writing(copy, `[ -f /data/a.conf ] && cat /data/a.conf >>${own}`),
+  ],
+  [
+    'a test beside another condition',
+    'hidden',
+    writing(`if [ -f /conf/redis.conf ] && check; then ${copy}; fi`),
+  ],
+  [
+    'a file that is written anew',
+    'hidden',
+    writing(copy, `[ -f /conf/redis.conf ] && echo port 1 >${own}`),
+  ],
+  [
+    'a function with a constant',
+    'yes',
+    writing(`TO=${own}`, 'prepare() { cp /conf/redis.conf "$TO"; }', 'prepare'),
+  ],
+  [
+    'a function with a changed variable',
+    'hidden',
+    writing(`TO=${own}`, 'prepare() { cp /conf/redis.conf "$TO"; }', 'TO=/x', 'prepare'),
+  ],
+  [
+    'a function that a branch calls',
+    'hidden',
+    writing(`prepare() { ${copy}; }`, 'check && prepare'),
+  ],
+  [
+    'a function that may return first',
+    'hidden',
+    writing(`prepare() { check && return; ${copy}; }`, 'prepare'),
+  ],
+  ["Bitnami's library", 'yes', writing('. /opt/bitnami/scripts/libos.sh', copy)],
+  ["Bitnami's entry point", 'yes', bitnami({})],
+  ["Bitnami's variable", 'no', bitnami({ REDIS_AOF_ENABLED: 'no' })],
+  ["Bitnami's extra flags", 'no', bitnami({ REDIS_EXTRA_FLAGS: '--appendonly no' })],
+  [
+    "Bitnami's entry point with envFrom",
+    'hidden',
+    bitnami({}, { envFrom: [{ secretRef: { name: 'x' } }] }),
+  ],
+])('after %s, appendonly is %s', (_, expected, parts) => {
+  expect(appendonly({ conf: yes, ...parts })).toBe(expected);
 });

@@ -1,0 +1,79 @@
+/** What is known of the servers' images: their files, and how Bitnami's starts. */
+import { asList, asMap } from '../../model/json-value.ts';
+import { below, type Container, type Origin } from './pod.ts';
+
+/** Images whose entry point only starts the server, in /data. */
+export const plainImage =
+  /^((docker\.io\/|mirror\.gcr\.io\/)?redis|(.*\/)?(library\/redis|valkey(-io)?\/valkey))(:|@|$)/;
+
+const bitnamiServer = /(?:^|\/)bitnami(?:legacy|secure)?\/(redis|valkey)(?::|@|$)/;
+/** These only define functions. */
+export const bitnamiLibrary = /^\/opt\/bitnami\/scripts\/lib(os|log|validations|file)\.sh$/;
+
+const systemFolder =
+  /^\/(s?bin|boot|data|dev|etc|home|lib\w*|media|mnt|opt|proc|root|run|srv|sys|tmp|usr|var|\.\w+)(\/|$)/;
+
+/** The official images have the usual folders of Linux, and no configuration for the server. */
+export function imageLacks({ spec }: Container, path: string): boolean {
+  return (
+    plainImage.test(String(spec.image)) &&
+    (!systemFolder.test(path) || /(redis|valkey|sentinel).*\.(conf|acl)$/.test(path))
+  );
+}
+
+interface Written {
+  readonly text: string;
+  readonly origin: Origin;
+}
+
+export interface BitnamiStart {
+  /** The lines that the entry point writes into the configuration. */
+  readonly lines: readonly Written[];
+  /** Flags, which override those lines. */
+  readonly flags: readonly Written[];
+  /** The directives that depend on the image's version, or on variables that are not followed. */
+  readonly undecided: readonly string[];
+}
+
+/** Null unless Bitnami's entry point starts the server, with the image's own configuration. */
+export function bitnamiStart(
+  { spec, origin }: Container,
+  env: ReadonlyMap<string, string>,
+): BitnamiStart | null {
+  const family = bitnamiServer.exec(String(spec.image))?.[1];
+  const [program = '/run.sh', ...args] = asList(spec.args).map(String);
+  if (!family || asList(spec.command).length > 0 || !program.endsWith('/run.sh')) return null;
+  const mounts = asList(spec.volumeMounts).map((mount) => String(asMap(mount).mountPath));
+  const overrides = `/opt/bitnami/${family}/mounted-etc/overrides.conf`;
+  const variable = (name: string): Written | null => {
+    const full = `${family.toUpperCase()}_${name}`;
+    const at = asList(spec.env).findLastIndex((entry) => asMap(entry).name === full);
+    const text = env.get(full);
+    return text ? { text, origin: { ...below(origin, 'env', at, 'value'), line: 0 } } : null;
+  };
+  const hasOwnFiles = mounts.some(
+    (path) =>
+      path !== overrides && /^\/opt\/bitnami(?!.*\/(tmp|logs|secrets|certs)\b)|run\.sh$/.test(path),
+  );
+  if (hasOwnFiles || asList(spec.envFrom).length > 0 || variable('OVERRIDES_FILE')) return null;
+  const appendOnly = variable('AOF_ENABLED') ?? { text: 'yes', origin };
+  const isMaster = /^(master|primary)$/.test(variable('REPLICATION_MODE')?.text ?? 'master');
+  return {
+    lines: [
+      { text: `dir /bitnami/${family}/data\nsave ""`, origin },
+      { ...appendOnly, text: `appendonly ${appendOnly.text}` },
+      ...(mounts.includes(overrides) ? [{ text: `include ${overrides}`, origin }] : []),
+    ],
+    flags: [
+      variable('EXTRA_FLAGS') ?? [],
+      { text: args.map((word) => word || '""').join(' '), origin },
+    ].flat(),
+    undecided: [
+      'port bind protected-mode requirepass masterauth masteruser aclfile rename-command io-threads',
+      'replica-announce-ip replica-announce-port tls-port tls-replication tls-auth-clients',
+      isMaster ? '' : 'replicaof',
+      variable('RDB_POLICY') ? 'save' : '',
+      variable('DATA_DIR') ? 'dir' : '',
+    ],
+  };
+}
