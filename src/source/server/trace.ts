@@ -225,10 +225,10 @@ function trace(
       const words = command.words.flatMap(
         (word) => (within === null && listOf(word, scope)) || expand(word),
       );
-      results.set(
-        index,
-        !isConditional && isStart && isComplete ? fileTest(container, words, steps) : null,
-      );
+      // The test of an `if` counts as a part of the block.
+      const isDecidable =
+        isStart && isComplete && within === null && !met.slice(0, -1).includes(null);
+      results.set(index, isDecidable ? fileTest(container, words, steps) : null);
       const assigned = isConditional ? undefined : assignment.exec(words.at(-1) ?? '')?.[1];
       if (assigned && isAssignedOnce(assigned, text)) constants.add(assigned);
       if (words[0] === 'return') alwaysCalled.delete(within ?? '');

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram } from '../../../src/provider/embedded/agent/image/tools.ts';
+import { lintAgainstServers } from '../lint-against-servers.ts';
 import { asPlainUser } from '../plain-user.ts';
 import { openWorkspace, readReport, runTool } from '../run-tool.ts';
 import { plainDesign, rootRows } from './bases.ts';
@@ -86,7 +87,12 @@ export async function runVariation(
   const output = await runTool(user, args, 'few', (run) => {
     witnessed = witnessRun(run, workspace, design, provider === 'kind').catch(String);
   }).then(({ stderr, stdout }) => stderr + stdout, String);
-  const judgement = judge(variation, reportDir, output, await witnessed);
+  let judgement = judge(variation, reportDir, output, await witnessed);
+  if (judgement.outcome === 'agrees') {
+    const flags = flagsOf(design, join(dir, 'source'));
+    const [detail] = (await lintAgainstServers(flags, readReport(reportDir).events)).contradictions;
+    if (detail) judgement = { ...judgement, outcome: 'wrong-figure', detail };
+  }
   const kept = keepIn(judgement);
   if (kept !== null) {
     rmSync(kept, { recursive: true, force: true });
