@@ -10,7 +10,7 @@ for (const name of ['standalone', 'sentinel', 'sentinel-claims', 'cluster', 'clu
     using workspace = openWorkspace();
     const source = ['--manifests', join(root, `manifests/${name}.yaml`)];
     const flags = ['--provider', 'embedded', '--fault', 'noop', '--failovers', '1', '--rate', '40'];
-    await runTool(workspace, ['run', ...source, ...flags], 'few');
+    await runTool(workspace, ['run', '--topology', name, ...flags], 'few');
     const { events } = readReport(workspace.reportDir);
     const { count, contradictions } = await lintAgainstServers(source, events);
     expect(contradictions).toEqual([]);
