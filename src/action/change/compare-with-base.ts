@@ -2,12 +2,13 @@ import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { mappedImage } from '../../kube/images.ts';
-import { imagesOf } from '../../kube/pod-template.ts';
+import { imagesOf, withImages } from '../../kube/pod-template.ts';
 import { describeError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { Plan } from '../../model/plan.ts';
 import { emptySource, type PlanSource } from '../../plan/plan-source.ts';
 import { pathKind } from '../../platform/files.ts';
+import { imagesWithoutStandIn } from '../../provider/embedded/image-scripts.ts';
 import { planFrom, readPlan } from '../../source/plan-from.ts';
 import { selectRedis } from '../../source/select/select-redis.ts';
 import { whereOf } from '../../source/target/where.ts';
@@ -34,6 +35,8 @@ export interface BaseSetup {
   readonly plan: Plan;
   /** The images that the pull request no longer uses. */
   readonly droppedImages: readonly string[];
+  /** The images for which the embedded provider has no stand-in. */
+  readonly imagesForKind: readonly string[];
   /** Whether the change reaches a template that reads the cluster or the release's history. */
   readonly needsHelm: boolean;
 }
@@ -91,12 +94,15 @@ export async function compareWithBase(
       withoutDrawn(head[form], asMap(headAgain)[form]),
     );
   if (differs('inputs') && differs('effects')) {
-    const used = imagesIn(plan, head);
-    const droppedImages = imagesIn(old.plan, old).filter((image) => !used.includes(image));
+    const used = mappedObjects(plan, head).flatMap(imagesOf);
+    const droppedImages = mappedObjects(old.plan, old)
+      .flatMap(imagesOf)
+      .filter((image) => !used.includes(image));
     const from: Comparison['from'] = differs('rendered')
       ? (namespaceMove(old, head) ?? {
           plan: old.plan,
           droppedImages,
+          imagesForKind: imagesWithoutStandIn(mappedObjects(old.plan, old)),
           needsHelm: differs('hidden'),
         })
       : { level: 'notice', why: 'the objects to deploy are the same as in the base' };
@@ -140,8 +146,8 @@ function hasRedis({ setup }: Plan, { objects }: SetupDigest): boolean {
   return selectRedis(objects, { selector: setup.selector }).kept.length > 0;
 }
 
-function imagesIn({ setup }: Plan, { objects }: SetupDigest): readonly string[] {
-  return objects.flatMap(imagesOf).map((image) => mappedImage(setup.images, image));
+function mappedObjects({ setup }: Plan, { objects }: SetupDigest): SetupDigest['objects'] {
+  return objects.map((one) => withImages(one, (image) => mappedImage(setup.images, image)));
 }
 
 /** The settings of the plan file in the working folder; null when it is missing. */

@@ -7,7 +7,6 @@ import type { Plan } from '../../model/plan.ts';
 import { notTestedPrefix, type Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
 import { answers, answersMarkdown } from '../../report/answers/answers.ts';
 import { escapedCell } from '../../report/markdown.ts';
 import { markedTitle } from '../../report/verdict-marks.ts';
@@ -51,7 +50,7 @@ export async function upgradeStep(step: Upgrade, signal: AbortSignal): Promise<O
     return 'success';
   };
   // The embedded provider refuses such a set-up before any pod could fail to pull.
-  const unknown = from.droppedImages.find((image) => matchImage(image) === null);
+  const unknown = from.droppedImages.find((image) => from.imagesForKind.includes(image));
   if (plan.provider.name === 'embedded' && unknown !== undefined) {
     return skip(`the embedded provider cannot pull the base's image ${unknown}`);
   }

@@ -8,7 +8,7 @@ export function environmentText(report: Report): string {
   const known = (value: string) => value !== 'unknown';
   return [
     [topology, provider].filter(known).join(' on '),
-    known(redis) ? `Redis ${redis}` : '',
+    known(redis) ? `Redis ${redis}`.replaceAll(/(Redis )?valkey/g, 'Valkey') : '',
     known(kubernetes) ? `Kubernetes ${kubernetes}` : '',
     redisService ? `load through Service ${redisService.name}` : '',
     dataText(report),

@@ -1,15 +1,18 @@
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
 import { objectName } from '../../kube/manifest-source.ts';
-import { imagesOf, podTemplatePath } from '../../kube/pod-template.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isDefinition, kindDefined } from '../../provider/embedded/agent/apply.ts';
-import { matchImage, whyUnknown } from '../../provider/embedded/agent/image/image-match.ts';
+import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
 import { missingProgram } from '../../provider/embedded/agent/image/programs.ts';
 import { validateObject } from '../../provider/embedded/agent/store/validate.ts';
-import { refuseImageScripts } from '../../provider/embedded/image-scripts.ts';
+import {
+  podSpecOf,
+  refuseImageScripts,
+  whyNoStandIn,
+} from '../../provider/embedded/image-scripts.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
 import { wouldLeaveOut } from '../select/plan-selection.ts';
@@ -36,21 +39,22 @@ export function embeddedObstacle(
     throw error;
   }
   for (const workload of objects.filter((object) => mustStart(plan, object))) {
-    const image = neededImages(workload, redisPorts).find((one) => whyNoProgram(one) !== null);
-    if (image === undefined) continue;
+    const whyNot = (one: JsonMap) =>
+      whyNoStandIn(one, podSpecOf(workload), objects) ?? whyNoProgram(String(one.image));
+    const container = neededContainers(workload, redisPorts).find((one) => whyNot(one) !== null);
+    if (container === undefined) continue;
     const name = objectName(workload);
     const users = objects.filter((one) => !/^(app|observer)$/.test(markedPart(one) ?? ''));
     const isSpare = !plan.setup.onlyRedis && wouldLeaveOut(plan, users).includes(workload);
     const hint = isSpare ? `; Redis does not need ${name}: --only-redis leaves it out` : '';
-    return `${name}: image ${image} cannot be pulled: ${whyNoProgram(image)}${hint}`;
+    return `${name}: image ${container.image} cannot be pulled: ${whyNot(container)}${hint}`;
   }
   return null;
 }
 
 function whyNoProgram(image: string): string | null {
   const match = matchImage(image);
-  if (match === null) return whyUnknown(image);
-  const lack = missingProgram(match);
+  const lack = match && missingProgram(match);
   return lack && `${lack}; install it, or run with --provider kind`;
 }
 
@@ -62,15 +66,16 @@ function mustStart({ setup, faults }: Plan, object: KubeObject): boolean {
 }
 
 /** A run waits for a server's own container, and not for the sidecars in its pod. */
-function neededImages(
+function neededContainers(
   workload: KubeObject,
   redisPorts: ReadonlyMap<string, number>,
-): readonly string[] {
-  if (!/^(redis|sentinel)$/.test(markedPart(workload) ?? '')) return imagesOf(workload);
-  const spec = asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'spec']));
+): readonly JsonMap[] {
+  const spec = podSpecOf(workload);
+  const first = asList(spec.initContainers).map(asMap);
   const all = asList(spec.containers).map(asMap);
+  if (!/^(redis|sentinel)$/.test(markedPart(workload) ?? '')) return [...first, ...all];
   const servers = all.filter(
     ({ name }) => all.length === 1 || redisPorts.has(`${workload.metadata.name}/${name}`),
   );
-  return [...servers, ...asList(spec.initContainers).map(asMap)].map(({ image }) => String(image));
+  return [...servers, ...first];
 }

@@ -1,3 +1,5 @@
+import { asMap } from '../../../../model/json-value.ts';
+import { whyNoStandIn } from '../../image-scripts.ts';
 import type { Image } from '../image/images.ts';
 import type { Sandbox } from '../image/sandbox.ts';
 import { type NodeContext, nextChange, pause } from '../kubelet/node-context.ts';
@@ -135,7 +137,7 @@ export class ContainerRunner {
     this.#starting = new Promise((resolve) => {
       begun = resolve;
     });
-    const { node, pod } = this.#options;
+    const { node, pod, container } = this.#options;
     const startedAt = node.store.now();
     try {
       const instance = await this.#launch(image);
@@ -146,7 +148,8 @@ export class ContainerRunner {
       const exitCode = await instance.process.exited;
       this.#instance = null;
       this.#probes?.stop();
-      if (exitCode > 0 && exitCode < 128) image.inspect(this.#log?.text().slice(-4000) ?? '');
+      if (exitCode > 0 && exitCode < 128)
+        image.inspect(this.#log?.text().slice(-4000) ?? '', container.volumeMounts ?? []);
       this.#record.terminated(exitCode, startedAt, node.store.now());
       return exitCode;
     } catch (error) {
@@ -265,7 +268,10 @@ export class ContainerRunner {
 
   async #image(): Promise<Image | null> {
     const { node, pod, container } = this.#options;
-    const image = await node.images.get(container.image);
+    const why = whyNoStandIn(asMap(container), asMap(pod.spec), node.store.list('ConfigMap'));
+    const image = why
+      ? `failed to pull image "${container.image}": ${why}`
+      : await node.images.get(container.image);
     if (typeof image !== 'string') return image;
     const failed = (reason: string, message: string) => {
       recordEvent(node.store, pod, 'Warning', 'Failed', `Error: ${reason}`);

@@ -20,6 +20,8 @@ export interface Match {
   readonly busybox: boolean;
   /** Its C library is musl, as Alpine's is. */
   readonly musl?: boolean;
+  /** It is laid out as Bitnami's images are, and not as the official ones. */
+  readonly bitnami?: true;
 }
 
 /** What a public image is built on, as far as scripts notice it; null for the host's own tools. */
@@ -28,6 +30,12 @@ export type ImageBase = 'busybox' | 'debian';
 export const publicNames: Readonly<Record<string, Family>> = {
   redis: 'redis',
   'valkey/valkey': 'valkey',
+  'bitnami/redis': 'redis',
+  'bitnami/redis-sentinel': 'redis',
+  'bitnami/redis-cluster': 'redis',
+  'bitnami/valkey': 'valkey',
+  'bitnami/valkey-sentinel': 'valkey',
+  'bitnami/valkey-cluster': 'valkey',
   node: 'node',
   haproxy: 'haproxy',
   python: 'python',
@@ -39,6 +47,8 @@ export const publicNames: Readonly<Record<string, Family>> = {
   debian: 'shell',
   ubuntu: 'shell',
   bash: 'shell',
+  'bitnami/os-shell': 'shell',
+  'bitnami/bitnami-shell': 'shell',
   // With these, sidecars label the master's pod.
   'bitnami/kubectl': 'kubectl',
   'rancher/kubectl': 'kubectl',
@@ -69,6 +79,7 @@ function publicName(reference: string): string {
   return imageName(reference)
     .replace(/^.*\/library\//, '')
     .replace(/^(.*\/)?valkey-io\/valkey$/, 'valkey/valkey')
+    .replace(/^(.*\/)?bitnami(legacy|secure)?\//, 'bitnami/')
     .replace(/^(quay|ghcr)\.io\/(?=oliver006\/)/, '')
     .replace(/^(public\.ecr\.aws|mirror\.gcr\.io)\//, '')
     .replace(/^(amd64|arm32v[567]|arm64v8|i386|ppc64le|riscv64|s390x)\//, '');
@@ -99,16 +110,16 @@ export function matchImage(reference: string): Match | null {
     const family = programs.find(([, path]) => path.test(reference))?.[0] ?? 'program';
     return { family, program: reference, version: null, busybox };
   }
-  const family = publicNames[publicName(reference)];
-  return family
-    ? { family, program: null, version: versionOf(reference), busybox, ...library }
-    : null;
+  const name = publicName(reference);
+  const family = publicNames[name];
+  if (!family) return null;
+  const match = { family, program: null, version: versionOf(reference), busybox, ...library };
+  const hasLayout = name.startsWith('bitnami/') && /^(redis|valkey|shell)$/.test(family);
+  return hasLayout ? { ...match, bitnami: true } : match;
 }
 
 /** Why an image without a match cannot run, with the way out. */
 export function whyUnknown(reference: string): string {
-  if (/(^|\/)bitnami\w*\/(redis|valkey)(-cluster|-sentinel)?$/.test(imageName(reference))) {
-    return `the embedded provider has no registry, and no local program can stand in, because this image needs scripts of its own; run with --provider kind`;
-  }
-  return `the embedded provider has no registry; it knows ${Object.keys(publicNames).join(', ')} (local programs): map it with --image ${imageName(reference)}=/PATH/TO/PROGRAM to a program on this machine, or to one of those names, or run with --provider kind`;
+  const known = Object.keys(publicNames).filter((name) => !name.startsWith('bitnami/'));
+  return `the embedded provider has no registry; it knows ${known.join(', ')} and the images of Bitnami's Redis and Valkey charts (local programs): map it with --image ${imageName(reference)}=/PATH/TO/PROGRAM to a program on this machine, or to one of those names, or run with --provider kind`;
 }

@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { mappedImageText } from '../../../../model/report.ts';
 import { runCommand } from '../container/command.ts';
 import { folders, mountAll } from '../kubelet/node-files.ts';
+import { bitnamiFiles, missingInLog, needsImageText } from './bitnami.ts';
 import { featureMissingIn, lacksPipefail } from './build-features.ts';
 import { failurePipe, toolFailures } from './busybox.ts';
 import { type ImageBase, type Match, matchImage, whyUnknown } from './image-match.ts';
@@ -26,6 +27,8 @@ export interface Image {
   readonly stopSignal: NodeJS.Signals;
   /** The folder that becomes /usr/local in the container. */
   readonly localFolder: string;
+  /** The texts of further files, by their path in the container. */
+  readonly files?: Readonly<Record<string, string>>;
   /**
    * The folders of a program that was given by its path, each mounted at that same path.
    */
@@ -42,7 +45,7 @@ export interface Image {
     readonly text: string;
   };
   /** Takes the last output of a container that failed, and ends the run if the local server is why. */
-  readonly inspect: (log: string) => void;
+  readonly inspect: (log: string, mounts: readonly { mountPath: string }[]) => void;
 }
 
 interface ImageOptions {
@@ -96,7 +99,10 @@ export class ImageStore {
       const message = standIn && refusal && refusalMessage(standIn, refusal, description);
       if (message) this.#options.onToolFailure(message);
     };
-    if (match.busybox || standIn) await this.#watchToolFailures(join(own, failurePipe), refused);
+    const missed = (what: string) =>
+      this.#options.onToolFailure(`${description}, and ${needsImageText(what)}`);
+    if (match.busybox || match.bitnami || standIn)
+      await this.#watchToolFailures(join(own, failurePipe), refused, missed);
     const launcher = launcherScript(programs.entrypoint, !this.#options.rootless);
     writeFileSync(join(bin, 'docker-entrypoint.sh'), launcher, { mode: 0o755 });
     await mountAll(this.#options.tools, binds);
@@ -108,6 +114,7 @@ export class ImageStore {
       user: programs.user,
       stopSignal: programs.stopSignal,
       localFolder,
+      ...(match.bitnami && { files: bitnamiFiles }),
       ownFolders: match.program === null ? [] : foldersOf(match.program),
       younger: programs.younger,
       base: baseOf(match),
@@ -116,7 +123,8 @@ export class ImageStore {
           text: `${version} runs in place of ${standIn.chosen ? `${mappedImageText} ${reference}` : reference}`,
         },
       }),
-      inspect: (log) => {
+      inspect: (log, mounts) => {
+        const missing = match.bitnami && missingInLog(log, mounts);
         const feature = featureMissingIn(log);
         if (feature !== null) {
           this.#options.onToolFailure(
@@ -126,31 +134,37 @@ export class ImageStore {
           this.#options.onToolFailure(
             `a script in ${reference} sets pipefail, which this machine's sh lacks and that of newer images has; run with --provider kind`,
           );
-        } else if (standIn) refused(refusalInLog(standIn, log));
+        } else if (missing) missed(missing);
+        else if (standIn) refused(refusalInLog(standIn, log));
       },
     };
   }
 
   /** A named pipe can be written on a read-only mount, and by any user of the container. */
-  async #watchToolFailures(pipe: string, refused: (refusal: Refusal) => void): Promise<void> {
+  async #watchToolFailures(
+    pipe: string,
+    refused: (refusal: Refusal) => void,
+    missed: (command: string) => void,
+  ): Promise<void> {
     await runCommand(this.#options.tools.mkfifo, ['-m', '622', pipe]);
     // Opened for writing too, so that it does not end when a writer closes it.
     const input = new Socket({ fd: openSync(pipe, 'r+'), writable: false });
     createInterface({ input }).on('line', (line) => {
       const failure = Object.entries(toolFailures).find(([key]) => line === key);
       if (failure) this.#options.onToolFailure(failure[1]);
-      const [, kind, name = ''] = /^(flag|command) ([\w *-]+)$/.exec(line) ?? [];
+      const [, kind, name = ''] = /^(flag|command|missing) ([\w *-]+)$/.exec(line) ?? [];
       if (kind === 'flag' || kind === 'command') refused({ kind, name });
+      if (kind === 'missing') missed(name);
     });
   }
 }
 
 /**
  * A program that was named by its path may need any tool, and images of programming languages
- * contain half a system.
+ * contain half a system. The tools in Bitnami's images differ from tag to tag.
  */
-function baseOf({ family, program, busybox }: Match): ImageBase | null {
-  if (program !== null) return null;
+function baseOf({ family, program, busybox, bitnami }: Match): ImageBase | null {
+  if (program !== null || bitnami) return null;
   if (busybox) return 'busybox';
   return family === 'redis' || family === 'valkey' || family === 'shell' ? 'debian' : null;
 }

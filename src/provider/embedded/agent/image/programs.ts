@@ -22,8 +22,8 @@ export interface Programs {
   readonly entrypoint: Entrypoint;
   readonly command: readonly string[];
   readonly workingDir: string;
-  /** The image's user by name and number; null for root. */
-  readonly user: { readonly name: string; readonly uid: number } | null;
+  /** The image's user by number, and by name if the image names it; null for root. */
+  readonly user: { readonly name?: string; readonly uid: number } | null;
   readonly stopSignal: NodeJS.Signals;
   readonly younger: YoungerOptions | null;
   /** Set for a server that is not, or may not be, of the image's version. */
@@ -36,7 +36,9 @@ export interface Programs {
  */
 export async function programsFor(match: Match, rootless: boolean): Promise<Programs | string> {
   const programs = await mainPrograms(match, rootless);
-  if (typeof programs === 'string' || !match.busybox) return programs;
+  if (typeof programs === 'string') return programs;
+  if (match.bitnami) return { ...programs, workingDir: '/', user: { uid: 1001 } };
+  if (!match.busybox) return programs;
   const version = match.family === 'shell' ? match.version : null;
   return {
     ...programs,
@@ -200,7 +202,7 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
   const files: Record<string, { file: string; script?: string }> = {};
   // The Valkey image has the redis-* names too.
   for (const name of valkeyFirst ? ['valkey', 'redis'] : ['redis']) {
-    const script = localServer(`/usr/local/libexec/image/${name}-server`, younger);
+    const script = localServer(`/usr/local/libexec/image/${name}-server`, younger, match.bitnami);
     files[`${name}-server`] = { file: server, script };
     // The program goes by its own name, and Redis's does not know Valkey's names.
     for (const tool of ['sentinel', 'check-aof', 'check-rdb'])
@@ -229,7 +231,7 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
     user: null,
     stopSignal: 'SIGTERM',
     younger,
-    ...((isAnotherVersion(standIn) || lacksModules(standIn)) && { standIn }),
+    ...((isAnotherVersion(standIn) || lacksModules(standIn) || match.bitnami) && { standIn }),
   };
 }
 

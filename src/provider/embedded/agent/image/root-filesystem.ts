@@ -69,6 +69,10 @@ export function layOutRoot(
   for (const name of localFolders) mkdirSync(join(local, name), { recursive: true });
   mkdirSync(source);
   for (const name of ['bin', 'sbin', 'lib', 'lib32', 'lib64', 'libx32']) linkAsOnHost(root, name);
+  for (const [path, text] of Object.entries(image.files ?? {})) {
+    mkdirSync(join(root, dirname(path)), { recursive: true });
+    writeFileSync(join(root, path), text);
+  }
   writeEtc(pod, join(root, 'etc'));
   writeMemoryLimit(container, join(root, 'sys/fs/cgroup'));
 

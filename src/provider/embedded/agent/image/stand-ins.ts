@@ -9,12 +9,17 @@ import type { YoungerOptions } from './younger-options.ts';
  * pods unless configured otherwise. An older server also stops at options that came after it. They
  * are removed from the arguments and from the configuration, which is read from standard input if
  * its file cannot be written.
+ * @param isProtected the image's build keeps protected mode on, as Bitnami's does
  */
-export function localServer(program: string, { leftOut, renamed }: YoungerOptions): string {
+export function localServer(
+  program: string,
+  { leftOut, renamed }: YoungerOptions,
+  isProtected = false,
+): string {
   return `#!/bin/sh
 case "$*" in
   -v|--version|-h|--help|--test-memory*|--check-system) exec ${program} "$@" ;;
-  *--protected-mode*|*--sentinel*) ;;
+  ${isProtected ? '*' : '*--protected-mode*|*--sentinel*'}) ;;
   *) if ! { [ -f "$1" ] && grep -qiE '^[[:space:]]*protected-mode[[:space:]]' "$1"; }; then
        set -- "$@" --protected-mode no
      fi ;;

@@ -56,7 +56,7 @@ export function containerCredentials(
   const uid = own.runAsUser ?? shared.runAsUser ?? user?.uid ?? 0;
   const gid = own.runAsGroup ?? shared.runAsGroup ?? primaryGroups[uid] ?? 0;
   const mustBeOther = own.runAsNonRoot ?? shared.runAsNonRoot;
-  if (mustBeOther && user !== null && (own.runAsUser ?? shared.runAsUser) === undefined) {
+  if (mustBeOther && user?.name && (own.runAsUser ?? shared.runAsUser) === undefined) {
     throw new ContainerConfigError(
       `container has runAsNonRoot and image has non-numeric user (${user.name}), cannot verify user is non-root`,
     );
