@@ -12,6 +12,9 @@ import {
 } from './agent/image/bitnami.ts';
 import { matchImage, whyUnknown } from './agent/image/image-match.ts';
 
+/** An object of the manifests, or of the node's store. */
+type Named = { readonly kind: string; readonly metadata: { readonly name: string } };
+
 /** A script where images keep their own: under /opt or /usr/local, or in the root folder. */
 const imageScript =
   /(?<![\w./})~*-]|[\w})]["'])\/(?:(?:opt|usr\/local)\/[\w./-]+|[\w.-]+)\.sh(?![\w.])/g;
@@ -46,7 +49,7 @@ export function refuseImageScripts(
 export function whyNoStandIn(
   container: JsonMap,
   pod: JsonMap,
-  objects: readonly KubeObject[],
+  objects: readonly Named[],
 ): string | null {
   const image = String(container.image);
   const match = matchImage(image);
@@ -78,13 +81,13 @@ export function podSpecOf(object: KubeObject): JsonMap {
   return path === null ? {} : asMap(valueAt(object, [...path, 'spec']));
 }
 
-const isBitnami = (image: string) => matchImage(image)?.bitnami === true;
+export const isBitnami = (image: string) => matchImage(image)?.bitnami === true;
 const mountsOf = (container: JsonMap) => asList(container.volumeMounts).map(asMap);
-const containersOf = (pod: JsonMap) =>
+export const containersOf = (pod: JsonMap) =>
   [...asList(pod.initContainers), ...asList(pod.containers)].map(asMap);
 
 /** A container's commands and mounted ConfigMaps, without comments. */
-function scriptsOf(container: JsonMap, pod: JsonMap, objects: readonly KubeObject[]): string {
+function scriptsOf(container: JsonMap, pod: JsonMap, objects: readonly Named[]): string {
   const mounts = mountsOf(container);
   const configMaps = asList(pod.volumes)
     .map(asMap)

@@ -3,9 +3,12 @@ import { InfrastructureError } from '../../model/errors.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import type { Setup } from '../setup.ts';
 import type { ImageChange } from '../upgrade/image-changes.ts';
+import { type DescribedRollout, objectsAfter } from '../upgrade/rollout.ts';
 
 /** What the choice depends on in a set-up. */
-export type ProviderNeeds = Partial<Pick<Setup, 'objects' | 'redisPorts' | 'imageChanges'>>;
+export type ProviderNeeds = Partial<Pick<Setup, 'objects' | 'redisPorts' | 'imageChanges'>> & {
+  readonly upgrade?: DescribedRollout;
+};
 
 /**
  * The provider that a plan means; `auto` is embedded where it can run the set-up and can tell apart
@@ -92,10 +95,15 @@ async function untestedImageChange(
  */
 export async function obstacleOf(
   plan: Plan,
-  { objects = [], redisPorts = new Map() }: ProviderNeeds,
+  { objects = [], redisPorts = new Map(), upgrade }: ProviderNeeds,
 ): Promise<string | null> {
   if (plan.provider.name === 'kubeconfig') return null;
-  return (await import('./embedded-obstacle.ts')).embeddedObstacle(plan, objects, redisPorts);
+  const { bitnamiObstacle, embeddedObstacle } = await import('./embedded-obstacle.ts');
+  return (
+    embeddedObstacle(plan, objects, redisPorts) ??
+    bitnamiObstacle(plan, objects) ??
+    (upgrade ? bitnamiObstacle(plan, objectsAfter(objects, upgrade)) : null)
+  );
 }
 
 /** @throws InfrastructureError for an obstacle, unless the plan names kind or `auto` can take it */

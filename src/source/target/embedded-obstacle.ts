@@ -9,6 +9,8 @@ import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
 import { missingProgram } from '../../provider/embedded/agent/image/programs.ts';
 import { validateObject } from '../../provider/embedded/agent/store/validate.ts';
 import {
+  containersOf,
+  isBitnami,
   podSpecOf,
   refuseImageScripts,
   whyNoStandIn,
@@ -48,6 +50,18 @@ export function embeddedObstacle(
     const isSpare = !plan.setup.onlyRedis && wouldLeaveOut(plan, users).includes(workload);
     const hint = isSpare ? `; Redis does not need ${name}: --only-redis leaves it out` : '';
     return `${name}: image ${container.image} cannot be pulled: ${whyNot(container)}${hint}`;
+  }
+  return null;
+}
+
+/** The first container that needs more of Bitnami's image. A sidecar or a Job may form the set-up. */
+export function bitnamiObstacle(plan: Plan, objects: readonly KubeObject[]): string | null {
+  for (const workload of objects.filter((one) => one.kind === 'Job' || mustStart(plan, one))) {
+    const pod = podSpecOf(workload);
+    for (const container of containersOf(pod).filter(({ image }) => isBitnami(String(image)))) {
+      const why = whyNoStandIn(container, pod, objects);
+      if (why) return `${objectName(workload)}: image ${container.image} cannot be pulled: ${why}`;
+    }
   }
   return null;
 }

@@ -66,6 +66,7 @@ const node = (script: string) => ({ image: 'node:24', command: ['node', '-e', sc
 interface Status {
   readonly phase?: string;
   readonly containerStatuses?: {
+    readonly ready: boolean;
     readonly state: { readonly waiting?: { reason: string; message: string } };
   }[];
 }
@@ -161,6 +162,20 @@ test('an image may be a local program; one that is unknown cannot be pulled, by 
     (status) => status.containerStatuses?.[0]?.state.waiting?.reason === 'ImagePullBackOff',
   );
   expect(provider.environment().fidelity.join('\n')).toContain(`${namedProgram} is the local `);
+});
+
+test("Bitnami's image has its user and libraries, and keeps protected mode on", async () => {
+  const script = '. /opt/bitnami/scripts/libos.sh; is_boolean_yes yes && exec redis-server';
+  const container = {
+    image: 'bitnamilegacy/redis:7.0',
+    command: ['bash', '-ec', script],
+    securityContext: { runAsNonRoot: true },
+    readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 1 },
+  };
+  await provider.apply([pod('bitnami', container)], signal);
+  await statusOf('bitnami', (status) => status.containerStatuses?.[0]?.ready === true);
+  expect(await run('bitnami', ['redis-cli', 'config', 'get', 'protected-mode'])).toContain('yes');
+  expect(provider.environment().fidelity.join('\n')).toContain(`in place of ${container.image}`);
 });
 
 test('several programs by path run side by side, each with the files beside it', async () => {

@@ -17,7 +17,7 @@ import {
   requestCeilings,
   withLoweredRequests,
 } from '../../../src/source/scheduling/lower-requests.ts';
-import { refuseObstacle } from '../../../src/source/target/choose-provider.ts';
+import { obstacleOf, refuseObstacle } from '../../../src/source/target/choose-provider.ts';
 
 const { signal } = new AbortController();
 const folder = mkdtempSync(join(tmpdir(), 'first-run-'));
@@ -56,15 +56,29 @@ test("a vendor's scripts need kind, and are refused without a container runtime"
   vi.stubEnv('PATH', folder);
   const { plan, needsKind } = await checked([workload([{ ...server, image: 'bitnami/redis:7' }])]);
   await expect(refuseObstacle(plan, needsKind, signal)).rejects.toThrow(
-    /scripts of its own.*needs Docker or Podman/,
+    /the entry point.*needs Docker or Podman/,
   );
 });
 
 test('a plan for kind, as init checks it, is told that it needs kind and is not refused', async () => {
   const vendors = workload([{ ...server, image: 'bitnami/redis:7' }]);
   const { plan, needsKind } = await checked([vendors], 'kind');
-  expect(needsKind).toContain('scripts of its own');
+  expect(needsKind).toContain('the entry point');
   await expect(refuseObstacle(plan, needsKind, signal)).resolves.toBeUndefined();
+});
+
+test("Bitnami's image needs kind only where a container uses its scripts", async () => {
+  const own = { ...server, image: 'bitnami/redis:7', command: ['redis-server'] };
+  expect((await checked([workload([own])])).needsKind).toBeNull();
+  const sidecar = { name: 'backup', image: 'bitnami/os-shell', command: ['/run.sh'] };
+  expect((await checked([workload([own, sidecar])])).needsKind).toContain('/run.sh');
+});
+
+test("a Job that uses Bitnami's entry point needs kind, also if only an upgrade brings it", async () => {
+  const { plan, setup } = await checked([workload([server])]);
+  const spec = { template: { spec: { containers: [{ name: 'form', image: 'bitnami/redis' }] } } };
+  const upgrade = { objects: [{ kind: 'Job', metadata: { name: 'form' }, spec }] };
+  expect(await obstacleOf(plan, { ...setup, upgrade })).toMatch(/form.*the entry point/);
 });
 
 test('an unknown image needs kind only where a run waits for it', async () => {

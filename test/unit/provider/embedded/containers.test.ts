@@ -120,7 +120,7 @@ test('public names and paths stand for local programs; other names do not', () =
   expect(matchImage('docker.io/library/redis:7.4.1-alpine@sha256:00')).toMatchObject({
     version: '7.4.1',
   });
-  expect(matchImage('bitnami/redis:8.0')).toBeNull();
+  expect(matchImage('vendor/redis:8.0')).toBeNull();
   expect(matchImage('registry.example:5000/redis')).toBeNull();
   const program = '/opt/valkey/bin/valkey-server';
   expect(matchImage(program)).toEqual({
