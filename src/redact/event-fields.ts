@@ -43,7 +43,7 @@ type Kept =
   | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'runId' | 'save'
   | 'script' | 'secret' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'shard' | 'silent'
   | 'size' | 'slots' | 'spreadKeys' | 'state' | 'status' | 'summary' | 'template' | 'uid'
-  | 'untried' | 'value' | 'variable' | 'version' | 'was' | 'who' | 'working' | 'workload' | 'zone';
+  | 'untried' | 'value' | 'variable' | 'version' | 'was' | 'who' | 'withFailover' | 'working' | 'workload' | 'zone';
 
 /** The names of the fields that take any string. */
 type TextNames<T, Name = never> = T extends string

@@ -40,7 +40,7 @@ import {
   readinessDelays,
   readySooner,
 } from './services.ts';
-import { failedHooks, hooksOverGrace } from './stop-hooks.ts';
+import { failedHooks, hooksOverGrace, hooksWithoutHandover } from './stop-hooks.ts';
 import { tiltWithoutDns } from './tilt.ts';
 import type { WarningEntry } from './warning.ts';
 
@@ -159,6 +159,16 @@ const entries = {
         'Give every wait in the hook a deadline, and a grace period that is longer than their sum',
       remedy: remedies.graceForHook,
       at: ['server-grace-period', ...inWorkload],
+    },
+  },
+  'prestop-hook-without-handover': {
+    summary:
+      'a master with a replica in sync ran a preStop hook that has a failover command, and no failover began',
+    detect: hooksWithoutHandover,
+    fix: {
+      summary:
+        "Run the hook with tracing (set -x) on a test master: it may exit early, as over a variable that is not set, or ignore an error reply. If the hook is from another party's chart, try a newer version",
+      at: ['server-pre-stop-hook', ...inWorkload],
     },
   },
   'shard-not-spread': {

@@ -1,6 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
-import type { FaultTarget } from '../../model/fault.ts';
+import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { isGraceful } from '../availability/stop-modes.ts';
+import { momentsOf } from '../availability/timeline.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /** The preStop hooks that failed when a fault told their pod to stop, with what they printed. */
@@ -63,11 +64,9 @@ function overGraceText(
   target: FaultTarget,
   container: string,
 ): string | null {
-  const deleted = during(ofKind(events, 'pod'), fault).find(
-    ({ pod }) => pod.uid === target.uid && pod.terminating,
-  );
-  const graceMs = (deleted?.pod.graceSeconds ?? 0) * 1000;
-  if (!deleted || graceMs <= 2 * graceSlackMs) return null;
+  const deleted = deletionWithGrace(events, fault, target);
+  if (!deleted) return null;
+  const { graceMs } = deleted;
   const isData = container === target.container && target.role !== 'sentinel';
   const server = isData ? target.uid : `${target.uid}/${container}`;
   const views = ofKind(events, 'view').filter(({ view }) => view.uid === server);
@@ -76,4 +75,65 @@ function overGraceText(
   const ranMs = ((ended?.atUs ?? 0) - deleted.atUs) / 1000;
   if (ranMs < graceMs - graceSlackMs) return null;
   return `during fault ${fault.id}, ${target.pod}/${container} ran for ${formatMs(ranMs)} after its deletion; the grace period is ${formatMs(graceMs)}`;
+}
+
+/** Null unless the pod was deleted with enough time for a hook. */
+function deletionWithGrace(events: RunIndex['events'], fault: IndexedFault, target: FaultTarget) {
+  const deleted = during(ofKind(events, 'pod'), fault).find(
+    ({ pod }) => pod.uid === target.uid && pod.terminating,
+  );
+  const graceMs = (deleted?.pod.graceSeconds ?? 0) * 1000;
+  return deleted && graceMs > 2 * graceSlackMs ? { atUs: deleted.atUs, graceMs } : null;
+}
+
+/** The hooks of masters that have a failover command, and neither failed nor began a failover. */
+export function hooksWithoutHandover(run: RunIndex) {
+  const { events, faults } = run;
+  const hooks = new Set(
+    ofKind(events, 'pre-stop').flatMap(({ withFailover = [] }) => withFailover),
+  );
+  return faults.filter(isGraceful).flatMap((fault) =>
+    [...hooks].flatMap((hook) => {
+      const [uid, container] = hook.split('/');
+      // Another target may be the replica or the Sentinel that the hook needs.
+      const [target, another] = fault.targets;
+      if (!target || another || target.uid !== uid) return [];
+      const hasFailed = ofKind(events, 'hook-failed').some(
+        (one) => one.faultId === fault.id && (one.container ?? container) === container,
+      );
+      if (hasFailed || !deletionWithGrace(events, fault, target)) return [];
+      const replica = replicaInSync(run, fault, target);
+      if (!replica || !stoppedWithoutFailover(run, fault, target)) return [];
+      return {
+        message:
+          "The master's preStop hook has a failover command, but no failover was seen to begin, so a planned stop interrupts writes as a crash does",
+        evidence: [
+          `during fault ${fault.id}, ${target.pod}/${container} ran its hook and handed nothing over, although ${replica.pod} was in sync`,
+        ],
+      };
+    }),
+  );
+}
+
+function replicaInSync({ topology }: RunIndex, { before }: IndexedFault, master: FaultTarget) {
+  const shard = masteredShard(master);
+  if (shard === null) return undefined;
+  return topology
+    .targets(before)
+    .find(
+      (one) =>
+        one.shard === shard && before.views.get(one.uid)?.server?.replication.masterLink === 'up',
+    );
+}
+
+/** Whether nothing began before the peers missed the master, or before it took writes again. */
+function stoppedWithoutFailover(run: RunIndex, fault: IndexedFault, target: FaultTarget): boolean {
+  const { suspectedUs, promotedUs, firstAckUs } = momentsOf(run, fault, [], target);
+  const untilUs = suspectedUs ?? (promotedUs === null ? firstAckUs : null);
+  if (untilUs === null || (promotedUs ?? Infinity) < untilUs) return false;
+  return !during(ofKind(run.events, 'view'), fault).some(
+    ({ atUs, view }) =>
+      atUs < untilUs &&
+      view.sentinel?.masters.some(({ flags }) => flags.includes('failover_in_progress')),
+  );
 }

@@ -91,6 +91,8 @@ interface HookFailedEvent {
 interface PreStopEvent {
   readonly kind: 'pre-stop';
   readonly containers: readonly string[];
+  /** The running containers whose hook has a failover command, as `PODUID/CONTAINER`. */
+  readonly withFailover?: readonly string[];
 }
 
 /**

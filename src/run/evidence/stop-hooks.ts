@@ -1,14 +1,18 @@
-import { preStopHooks } from '../../source/parts/pre-stop-hooks.ts';
+import { failoverHooks, preStopHooks } from '../../source/parts/pre-stop-hooks.ts';
 import type { TopologyContext } from '../context.ts';
 import { type KubeEvent, listEvents } from '../setup/start/kube-events.ts';
 
-type HookContext = Pick<TopologyContext, 'provider' | 'recorder' | 'signal' | 'redact'>;
+type HookContext = Pick<TopologyContext, 'provider' | 'recorder' | 'signal' | 'redact' | 'setup'>;
 
 const maxLines = 5;
 const maxLineLength = 300;
 
-/** Records the preStop hooks of servers that the manifests do not show, as on an operator's pods. */
-export async function recordStopHooks({ provider, recorder, signal }: HookContext): Promise<void> {
+/**
+ * Records the preStop hooks of servers that the manifests do not show, as on an operator's pods, and
+ * those that have a failover command.
+ */
+export async function recordStopHooks(context: HookContext): Promise<void> {
+  const { provider, recorder, signal, setup } = context;
   const known = new Set(
     recorder.events.flatMap((one) => (one.kind === 'pre-stop' ? one.containers : [])),
   );
@@ -19,7 +23,11 @@ export async function recordStopHooks({ provider, recorder, signal }: HookContex
     return part === 'redis' || part === 'sentinel';
   });
   const containers = [...new Set(preStopHooks(servers))].filter((name) => !known.has(name));
-  if (containers.length > 0) recorder.record({ kind: 'pre-stop', containers });
+  const withFailover = servers.flatMap((pod) =>
+    failoverHooks(pod, setup.objects).map((name) => `${pod.metadata.uid}/${name}`),
+  );
+  if (containers.length + withFailover.length > 0)
+    recorder.record({ kind: 'pre-stop', containers, withFailover });
 }
 
 /** Records each preStop hook that failed on a target of the fault, with the end of its output. */

@@ -1,6 +1,7 @@
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { containersIn } from '../server/pod.ts';
+import { containersIn, type Lookup } from '../server/pod.ts';
+import { type Step, traceHandler } from '../server/trace.ts';
 
 /** The names of containers in these workloads that have a preStop hook. Pure. */
 export function preStopHooks(workloads: readonly KubeObject[]): readonly string[] {
@@ -8,4 +9,22 @@ export function preStopHooks(workloads: readonly KubeObject[]): readonly string[
     .flatMap((workload) => containersIn(workload))
     .filter(({ isInit, spec }) => !isInit && asMap(spec.lifecycle).preStop !== undefined)
     .map(({ name }) => name);
+}
+
+/**
+ * The names of a pod's containers whose preStop hook has a failover command, in any branch.
+ * @param objects have the scripts that the pod mounts
+ */
+export function failoverHooks(pod: KubeObject, objects: readonly KubeObject[]): readonly string[] {
+  const lookup: Lookup = (kind, name) =>
+    objects.find((one) => one.kind === kind && one.metadata.name === name);
+  return containersIn(pod, lookup)
+    .filter((one) => traceHandler(one, 'lifecycle', 'preStop')?.steps.some(asksForFailover))
+    .map(({ name }) => name);
+}
+
+/** The client may be behind a variable or a function, or in a command substitution. */
+function asksForFailover({ program, words, text }: Step): boolean {
+  if (/\$\([^)]*\b(sentinel|cluster)\s+failover[\s)]/i.test(text)) return true;
+  return !/^(echo|printf|grep)$/.test(program) && words.some((word) => /^failover$/i.test(word));
 }

@@ -4,7 +4,13 @@ import { failedHooks } from '../../../../src/checker/warnings/stop-hooks.ts';
 import { warningsOf } from '../../../../src/checker/warnings/warnings.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
-import { podOf, serverView, unreachable, worldOf } from '../../topology/replication-world.ts';
+import {
+  podOf,
+  sentinelView,
+  serverView,
+  unreachable,
+  worldOf,
+} from '../../topology/replication-world.ts';
 import {
   masterAt,
   noPromotion,
@@ -78,6 +84,51 @@ describe('prestop-hook-failed', () => {
   test('is not raised without a failure, or when the fault gave the hook no chance', () => {
     expect(evidenceOf(id, [])).toBeUndefined();
     expect(evidenceOf(id, [failed('killed')], { name: 'process-kill' })).toBeUndefined();
+  });
+});
+
+describe('prestop-hook-without-handover', () => {
+  const flagged = (ms: number, flag: string) =>
+    seenAt(ms, sentinelView(1, 0, { flags: ['master', flag] }));
+  function evidence({
+    withFailover = ['uid-0/redis'],
+    graceSeconds = 30,
+    early = [] as RunEvent[],
+    fault = {},
+  }) {
+    const events = [
+      at(1000, { kind: 'pre-stop', containers: ['redis'], withFailover }),
+      at(10_100, {
+        kind: 'pod',
+        part: 'redis',
+        pod: podOf(0, { terminating: true, graceSeconds }),
+      }),
+      ...early,
+      seenAt(12_000, unreachable(serverView(0, null))),
+      flagged(17_000, 's_down'),
+      flagged(18_000, 'failover_in_progress'),
+      promoted,
+    ];
+    return evidenceOf('prestop-hook-without-handover', events, fault);
+  }
+  const failed = (container: string) =>
+    at(11_000, { kind: 'hook-failed', faultId: 'f1', pod: 'redis-0', container, lines: [] });
+  const alone = { ...worldOf(), views: new Map([['uid-0', serverView(0, null)]]) };
+
+  test("is raised when the failover waits for detection, also if the Sentinel's hook failed", () => {
+    expect(evidence({})).toEqual([expect.stringMatching(/redis-0\/redis ran its hook.*redis-1/)]);
+    expect(evidence({ early: [failed('sentinel')] })).toHaveLength(1);
+  });
+  test.each([
+    ["only another pod's hook has the command", { withFailover: ['uid-1/redis'] }],
+    ['a replica took over', { early: [seenAt(11_000, serverView(1, null))] }],
+    ['a failover began', { early: [flagged(11_000, 'failover_in_progress')] }],
+    ['the hook failed', { early: [failed('redis')] }],
+    ['the delete was forced', { graceSeconds: 0 }],
+    ['no replica was in sync', { fault: { before: alone } }],
+    ['the replicas stopped too', { fault: { targets: [0, 1, 2].map((one) => masterAt(one)) } }],
+  ])('is not raised when %s', (_, change) => {
+    expect(evidence(change)).toBeUndefined();
   });
 });
 

@@ -21,7 +21,8 @@ async function recorded(message: string, kubeletLog?: string, uid = 'uid-0') {
   };
   const redact = (text: string) => text.replaceAll('s3cret-word', '***');
   const { signal } = new AbortController();
-  const context = { recorder, provider, redact, signal } as unknown as TopologyContext;
+  const setup = { objects: [] };
+  const context = { recorder, provider, setup, redact, signal } as unknown as TopologyContext;
   await recordStopHooks(context);
   const fault = { faultId: 'f1', name: 'master-delete', hold: 'auto', stage: 'inject' } as const;
   recorder.record({ kind: 'fault', ...fault, targets: [masterAt(0)], predicted: null, detail: '' });
