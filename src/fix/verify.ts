@@ -5,6 +5,7 @@ import { restartFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import { planOf } from '../run/suite/choice.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../run/upgrade-from-base.ts';
+import { upgradeRefusal } from '../source/upgrade/render-upgrade.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
 import { afterFailover } from './failover-first.ts';
 import type { FixInput } from './input.ts';
@@ -26,6 +27,12 @@ export async function patchAndVerify(
   patching: Patching,
   context: FixContext,
 ): Promise<Verification> {
+  const refusal = await upgradeRefusal(input.source.read, context.signal);
+  if (refusal !== null) {
+    context.progress.say(
+      `fix: the chart refuses an upgrade with these values, so a patch may stay unverified; add what it asks for with --set or --values. Helm says: ${patching.redact(refusal)}`,
+    );
+  }
   const plans = { original: input.plan, patched: patching.draft.plan };
   const { run, runAhead, trials, notes, close } = await openRuns(input.plan, context);
   const needsMigration = (): boolean =>

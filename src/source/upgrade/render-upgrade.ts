@@ -96,6 +96,24 @@ export async function renderedAsUpgrade(
   return { ...next, templating, remarks: [...new Set(remarks)] };
 }
 
+/** Helm's message if the chart refuses even an upgrade that changes nothing; otherwise null. */
+export async function upgradeRefusal(
+  source: Previous,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const { chart } = source;
+  if (!chart?.templating || isOfArgoCd(chart)) return null;
+  const { helm, namespace, flags } = chart.templating;
+  const objects = installedObjects(source, namespace);
+  const { error } = await templateWithLookup(
+    { ...helm, signal },
+    chart.release,
+    [...flags, '--is-upgrade'],
+    { namespace, objects, expected: objects },
+  );
+  return error === null || cannotRender.test(error) ? null : error;
+}
+
 /** Without its lookup, such a chart would get a new password that production never sees. */
 async function drawsSecrets(objects: readonly KubeObject[], origin: ChartOrigin): Promise<boolean> {
   const secrets = (all: readonly KubeObject[]) =>

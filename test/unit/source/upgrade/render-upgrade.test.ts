@@ -6,7 +6,10 @@ import { findOnPath } from '../../../../src/platform/find-on-path.ts';
 import { privateFolder } from '../../../../src/platform/private-folder.ts';
 import { renderChart } from '../../../../src/source/render/chart.ts';
 import { contentOf } from '../../../../src/source/select/pod-texts.ts';
-import { renderedAsUpgrade } from '../../../../src/source/upgrade/render-upgrade.ts';
+import {
+  renderedAsUpgrade,
+  upgradeRefusal,
+} from '../../../../src/source/upgrade/render-upgrade.ts';
 
 /** Goal: an upgrade renders what `helm upgrade` would. Method: real Helm, on charts with one mistake each. */
 
@@ -43,7 +46,7 @@ const own = (keep) => ({ 'templates/secret.yaml': secret(keep) });
 describe.skipIf(programs.length === 0).each(programs.length ? programs : [''])('%s', (program) => {
   async function upgraded(
     files,
-    { beside = [], isOfChart = true, onlyRedis = false, ...more } = {},
+    { beside = [], isOfChart = true, onlyRedis = false, asksRefusal = false, ...more } = {},
   ) {
     await using folder = privateFolder();
     const { path } = folder;
@@ -61,6 +64,8 @@ describe.skipIf(programs.length === 0).each(programs.length ? programs : [''])('
       ...(isOfChart && { chart }),
       ...more,
     };
+    if (asksRefusal)
+      return { refusal: await upgradeRefusal(previous, AbortSignal.timeout(60_000)) };
     const next = await renderedAsUpgrade(await render(), previous);
     const content = ({ objects }, kind) => contentOf(objects.find((one) => one.kind === kind));
     return {
@@ -130,6 +135,15 @@ ${keeping('(first ((lookup "v1" "Secret" "shop" "").items | default list))')}`,
   const requiring = (name, when = '.Release.IsUpgrade') =>
     own(`${keeping()}
 {{- if ${when} }}{{ $_ := required "no token" (dig "data" "token" "" ${lookup(name)}) }}{{ end }}`);
+
+  test('a refusal is known beforehand, unless the lookup finds what the chart asks for', async () => {
+    const options = { asksRefusal: true, onlyRedis: true };
+    expect((await upgraded(requiring('kv'), options)).refusal).toContain('no token');
+    const needsOld = own(
+      `{{- if and .Release.IsUpgrade (not ${lookup()}) }}{{ fail "gone" }}{{ end }}`,
+    );
+    expect((await upgraded(needsOld, options)).refusal).toBeNull();
+  });
 
   test('a chart that does not render against its own Secret is refused', async () => {
     await expect(upgraded(requiring('kv'))).rejects.toThrow(
