@@ -2,6 +2,7 @@
 import { settingProposals } from '../lint/proposals.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
+import { lossRuleIds } from '../model/setting-rules.ts';
 import { runProposals } from '../patch/run-proposals.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { factsOfServers } from '../source/server-facts.ts';
@@ -81,16 +82,19 @@ export async function runRounds(
 
 function findingsOf(trial: Trial): RunFindings {
   const { report, reported } = trial;
-  const { plan, warnings = [] } = report;
+  const { plan } = report;
+  const accepted: readonly string[] = plan.assert.loss === 'any' ? lossRuleIds : [];
   const propose: RunFindings['propose'] = (objects) => [
     ...runProposals(
       report,
-      factsOfServers({ objects, selector: serverWorkloads(objects, plan.setup.selector).selector }),
+      factsOfServers(
+        { objects, selector: serverWorkloads(objects, plan.setup.selector).selector },
+        reported,
+      ),
       plan.assert.outageBudgetMs,
     ),
-    ...settingProposals(objects, reported).filter(({ id }) =>
-      warnings.some((one) => one.id === id),
-    ),
+    // The report's warnings lack those that would repeat a cause.
+    ...settingProposals(objects, reported).filter(({ id }) => !accepted.includes(id)),
   ];
   return { propose, causes: failuresOf(trial).flatMap(({ cause }) => cause?.id ?? []) };
 }

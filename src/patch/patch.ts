@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { canonicalJson } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../model/plan.ts';
+import type { ReportedSettings } from '../model/setting-rules.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { PatchReport } from '../model/verdict/fix.ts';
 import { standardInput } from '../platform/input-text.ts';
@@ -49,6 +50,7 @@ export interface FailedRun {
   readonly setup: Setup;
   readonly where: Where;
   readonly checks: readonly Finding[];
+  readonly reported?: readonly ReportedSettings[];
   readonly startedAtMs: number;
   readonly redact: Redact;
 }
@@ -81,7 +83,7 @@ export async function patchFor(
 
 async function patchIn(
   draft: Draft,
-  { plan, setup, checks, startedAtMs, redact }: FailedRun,
+  { plan, setup, checks, reported, startedAtMs, redact }: FailedRun,
   lint: PatchLint,
 ): Promise<Patch | null> {
   const original = await draft.render();
@@ -97,7 +99,7 @@ async function patchIn(
     ofRuns: (objects) =>
       runProposals(
         { checks },
-        factsOfServers({ objects, selector: setup.selector }),
+        factsOfServers({ objects, selector: setup.selector }, reported),
         plan.assert.outageBudgetMs,
       ),
     findings: (objects) => lint.findingKeys(objects, context),

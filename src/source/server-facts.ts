@@ -1,11 +1,12 @@
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { serviceSelects } from '../model/kube/label-selector.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
+import type { ReportedSettings } from '../model/setting-rules.ts';
 import { exporterPorts } from './parts/exporters.ts';
 import { serversUnderTest } from './places.ts';
 import { evictionPolicy } from './server/cache.ts';
 import { factsOf } from './server/facts.ts';
-import type { Server } from './server/server.ts';
+import { dataFolderOf, type Server } from './server/server.ts';
 import { takesSnapshots } from './server/version.ts';
 import type { Setup } from './setup.ts';
 
@@ -30,14 +31,30 @@ export function serverFacts(server: Server, objects: readonly KubeObject[]): Ser
 }
 
 /** The evidence from which the checker writes its snippets. */
-export function factsOfServers({
-  objects,
-  selector,
-}: Pick<Setup, 'objects' | 'selector'>): readonly ServerFacts[] {
+export function factsOfServers(
+  { objects, selector }: Pick<Setup, 'objects' | 'selector'>,
+  reports: readonly ReportedSettings[] = [],
+): readonly ServerFacts[] {
   return (
     serversUnderTest({ objects, selector })
       // An operator would undo a change to what it made.
       .filter(({ workload }) => !workload.metadata.ownerReferences?.length)
-      .flatMap((server) => serverFacts(server, objects) ?? [])
+      .flatMap((server) => serverFacts(withReportedFolder(server, reports), objects) ?? [])
   );
+}
+
+/** Where the manifests hide the data folder, the one that all the workload's pods reported counts. */
+function withReportedFolder(server: Server, reports: readonly ReportedSettings[]): Server {
+  const { workload, container } = server;
+  const [folder, another] = new Set(
+    reports
+      .filter((one) => one.workload === workload.metadata.name && one.container === container.name)
+      .flatMap(({ settings }) => settings.dir ?? []),
+  );
+  if (folder === undefined || another !== undefined || dataFolderOf(server) !== null) return server;
+  const dir = { words: [folder], origin: container.origin, isVerbatim: false, isPodAddress: false };
+  return {
+    ...server,
+    setting: (name) => (name === 'dir' ? { state: 'set', name, ...dir } : server.setting(name)),
+  };
 }

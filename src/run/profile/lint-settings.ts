@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { describeError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -10,6 +11,7 @@ import {
 import type { NodeView } from '../../model/view.ts';
 import type { Redact } from '../../redact/redact.ts';
 import type { ProposedFinding } from '../../remedy/remedy.ts';
+import { factsOfServers } from '../../source/server-facts.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { Records } from '../evidence/records.ts';
 import { serverOf } from '../watch/world.ts';
@@ -28,6 +30,7 @@ export function recordSettingFindings(
 ): void {
   try {
     const reports = reportedSettings(recorder.events, setup);
+    recordReportedFacts(setup, reports, recorder);
     const findings = reports.length === 0 ? [] : lint(setup.unmapped ?? setup.objects, reports);
     // These objects are an upgrade's old files, and the new ones may correct them.
     for (const finding of findings.filter(({ id }) => !setup.upgrade || isSettingRule(id))) {
@@ -37,6 +40,19 @@ export function recordSettingFindings(
     const text = `the servers' settings were not linted: ${describeError(error)}`;
     recorder.record({ kind: 'note', text });
   }
+}
+
+/** The checker writes its fixes from the last `places` event of a set-up. */
+function recordReportedFacts(
+  setup: Setup,
+  reports: readonly ReportedSettings[],
+  recorder: Records['recorder'],
+): void {
+  const first = recorder.events.find((event) => event.kind === 'places');
+  const servers = factsOfServers(setup, reports);
+  if (!first || isDeepStrictEqual(first.servers, servers)) return;
+  const { places, declared } = first;
+  recorder.record({ kind: 'places', places, servers, ...(declared && { declared }) });
 }
 
 /** The settings in the first profiles, which no fault has changed, and the Sentinels' at that time. */

@@ -7,6 +7,7 @@ import { hideChartSecrets } from '../../redact/chart-secrets.ts';
 import { redactError } from '../../redact/redact.ts';
 import { compareWithPrevious } from '../../report/compare/previous-run.ts';
 import type { Records } from '../evidence/records.ts';
+import { reportedSettings } from '../profile/lint-settings.ts';
 import type { RunOptions, RunResult } from '../run-options.ts';
 import type { Execution } from './2-execute.ts';
 import type { Judgement } from './3-judge.ts';
@@ -89,10 +90,12 @@ async function patchOrNone(
   { plan, where, patchLint, signal }: RunOptions,
   setup: Execution['setup'],
   checks: readonly Finding[],
-  { redact, progress, startedAt }: Records,
+  { redact, progress, startedAt, recorder }: Records,
 ): Promise<Patch | null> {
   try {
-    const run = { plan, setup, where, checks, redact, startedAtMs: new Date(startedAt).getTime() };
+    const reported = reportedSettings(recorder.events, setup);
+    const startedAtMs = new Date(startedAt).getTime();
+    const run = { plan, setup, where, checks, reported, redact, startedAtMs };
     return patchLint ? await patchFor(run, patchLint, signal) : null;
   } catch (error) {
     progress.say(`cannot make fix.patch: ${describeError(error)}`);

@@ -74,20 +74,20 @@ function openFix(
   { options, setup, judgement }: JudgedRun,
 ): OpenFix | null {
   const { run } = judgement.evidence();
+  const reports = reportedSettings(run.events, setup);
   if (fix?.remedy) {
     const fault = run.faults.find((one) => one.id === faultId) ?? null;
     const context = fixContext(run, fault, id === 'topology-formed' ? 0 : undefined);
     const proposalsIn: OpenFix['proposalsIn'] = (objects) =>
       runProposals(
         { checks: [], warnings: [{ id, message: '', evidence: [], fix }] },
-        factsOfServers({ objects, selector: setup.selector }),
+        factsOfServers({ objects, selector: setup.selector }, context.upgraded ? [] : reports),
         run.plan.assert.outageBudgetMs,
         context.victimWorkloads,
       );
     return { fix, upgraded: context.upgraded === true, proposalsIn };
   }
   if (!fix || !isRunRule(id)) return null;
-  const reports = reportedSettings(run.events, setup);
   const proposalsIn: OpenFix['proposalsIn'] = (objects) =>
     (options.lintSettings?.(objects, reports) ?? []).flatMap(
       (one) => (one.id === id && one.proposal) || [],
