@@ -2,7 +2,11 @@ import { lossRuleIds } from '../model/setting-rules.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
 /** These only ask that data be kept. */
-export const onlyForKeptData: readonly string[] = [...lossRuleIds, 'claim-beside-data'];
+export const onlyForKeptData: readonly string[] = [
+  ...lossRuleIds,
+  'claim-beside-data',
+  'only-server-without-claim',
+];
 
 /** These predict that a change empties the servers, which is worth a warning for a cache too. */
 const lowered = ['claims-left-behind', 'data-folder-changed', 'appendonly-switched-on'];

@@ -1,6 +1,7 @@
 import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { hasLabels, serviceLabels } from '../model/kube/label-selector.ts';
+import { singleServer } from '../source/parts/data-loss.ts';
 import { namespacesIn, type Server, serversOf, settingValue } from '../source/server/server.ts';
 
 /** A server with its relations to the other objects, which rules look up in constant time. */
@@ -22,6 +23,8 @@ export interface Namespace {
   readonly servers: readonly Subject[];
   /** How many workloads run servers in cluster mode, or may do so. */
   readonly clusterWorkloads: number;
+  /** The workload of its only data server; null if there may be a second pod. */
+  readonly onlyServer: KubeObject | null;
   /** The pods of all Sentinels that may watch a master of this name; null when not known. */
   sentinelPods(master: string | null): number | null;
   /** Whether any ConfigMap or workload matches; `pattern` must be a constant. */
@@ -112,8 +115,14 @@ function namespaceWith(
     ({ account }) => account,
   );
   const matches = new Map<RegExp, boolean>();
+  const running = servers.filter(({ kind, replicas }) => kind === 'data' && replicas !== 0);
   return {
     objects,
+    onlyServer:
+      singleServer(
+        objects,
+        running.map(({ workload }) => workload),
+      )?.workload ?? null,
     clusterWorkloads: servers.filter(
       (server) => server.kind === 'data' && settingValue(server, 'cluster-enabled', 'no') !== 'no',
     ).length,

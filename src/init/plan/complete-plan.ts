@@ -13,6 +13,7 @@ import type { PlanValues } from '../../plan/plan-values.ts';
 import { pathKind } from '../../platform/files.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
+import { cacheReason, lossWarning } from '../../source/parts/data-loss.ts';
 import { type DeclaredSetup, separateSetups } from '../../source/parts/declared-setups.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { planFrom } from '../../source/plan-from.ts';
@@ -22,7 +23,6 @@ import { selectionRemarks } from '../../source/select/plan-selection.ts';
 import { objectsOf, type Source } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
 import { isOperatorResource } from '../search/signs.ts';
-import { cacheReason, lossWarning } from './cache.ts';
 import {
   acceptedClients,
   type LeftOutClient,
@@ -239,7 +239,7 @@ function withPlaceholders(draft: Draft, keys: readonly string[]): Draft {
     { setString: keys.map((key) => `${key}=${placeholder}`) },
     {
       setString:
-        "Placeholders, not secrets: the chart requires these values, and Redis's objects do not depend on them.",
+        'Placeholders, not secrets: the chart requires these values, and Redis does not depend on them.',
     },
     `placeholders for values that only the rest of the application requires: ${keys.join(', ')}`,
   );

@@ -1,15 +1,49 @@
+import { valueAt } from '../../model/json-value.ts';
 import { majorityOf, writeFenceCost } from '../../model/server-facts.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { asksPeers, needsEverySentinel, writeFenceOffBy } from '../../source/server/mistakes.ts';
 import { isPersistent } from '../../source/server/pod.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
+import type { Subject } from '../subject.ts';
 
 const resets = /\bsentinel\W+reset\b/i;
 /** Sentinel's own default. */
 const slowDetectionMs = 30_000;
 
+function monitorsServiceOf(sentinel: Subject, { selectedBy }: Subject): boolean {
+  const host = wordsOf(sentinel, 'sentinel monitor')[1]?.replace(/\.svc(\..*)?$/, '');
+  return selectedBy.some(
+    ({ kind, metadata: { name, namespace = 'default' } }) =>
+      kind === 'Service' && (host === name || host === `${name}.${namespace}`),
+  );
+}
+
 export const sentinelRules: readonly LintRule[] = [
+  {
+    id: 'sentinels-without-replica',
+    severity: 'error',
+    description: 'Sentinels watch a master that has no replica',
+    fix: { summary: 'Run at least one replica of the master, or remove the Sentinels' },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      const { workload, namespace, sentinels } = server;
+      if (namespace.onlyServer !== workload || server.setting('replicaof').state === 'set')
+        return null;
+      const isWatched = namespace.servers.some(
+        (one) => one.replicas !== 0 && (sentinels.includes(one) || monitorsServiceOf(one, server)),
+      );
+      const isAutoscaled = namespace.objects.some(
+        ({ spec }) => valueAt(spec, ['scaleTargetRef', 'name']) === workload.metadata.name,
+      );
+      if (!isWatched || isAutoscaled) return null;
+      return {
+        origin: { object: workload, path: ['spec', 'replicas'] },
+        message: 'this is the only server, so the Sentinels have no replica to promote',
+      };
+    },
+  },
   {
     id: 'quorum-needs-every-sentinel',
     severity: whenQuorumIsLost,

@@ -1,13 +1,15 @@
 import { asMap } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
+import { mayKeepData } from '../../source/parts/data-loss.ts';
 import { isCacheWithNodesConf } from '../../source/server/cache.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
+import { hasDataVolume } from '../../source/server/persistence.ts';
 import { below, mountAt } from '../../source/server/pod.ts';
 import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
 import { takesSnapshots } from '../../source/server/version.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
-import { isOnlyReplica } from '../subject.ts';
+import { isOnlyReplica, type Subject } from '../subject.ts';
 import { misplacedClaim } from './claims.ts';
 
 /** Whether the server writes its data to disk; null when that is not known. */
@@ -16,6 +18,21 @@ export function persists(server: Server): boolean | null {
   const snapshots = takesSnapshots(server);
   if (aof === 'yes' || snapshots) return true;
   return aof === 'no' ? snapshots : null;
+}
+
+function asksForPersistence(server: Server): boolean {
+  return (
+    settingValue(server, 'appendonly', 'no') === 'yes' ||
+    /^\d/.test(settingValue(server, 'save', '') ?? '')
+  );
+}
+
+/** A claim at another path has its own rule, and a link may lead to a claim. */
+function mayMeanOtherFolder(server: Subject): boolean {
+  return (
+    misplacedClaim(server) !== null ||
+    server.beforeStart.steps.some(({ program }) => program === 'ln')
+  );
 }
 
 export const storageRules: readonly LintRule[] = [
@@ -50,14 +67,31 @@ export const storageRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const folder = ephemeralFolder(server);
-      const isAskedFor =
-        settingValue(server, 'appendonly', 'no') === 'yes' ||
-        /^\d/.test(settingValue(server, 'save', '') ?? '');
-      if (folder === null || !isAskedFor || misplacedClaim(server)) return null;
-      if (server.beforeStart.steps.some(({ program }) => program === 'ln')) return null;
+      if (folder === null || !asksForPersistence(server) || mayMeanOtherFolder(server)) return null;
       return {
         origin: mountAt(server.container, folder)?.origin ?? originOf(server, 'dir'),
         message: `the server saves its data to ${folder}, which is deleted with the pod`,
+      };
+    },
+  },
+  {
+    id: 'only-server-without-claim',
+    severity: 'warning',
+    description: 'the only server has neither a replica nor a data volume that outlives its pod',
+    fix: {
+      summary: 'Mount a claim at the data folder; for a cache, set assert.loss to any in the plan',
+      remedy: remedies.dataClaim,
+    },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      if (server.namespace.onlyServer !== server.workload || isOnlyReplica(server)) return null;
+      if (hasDataVolume(server) || !mayKeepData(server) || mayMeanOtherFolder(server)) return null;
+      // That is data-not-persistent.
+      if (ephemeralFolder(server) !== null && asksForPersistence(server)) return null;
+      return {
+        origin: server.container.origin,
+        message: 'all data is deleted with the pod, so a run fails unless it accepts the loss',
       };
     },
   },

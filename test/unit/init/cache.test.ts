@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { cacheReason, lossWarning } from '../../../src/init/plan/cache.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
+import { cacheReason, lossWarning } from '../../../src/source/parts/data-loss.ts';
 
 function judged(
   args: string[],

@@ -19,6 +19,33 @@ const cluster = (...conf: string[]): Parts => ({
 });
 const monitor = 'sentinel monitor main redis-0.redis 6379 2';
 const watched = (...lines: string[]): Parts => ({ sentinel: [monitor, ...lines], replicas: 3 });
+const pod = (name: string, container: object) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name },
+  spec: {
+    containers: [{ name, ...container }],
+    volumes: [{ name: 'conf', configMap: { name: 'redis' } }],
+  },
+});
+/** One server behind a Service, and a Sentinel in another pod. */
+const watchedAt = (host: string, ...others: object[]): Parts => ({
+  files: { 'sentinel.conf': `sentinel monitor main ${host} 6379 1` },
+  others: [
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name: 'redis' },
+      spec: { selector: { app: 'redis' } },
+    },
+    pod('watch', {
+      image: 'redis:8.0',
+      command: ['redis-sentinel', '/conf/sentinel.conf'],
+      volumeMounts: mounts.slice(0, 1),
+    }),
+    ...others,
+  ],
+});
 const sed = (args: string): Parts => ({
   ...cluster(),
   script: [`sed -i ${args} /data/nodes.conf`, start],
@@ -144,6 +171,19 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     ],
     right: [{ conf: ['appendonly yes'] }, { conf: ['dir /run/redis'] }],
   },
+  'only-server-without-claim': {
+    wrong: [withoutClaim, { ...withoutClaim, ...opaque }],
+    right: [
+      {},
+      opaque,
+      { conf: ['dir /run/redis'] },
+      { ...withoutClaim, ...watched() },
+      ...['appendonly yes', 'save ""', 'replicaof master 6379'].map((line) => ({
+        ...withoutClaim,
+        conf: [line],
+      })),
+    ],
+  },
   'aof-never-synced': {
     wrong: [{ conf: ['appendonly yes', 'appendfsync no'] }],
     right: [{ conf: ['appendonly yes'] }, { conf: ['appendfsync no'] }],
@@ -218,6 +258,26 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
   'full-coverage-required': {
     wrong: [cluster(), cluster('cluster-require-full-coverage yes')],
     right: [cluster('cluster-require-full-coverage no'), {}],
+  },
+  'sentinels-without-replica': {
+    wrong: [
+      { ...watched(), replicas: 1 },
+      watchedAt('redis'),
+      watchedAt('redis.default.svc.cluster.local'),
+    ],
+    right: [
+      {},
+      watched(),
+      watchedAt('redis.other.svc'),
+      { ...watchedAt('redis'), conf: ['replicaof master.example 6379'] },
+      watchedAt('redis', pod('copy', { image: 'shop/store:1', ports: [{ containerPort: 6379 }] })),
+      watchedAt('redis', {
+        apiVersion: 'autoscaling/v2',
+        kind: 'HorizontalPodAutoscaler',
+        metadata: { name: 'redis' },
+        spec: { scaleTargetRef: { name: 'redis' }, minReplicas: 3 },
+      }),
+    ],
   },
   'quorum-needs-every-sentinel': {
     wrong: [

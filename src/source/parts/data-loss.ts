@@ -3,17 +3,12 @@
 import { objectName } from '../../kube/manifest-source.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { dataServerOf } from '../../source/parts/declared-servers.ts';
-import { evictionPolicy, isCacheWithNodesConf } from '../../source/server/cache.ts';
-import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
-import { containersIn } from '../../source/server/pod.ts';
-import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
-import {
-  declaredPorts,
-  imageWords,
-  redisPort,
-  runsOtherProgram,
-} from '../../source/server/signs.ts';
+import { evictionPolicy, isCacheWithNodesConf } from '../server/cache.ts';
+import { hasDataVolume, mayPersist } from '../server/persistence.ts';
+import { containersIn } from '../server/pod.ts';
+import { dataFolderOf, type Server, settingValue } from '../server/server.ts';
+import { declaredPorts, imageWords, redisPort, runsOtherProgram } from '../server/signs.ts';
+import { dataServerOf } from './declared-servers.ts';
 
 /**
  * Why these servers are evidently a cache; null if they are not. Both kinds of persistence must be
@@ -50,7 +45,7 @@ export function lossWarning(
 }
 
 /** The only server; null if there may be another, also in an image that is not recognised. */
-function singleServer(
+export function singleServer(
   objects: readonly KubeObject[],
   [only, ...others]: readonly KubeObject[],
 ): Server | null {
@@ -69,7 +64,7 @@ function singleServer(
 }
 
 /** Whether anything suggests that its owner wants to keep the data. */
-function mayKeepData(server: Server): boolean {
+export function mayKeepData(server: Server): boolean {
   const policy = settingValue(server, 'maxmemory-policy', '');
   const hasVolumeForData = hasDataVolume(server) && !isCacheWithNodesConf(server);
   return mayPersist(server) || hasVolumeForData || policy?.toLowerCase() === 'noeviction';
