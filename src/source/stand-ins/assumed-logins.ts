@@ -13,6 +13,7 @@ import { indexSource } from '../select/source-index.ts';
 import { containersIn } from '../server/pod.ts';
 import { type DeclaredSecret, declarationsFor, originOf } from './declared-secrets.ts';
 import type { StandInPassword } from './password.ts';
+import { passwordTemplate } from './secret-templates.ts';
 import { secretUses } from './secret-uses.ts';
 import type { SecretStandIn } from './secrets.ts';
 
@@ -112,10 +113,15 @@ function passwordsOf(
     );
     const sources = declarationsFor(declared, name, reader);
     return [...(secret ? secretEntries(secret).keys() : [])]
-      .filter((key) => (use.isWhole || use.keys.includes(key)) && use.isPassword(key))
-      .map((key) => {
+      .filter((key) => use.isWhole || use.keys.includes(key))
+      .flatMap<{ key: string; field?: string }>(
+        (key) =>
+          passwordTemplate(sources, key)?.fields.map((field) => ({ key, field })) ??
+          (use.isPassword(key) ? { key } : []),
+      )
+      .map(({ key, field }) => {
         const [only, other] = sources;
-        const stored = only && !other ? storedAt(only, key) : null;
+        const stored = only && !other ? storedAt(only, key, field) : null;
         const isPlain = sources.some(({ entries }) => typeof entries.get(key) === 'string');
         return {
           secret: name,
@@ -133,16 +139,19 @@ function passwordsOf(
 /**
  * Where an ExternalSecret fetches a key, however it spells that. The store and the version are no
  * part of the place, because two stores may lead to one vault.
+ * @param field one of the fetched keys in the key's template
  */
 function storedAt(
   { source }: DeclaredSecret,
   key: string,
+  field?: string,
 ): { readonly place: string; readonly through: unknown } | null {
   const spec = asMap(source.spec);
   const template = asMap(asMap(spec.target).template);
   if (source.kind !== 'ExternalSecret' || template.templateFrom !== undefined) return null;
   const text = asMap(template.data)[key];
-  const fetched = text === undefined ? key : /^\{\{\s*\.(\w+)\s*\}\}$/.exec(String(text))?.[1];
+  const fetched =
+    field ?? (text === undefined ? key : /^\{\{\s*\.(\w+)\s*\}\}$/.exec(String(text))?.[1]);
   if (fetched === undefined) return null;
   const single = asList(spec.data)
     .map(asMap)

@@ -23,6 +23,7 @@ import {
   originOf,
 } from './declared-secrets.ts';
 import type { StandInPassword } from './password.ts';
+import { passwordTemplate } from './secret-templates.ts';
 import { type SecretUse, secretUses } from './secret-uses.ts';
 
 export interface SecretStandIn extends StandIn {
@@ -160,10 +161,17 @@ function standInFor(
     ),
   ]);
   const usesOf = (key: string) => uses.filter((use) => keysOf(use).includes(key));
+  // A client's template may hold the address of a production service.
+  const templateOf = (key: string) =>
+    usesOf(key).every(({ reader }) => servers.includes(reader))
+      ? passwordTemplate(sources, key)
+      : null;
   const passwords = wanted.filter(
     (key) =>
       typeof declared.get(key) !== 'string' &&
-      (flagged.includes(key) || usesOf(key).some((use) => use.isPassword(key))),
+      (flagged.includes(key) ||
+        templateOf(key) !== null ||
+        usesOf(key).some((use) => use.isPassword(key))),
   );
   const others = wanted.filter((key) => !known.has(key) && !passwords.includes(key));
   // A Secret for the whole application has keys that no server looks at.
@@ -188,7 +196,9 @@ function standInFor(
     sources.every(({ source }) => source.kind !== 'ExternalSecret') &&
     isDeepStrictEqual(originOf(oldSources, key), originOf(sources, key));
   const filled = passwords.filter((key) => !stays(key));
-  const values = new Map([...known, ...filled.map((key) => [key, password?.value] as const)]);
+  const textOf = (key: string) =>
+    password && (templateOf(key)?.fill(password.value) ?? password.value);
+  const values = new Map([...known, ...filled.map((key) => [key, textOf(key)] as const)]);
   const { namespace } = first.reader.metadata;
   const parts = [
     password ? `has ${password.called} in ${keysText(passwords)}` : 'has only its plain values',

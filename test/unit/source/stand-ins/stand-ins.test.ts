@@ -629,3 +629,54 @@ describe("a client's password beside that of the servers", () => {
     ]);
   });
 });
+
+describe("an ExternalSecret's template", () => {
+  const mounting = (name: string) =>
+    workload(
+      name,
+      { volumeMounts: [{ name: 'v', mountPath: '/login.conf', subPath: 'file' }] },
+      { volumes: [{ name: 'v', secret: { secretName: 'login' } }] },
+    );
+  const data = ['a', 'b'].map((key) => ({ secretKey: key, remoteRef: { key } }));
+  const login = (file: string, password = '{{ .a }}') => [
+    external('login', { data, target: { template: { data: { file, password } } } }),
+  ];
+  const app = workload('shop', reading('login', 'password'));
+
+  test.each([
+    [
+      'user default on >{{ .a }} +@all\nuser shop on >{{.b}}',
+      'user default on >X +@all\nuser shop on >X',
+    ],
+    ['requirepass {{ .a | quote }}', 'requirepass "X"'],
+  ])('%j gets the password, which no line shows', (text, filled) => {
+    const completed = complete([mounting('kv'), app], login(text));
+    const { 'login/password': password = '', 'login/file': file } = valuesOf(completed);
+    expect(file).toBe(filled.replaceAll('X', password));
+    expect(JSON.stringify(standInFields(planOf(), [completed]))).not.toContain(password);
+  });
+
+  test.each([
+    '{{ .a }}',
+    'requirepass {{ .a }}\nmaxmemory {{ .a }}',
+    'requirepass {{ .a }}\nmasterauth {{ .a | b64dec }}',
+    'requirepass {{ .unfetched }}',
+    'user {{ .b }} on >{{ .a }}',
+  ])('%j is refused', (text) => {
+    expect(() => complete([mounting('kv')], login(text))).toThrow('needs key file');
+  });
+
+  test('is not filled for a client', () => {
+    const url = login('postgres://shop:{{ .a }}@db.example');
+    expect(() => complete([server, mounting('shop')], url)).toThrow('needs key file');
+  });
+
+  test("does not hide that a client's password comes from another place", () => {
+    const loginsWith = (password: string) =>
+      standInFields(planOf(), [
+        complete([mounting('kv'), app], login('requirepass {{ .a }}', password)),
+      ]).assumedLogins;
+    expect(loginsWith('{{ .a }}')).toBeUndefined();
+    expect(loginsWith('{{ .b }}')).toMatchObject([{ isFromOtherPlace: true }]);
+  });
+});
