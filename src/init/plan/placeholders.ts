@@ -4,6 +4,7 @@ import { UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
+import { withoutUnreadFields } from '../../source/render/unread-fields.ts';
 import { type Demand, demandOf, keyInMissingMap, unsetTextError } from './required-values.ts';
 
 /** Long enough for a schema that wants a key of 32 characters, and a valid name of an object. */
@@ -146,7 +147,7 @@ function fieldsOf(objects: readonly KubeObject[]): ReadonlyMap<string, string> {
     if (typeof value !== 'object' || value === null) fields.set(path, JSON.stringify(value) ?? '');
     else for (const [key, inner] of Object.entries(value)) add(`${path}\n${key}`, inner);
   };
-  for (const object of objects) {
+  for (const object of withoutUnreadFields(objects)) {
     const decoded = Object.entries(asMap(object.data)).map(([key, value]) => [
       key,
       Buffer.from(String(value), 'base64').toString('latin1'),

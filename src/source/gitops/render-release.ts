@@ -28,7 +28,7 @@ export interface ReleaseOptions {
   readonly isNamespaceFree?: boolean;
   /** Whether it is the set-up to upgrade to, which has other flags and keeps the release's name. */
   readonly isNext?: boolean;
-  /** With `--only-redis`: which of the chart's objects are deployed. */
+  /** With `--only-redis`: what is deployed of the chart's objects and the manifests beside it. */
   readonly keep?: ((objects: readonly KubeObject[]) => readonly KubeObject[]) | undefined;
   /** Whether a password that only production has may be made up. */
   readonly mayMakePassword?: boolean;
@@ -135,7 +135,7 @@ export async function renderRelease(
     ...(showsPassword(kept) ? [`stand-in: a random password for ${listed(passwordKeys)}`] : []),
     ...(gaps.length > 0
       ? [
-          `${place}: placeholders fill ${listed(gaps.map(({ key }) => key))}; no value that was tried there changed Redis's objects`,
+          `${place}: placeholders fill ${listed(gaps.map(({ key }) => key))}; no value that was tried there changed anything that Redis reads`,
         ]
       : []),
   ];

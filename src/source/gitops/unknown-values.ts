@@ -6,6 +6,7 @@ import { asMap, fieldAt, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
+import { withoutUnreadFields } from '../render/unread-fields.ts';
 import { markerPattern, type Unknown, unknownsIn } from './declared-release.ts';
 import { keyOfPath, leavesOf, mapTexts, parseValues, pathOfKey } from './values.ts';
 
@@ -119,7 +120,7 @@ export async function tryGaps(
 function fieldsOf(objects: readonly KubeObject[]): ReadonlyMap<string, unknown> {
   const isChecksum = (path: YamlPath) =>
     path.at(-2) === 'annotations' && /checksum|hash/i.test(String(path.at(-1)));
-  const leaves = leavesOf(objects).filter(([path]) => !isChecksum(path));
+  const leaves = leavesOf(withoutUnreadFields(objects)).filter(([path]) => !isChecksum(path));
   return new Map(leaves.map(([path, value]) => [JSON.stringify(path), value]));
 }
 

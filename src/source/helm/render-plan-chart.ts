@@ -28,8 +28,7 @@ export async function renderPlanChart(
   }
   const keep = (objects: readonly KubeObject[]) => {
     const choice = { selector: setup.selector, include: setup.include ?? [] };
-    const { kept } = selectRedis([...(beside ?? []), ...objects], choice);
-    return objects.filter((object) => kept.includes(object));
+    return selectRedis([...(beside ?? []), ...objects], choice).kept;
   };
   const options = {
     runHelmfile: setup.runHelmfile,

@@ -180,6 +180,16 @@ describe.skipIf(!hasHelm)('--chart with the file of a release', { timeout: 60_00
     expect(releaseRemarks(setup).join()).toContain('placeholders fill host');
   });
 
+  test("gives the server's unknown time zone a placeholder", async () => {
+    const env = 'env: [{name: TZ, value: {{ quote .Values.zone }}}]\n          image:';
+    const file = await fileOf(release({ values: { zone: '${HIDDEN}' } }), {
+      'cache/templates/all.yaml': template.replace('image:', env),
+    });
+    expect(releaseRemarks(await prepared(file, '--only-redis')).join()).toContain(
+      'placeholders fill zone',
+    );
+  });
+
   test('refuses a chart with a link out of the repository', async () => {
     const file = await fileOf(small, { 'cache/files/link': '->../../../outside.yaml' });
     await expect(prepared(file)).rejects.toThrow('cache/files/link leads outside the repository');
