@@ -186,7 +186,7 @@ async function sourcePlan(file: PlanSource, flags: PlanSource) {
   const isOwn = given.manifests !== undefined || given.chart !== undefined;
   if (given.existing ?? (given.assertOnly && given.provider === 'kubeconfig' && !isOwn)) {
     throw new UsageError(
-      'lint asks no cluster, so it cannot read an existing set-up; save it with kubectl get -o yaml, and pass that with --manifests',
+      'lint asks no cluster, so it cannot read an existing set-up; pipe kubectl get -o yaml into lint --manifests -',
     );
   }
   const kept: readonly string[] = [...sourceFieldIds, 'setupSteps'];

@@ -3,9 +3,11 @@ import { basename, dirname, join } from 'node:path';
 import { type Parsing, parseManifests } from '../../kube/manifest-text.ts';
 import { checkedObjects } from '../../kube/validate.ts';
 import { UsageError } from '../../model/errors.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
 import { inputLabel, readInputText, standardInput } from '../../platform/input-text.ts';
+import { isWorkload } from '../select/source-index.ts';
 import { buildKustomization } from './kustomization.ts';
 import type { ProgramSearch } from './kustomize-program.ts';
 import { kustomizationNames } from './kustomize-words.ts';
@@ -14,7 +16,7 @@ interface Loading extends ProgramSearch {
   readonly parsing: Parsing;
 }
 
-const manifestName = /\.(ya?ml|json)$/;
+export const manifestName = /\.(ya?ml|json)$/;
 
 /**
  * Loads a user's manifests from one path on each line of `paths`: a file; `-` for standard input; a
@@ -32,14 +34,14 @@ export async function loadManifests(
 }
 
 /** Like `loadManifests`, for a caller that checks only the objects that it keeps. */
-export function readManifests(
+export async function readManifests(
   paths: string,
   given: Partial<ProgramSearch>,
   parsing: Parsing,
 ): Promise<KubeObject[]> {
   const { signal } = new AbortController();
   const search = { env: process.env, log: () => {}, signal, ...given, parsing };
-  return loadEach(paths.split('\n'), async (path) => {
+  const objects = await loadEach(paths.split('\n'), async (path) => {
     if (/^[a-z+]+:\/\//.test(path)) {
       throw pathError(path, 'URLs are not supported; download the file and pass its path');
     }
@@ -47,6 +49,21 @@ export function readManifests(
     if (loaded.length === 0) throw pathError(path, 'contains no Kubernetes objects');
     return loaded;
   });
+  return withoutOwnedWorkloads(objects);
+}
+
+/** An export of a namespace repeats each workload in its ReplicaSets, Jobs and Pods. */
+function withoutOwnedWorkloads(objects: readonly KubeObject[]): KubeObject[] {
+  const owners = new Set(
+    objects
+      .filter(isWorkload)
+      .map(({ kind, metadata }) => [metadata.namespace, kind, metadata.name].join()),
+  );
+  const isOwned = ({ metadata }: KubeObject) =>
+    asList(metadata.ownerReferences)
+      .map(asMap)
+      .some(({ kind, name }) => owners.has([metadata.namespace, kind, name].join()));
+  return objects.filter((one) => !(isWorkload(one) && isOwned(one)));
 }
 
 async function loadPath(path: string, search: Loading): Promise<KubeObject[]> {
@@ -58,7 +75,7 @@ async function loadPath(path: string, search: Loading): Promise<KubeObject[]> {
       : loadFile(path, search);
   }
   // A path that exists is never a glob, whatever characters it has.
-  if (!/[*?[{]/.test(path)) throw pathError(path, 'there is no such file or folder');
+  if (!/[*?[{]|!\(/.test(path)) throw pathError(path, 'there is no such file or folder');
   return loadEach(await filesMatching(path), (file) => loadPath(file, search));
 }
 
