@@ -88,7 +88,7 @@ function choiceOf(candidates: readonly Candidate[], source: PlanValues): Choice 
     ({ kind, paths, description }) =>
       `${kind} ${paths.join(', ')}${site ? ` with ${site}` : ''} (${description})`,
   );
-  const manifests = candidates[0]?.claimFiles?.join('\n');
+  const manifests = candidates[0]?.besideFiles?.join('\n');
   return {
     name: candidates[0]?.name ?? releaseName(named),
     paths: candidates.flatMap(({ paths }) => paths),

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { UsageError } from '../model/errors.ts';
+import { isReleaseFile } from '../model/release-file.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 
 /** The settings with paths as a checkout has them, and the files and folders among them. */
@@ -21,10 +22,12 @@ export function withCheckedPaths(
     return asArgument(fromRoot(path));
   };
   const exists = (path: string) => existsSync(resolve(root, path));
-  const beforeGlob = (path: string) => (exists(path) ? path : path.replace(/[^/]*[*?[{].*/, ''));
+  const beforeGlob = (path: string) =>
+    exists(path) ? path : path.replace(/[^/]*([*?[{]|!\().*/, '');
   const { manifests, chart, repo, values: files } = given;
   const isRemote =
     chart !== undefined &&
+    !(isReleaseFile(chart) && exists(chart)) &&
     (repo !== undefined || (!exists(chart) && /^[a-z+]+:\/\/|^\w[\w.-]*\/\w[\w.-]*$/.test(chart)));
   if (isRemote && repo === undefined && !chart.includes('://')) {
     throw new UsageError(

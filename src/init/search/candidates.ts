@@ -7,7 +7,7 @@ import { Charts } from './charts.ts';
 import { type Found, type Refused, withAdvice } from './found.ts';
 import { joinServers } from './join-servers.ts';
 import { Kustomizations } from './kustomizations.ts';
-import { findManifests, isPlainTemplate } from './manifests.ts';
+import { findManifests, isPlainTemplate, withoutRefusedFiles } from './manifests.ts';
 import { namesOf, ranked, stageOfFound, withCopies } from './ranking.ts';
 import { followReferences } from './references.ts';
 import { findRedisReleases } from './releases.ts';
@@ -31,7 +31,7 @@ export interface Candidate
     | 'unusedValues'
     | 'commonValues'
     | 'warnings'
-    | 'claimFiles'
+    | 'besideFiles'
   > {
   /** Short and unique; fit for a file name. */
   readonly name: string;
@@ -89,7 +89,8 @@ export async function findCandidates(
   const usable: Found[] = [];
   for (const one of ranked(repository, all.filter(isListed))) {
     // A release's reader confines its own references.
-    const outside = one.kind === 'release' ? null : await outsideReference(root, sourceOf(one));
+    const outside =
+      one.kind === 'release' ? null : await outsideReference(root, sourceOf(repository, one));
     if (outside !== null) refused.push({ file: one.paths[0] ?? '.', description: outside });
     else usable.push(...(one.needsRendering ? await renderedChart(one, renderer) : [one]));
   }
@@ -142,9 +143,11 @@ async function renderedChart(found: Found, renderer: Renderer): Promise<Found[]>
   return [withAdvice(found, advice)];
 }
 
-function sourceOf({ kind, paths, settings }: Found): PlanValues {
+function sourceOf(repository: Repository, { kind, paths, settings }: Found): PlanValues {
   const field = kind === 'chart' || kind === 'release' ? 'chart' : 'manifests';
-  return { [field]: paths.join('\n'), ...settings };
+  const named =
+    kind === 'manifests' ? paths.map((path) => withoutRefusedFiles(repository, path)) : paths;
+  return { [field]: named.join('\n'), ...settings };
 }
 
 function named(
@@ -162,7 +165,7 @@ function named(
       unusedValues,
       commonValues,
       warnings,
-      claimFiles = [],
+      besideFiles = [],
     } = one;
     const stage = stageOfFound(repository, one);
     const isAside = stage === 'archive' || stage === 'example';
@@ -170,15 +173,15 @@ function named(
       name: names[index] ?? 'redis',
       kind,
       paths,
-      source: sourceOf(one),
+      source: sourceOf(repository, one),
       description: isAside ? `${one.description}; an ${stage}, by its path` : one.description,
       inputs,
       stage,
-      copies: (copies?.get(one) ?? []).map(sourceOf),
+      copies: (copies?.get(one) ?? []).map((copy) => sourceOf(repository, copy)),
       ...(unusedValues && { unusedValues }),
       ...(commonValues && { commonValues }),
       ...(warnings && { warnings }),
-      ...(claimFiles.length > 0 && { claimFiles }),
+      ...(besideFiles.length > 0 && { besideFiles }),
       ...(advice && { advice }),
     };
   });

@@ -22,8 +22,8 @@ export interface Found {
   readonly commonValues?: readonly string[];
   /** What production applies to a release and a run does not. */
   readonly warnings?: readonly string[];
-  /** The manifests with the claims that a release uses and its chart does not make. */
-  readonly claimFiles?: readonly string[];
+  /** The manifests with the claims and Secrets that a release uses and its chart does not make. */
+  readonly besideFiles?: readonly string[];
   /** The Redis in it, in words. */
   readonly description: string;
   /** The files and folders that it is made from. */

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
-import { eachOnce } from '../../kube/manifest-text.ts';
+import { eachOnce, parseManifests } from '../../kube/manifest-text.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
+import { manifestName } from '../../source/render/manifests.ts';
 import { templateFile } from '../repository-files.ts';
 import type { Found } from './found.ts';
 import { type Repository, unlessInvalid } from './repository.ts';
@@ -32,6 +33,24 @@ export function isUnrenderedTemplate(repository: Repository, file: string): bool
   return stem !== file && !['', '.yaml', '.yml'].some((suffix) => repository.has(stem + suffix));
 }
 
+/** A folder as a plan names it. Unlike a list of its readable files, a glob covers later ones. */
+export function withoutRefusedFiles(repository: Repository, path: string): string {
+  const names = refusedFiles(repository, path).map((file) => posix.basename(file));
+  return names.length === 0 ? path : `${path}/!(${names.join('|')})`;
+}
+
+/** `--only-redis` leaves out a malformed object, unless Redis needs it or the syntax is wrong. */
+function refusedFiles(repository: Repository, folder: string): string[] {
+  return repository
+    .filesBelow(folder)
+    .filter((file) => posix.dirname(file) === folder && manifestName.test(file))
+    .filter((file) => repository.objects(file) === null)
+    .filter((file) => {
+      const text = repository.text(file);
+      return redisWord.test(text) || !unlessInvalid(() => parseManifests(text, file, 'lenient'));
+    });
+}
+
 function hasRedis({ objects }: { readonly objects: readonly KubeObject[] }): boolean {
   return redisIn(objects) !== null;
 }
@@ -57,9 +76,11 @@ function manifestsIn(repository: Repository, files: readonly string[], isAll: bo
   };
   if (together === null || isAmbiguous(together))
     return loaded.flatMap(({ file, objects }) => candidate([file], objects));
+  const folder = posix.dirname(files[0] ?? '.');
+  const fitsInGlob = (file: string) => /^[\w./-]+$/.test(file);
   const paths =
-    isAll && loaded.length === files.length
-      ? [posix.dirname(files[0] ?? '.')]
+    isAll && refusedFiles(repository, folder).every(fitsInGlob)
+      ? [folder]
       : loaded
           .filter(({ objects }) => objects.length > 0)
           // The first path gives the candidate its name.

@@ -68,7 +68,7 @@ export function withCopies(repository: Repository, found: readonly Found[]): Map
     for (const one of equal) {
       const [path = '.'] = one.paths;
       const isDerived =
-        !countsFor(stageOfFound(repository, one), 'production') ||
+        !countsFor(stageOfFound(repository, one), 'unmarked') ||
         (one.kind === 'manifests' && renderedPath.test(path));
       const application = applicationOf(path);
       const original = (isDerived ? equal[0] : applications.get(application)) ?? one;

@@ -1,10 +1,13 @@
 import { posix } from 'node:path';
-import { asList, canonicalJson } from '../../model/json-value.ts';
+import { asList, asMap, asText, canonicalJson } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupStep } from '../../model/plan.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
 import { findReleases } from '../../source/gitops/find-releases.ts';
 import { leavesOf } from '../../source/gitops/values.ts';
 import { kustomizationNames } from '../../source/render/kustomize-words.ts';
+import { declaredSecrets } from '../../source/stand-ins/declared-secrets.ts';
+import { passwordTemplate } from '../../source/stand-ins/secret-templates.ts';
 import { sourceFile } from '../repository-files.ts';
 import type { Charts } from './charts.ts';
 import type { Found, Unsupported } from './found.ts';
@@ -46,7 +49,7 @@ export function findRedisReleases(
           release.isOnlyBase === true &&
           inputs.every((one) => countsFor(stageOf(repository, one), stageOf(repository, file))),
         warnings: notAppliedWarnings(release.remarks),
-        claimFiles: claimFilesOf(repository, release),
+        besideFiles: besideFilesOf(repository, charts, release),
         isBundled: !redisChart.test(release.chartName ?? ''),
         ...(isOneOfSeveral && { settings: { releaseName: name } }),
         ...(chart !== null &&
@@ -80,8 +83,12 @@ function operatorStep({
   ];
 }
 
-/** The files that a release's kustomizations apply beside it, with a claim that its values name. */
-function claimFilesOf(repository: Repository, { inputs, values }: Release): string[] {
+/** The files that are applied beside a release, with a claim or a Secret's template that its values name. */
+function besideFilesOf(
+  repository: Repository,
+  charts: Charts,
+  { file: own, inputs, values }: Release,
+): string[] {
   const named = new Set(leavesOf(values).map(([, value]) => value));
   const files = inputs
     .filter((file) => kustomizationNames.includes(posix.basename(file)))
@@ -90,19 +97,33 @@ function claimFilesOf(repository: Repository, { inputs, values }: Release): stri
         (one) => pathFrom(posix.dirname(file), String(one)) ?? [],
       ),
     );
-  const claims = [...new Set(files)].flatMap((file) => {
+  const ofOtherSources = (repository.objects(own) ?? [])
+    .flatMap(({ spec }) => asList(asMap(spec).sources))
+    .flatMap((source) => asText(asMap(source).path) ?? [])
+    .flatMap((path) =>
+      repository.filesBelow(pathFrom('.', path) ?? '').filter((file) => !charts.owns(file)),
+    );
+  const offers = [...new Set([...files, ...ofOtherSources])].flatMap((file) => {
     const text = repository.text(file);
     // A run substitutes no Flux variables in manifests.
-    if (!text.includes('PersistentVolumeClaim') || text.includes('${')) return [];
+    if (!/PersistentVolumeClaim|ExternalSecret/.test(text) || text.includes('${')) return [];
     return (repository.objects(file) ?? [])
-      .filter(({ kind, metadata }) => kind === 'PersistentVolumeClaim' && named.has(metadata.name))
-      .map(({ metadata }) => ({ file, name: metadata.name }));
+      .filter((object) => suppliedNames(object).some((name) => named.has(name)))
+      .map(({ kind, metadata }) => ({ file, id: `${kind}/${metadata.name}` }));
   });
-  // Where overlays have a claim each, the user has to choose.
-  const unique = [...Map.groupBy(claims, ({ name }) => name).values()].filter(
+  // Where overlays have one each, the user has to choose.
+  const unique = [...Map.groupBy(offers, ({ id }) => id).values()].filter(
     (same) => same.length === 1,
   );
   return [...new Set(unique.flat().map(({ file }) => file))];
+}
+
+/** A Secret with only passwords gets its stand-in without a declaration. */
+function suppliedNames(object: KubeObject): string[] {
+  if (object.kind === 'PersistentVolumeClaim') return [object.metadata.name];
+  return declaredSecrets([object])
+    .filter((one) => [...one.entries.keys()].some((key) => passwordTemplate([one], key)))
+    .map(({ name }) => name);
 }
 
 function redisOf(release: Release, charts: Charts): string | null {

@@ -79,7 +79,8 @@ export function stageRank(stage: Stage): number {
   return stages.indexOf(stage);
 }
 
-/** Whether something of one stage counts for another: an example of a base does not replace it. */
+/** Whether one stage counts for another: no example replaces its base, and no site a higher one. */
 export function countsFor(stage: Stage, other: Stage): boolean {
-  return stageRank(stage) <= Math.max(stageRank('development'), stageRank(other));
+  const lowest = other === 'unmarked' ? 'development' : other;
+  return stage === 'unmarked' || stageRank(stage) <= stageRank(lowest);
 }

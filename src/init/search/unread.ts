@@ -30,6 +30,8 @@ const templateStep = `a template outside a chart is not read; render it, ${rende
 export function findUnread(repository: Repository, charts: Charts): Refused[] {
   return repository.files.flatMap((file) => {
     if (composeFile.test(file) || /\.json$/i.test(file)) return [];
+    // A command in a chart's README or helpers is an example.
+    if (/\.(gotmpl|tpl)$/i.test(file) && charts.owns(file)) return [];
     const text = repository.text(file);
     const isTerraform = /\.tf$/i.test(file);
     const read = isTerraform ? terraformInstalls : scriptInstalls;

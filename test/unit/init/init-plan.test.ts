@@ -1,4 +1,7 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { lint } from '../../../src/lint/lint.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { object, service, workload } from '../cli/searched-repository.ts';
 import { chart, repository } from './init-repository.ts';
@@ -142,4 +145,30 @@ esac`;
     expect(status).toBe('accepted');
     expect(planText).toMatch(/# Placeholders.*\n *setString:\n *- database\.url=placeholder/);
   });
+});
+
+test.each([
+  ['', 'k8s'],
+  ['apiVersion: batch/v1\nkind: Job\nmetadata: {generateName: migrate-}', 'k8s'],
+  ['kind: [', 'k8s/!(other.yaml)'],
+])('beside the file %j, the plan names %s and reads later files', async (other, path) => {
+  const { root, written } = repository({ 'k8s/store.yaml': store(), 'k8s/other.yaml': other });
+  expect(await written()).toMatchObject({ status: 'accepted', setup: { manifests: [path] } });
+  const read = () =>
+    lint(null, { values: { manifests: join(root, path), onlyRedis: true }, origins: {} });
+  writeFileSync(join(root, 'k8s/later.yaml'), workload('later'));
+  expect((await read()).servers).toHaveLength(2);
+  writeFileSync(join(root, 'k8s/later.yaml'), 'kind: [');
+  await expect(read()).rejects.toThrow('later.yaml');
+});
+
+test('lint warns of the loss that init foretells, unless the plan accepts it', async () => {
+  const { root, written } = repository({ 'k8s/store.yaml': store() });
+  expect((await written()).output).toContain('the run will fail for lost data');
+  const findings = async (more: object) =>
+    (await lint(null, { values: { manifests: join(root, 'k8s'), ...more }, origins: {} })).findings;
+  expect(await findings({})).toMatchObject([
+    { id: 'only-server-without-claim', severity: 'warning' },
+  ]);
+  expect(await findings({ loss: 'any' })).toEqual([]);
 });

@@ -112,3 +112,26 @@ test.each([
   expect(await warnings({})).toEqual(missing ? [expect.stringContaining(missing)] : []);
   expect(await warnings({ reuseCluster: 'kept' })).toEqual([]);
 });
+
+test.each([
+  ['login', ['before/login.yaml']],
+  ['other', undefined],
+])(
+  "the template of Secret %s in an Application's other source gives %j",
+  async (name, manifests) => {
+    const chart =
+      '{repoURL: "https://charts.invalid", chart: redis, helm: {values: "existingSecret: login"}}';
+    const spec =
+      'spec: {dataFrom: [{}], target: {template: {data: {conf: "requirepass {{ .a }}"}}}}';
+    const { setup } = await repository({
+      'app.yaml': object(
+        'Application',
+        'redis',
+        `spec: {sources: [{path: before}, ${chart}]}`,
+        'argoproj.io/v1alpha1',
+      ),
+      'before/login.yaml': object('ExternalSecret', name, spec, 'external-secrets.io/v1'),
+    }).written('--chart', 'app.yaml', '--repo', 'https://mirror.invalid');
+    expect(setup.manifests).toEqual(manifests);
+  },
+);

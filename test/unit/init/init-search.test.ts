@@ -266,3 +266,28 @@ test("names Dragonfly and KeyDB, and takes neither them nor a cloud's Redis", as
     { file: 'b/b.yaml', description: 'KeyDB is not supported (StatefulSet store)' },
   ]);
 });
+
+test.each([
+  ['dev', 'prod', ['prod', 'dev']],
+  ['staging', 'prod', ['prod', 'staging']],
+  ['dev', 'base', ['dev']],
+])('an overlay %s on %s gives %j', async (overlay, base, listed) => {
+  const { sources } = await search({
+    [`${base}/store.yaml`]: workload('store'),
+    [`${base}/kustomization.yaml`]: 'resources: [store.yaml]',
+    [`${overlay}/store.yaml`]: service('store'),
+    [`${overlay}/kustomization.yaml`]: `resources: [../${base}, store.yaml]`,
+  });
+  expect(sources.map(({ manifests }) => manifests)).toEqual(listed);
+});
+
+test("a helm command is a set-up in a chart's script, and none in its README", async () => {
+  const command = 'helm install kv example/redis';
+  const { unsupported } = await search({
+    'shop/Chart.yaml': 'name: shop',
+    'shop/deploy.sh': command,
+    'shop/charts/redis/Chart.yaml': 'name: redis',
+    'shop/charts/redis/README.md.gotmpl': command,
+  });
+  expect(unsupported).toMatchObject([{ file: 'shop/deploy.sh' }]);
+});

@@ -58,14 +58,17 @@ test('names an invalid manifest that it leaves out, but no template and no other
     'old/redis.yaml': misindented(redis),
   });
   const result = await written();
-  expect(result.setup).toEqual({ manifests: ['k8s/redis.yaml'], onlyRedis: true });
+  expect(result.setup).toEqual({
+    manifests: ['k8s/!(beside.yaml|template.yaml|values.yaml)'],
+    onlyRedis: true,
+  });
   expect(result.output.match(/\S+\.yaml:\d+/g)).toEqual(['k8s/beside.yaml:5', 'old/redis.yaml:5']);
 });
 
-test('names the manifests one by one where their folder has other YAML', async () => {
+test('excludes only the YAML of a folder that a run cannot leave out', async () => {
   const files = { 'ops/redis.yaml': redis, 'ops/compose.yml': 'services: {}', 'ops/x.yml': ': [' };
   expect(await repository(files).written()).toMatchObject({
-    setup: { manifests: ['ops/redis.yaml'] },
+    setup: { manifests: ['ops/!(x.yml)'] },
   });
 });
 
