@@ -7,7 +7,7 @@ import type { RunEvent } from '../../src/model/event.ts';
 import { dataFolderOf } from '../../src/source/server/server.ts';
 
 /** The defaults on which rules rely. */
-const defaults = {
+const defaults: Readonly<Record<string, string>> = {
   appendonly: 'no',
   appendfsync: 'everysec',
   'cluster-enabled': 'no',
@@ -53,6 +53,7 @@ function expected(server: Subject, reported: string): string | undefined {
 /** @param flags those that name the run's source */
 export async function lintAgainstServers(flags: readonly string[], events: readonly RunEvent[]) {
   const invocation = parseArguments(['run', ...flags]);
+  if (invocation.command !== 'run') throw new Error('these are no flags of a run');
   const { read } = await readSource(null, invocation.flags, AbortSignal.timeout(120_000), 'kind');
   const subjects = subjectsOf(read.objects);
   const reports = events.flatMap((one) =>
@@ -66,7 +67,10 @@ export async function lintAgainstServers(flags: readonly string[], events: reado
     );
     return Object.entries(settings).flatMap(([name, value]) => {
       const sure = server && expected(server, name);
-      if (sure === undefined || (sure !== '' && Object.values(secretValues).includes(value)))
+      if (
+        sure === undefined ||
+        (sure !== '' && Object.values<string>(secretValues).includes(value))
+      )
         return [];
       // Lines of save add up, and lint gives the last one.
       const agrees =
