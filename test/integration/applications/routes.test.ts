@@ -116,7 +116,8 @@ test.for([
     );
     for (const folder of ['.', 'base']) {
       mkdirSync(join(step.dir, folder, '.github/workflows'), { recursive: true });
-      const workflow = 'uses: org/redis-k8s-chaos\nplan: plan.yaml\n';
+      const workflow =
+        'uses: org/redis-k8s-chaos\nplan: plan.yaml\nprovider: embedded\nclient: none\nseed: 1\nreport-dir: report\n';
       writeFileSync(join(step.dir, folder, '.github/workflows/chaos.yml'), workflow);
     }
     const { exitCode, output } = await step.startMain().ended;
