@@ -178,6 +178,26 @@ test("Bitnami's image has its user and libraries, and keeps protected mode on", 
   expect(provider.environment().fidelity.join('\n')).toContain(`in place of ${container.image}`);
 });
 
+test('the Event of a failed preStop hook names its container', async () => {
+  const name = 'hooked';
+  await provider.apply(
+    [pod(name, { lifecycle: { preStop: { exec: { command: ['false'] } } } })],
+    signal,
+  );
+  await statusOf(name, ({ phase }) => phase === 'Running');
+  const pods = await provider.list('Pod', `app=${name}`, signal);
+  await provider.deletePod(
+    { name, uid: pods[0]?.metadata.uid ?? '' },
+    { graceSeconds: 5, hold: false },
+    signal,
+  );
+  await statusOf(name, ({ phase }) => phase === undefined);
+  const events = await provider.list('Event', null, signal);
+  expect(events.find(({ reason }) => reason === 'FailedPreStopHook')).toMatchObject({
+    involvedObject: { fieldPath: 'spec.containers{main}' },
+  });
+});
+
 test('several programs by path run side by side, each with the files beside it', async () => {
   const named = (name: string) => ({ image: join(folder, name, 'redis-server') });
   const pods = [pod('tag-6', named('six')), pod('tag-7', named('seven')), pod('tag-8', {})];

@@ -252,7 +252,7 @@ export class ContainerRunner {
       preStop: container.lifecycle?.preStop ?? null,
       attempt: (hook, signal) => this.#attempt(hook, hookTimeoutMs, signal),
       onHookFailure: (message) =>
-        recordEvent(node.store, pod, 'Warning', 'FailedPreStopHook', message),
+        recordEvent(node.store, pod, 'Warning', 'FailedPreStopHook', message, container.name),
     });
   }
 

@@ -13,12 +13,15 @@ export function recordEvent(
   type: KubeEvent['type'],
   reason: string,
   message: string,
+  container?: string,
 ): void {
+  const fieldPath = container && `spec.containers{${container}}`;
   const now = store.now();
   const events = store.list('Event');
   const same = events.find(
     (event) =>
       event.involvedObject.uid === object.metadata.uid &&
+      event.involvedObject.fieldPath === fieldPath &&
       event.reason === reason &&
       event.message === message,
   );
@@ -41,7 +44,7 @@ export function recordEvent(
     count: 1,
     firstTimestamp: now,
     lastTimestamp: now,
-    involvedObject: { kind: object.kind, name, namespace, uid },
+    involvedObject: { kind: object.kind, name, namespace, uid, ...(fieldPath && { fieldPath }) },
     source: { component: 'embedded' },
   });
 }

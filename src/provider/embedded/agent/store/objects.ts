@@ -182,7 +182,13 @@ export interface KubeEvent extends Stored<'Event'> {
   count: number;
   firstTimestamp: string;
   lastTimestamp: string;
-  involvedObject: { kind: string; name: string; namespace: string; uid: string };
+  involvedObject: {
+    kind: string;
+    name: string;
+    namespace: string;
+    uid: string;
+    fieldPath?: string;
+  };
 }
 
 export interface OtherObject extends Stored<string> {
