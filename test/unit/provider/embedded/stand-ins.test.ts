@@ -174,6 +174,13 @@ printf '[%s]' "$@"
   });
 });
 
+test("a newer server for Bitnami's image comes from PATH, and not from a mapping", () => {
+  const advice = (isBitnami: boolean) =>
+    refusalMessage(standIn('redis:8.0'), { kind: 'command', name: 'waitaof' }, '', isBitnami);
+  expect(advice(true)).toContain('redis-server first on PATH');
+  expect(advice(false)).toContain('--image');
+});
+
 describe('scripts of an image', () => {
   const objects = (script: string, mountPath = '/scripts'): KubeObject[] => [
     {

@@ -96,7 +96,8 @@ export class ImageStore {
     const { standIn, version } = programs;
     const description = `${reference} is the local ${version}`;
     const refused = (refusal: Refusal | null) => {
-      const message = standIn && refusal && refusalMessage(standIn, refusal, description);
+      const message =
+        standIn && refusal && refusalMessage(standIn, refusal, description, match.bitnami);
       if (message) this.#options.onToolFailure(message);
     };
     const missed = (what: string) =>

@@ -206,9 +206,6 @@ function namedHas(standIn: StandIn, { kind, name }: Refusal): 'yes' | 'no' | 'un
 
 const kindNames = { flag: 'the redis-cli option', command: 'the command', option: 'the option' };
 
-const wayOut =
-  'name a newer server with --image NAME=/PATH/redis-server, or run with --provider kind';
-
 /**
  * Why the run cannot go on; null when the named version refuses the same, so that the set-up is
  * judged by what follows.
@@ -218,6 +215,7 @@ export function refusalMessage(
   standIn: StandIn,
   refusal: Refusal,
   description: string,
+  isBitnami = false,
 ): string | null {
   if (refusal === imageModules) {
     if (!lacksModules(standIn)) return null;
@@ -232,5 +230,9 @@ export function refusalMessage(
     has === 'yes'
       ? `${owner} has it, so the set-up is not at fault`
       : "The tool cannot tell whether the image's version has it, or whether it is a mistake";
-  return `${description}, which does not know ${kindNames[refusal.kind]} ${refusal.name}. ${verdict}; ${wayOut}`;
+  // A mapped image would lose Bitnami's libraries.
+  const wayOut = isBitnami
+    ? `put a newer ${standIn.named.family}-server first on PATH`
+    : 'name a newer server with --image NAME=/PATH/redis-server';
+  return `${description}, which does not know ${kindNames[refusal.kind]} ${refusal.name}. ${verdict}; ${wayOut}, or run with --provider kind`;
 }
