@@ -188,8 +188,8 @@ function named(
 }
 
 function invalidFiles(repository: Repository, candidates: readonly Candidate[]): InvalidFile[] {
-  const used = candidates.flatMap(({ inputs }) => inputs.filter((path) => repository.has(path)));
-  const folders = new Set(used.map((file) => posix.dirname(file)));
+  const used = candidates.flatMap(({ inputs }) => inputs);
+  const folders = new Set(used.map((path) => (repository.has(path) ? posix.dirname(path) : path)));
   return [...repository.errors]
     .filter(([file]) => redisWord.test(repository.text(file)) || folders.has(posix.dirname(file)))
     .filter(([file]) => stageOf(repository, file) !== 'test-data')
