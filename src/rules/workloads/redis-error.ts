@@ -5,7 +5,7 @@ const errorReply =
 const redisName = /redis(?!tr|cover)|valkey|jedis|lettuce|sentinel|\b2?6379\b/i;
 /** Errors that only a client library has. redis-py names just the address, and ioredis and node-redis nothing. */
 const libraryConnectError =
-  /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server|No master found for |Connection is closed\.|The client is closed|(?:Could not|Unable to) connect to (?:Redis|Valkey)|[Aa]ll sentinels .{0,30}unreachable|redis: connection pool timeout/;
+  /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server|No master found for |Connection is closed\.|The client is closed|(?:Could not|Unable to) connect to (?:Redis|Valkey)|[Aa]ll sentinels .{0,40}unreachable|redis: connection pool timeout/;
 /** `redis.exceptions.TimeoutError`, `Redis::CannotConnectError`, `JedisConnectionException` */
 const libraryException =
   /\b(?:(?:redis|valkey)\.(?:exceptions|sentinel)\.|P?[Rr]edis\\|Redis|Valkey|Jedis|MaxRetriesPerRequest)[\w:\\]{0,60}(?:Error|Exception)\b|\[ioredis\] Unhandled error/;

@@ -6,7 +6,7 @@ import type { DeclaredWorkload } from '../../../model/application/workload.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { neighboursOf } from '../../../source/parts/neighbours.ts';
-import { markedPart, selects, serversIn } from '../../../source/parts/redis-service.ts';
+import { markedPart, selects } from '../../../source/parts/redis-service.ts';
 import { redisPort, sentinelPort } from '../../../source/parts/server-container.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
 import { groupOf, indexSource, isBatch, podSpecOf } from '../../../source/select/source-index.ts';
@@ -57,7 +57,7 @@ function declarationsOf(deployed: Deployed): readonly Declaration[] {
     neighbours,
     ports: [...ports, redisPort, sentinelPort],
   });
-  const { clients, services } = routingAround({ objects, namespace, redis: serversIn(objects) });
+  const { clients, services } = routingAround({ objects, namespace, redis: servers });
   const replaced = [...(upgrade?.rolledOthers.map(nameOf) ?? []), ...(upgrade?.deleted ?? [])];
 
   return others.map((object) => {

@@ -133,7 +133,7 @@ describe('a Deployment', () => {
   });
 
   test.each<[string, readonly Step[], Options]>([
-    ['names neither', [...crashLoop, [32, workerPod(runs(2))]], { declared: { names: null } }],
+    ['show no address', [...crashLoop, [32, workerPod(runs(2))]], { declared: { names: null } }],
     ['already exiting', [[12, workerPod(runs(1))], started], {}],
     [
       'not ready at the fault',

@@ -24,18 +24,18 @@ const workload = (kind: string, spec: object = {}): KubeObject => ({
   spec: { volumeClaimTemplates: [{}], replicas: 6, ...spec },
 });
 
-const withPods = (name: string, labels: object, env: object[] = []): KubeObject => ({
+const withPods = (name: string, labels: object, container: object): KubeObject => ({
   ...workload('Deployment', {
-    template: { metadata: { labels }, spec: { containers: [{ name, image: name, env }] } },
+    template: { metadata: { labels }, spec: { containers: [{ name, image: name, ...container }] } },
   }),
   metadata: { name },
 });
 const selector = { 'redis-k8s-chaos/part': 'sentinel' };
 /** Sentinels in their own pods, and a client that names them. */
 const objects: KubeObject[] = [
-  withPods('watch', selector),
+  withPods('watch', selector, { command: ['redis-sentinel', '/conf'] }),
   { apiVersion: 'v1', kind: 'Service', metadata: { name: 'watch' }, spec: { selector } },
-  withPods('web', {}, [{ name: 'SENTINEL', value: 'watch:26379' }]),
+  withPods('web', {}, { env: [{ name: 'SENTINEL', value: 'watch:26379' }] }),
 ];
 
 function rowsOf(values: PlanValues = {}, facts: Partial<SetupFacts> = {}, only?: string[]) {
