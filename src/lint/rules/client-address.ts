@@ -79,6 +79,13 @@ function missingPod({ pod, service, behind }: Address): string | null {
 
 function unknownHost(target: Target): ClientProblem | null {
   const { host, pod, service, setting, defect } = target;
+  if (target.unknown && target.before?.unknown === null) {
+    return problemOf(
+      target,
+      false,
+      `led to this Redis, and can no longer be judged: ${target.unknown.reason}`,
+    );
+  }
   if (service) {
     const why = missingPod(target);
     if (why === null) return null;

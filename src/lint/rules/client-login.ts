@@ -1,10 +1,11 @@
 /** Rules about what a client sends once it is connected: the master's name and the password. */
+import { isDeepStrictEqual } from 'node:util';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import { placeholder } from '../../source/routes/settings.ts';
 import { podTexts, type Variable, variablesOf } from '../../source/select/pod-texts.ts';
 import { isEncrypted, type SourceIndex, textsIn } from '../../source/select/source-index.ts';
-import { below } from '../../source/server/pod.ts';
+import { below, type Container } from '../../source/server/pod.ts';
 import { commandOf } from '../../source/server/texts.ts';
 import { namesPassword } from '../../source/stand-ins/secret-uses.ts';
 import type { ClientProblem, ClientRule, Target } from '../clients.ts';
@@ -175,16 +176,26 @@ function brokenUrl({ defect, setting, isCertain }: Target): ClientProblem | null
   };
 }
 
-/** Never an error, because the app may get its password from its image or a secret store. */
-function noPassword({
-  reached,
-  related,
-  login,
-  setting,
-  container,
-  index,
-  isCertain,
-}: Target): ClientProblem | null {
+/** Whether a container has nothing new that could supply a password. */
+function gainsNothing({ container, index, before }: Target): boolean {
+  const sourcesOf = ({ spec, pod, podOrigin: { object, path } }: Container): unknown => [
+    [spec.image, spec.command, spec.args, pod.serviceAccountName],
+    fieldAt(object, [...path.slice(0, -1), 'metadata', 'annotations']),
+  ];
+  if (!before || !isDeepStrictEqual(sourcesOf(container), sourcesOf(before.container)))
+    return false;
+  const had = asList(before.container.spec.env).map((entry) => asMap(entry).name);
+  const hasOtherSources =
+    asList(container.spec.envFrom).length + asList(container.spec.volumeMounts).length > 0;
+  return (
+    !hasOtherSources &&
+    [...variablesOf(index, container).keys()].every((name) => had.includes(name))
+  );
+}
+
+/** The app may get its password from its image or a secret store, unless it has only lost one. */
+function noPassword(target: Target): ClientProblem | null {
+  const { reached, related, login, setting, container, index, isCertain, before } = target;
   // A script that only waits for the port needs none.
   if (!isCertain || container.isInit) return null;
   const isOfRedis = (name: string) => /redis|valkey/i.test(name) && namesPassword(name);
@@ -195,12 +206,14 @@ function noPassword({
   );
   const hasOne =
     login.password !== null ||
-    related.some(({ name, value }) => namesPassword(name) && value !== '') ||
-    [...variablesOf(index, container).keys()].some(isOfRedis);
+    [
+      ...related,
+      ...[...variablesOf(index, container).values()].filter(({ name }) => isOfRedis(name)),
+    ].some(({ name, value }) => namesPassword(name) && value !== '' && value !== 'null');
   if (!server || hasOne) return null;
   return {
     origin: setting.origin,
-    severity: 'warning',
+    severity: before?.login.password && gainsNothing(target) ? 'error' : 'warning',
     message: `${setting.label} has no password, nor has a variable beside it`,
     hint: `, but ${objectName(server.workload)} has one`,
     onlyIfNew: true,
@@ -226,7 +239,7 @@ export const clientLoginRules: readonly ClientRule[] = [
       "a client's password differs from the server's, or is in a key that its Secret lacks",
     severity: {
       errorWhen:
-        'the key is missing, its variable is defined too late, a change makes its URL invalid, or both passwords are in the same Secret or in none and cannot be overridden',
+        'the key is missing, its variable is defined too late, a change makes its URL invalid or only removes its password, or both passwords are in the same Secret or in none and cannot be overridden',
     },
     fix: {
       summary:

@@ -6,6 +6,7 @@ import type { RouteTry, TriedClient, TriedRoute } from '../../model/application/
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
 import { holdsPassword } from '../../source/routes/routing.ts';
+import { likelyNumber } from '../../source/server/likely.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { Dial, DialLogin } from './dial.ts';
 
@@ -66,8 +67,14 @@ function dialOf(
     return { outcome: 'elsewhere', text: 'its address is none of this Redis' };
   const absent = [service, proxy].find((one) => one && !deployed.objects.includes(one));
   if (absent) return { outcome: 'unread', text: `the run leaves out ${objectName(absent)}` };
-  if (route.tls && !deployed.tls)
-    return { outcome: 'unread', text: 'it uses TLS, for which the run has no certificate' };
+  if (route.tls && !deployed.tls) {
+    // The observer reaches these servers without TLS, and no port speaks both.
+    const isPlain =
+      reached.length > 0 && reached.every((one) => likelyNumber(one, 'tls-port') === null);
+    return isPlain
+      ? { outcome: 'refused', text: 'it asks for TLS, and the servers answer without TLS' }
+      : { outcome: 'unread', text: 'it uses TLS, for which the run has no certificate' };
+  }
 
   const loginOf = (login: Login, ownUser: string | null, own: string | null): DialLogin => {
     const user = login.user?.value;
@@ -78,7 +85,13 @@ function dialOf(
       password !== own && deployed.madeUp.some((one) => [own, password].includes(one));
     // Where the servers have named users, the app's code may name one.
     const lacksUser = user === null || (user === undefined && (ownUser ?? 'default') !== 'default');
-    if (password !== null && !isMadeUp && !lacksUser) {
+    // A script may put the right password into a file's template.
+    const mayBeFilled =
+      login.password?.kind === 'file' &&
+      own !== null &&
+      password !== own &&
+      holdsPassword(index, route, own);
+    if (password !== null && !isMadeUp && !lacksUser && !mayBeFilled) {
       // An app strips the line end of a mounted password.
       const isOwn = login.password?.kind === 'file' && password.trim() === own?.trim();
       const sent = isOwn ? own : password;

@@ -14,12 +14,12 @@ const endings = {
   password: /(?<!(tls|ssl|key) )\b(pass(word|wd)?|pwd|auth)$/,
   user: /\buser( ?name)?$/,
   database: /\b(db|database)( index| number)?$/,
-  tls: /\b(tls|ssl)( enabled?)?$/,
+  tls: /\b(tls|ssl|scheme)( enabled?)?$/,
 } as const;
 type Part = keyof typeof endings;
 
 /** These words do not tell one connection from another. */
-const commonWord = /\b(sentinels?|master|cluster|service|auth|tls|ssl|use|enabled?|\d+)\b/g;
+const commonWord = /\b(sentinels?|host|master|cluster|service|auth|tls|ssl|use|enabled?|\d+)\b/g;
 const isOff = /^(false|no|off|0)$/i;
 const isSwitch = /^(true|false|yes|no|on|off|null|~)$/i;
 
@@ -75,7 +75,10 @@ export function portSettingOf(
   return related
     .filter(
       (one) =>
-        partOfName(one.name) === 'port' && isOfSentinel(one) === ofSentinel && one.value !== '',
+        partOfName(one.name) === 'port' &&
+        isOfSentinel(one) === ofSentinel &&
+        one.value !== '' &&
+        (ofSentinel || !isTurnedOff(one, related)),
     )
     .sort((a, b) => readName(a.name).words.length - readName(b.name).words.length)[0];
 }
@@ -144,7 +147,9 @@ export function connectionOf(
     masterName: find('masterName'),
     login: loginOf(false),
     sentinelLogin: loginOf(true),
-    database: Number(find('database')?.value) || 0,
-    tls: /^(rediss|valkeys)\b/.test(scheme) || (tls ? /^(true|yes|on|1)$/i.test(tls) : null),
+    database: Math.max(0, Number(find('database')?.value) || 0),
+    tls:
+      /^(rediss|valkeys|tls)\b/.test(scheme) ||
+      (tls ? /^(true|yes|on|1|tls|rediss)$/i.test(tls) : null),
   };
 }

@@ -1,5 +1,6 @@
 /** Makes a container's routes from its settings. */
 import { objectName } from '../../kube/manifest-source.ts';
+import { isCustomResource } from '../../kube/scope.ts';
 import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { redisWord } from '../select/source-index.ts';
 import type { Container } from '../server/pod.ts';
@@ -29,11 +30,10 @@ export interface Reading<S extends Server> {
 }
 
 /** An address with all that is known before its hosts are followed. */
-interface Candidate extends Pick<Route, 'container' | 'setting' | 'related'> {
+interface Candidate extends Pick<Route, 'container' | 'setting' | 'related' | 'before'> {
   readonly written: WrittenAddress;
   readonly portSetting: Setting | undefined;
   readonly usualPort: number;
-  readonly before: Route | undefined;
 }
 
 const hiddenAddress: WrittenAddress = {
@@ -129,6 +129,7 @@ function routesAt<S extends Server>(
     return {
       ...connection,
       container,
+      before: found.before,
       setting: own,
       related,
       scheme,
@@ -173,6 +174,13 @@ function addressOf<S extends Server>(
     if (object && network.index.named(object, 'Service', object.metadata.name).length === 0) {
       return { kind: 'service', text: `${objectName(object)} no longer exists`, object };
     }
+    // An operator names its Services after its resource.
+    if (
+      network.index.objects.some(
+        (one) => isCustomResource(one) && isHostOf(host, [one.metadata.name]),
+      )
+    )
+      return null;
     const hadLed = before?.isCertain && before.unknown === null;
     return located.isLocal && hadLed
       ? { kind: 'service', text: 'its host is no Service of these manifests' }

@@ -134,6 +134,9 @@ export function locate(
       : namespace === (one.metadata.namespace || home || 'default');
   const mayBeHere = ({ metadata }: KubeObject): boolean =>
     isQualified && (metadata.namespace || 'default') === 'default';
+  // The cluster's DNS knows no name that lacks the namespace or `svc`.
+  const isMalformed = isQualified ? namespace === undefined : host.endsWith('.cluster.local');
+  if (isMalformed) return { service: null, pod, isCertain: true, isLocal: true };
   const named = domain.length > 0 ? [] : called(name);
   const [service = null, another] = named.filter(named.some(isHere) ? isHere : mayBeHere);
   const isDecided = service !== null && !another && serviceSpecOf(service).type !== 'ExternalName';

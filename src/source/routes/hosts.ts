@@ -33,6 +33,8 @@ const hostList = String.raw`${hostAndPort.source}(?:(?:[,;] ?|(?<=:\d+) )${hostA
 const addressParts = new RegExp(
   String.raw`^(?:(?<userInfo>(?:(?![?,] ?\w+=)\S)*)@)?(?<hosts>${hostList})(?<options>[/?#]\S*|, ?\w+=.*)?$`,
 );
+/** As in `network=tcp,addr=kv:6379,db=0`. */
+const addressAsOption = /^((?:\w+=[^,]*,)*?)addrs?=([^,]+)/;
 const url = new RegExp(
   String.raw`(?<![\w+])([a-z][\w+-]*):\/\/((?:${mark}|(?![,;][\w+]+:\/\/)[^\s"'\x60])*)`,
   'g',
@@ -72,7 +74,12 @@ export function addressesIn({
 }
 
 function partsOf(text: string): Omit<WrittenAddress, 'scheme' | 'isCertain'> | null {
-  const { userInfo = '', hosts, options = '' } = addressParts.exec(text)?.groups ?? {};
+  const {
+    userInfo = '',
+    hosts,
+    options = '',
+  } = addressParts.exec(text.replace(addressAsOption, '$2,$1').replaceAll(/,(?=,\w+=|$)/g, ''))
+    ?.groups ?? {};
   if (hosts === undefined) return null;
   return {
     userInfo,

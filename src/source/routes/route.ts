@@ -62,6 +62,8 @@ export interface Login {
 export interface Route<S extends Server = Server> {
   readonly container: Container;
   readonly setting: Setting;
+  /** The route of the same setting in the base. */
+  readonly before: Route | undefined;
   /** Empty when the host cannot be read. */
   readonly addresses: readonly Address<S>[];
   /** Why the route cannot be followed to this Redis; null when it can. */

@@ -11,7 +11,7 @@ import { keysIn } from './text-keys.ts';
 
 /** Something replaces such a value on its way to the pod, or in the app. */
 export const placeholder =
-  /\$\{.+\}|\{\{.+\}\}|<path:.+>|^(<.+>|\$\w+|\$\(.+\)|#\{.+\}#?|__\w+__)$|^(vault:|[\w+]+:\/\/[^@]+$)/;
+  /\$\{.+\}|\{\{.+\}\}|<path:.+>|^(<.+>|\$\w+|\$\(.+\)|#\{.+\}#?|__\w+__|%s|[$\w]*\{.*\}|[A-Z]+\(.+\))$|^(vault:|[\w+]+:\/\/[^@]+$)/;
 
 const redisFile = /^file (redis|valkey)\.(ya?ml|json|toml|properties)$/;
 const programFile = /\.(py|[cm]?[jt]s|rb|php|lua|exs?|go|java)$/;

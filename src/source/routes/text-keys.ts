@@ -13,7 +13,7 @@ export interface TextKey {
 }
 
 /** A comment up to the end of its line, or a quoted text, in which none begins. */
-const quotedOrComment = /("[^"\n]*"|'[^'\n]*')|(?<!\S)(?:#|\/\/\s).*/g;
+const quotedOrComment = /("[^"\n]*"|'[^'\n]*')|(?<!\S)(?:#|\/\/\s|^;).*/g;
 /** Longer lines are data or minified code. */
 const maxLineLength = 4096;
 /** `getenv("NAME", "default")`, in any language. */

@@ -27,7 +27,7 @@ export interface ContainerSpec {
 
 /** How a server is started as a Sentinel; not a host of that name, after `-h` or in an address. */
 const sentinelCommand =
-  /(?<!(?:\s-h\s+|=)["']?|[-.@]|\/\/)\b(redis|valkey)-sentinel\b(?!:|-[\d$])|--sentinel(?![\w.-])/;
+  /(?<!(?:\s-h\s+|=)["']?|[-.@]|\/\/)\b(redis|valkey)-sentinel\b(?!:|-[\d$])|--sentinel(?![= ]\S+:\d)(?![\w.-])/;
 
 /** Matches the server's program where it is started, and not a host of the same name. */
 const serverCommand =

@@ -37,8 +37,8 @@ function sourceOf(app: App, { name = 'sessions', port = 6379, apps = ['web'], ad
     image: 'web:1',
     args: app.args,
     env: Object.entries(app.env ?? {}).map(([key, value]) => ({ name: key, value })),
-    envFrom: [{ configMapRef: { name: 'shared' } }],
-    volumeMounts: [{ name: 'files', mountPath: '/config' }],
+    envFrom: app.envFrom && [{ configMapRef: { name: 'shared' } }],
+    volumeMounts: app.files && [{ name: 'files', mountPath: '/config' }],
   };
   const ingress = [{ from: [{ podSelector: { matchLabels: { app: admits } } }] }];
   const all = [
@@ -102,6 +102,16 @@ const spellings: Record<string, App> = {
     env: { AppKvHostname: 'sessions', AppKvPort: '6379', AppKvPassword: 'sesame', AppKvDb: '2' },
   },
   '.NET': { env: { ConnectionStrings__Redis: 'sessions,password=sesame,defaultDatabase=2' } },
+  options: { env: { CONN: 'network=tcp,addr=sessions:6379,password=sesame,db=2' } },
+  "a host's password": {
+    env: {
+      KV_HOST: 'sessions',
+      KV_HOST_PASSWORD: 'sesame',
+      KV_DB: '2',
+      KV_TLS: 'false',
+      KV_TLS_PORT: '1',
+    },
+  },
   flags: {
     args: ['--port=80', '--redis-host=sessions', '--redis-password', 'sesame', '--redis-db=2'],
   },
@@ -201,7 +211,9 @@ test.each([
 ])('a move to $value is unknown, and no error', ({ value, mayBeThisRedis }) => {
   const moved = { env: { REDIS_URL: value } };
   expect(routesOf(moved)).toMatchObject([{ unknown: { mayBeThisRedis } }]);
-  expect(changeOf(sourceOf({ env: { REDIS_URL: url } }), sourceOf(moved))).toEqual([]);
+  expect(changeOf(sourceOf({ env: { REDIS_URL: url } }), sourceOf(moved))).toEqual([
+    'warning client-host-unknown',
+  ]);
 });
 
 test.each([
@@ -224,6 +236,11 @@ test.each<{ change: string; head: App; id: string }>([
   {
     change: 'a mistyped host',
     head: { env: { BROKER: 'redis://sesions' } },
+    id: 'client-host-unknown',
+  },
+  {
+    change: 'a full name without a namespace',
+    head: { env: { BROKER: 'redis://sessions.svc.cluster.local' } },
     id: 'client-host-unknown',
   },
   {
@@ -259,4 +276,18 @@ test.each([
   expect(changeOf(withApps('web'), withApps('web', 'mailer'))).toEqual([
     `${severity} policy-blocks-client`,
   ]);
+});
+
+test("an app with the Sentinels' address in a flag is a client, and no Sentinel", () => {
+  const args = ['--sentinel', 'any:26379', '--sentinelmaster', 'main'];
+  expect(routesOf({ args })).toMatchObject([{ mode: 'sentinel' }]);
+});
+
+test.each([
+  { rest: {}, severity: 'error' },
+  { rest: { VAULT_PATH: 'shop' }, severity: 'warning' },
+])('a password that is replaced by $rest gives the severity $severity', ({ rest, severity }) => {
+  const base = sourceOf({ env: { REDIS_HOST: 'sessions', REDIS_PASSWORD: 'sesame' } });
+  const head = sourceOf({ env: { REDIS_HOST: 'sessions', ...rest } });
+  expect(changeOf(base, head)).toEqual([`${severity} client-password-wrong`]);
 });
