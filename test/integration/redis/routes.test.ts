@@ -83,6 +83,7 @@ test.each<[string, Options, RegExp]>([
   ['redis://:wrong-Zq81@kv', {}, /^refused .*WRONGPASS/],
   ['redis://:wrong-Zq81@kv', { madeUp: [password] }, /^master assumed/],
   ['redis://app:own-Zq81@kv', {}, /^master own/],
+  ['rediss://kv', {}, /^refused .*without TLS/],
   ['redis://kv', { role: 'slave' }, /^replica assumed/],
   ['redis://kv', { endpoints: [] }, /^unreachable .*no ready endpoint/],
   ['redis://kv', { server: 'fenced', password: null }, /^server-error .*NOREPLICAS/],
