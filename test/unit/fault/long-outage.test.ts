@@ -4,7 +4,7 @@ import { clientIds } from '../../../src/fault/node/long-outage.ts';
 import type { PodEvent } from '../../../src/model/event/kube.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import { isStillReturning } from '../../../src/rules/client-return.ts';
-import { newPodsProof, surges } from '../../../src/run/fault/inject/client-outage.ts';
+import { mayGetPod, newPodsProof, surges } from '../../../src/run/fault/inject/client-outage.ts';
 import { workerPod } from '../checker/applications/workload-pods.ts';
 
 test('closes only the connections of clients', () => {
@@ -60,4 +60,18 @@ test.each([
     workerPod({ ready }, { name: 'worker-5d-b' }),
   ].map((event, atUs) => ({ ...event, atUs }) as RunEvent);
   expect(timelinesOf(events, { fromUs: 1, toUs: Infinity }).map(isDown)).toEqual([expected]);
+});
+
+test('a Deployment with a claim gets a second pod only if it was seen connected', () => {
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+  const database = {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'sql' },
+    spec: { template: { spec: { volumes } } },
+  };
+  expect([true, false].map((isConnected) => mayGetPod(database, isConnected))).toEqual([
+    true,
+    false,
+  ]);
 });

@@ -12,6 +12,7 @@ import { inNamespace } from '../../../provider/in-namespace.ts';
 import { isStillReturning, longestRetryMs, longestReturnMs } from '../../../rules/client-return.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { wasEverConnected } from '../../../rules/workloads/connected.ts';
+import { podSpecOf } from '../../../source/select/source-index.ts';
 import { hasAddress } from '../../applications/connections/ask-server.ts';
 import type { TopologyContext } from '../../context.ts';
 import { stallExtension, waitShown } from '../../watch/stall-aware-wait.ts';
@@ -115,15 +116,23 @@ export function surges({ spec }: KubeObject): boolean {
   return paused !== true && type !== 'Recreate' && maxSurge > 0;
 }
 
+/** A database may only inherit Redis's address, and a second pod would share its claim. */
+export function mayGetPod(deployment: KubeObject, isConnected: boolean): boolean {
+  const hasClaim = asList(podSpecOf(deployment).volumes).some(
+    (one) => asMap(one).persistentVolumeClaim,
+  );
+  return surges(deployment) && (isConnected || !hasClaim);
+}
+
 /** The new pods stay until the run ends, so that every check sees them. */
 async function startPods(context: TopologyContext, before: Before): Promise<Hold> {
   const { provider, signal, progress, state } = context;
   const old = podsIn(context, 'app', 'other');
-  const podsOf = (name: string, pods = podsIn(context, 'app', 'other')) =>
+  const podsOf = (name: string, pods: readonly PodState[] = podsIn(context, 'app', 'other')) =>
     pods.filter((pod) => workloadNameOf(pod) === `Deployment/${name}`);
   const deployments = (await provider.list('Deployment', null, signal)).filter(
     (one) =>
-      surges(one) &&
+      mayGetPod(one, podsOf(one.metadata.name, before.connected).length > 0) &&
       before.declared.includes(`Deployment/${one.metadata.name}`) &&
       podsOf(one.metadata.name).some(({ ready }) => ready),
   );
