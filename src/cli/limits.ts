@@ -168,7 +168,7 @@ export const ruleLimits: LimitsById<string> = {
     'Where a script computes the name, lint warns at most. A run asks the Sentinels.',
   ],
   'client-password-wrong': [
-    'Lint compares passwords only if the manifests show both, the server has no ACL, and the client connects to it without Sentinels. A client without any password gets a warning only from the change that leaves it so.',
+    'Lint compares passwords only if the manifests show both, the server has no ACL, and the client connects to it without Sentinels. A client without any password is reported only by the change that leaves it so. That is an error if its image is the same, it gains no variable, and the manifests show all its settings. Suppress the rule if its code fetches the password.',
   ],
   'service-removed': [knownClients],
   'policy-blocks-client': [

@@ -2,7 +2,7 @@
 import { join, resolve } from 'node:path';
 import { routeResults, routeText, triedClients } from '../../checker/applications/routes.ts';
 import { compareRoutes, needsBaseRoutes } from '../../checker/compare-routes.ts';
-import { brokenRoutes, needlessPasswords } from '../../checker/warnings/routes.ts';
+import { brokenRoutes, mixedRoutes, needlessPasswords } from '../../checker/warnings/routes.ts';
 import { ignoreLine, reasonPlaceholder } from '../../kube/ignore-annotation.ts';
 import { stateOf } from '../../model/application/routes.ts';
 import { ImageGoneError, UsageError } from '../../model/errors.ts';
@@ -48,7 +48,9 @@ export async function routesStep(
   const verdict = finding?.verdict ?? 'pass';
   // A run has reported these itself.
   const events = ofRun || verdict === 'fail' ? [] : head;
-  const atStart = [...brokenRoutes({ events }), ...needlessPasswords({ events })];
+  const atStart = [brokenRoutes, mixedRoutes, needlessPasswords].flatMap((detect) =>
+    detect({ events }),
+  );
   const warnings = [...falls, ...atStart.map(({ message }) => message)];
   for (const text of warnings) {
     await announce('warning', 'route', text);

@@ -155,6 +155,7 @@ export function routeResults(events: readonly RunEvent[]): readonly RouteResult[
         setting: route.name,
         service,
         isPlain,
+        isLoginAssumed: route.login === 'assumed',
         before: stateOf(route),
         after: worst ? stateOf(worst) : null,
         detail: text,

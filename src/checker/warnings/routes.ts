@@ -22,6 +22,14 @@ export function brokenRoutes(run: Run): readonly Occurrence[] {
   }));
 }
 
+/** For an install without load. A whole run has `app-may-reach-replica`. */
+export function mixedRoutes(run: Run): readonly Occurrence[] {
+  return atStart(run, ({ outcome }) => outcome === 'mixed').map(({ workload, route }) => ({
+    message: `A route may reach a replica, by ${routeText(workload, route)}`,
+    evidence: [],
+  }));
+}
+
 export function needlessPasswords(run: Run): readonly Occurrence[] {
   return atStart(run, ({ login }) => login === 'needless').map(({ workload, route }) => ({
     message: `${workload} has a password for Redis, but the server has none. It lets everybody in, and answers AUTH with an error that most client libraries raise`,

@@ -1,14 +1,18 @@
 /** Rules about what a client sends once it is connected: the master's name and the password. */
 import { isDeepStrictEqual } from 'node:util';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
-import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { mayOnlyWait, otherHeirs } from '../../source/routes/route.ts';
 import { placeholder } from '../../source/routes/settings.ts';
+import { podReferences } from '../../source/select/named-objects.ts';
 import { podTexts, type Variable, variablesOf } from '../../source/select/pod-texts.ts';
 import { isEncrypted, type SourceIndex, textsIn } from '../../source/select/source-index.ts';
+import { isUnfilled } from '../../source/select/supporting-workloads.ts';
+import { mayBeInjected } from '../../source/server/file-tests.ts';
 import { below, type Container } from '../../source/server/pod.ts';
 import { commandOf } from '../../source/server/texts.ts';
 import { namesPassword } from '../../source/stand-ins/secret-uses.ts';
-import type { ClientProblem, ClientRule, Target } from '../clients.ts';
+import { type ClientProblem, type ClientRule, routingIn, type Target } from '../clients.ts';
 import { isDefault, originOf, wordsOf } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 import { lacksKey } from './removed-sources.ts';
@@ -176,28 +180,40 @@ function brokenUrl({ defect, setting, isCertain }: Target): ClientProblem | null
   };
 }
 
-/** Whether a container has nothing new that could supply a password. */
-function gainsNothing({ container, index, before }: Target): boolean {
-  const sourcesOf = ({ spec, pod, podOrigin: { object, path } }: Container): unknown => [
-    [spec.image, spec.command, spec.args, pod.serviceAccountName],
-    fieldAt(object, [...path.slice(0, -1), 'metadata', 'annotations']),
+/** Whether a container runs the program of the base, and has no setting that could supply the password. */
+function cannotKnow({ container, index, before }: Target, server: Subject): boolean {
+  const programOf = ({ spec, pod }: Container): unknown => [
+    spec.image,
+    spec.command,
+    spec.args,
+    pod.serviceAccountName,
   ];
-  if (!before || !isDeepStrictEqual(sourcesOf(container), sourcesOf(before.container)))
+  const namesOf = ({ spec }: Container): unknown[] =>
+    asList(spec.env).map((one) => asMap(one).name);
+  if (!before || !isDeepStrictEqual(programOf(container), programOf(before.container)))
     return false;
-  const had = asList(before.container.spec.env).map((entry) => asMap(entry).name);
-  const hasOtherSources =
-    asList(container.spec.envFrom).length + asList(container.spec.volumeMounts).length > 0;
+  const password = passwordOf(server, index);
+  if (!password || password.value === '' || mayBeInjected(container)) return false;
+  const hasHiddenSource = podReferences(container.origin.object).some((one) =>
+    isUnfilled(index, container.origin.object, one),
+  );
+  const texts = [
+    ...[...variablesOf(index, container).values()].map(({ value }) => value ?? ''),
+    ...[...container.files.values()].map(({ text }) => text),
+    commandOf(container),
+  ];
   return (
-    !hasOtherSources &&
-    [...variablesOf(index, container).keys()].every((name) => had.includes(name))
+    !hasHiddenSource &&
+    !asList(container.pod.volumes).some((one) => asMap(one).csi) &&
+    namesOf(container).every((name) => namesOf(before.container).includes(name)) &&
+    !texts.some((text) => password.value !== null && text.includes(password.value.trim()))
   );
 }
 
-/** The app may get its password from its image or a secret store, unless it has only lost one. */
+/** An app may get its password from its image or a secret store, so only a change counts. */
 function noPassword(target: Target): ClientProblem | null {
-  const { reached, related, login, setting, container, index, isCertain, before } = target;
-  // A script that only waits for the port needs none.
-  if (!isCertain || container.isInit) return null;
+  const { reached, related, setting, container, index, isCertain } = target;
+  if (!isCertain || mayOnlyWait(target)) return null;
   const isOfRedis = (name: string) => /redis|valkey/i.test(name) && namesPassword(name);
   const server = reached.find((one) =>
     one.setting('requirepass').state === 'hidden'
@@ -205,15 +221,25 @@ function noPassword(target: Target): ClientProblem | null {
       : wordsOf(one, 'requirepass').some((word) => word !== ''),
   );
   const hasOne =
-    login.password !== null ||
+    target.login.password !== null ||
     [
       ...related,
       ...[...variablesOf(index, container).values()].filter(({ name }) => isOfRedis(name)),
     ].some(({ name, value }) => namesPassword(name) && value !== '' && value !== 'null');
   if (!server || hasOne) return null;
+  // An heir may have no use for the address, and a check of the port needs no login.
+  const mayBeUnused =
+    otherHeirs(target, routingIn(target.release).clients).some(({ login }) => login.password) ||
+    target.scheme === 'tcp';
   return {
     origin: setting.origin,
-    severity: before?.login.password && gainsNothing(target) ? 'error' : 'warning',
+    severity:
+      server.kind === 'data' &&
+      target.client.role !== 'tool' &&
+      !mayBeUnused &&
+      cannotKnow(target, server)
+        ? 'error'
+        : 'warning',
     message: `${setting.label} has no password, nor has a variable beside it`,
     hint: `, but ${objectName(server.workload)} has one`,
     onlyIfNew: true,
@@ -239,7 +265,7 @@ export const clientLoginRules: readonly ClientRule[] = [
       "a client's password differs from the server's, or is in a key that its Secret lacks",
     severity: {
       errorWhen:
-        'the key is missing, its variable is defined too late, a change makes its URL invalid or only removes its password, or both passwords are in the same Secret or in none and cannot be overridden',
+        'the key is missing, its variable is defined too late, a change makes its URL invalid or leaves it no way to know the password, or both passwords are in the same Secret or in none and cannot be overridden',
     },
     fix: {
       summary:

@@ -115,7 +115,7 @@ export function blockedClients(release: LintedRelease, previous: LintedRelease):
     return problemAt(
       policy,
       route.isCertain && isNeeded && !mayBeUnused && !hasOtherPolicies,
-      `the policies of this release ${wasOpen ? 'no longer' : 'do not'} allow connections from ${text}`,
+      `the policies of this release ${wasOpen ? 'no longer' : 'do not'} allow connections from ${text}${route.mode === 'sentinel' ? ', or on to the master' : ''}`,
     );
   });
   return errorsFirst(problems);

@@ -32,7 +32,7 @@ export interface TriedRoute extends RouteTry {
   readonly name: string;
   readonly service: string | null;
   readonly place: Place;
-  /** False for an init container's route and an uncertain one, which decide no client's state. */
+  /** False for a route that may be unused or only waited for, which decides no client's state. */
   readonly counts: boolean;
   /** Whether `--through` with the Service takes the same way. */
   readonly isPlain: boolean;

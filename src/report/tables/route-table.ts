@@ -13,7 +13,7 @@ export function routeTable(routes: readonly RouteResult[]): {
   readonly note: string;
 } {
   const cellsOf = (one: RouteResult) => [
-    one.setting,
+    one.isLoginAssumed ? `${one.setting} (login not judged)` : one.setting,
     one.service ?? '–',
     one.before,
     one.after ?? '–',

@@ -5,6 +5,7 @@ import { placeOf } from '../../kube/place.ts';
 import type { RouteTry, TriedClient, TriedRoute } from '../../model/application/routes.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
+import { mayOnlyWait } from '../../source/routes/route.ts';
 import { holdsPassword } from '../../source/routes/routing.ts';
 import { likelyNumber } from '../../source/server/likely.ts';
 import type { Setup } from '../../source/setup.ts';
@@ -33,20 +34,36 @@ export function planTries(routing: Routing, deployed: Deployed): readonly Planne
       isDeployed: deployed.objects.includes(workload),
       isTool: role === 'tool',
       ...(reason && { reason }),
-      routes: routes.map((route) => planRoute(routing, deployed, route)),
+      routes: routes.map((route) => planRoute(routing, deployed, route, routes)),
     };
   });
 }
 
-function planRoute(routing: Routing, deployed: Deployed, route: Route): PlannedRoute {
+function planRoute(
+  routing: Routing,
+  deployed: Deployed,
+  route: Route,
+  all: readonly Route[],
+): PlannedRoute {
   const { container, setting, addresses, unknown } = route;
   const { object, path, line } = setting.origin;
+  // With the run's own login, this route would hide a refused one to the same Service.
+  const lacksLogin =
+    !route.login.password &&
+    !unknown &&
+    all.some(
+      (one) =>
+        one.container === container &&
+        one.login.password &&
+        one.mode === route.mode &&
+        one.addresses[0]?.service === addresses[0]?.service,
+    );
   return {
     container: container.name,
     name: setting.label,
     service: addresses.find(({ service }) => service)?.service?.metadata.name ?? null,
     place: placeOf(object, path, line),
-    counts: route.isCertain && !container.isInit,
+    counts: route.isCertain && !mayOnlyWait(route) && !lacksLogin,
     isPlain: route.mode === 'plain' && addresses.every(({ pod }) => pod === null),
     ...(setting.isInherited && { key: `${objectName(object)} ${path.at(-1)}` }),
     tries: unknown

@@ -95,6 +95,14 @@ export function isTurnedOff(setting: Setting, related: readonly Setting[]): bool
 
 type Parts = Pick<Route, 'masterName' | 'login' | 'sentinelLogin' | 'database' | 'tls'>;
 
+/** Frameworks keep the master's name under options of their own, such as a broker's. */
+function onlyMasterName(address: Setting, all: readonly Setting[]): readonly Setting[] {
+  const named = all.filter(({ name }) => partOfName(name) === 'masterName');
+  const isAkin = ({ name }: Setting): boolean =>
+    redisWord.test(name) || readName(name).words[0] === readName(address.name).words[0];
+  return new Set(named.map(({ value }) => value)).size === 1 ? named.filter(isAkin) : [];
+}
+
 /** What the address itself says goes before the settings beside it. */
 export function connectionOf(
   setting: Setting,
@@ -118,6 +126,7 @@ export function connectionOf(
     ...inline('db', /^(?:\/[a-z][\w.-]*)?\/(\d+)(?=[/?#]|$)/i.exec(options)?.[1]),
     ...related,
     ...inline('password', user === undefined ? password : undefined),
+    ...(/sentinel/.test(scheme) || isOfSentinel(setting) ? onlyMasterName(setting, all) : []),
     // REDIS_PASSWORD also goes with CACHE_REDIS_HOST, and with the URL of a broker.
     ...all.filter(({ name, within }) => {
       const { part, connection } = readName(name);

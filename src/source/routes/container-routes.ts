@@ -1,6 +1,7 @@
 /** Makes a container's routes from its settings. */
 import { objectName } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
+import { asList } from '../../model/json-value.ts';
 import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { redisWord } from '../select/source-index.ts';
 import type { Container } from '../server/pod.ts';
@@ -14,7 +15,7 @@ import {
   portSettingOf,
   relatedTo,
 } from './connection.ts';
-import { assumedPort, follow, locate, type Network } from './follow.ts';
+import { assumedPort, blockedMaster, follow, locate, type Network } from './follow.ts';
 import { addressesIn, isHostOf, type WrittenAddress, type WrittenHost } from './hosts.ts';
 import { type Address, type Defect, isSameSetting, type Route, type Setting } from './route.ts';
 import { settingsOf } from './settings.ts';
@@ -125,7 +126,11 @@ function routesAt<S extends Server>(
       !settings.some((one) => isOfSentinel(one) || partOfName(one.name) === 'masterName') &&
       !connection.masterName;
     const own = sharesHost && portSetting === sentinelsPort ? sentinelsPort : setting;
-    const unknown = unknownOf(reading, addresses);
+    const unknown = unknownOf(reading, container, addresses);
+    const onward =
+      reachesSentinels && connection.masterName
+        ? blockedMaster(reading.network, container.origin.object)
+        : null;
     return {
       ...connection,
       container,
@@ -133,7 +138,10 @@ function routesAt<S extends Server>(
       setting: own,
       related,
       scheme,
-      addresses: unknown ? addresses.map((one) => ({ ...one, defect: null })) : addresses,
+      addresses: addresses.map((one) => ({
+        ...one,
+        defect: unknown ? null : (one.defect ?? onward),
+      })),
       unknown,
       isCertain:
         written.isCertain &&
@@ -216,6 +224,7 @@ function urlDefect({ unexpanded }: Setting, { scheme, userInfo }: WrittenAddress
 
 function unknownOf<S extends Server>(
   { network }: Reading<S>,
+  { pod }: Container,
   addresses: readonly Address[],
 ): Route['unknown'] {
   const isFollowed = ({ service, port, defect }: Address): boolean =>
@@ -228,9 +237,11 @@ function unknownOf<S extends Server>(
   });
   if (!first) return unknown('the manifests do not show its value', true);
   const { host, port, service } = first;
+  const mayHaveSidecar = [...asList(pod.containers), ...asList(pod.initContainers)].length > 1;
   if (/[^a-z\d.-]/.test(host) || Number.isNaN(port))
     return unknown('its address has a placeholder', true);
-  if (/^(localhost|127\.[\d.]+)$/.test(host)) return unknown('its host is local to the pod', true);
+  if (/^(localhost|127\.[\d.]+)$/.test(host))
+    return unknown('its host is local to the pod', mayHaveSidecar);
   if (!service) return unknown('its host is no Service of this Redis', network.hasOperator);
   return serviceLabels(service) === null || network.hasOperator
     ? unknown(`the manifests do not show where ${objectName(service)} leads`, true)

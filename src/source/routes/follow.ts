@@ -26,6 +26,7 @@ export interface Network<S extends Server = Server> {
   readonly index: SourceIndex;
   /** Where objects go if they name no namespace. */
   readonly namespace: string | undefined;
+  readonly servers: readonly S[];
   readonly services: readonly KubeObject[];
   readonly backends: ReadonlyMap<KubeObject, Backends<S>>;
   /** An operator's pods and Services are in no manifest. */
@@ -75,7 +76,7 @@ export function networkOf<S extends Server>(
     );
     if (proxy) backends.set(service, { servers: [], proxy });
   }
-  return { index, namespace, services, backends, hasOperator };
+  return { index, namespace, servers, services, backends, hasOperator };
 }
 
 function workloadsByLabel(
@@ -212,6 +213,25 @@ export function follow<S extends Server>(
       : null;
   };
   return { proxy, behind, reached, defect: defect() };
+}
+
+/** A Sentinel only names the master, which its client then dials directly. */
+export function blockedMaster({ index, servers }: Network, client: KubeObject): Defect | null {
+  const policies = servers
+    .filter(({ kind }) => kind === 'data')
+    .flatMap((server) =>
+      listeningPorts(server).map((port) =>
+        blockingPolicy(index, { from: client, to: server.workload, port }),
+      ),
+    );
+  const [object] = policies;
+  return object && !policies.includes(undefined)
+    ? {
+        kind: 'policy',
+        text: `${objectName(object)} blocks connections to the master that the Sentinels name`,
+        object,
+      }
+    : null;
 }
 
 /** The port that the app's code must have where no setting names one: the first that leads to Redis. */

@@ -157,3 +157,8 @@ export function asksSentinels({ routes }: Client): boolean {
         )),
   );
 }
+
+/** Whether the container may only wait for the port, as an init container or `wait-for kv:6379` does. */
+export function mayOnlyWait({ container, setting, scheme }: Route): boolean {
+  return container.isInit || (setting.kind === 'command' && setting.name === '' && scheme === '');
+}

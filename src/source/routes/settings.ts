@@ -16,7 +16,7 @@ export const placeholder =
 const redisFile = /^file (redis|valkey)\.(ya?ml|json|toml|properties)$/;
 const programFile = /\.(py|[cm]?[jt]s|rb|php|lua|exs?|go|java)$/;
 /** A variable may hold flags or a whole file. */
-const holdsKeys = /(^|\s)-\S+[= ]|^\{\s*"|\n[^@]/;
+const holdsKeys = /(^|\s)-\S+[= ]|^[[\s]*\{\s*"|\n[^@]/;
 /** Many workloads mount the same files. */
 const keysOfFile = cachedByText(1_000_000, (text) => keysIn(text, false));
 

@@ -38,10 +38,7 @@ export function isAbsent(container: Container, given: string, before: readonly C
       mount.source === 'configMap' &&
       files.some((one) => mountAt(container, one)?.name === mount.name)
     );
-  const { object, path: podPath } = container.podOrigin;
-  const annotations = asMap(fieldAt(object, [...podPath.slice(0, -1), 'metadata', 'annotations']));
-  // A webhook, such as Vault's, may add a volume.
-  if (Object.keys(annotations).some((key) => /inject|vault/.test(key))) return false;
+  if (mayBeInjected(container)) return false;
   const mayWrite = ({ words: [program = '', ...operands], output }: Command): boolean => {
     const writesOperands = !/^(\[\[?|test|echo|printf|cat)$/.test(program);
     return [output ?? '', ...(writesOperands ? operands : [])].some(
@@ -54,4 +51,10 @@ export function isAbsent(container: Container, given: string, before: readonly C
     );
   };
   return imageLacks(container, path) && !before.some(mayWrite);
+}
+
+/** Whether the pod asks a webhook, such as Vault's, which may add volumes and variables. */
+export function mayBeInjected({ podOrigin: { object, path } }: Container): boolean {
+  const annotations = asMap(fieldAt(object, [...path.slice(0, -1), 'metadata', 'annotations']));
+  return Object.keys(annotations).some((key) => /inject|vault/.test(key));
 }

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { leftOutClients } from '../../../../src/init/plan/clients.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { comparing, lintObjects } from '../../../../src/lint/findings.ts';
+import { planTries } from '../../../../src/run/routes/plan-tries.ts';
 import { chooseService } from '../../../../src/source/parts/services/choose-service.ts';
 import { namesHost } from '../../../../src/source/routes/hosts.ts';
 import { defectOf } from '../../../../src/source/routes/route.ts';
@@ -17,7 +18,10 @@ interface App {
   files?: Record<string, string>;
 }
 
-function sourceOf(app: App, { name = 'sessions', port = 6379, apps = ['web'], admits = '' } = {}) {
+function sourceOf(
+  app: App,
+  { name = 'sessions', port = 6379, apps = ['web'], admits = '', ports = [] } = {},
+) {
   const object = (kind, named, rest, apiVersion = 'v1') => ({
     apiVersion,
     kind,
@@ -40,7 +44,7 @@ function sourceOf(app: App, { name = 'sessions', port = 6379, apps = ['web'], ad
     envFrom: app.envFrom && [{ configMapRef: { name: 'shared' } }],
     volumeMounts: app.files && [{ name: 'files', mountPath: '/config' }],
   };
-  const ingress = [{ from: [{ podSelector: { matchLabels: { app: admits } } }] }];
+  const ingress = [{ from: [{ podSelector: { matchLabels: { app: admits } } }], ports }];
   const all = [
     workload('StatefulSet', 'kv', {
       containers: [
@@ -55,7 +59,7 @@ function sourceOf(app: App, { name = 'sessions', port = 6379, apps = ['web'], ad
     ...apps.map((one) =>
       workload('Deployment', one, {
         containers: [{ ...container, name: one }],
-        volumes: [{ name: 'files', configMap: { name: 'files' } }],
+        volumes: app.files && [{ name: 'files', configMap: { name: 'files' } }],
       }),
     ),
     ...(admits
@@ -205,7 +209,7 @@ test.each([
 
 test.each([
   { value: 'redis://cache.example.com', mayBeThisRedis: false },
-  { value: 'redis://127.0.0.1:6379', mayBeThisRedis: true },
+  { value: 'redis://127.0.0.1:6379', mayBeThisRedis: false },
   { value: 'sessions.<NAMESPACE>:6379', mayBeThisRedis: true },
   { value: `redis://\${HOST}`, mayBeThisRedis: true },
 ])('a move to $value is unknown, and no error', ({ value, mayBeThisRedis }) => {
@@ -222,6 +226,7 @@ test.each([
   { env: { REDIS_HOST: 'any', REDIS_SENTINEL_PORT: '26379' }, modes: ['plain', 'sentinel'] },
   { env: { URL: 'sentinel://any:26379;sentinel://any:26379' }, modes: ['sentinel'] },
   { env: { SENTINEL_URLS: 'redis://any:26379' }, modes: ['sentinel'] },
+  { env: { NODES: '[{"host":"any","port":26379}]' }, modes: ['sentinel'] },
   { env: { URL: 'redis://any:26379' }, modes: ['plain'] },
 ])('$env has the modes $modes', ({ env, modes }) => {
   expect(routesOf({ env }).map(({ mode }) => mode)).toEqual(modes);
@@ -290,4 +295,22 @@ test.each([
   const base = sourceOf({ env: { REDIS_HOST: 'sessions', REDIS_PASSWORD: 'sesame' } });
   const head = sourceOf({ env: { REDIS_HOST: 'sessions', ...rest } });
   expect(changeOf(base, head)).toEqual([`${severity} client-password-wrong`]);
+});
+
+test("a Sentinel's client also needs a policy for the master", () => {
+  const env = { CELERY_BROKER_URL: 'sentinel://any:26379', CELERY_OPTIONS_MASTER_NAME: 'main' };
+  const under = (...ports) =>
+    sourceOf({ env }, { admits: 'web', ports: ports.map((port) => ({ port })) });
+  expect(changeOf(sourceOf({ env }), under(26379))).toEqual(['error policy-blocks-client']);
+  expect(changeOf(sourceOf({ env }), under(26379, 6379))).toEqual([]);
+});
+
+test.each<App>([
+  { env: { URL: url }, args: ['wait-for', 'sessions:6379', '--', 'serve'] },
+  { env: { URL: url, WAIT_HOSTS: 'sessions:6379' } },
+])('of %j, only the URL decides the state', (app) => {
+  const source = sourceOf(app);
+  const own = { user: null, password: 'sesame', sentinelPassword: null, tls: false, madeUp: [] };
+  const [{ routes }] = planTries(routingOfSetup(source), { ...own, ...source });
+  expect(routes.map(({ counts }) => counts)).toEqual([true, false]);
 });
