@@ -20,7 +20,7 @@ export const faultLimits: LimitsById<FaultName> = {
   'sentinel-delete': ['The Sentinel is not held, and no failover is forced while it is away.'],
   'long-outage': [
     "Sentinels stay reachable. Operators, containers in the servers' pods and pods on the host's network are not refused.",
-    'Only a Deployment whose rollout may surge gets a new pod, which stays until the run ends.',
+    'Only a Deployment whose rollout may surge gets a new pod, which stays until the run ends. One with a claim must have been seen connected.',
     'A pod that is ready and connected but does no work passes, unless the load, a probe or event lines show that. So does one that is never seen connected, as behind a proxy.',
     'The budgets of all clients count from the end of the longest back-off among them.',
     'Where `CLIENT` is denied, a connection that sends nothing stays open.',
