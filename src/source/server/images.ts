@@ -17,6 +17,8 @@ const systemFolder =
 export function imageLacks({ spec }: Container, path: string): boolean {
   return (
     plainImage.test(String(spec.image)) &&
+    // One is a link to the other, so a mount may be under either name.
+    !/^(\/var)?\/run\//.test(path) &&
     (!systemFolder.test(path) || /(redis|valkey|sentinel).*\.(conf|acl)$/.test(path))
   );
 }
@@ -72,7 +74,7 @@ export function bitnamiStart(
       'port bind protected-mode requirepass masterauth masteruser aclfile rename-command io-threads',
       'replica-announce-ip replica-announce-port tls-port tls-replication tls-auth-clients',
       isMaster ? '' : 'replicaof',
-      variable('RDB_POLICY') ? 'save' : '',
+      variable('RDB_POLICY') || /:[1-5]\./.test(String(spec.image)) ? 'save' : '',
       variable('DATA_DIR') ? 'dir' : '',
     ],
   };

@@ -215,7 +215,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
       wordOrigins !== undefined,
     );
     for (const step of traces.at(-1)?.trace.steps ?? []) {
-      const array = /^(\w+)\+?=\(/.exec(step.text)?.[1];
+      const array = /^(?:declare -a )?(\w+)\+?=\(/.exec(step.text)?.[1];
       if (array && !step.isConditional && text.includes(`${array}[@]`)) understood.add(step);
     }
     // With `-`, the server reads more directives from standard input.

@@ -68,7 +68,7 @@ test('a Deployment with a claim gets a second pod only if it was seen connected'
     apiVersion: 'apps/v1',
     kind: 'Deployment',
     metadata: { name: 'sql' },
-    spec: { template: { spec: { volumes } } },
+    spec: { template: { spec: { containers: [], volumes } } },
   };
   expect([true, false].map((isConnected) => mayGetPod(database, isConnected))).toEqual([
     true,

@@ -153,12 +153,12 @@ describe('a local server in the place of a younger one', () => {
     { family: 'redis', version: '7.0.15' },
   );
   /** Whether it was told by a file or by standard input, it says what it was told. */
-  const start = (args: readonly string[], options = younger) => {
+  const start = (args: readonly string[], options = younger, image = {}) => {
     program(
       'server',
       '#!/bin/sh\necho "RAN $*"\nif [ "$1" = - ]; then cat; elif [ -f "$1" ]; then cat "$1"; fi\n',
     );
-    return run(localServer(join(bin, 'server'), options), args);
+    return run(localServer(join(bin, 'server'), options, image), args);
   };
   const lines = ['port 6379', 'primaryauth "a b"', 'log-format logfmt', '#log-format x', 'save ""'];
   const config = () => {
@@ -167,6 +167,13 @@ describe('a local server in the place of a younger one', () => {
     return file;
   };
   const known = ['port 6379', 'masterauth "a b"', '#log-format x', 'save ""'].join('\n');
+
+  it('is unprotected by a bind only for an image before Redis 7', () => {
+    const file = join(data, 'bound.conf');
+    writeFileSync(file, 'bind 0.0.0.0\nprotected-mode yes\n');
+    expect(start([file], younger, { version: '6.2' })).toContain('--protected-mode no');
+    expect(start([file], younger, { version: '7.0' })).not.toContain('--protected-mode no');
+  });
 
   it('is not given unknown options from its config file', () => {
     const file = config();

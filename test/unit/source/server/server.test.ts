@@ -182,6 +182,7 @@ const bitnami = (env: object, more = {}): Parts => ({
 });
 
 test.each<[string, string, Parts]>([
+  ['a declared array', 'yes', withArray('declare -a ARGS=(--appendonly yes)')],
   ['an array', 'yes', withArray('ARGS=()', 'ARGS+=("--appendonly" yes)')],
   [
     'an array that a branch extends',

@@ -13,6 +13,7 @@ import { launcherScript } from './launcher.ts';
 import { foldersNeededBy } from './package-root.ts';
 import { type Programs, programsFor } from './programs.ts';
 import { type Refusal, refusalInLog, refusalMessage } from './refusals.ts';
+import { exporterLacksTls } from './stand-ins.ts';
 import type { Tools } from './tools.ts';
 import type { YoungerOptions } from './younger-options.ts';
 
@@ -134,6 +135,10 @@ export class ImageStore {
         } else if (lacksPipefail(log)) {
           this.#options.onToolFailure(
             `a script in ${reference} sets pipefail, which this machine's sh lacks and that of newer images has; run with --provider kind`,
+          );
+        } else if (log.includes(exporterLacksTls)) {
+          this.#options.onToolFailure(
+            `${reference}: ${exporterLacksTls}; run with --provider kind`,
           );
         } else if (missing) missed(missing);
         else if (standIn) refused(refusalInLog(standIn, log));

@@ -202,7 +202,7 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
   const files: Record<string, { file: string; script?: string }> = {};
   // The Valkey image has the redis-* names too.
   for (const name of valkeyFirst ? ['valkey', 'redis'] : ['redis']) {
-    const script = localServer(`/usr/local/libexec/image/${name}-server`, younger, match.bitnami);
+    const script = localServer(`/usr/local/libexec/image/${name}-server`, younger, match);
     files[`${name}-server`] = { file: server, script };
     // The program goes by its own name, and Redis's does not know Valkey's names.
     for (const tool of ['sentinel', 'check-aof', 'check-rdb'])

@@ -1,7 +1,10 @@
 import { failurePipe } from './busybox.ts';
+import type { Match } from './image-match.ts';
 import type { YoungerOptions } from './younger-options.ts';
 
 /** Wrappers that let a local program take the place of one in a public image. */
+
+export const exporterLacksTls = 'this stand-in for redis_exporter speaks no TLS';
 
 /**
  * Lets a local program play the server of a public image. Those images are built with protected
@@ -9,15 +12,17 @@ import type { YoungerOptions } from './younger-options.ts';
  * pods unless configured otherwise. An older server also stops at options that came after it. They
  * are removed from the arguments and from the configuration, which is read from standard input if
  * its file cannot be written.
- * @param isProtected the image's build keeps protected mode on, as Bitnami's does
+ * @param image the build of Bitnami's keeps protected mode on, and before Redis 7 any `bind` turns it off
  */
 export function localServer(
   program: string,
   { leftOut, renamed }: YoungerOptions,
-  isProtected = false,
+  image: Partial<Pick<Match, 'bitnami' | 'version'>> = {},
 ): string {
+  const isProtected = image.bitnami === true;
+  const afterBind = `[ -f "$1" ] && grep -qiE '^[[:space:]]*bind[[:space:]]' "$1" && set -- "$@" --protected-mode no\n`;
   return `#!/bin/sh
-case "$*" in
+${Number.parseInt(image.version ?? '', 10) < 7 ? afterBind : ''}case "$*" in
   -v|--version|-h|--help|--test-memory*|--check-system) exec ${program} "$@" ;;
   ${isProtected ? '*' : '*--protected-mode*|*--sentinel*'}) ;;
   *) if ! { [ -f "$1" ] && grep -qiE '^[[:space:]]*protected-mode[[:space:]]' "$1"; }; then
@@ -140,7 +145,7 @@ while [ $# -gt 0 ]; do
   shift
 done
 case "$address" in
-  rediss://*) echo "this stand-in for redis_exporter speaks no TLS" >&2; exit 1 ;;
+  rediss://*) echo "${exporterLacksTls}" >&2; exit 1 ;;
 esac
 server=\${address#*://}
 case "$server" in
