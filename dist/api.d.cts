@@ -21,7 +21,7 @@ export declare class ChaosError extends Error {
   }>;
 }
 
-export type CheckId = "app-consumers-resume" | "app-survives" | "auth-enforced" | "client-survives" | "consumers-resume" | "counter-continuity" | "data-kept" | "endpoint-follows-master" | "expected-failure" | "fault-landed" | "identity-kept" | "ip-rewrite" | "jobs-done" | "jobs-processed" | "linearizable" | "load-sufficient" | "locks-exclusive" | "metrics" | "no-duplicates" | "no-ghosts" | "one-owner" | "outage-within-budget" | "probe-recovers" | "promotion" | "replication-restored" | "sentinels-agree" | "service-keeps-master" | "settings-applied" | "single-master" | "slots-covered" | "subscribers-resume" | "topology-converged" | "topology-formed" | "upgrade-accepted" | "work-resumes";
+export type CheckId = "app-consumers-resume" | "app-survives" | "auth-enforced" | "client-survives" | "consumers-resume" | "counter-continuity" | "data-kept" | "endpoint-follows-master" | "expected-failure" | "fault-landed" | "identity-kept" | "ip-rewrite" | "jobs-done" | "jobs-processed" | "linearizable" | "load-sufficient" | "locks-exclusive" | "metrics" | "no-duplicates" | "no-ghosts" | "one-owner" | "outage-within-budget" | "probe-recovers" | "promotion" | "replication-restored" | "routes-kept" | "sentinels-agree" | "service-keeps-master" | "settings-applied" | "single-master" | "slots-covered" | "subscribers-resume" | "topology-converged" | "topology-formed" | "upgrade-accepted" | "work-resumes";
 
 /** The result of one check. */
 export type CheckResult = {
@@ -382,7 +382,7 @@ export type Report = {
   readonly checks: ReadonlyArray<CheckResult>;
   readonly superseded?: ReadonlyArray<CheckResult> | undefined;
   readonly notJudged?: ReadonlyArray<{
-    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded";
+    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-unknown" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded";
     readonly check: CheckId;
     readonly subject: {
       readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
@@ -1036,6 +1036,16 @@ export type Report = {
       readonly state: "missing" | "not-applicable" | "reached" | "unknown";
       readonly text: string;
     };
+  }> | undefined;
+  readonly routes?: ReadonlyArray<{
+    readonly workload: string;
+    readonly setting: string;
+    readonly service: null | string;
+    readonly isPlain: boolean;
+    readonly isLoginAssumed: boolean;
+    readonly before: "broken" | "reads" | "unknown" | "writes";
+    readonly after: "broken" | "reads" | "unknown" | "writes" | null;
+    readonly detail: string;
   }> | undefined;
   readonly probes?: ReadonlyArray<{
     readonly name: string;
