@@ -23,6 +23,7 @@ import type {
   Texts,
   Writer,
 } from './ports.ts';
+import { reachOf } from './reach.ts';
 import { newlyRepeatedKey } from './repeated-keys.ts';
 import { randomFields, sideEffectsOf } from './side-effects.ts';
 import { kustomizeWriter } from './writers/kustomize.ts';
@@ -209,7 +210,10 @@ async function meet(
       const after = await draft.render(texts);
       if (after === null || !holds(goal, after)) continue;
       const plain = sideEffectsOf(goal, source, after, new Set());
-      const isExact = plain.accepted.length + plain.refused.length === 0;
+      // A goal may change mounted files, among which a drawn password differs in every rendering.
+      const isExact =
+        plain.accepted.length + plain.refused.length === 0 &&
+        !reachOf(source, after, new Set()).changesSecret;
       const random = isExact ? new Set<string>() : await randomIn(draft);
       const { accepted, refused } = isExact ? plain : sideEffectsOf(goal, source, after, random);
       const impact = impactOf(purpose, source, after, random);

@@ -222,7 +222,8 @@ export function dataFolderOf(server: Server): string | null {
   const folder = settingValue(server, 'dir', '.');
   if (folder === null || /[$%{]/.test(folder)) return null;
   if (folder.startsWith('/')) return posix.resolve(folder);
-  if (server.start.steps.some(({ program }) => program === 'cd')) return null;
+  if (server.start.steps.some(({ program }) => program === 'cd' || program === 'pushd'))
+    return null;
   const current = workingDir ?? (plainImage.test(String(image)) ? '/data' : null);
   return current === null ? null : posix.resolve('/', String(current), folder);
 }

@@ -122,7 +122,8 @@ export function passwordFacts(server: Server): PasswordFacts | null {
     `${given}\n${server.start.text}`.includes(String(named)) &&
     !new RegExp(`${named}:?=|\\bread\\b`).test(server.start.text);
   if (isInherited) env.push({ name: named });
-  const source = [named, 'REDISCLI_AUTH', 'REDIS_PASSWORD']
+  const usual = ['REDIS_PASSWORD', 'VALKEY_PASSWORD'];
+  const source = [named, 'REDISCLI_AUTH', ...usual]
     .map((name) => env.find((one) => one.name === name))
     .find((one) => one !== undefined);
   const isAbsent =
@@ -131,7 +132,10 @@ export function passwordFacts(server: Server): PasswordFacts | null {
   if (isAbsent) return null;
   const reference = asMap(asMap(source?.valueFrom).secretKeyRef);
   const [name, key] = [plainWord(reference.name), plainWord(reference.key)];
-  const fileVariable = source ? null : passwordFileVariable(server, named ?? 'REDIS_PASSWORD');
+  const fileVariable = source
+    ? null
+    : ((named ? [named] : usual).map((one) => passwordFileVariable(server, one)).find(Boolean) ??
+      null);
   return {
     ...(fileVariable && { fileVariable }),
     variable: /^\w+$/.exec(String(source?.name ?? ''))?.[0] ?? null,

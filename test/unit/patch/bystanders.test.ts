@@ -254,6 +254,12 @@ describe.skipIf(!(await findOnPath('helm', process.env)))('a chart', () => {
     expect(diff).toMatch(asFlag);
   });
 
+  test('changes a value beside a mounted password that the chart draws', async () => {
+    const server = fromValue('store').replace('emptyDir: {}', 'secret: { secretName: conf }');
+    const templates = secret('password: {{ randAlphaNum 9 | quote }}') + server;
+    expect((await patched(chart('appendfsync: "no"\n', templates))).diff).toContain('values.yaml');
+  });
+
   test('keeps a switch that also changes a Secret', async () => {
     const server = fromValue('store').replace('emptyDir: {}', 'secret: { secretName: conf }');
     const templates = secret('mode: {{ .Values.appendfsync | upper | quote }}') + server;

@@ -179,7 +179,7 @@ export const startCauses = [
       has([...symptoms, ...relatedSymptoms(context)], 'others-killed') &&
       (!context.hasPassword ||
         lacks(context, 'livenessProbe', ofServers(context)) ||
-        'They require a password, which their probes need too'),
+        'They require a password, so check that their probes have it too'),
     fix: {
       summary:
         'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state or on the link to the master',
