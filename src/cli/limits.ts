@@ -142,7 +142,7 @@ export const ruleLimits: LimitsById<string> = {
     'The rule accepts a preStop hook that waits for the failover, however briefly. It reports a hook with `SENTINEL FAILOVER` only if that hook also pauses writes.',
   ],
   'destructive-command-added': [
-    'A new destructive command, such as `FLUSHALL` in a Job, is an error only in the change that brings it. A command inside an image is not seen.',
+    'A new destructive command, such as `FLUSHALL` in a Job, is only a warning, unless you set `fail-on: warning`. A command inside an image is not seen.',
   ],
   'claims-left-behind': [
     'Lint does not compare the PersistentVolumeClaims that an operator creates. It also misses that Redis leaves its volumes behind when it moves to or from the namespace `default`, or a namespace that the manifests do not name. Set `fail-on: warning`, so that the skipped upgrade fails the step.',
@@ -156,7 +156,7 @@ export const ruleLimits: LimitsById<string> = {
     'Lint only warns when an unknown controller may now supply the Secret. Check that yourself.',
   ],
   'client-host-unknown': [
-    'A host that the manifests lack may exist elsewhere, so a misspelt Service is only a warning, unless you set `fail-on: warning`.',
+    'A host that the manifests lack may exist elsewhere, so a misspelt Service is an error only in the change that brings it.',
   ],
   'client-port-wrong': [
     'Lint [reads variables, flags and mounted files](reference/routes.md#what-is-read). It misses an address inside an image or a secret store, and the Services that an operator creates. Run your app to test those.',

@@ -31,7 +31,9 @@ export function lintSettings(
     return serverRules.flatMap((rule): ProposedFinding[] => {
       const { id, of, check } = rule;
       const applies = of === 'both' || of === declared.kind;
-      if (!isRunRule(id) || !applies || (isSettingRule(id) && check(declared) !== null)) return [];
+      if (!isRunRule(id) || !applies) return [];
+      // The servers confirm what lint only infers.
+      if (isSettingRule(id) && !declared.settings.isInferred && check(declared) !== null) return [];
       const asked = new Set<string>();
       const problem = check({
         ...running,

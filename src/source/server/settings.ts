@@ -33,6 +33,8 @@ export interface Settings {
   readonly fileOrigin: Origin | null;
   /** Some of the configuration comes from where the manifests do not show it. */
   readonly isOpaque: boolean;
+  /** Some of it follows from an entry point or from a script's logic, and is not plainly written. */
+  readonly isInferred: boolean;
   get(name: string): Setting;
 }
 
@@ -247,6 +249,12 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     file,
     fileOrigin,
     isOpaque: blindUntil >= 0,
+    isInferred:
+      bitnami !== null ||
+      launch?.text.includes('[@]') === true ||
+      traces
+        .flatMap(({ trace }) => trace.steps)
+        .some((step) => step.isDecided || (step.isAlwaysCalled && step.program === 'cp')),
     get(name) {
       const index = directives.findLastIndex((one) => one.name === name);
       const directive = directives[index];

@@ -25,6 +25,8 @@ export interface Step extends Omit<ShellCommand, 'line' | 'guards'> {
   readonly isChild: boolean;
   /** It is in a function that is always called, and has no condition there. */
   readonly isAlwaysCalled?: boolean;
+  /** It is a test for a file, which the mounts decide. */
+  readonly isDecided?: boolean;
   /** `set -e` is in force. */
   readonly stopsOnError: boolean;
 }
@@ -242,6 +244,7 @@ function trace(
           end: command.end,
           isConditional,
           within,
+          isDecided: results.get(index) !== null,
           isAlwaysCalled: within !== null && !isGuarded && alwaysCalled.has(within),
           output: command.output === null ? caller.output : expand(command.output),
           input: command.input === null ? null : expand(command.input),
