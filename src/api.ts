@@ -3,6 +3,8 @@
  * sets V8's flags. The commands' code is loaded on first use, as in cli.ts.
  */
 
+import type { ChangeResult } from './change/result.ts';
+import { type FailOn, parseFailOn } from './model/verdict/warning.ts';
 import { planFlags } from './cli/commands.ts';
 import type { FixResult } from './fix/result.ts';
 import type { LintResult } from './lint/result.ts';
@@ -21,7 +23,7 @@ export type { Position } from './model/errors.ts';
 export type { CheckId } from './model/verdict/finding.ts';
 export type { Verdict } from './model/verdict/verdict.ts';
 export type { Warning } from './model/verdict/warning.ts';
-export type { FaultName, FixResult, LintResult, Report };
+export type { ChangeResult, FaultName, FixResult, LintResult, Report };
 export { ChaosError, InfrastructureError, InterruptedError, UsageError };
 
 /** The result of one check. */
@@ -151,6 +153,47 @@ export async function fix(options: FixOptions): Promise<FixResult> {
   });
 }
 
+export interface ChangeOptions extends RunOptions {
+  /** A folder with the base's files, or a Git revision whose merge base with HEAD is taken. */
+  readonly base: string;
+  readonly failOn?: FailOn | undefined;
+  /** As `lint --base`: runs nothing. */
+  readonly lintOnly?: boolean | undefined;
+}
+
+/**
+ * The check of a pull request, as `run --base`. Resolves whatever the verdict.
+ * It changes the working folder while it reads the base, so no other call may overlap it.
+ */
+export async function checkChange(options: ChangeOptions): Promise<ChangeResult> {
+  const { onProgress: _, base, failOn = 'failure', lintOnly = false, ...setup } = checked(options);
+  if (typeof base !== 'string') throw new UsageError('option base: expected a folder or a Git revision');
+  if (typeof lintOnly !== 'boolean') throw new UsageError('option lintOnly: expected a boolean');
+  const request = {
+    base,
+    planPath: setup.plan ?? null,
+    source: flagsOf(setup),
+    failOn: parseFailOn('option failOn', failOn, true),
+  };
+  return withProgress(options, async (progress, signal) => {
+    if (calls.running > 1) throw new UsageError(overlap);
+    calls.isExclusive = true;
+    try {
+      const { checkAgainstRef } = await import('./change/against-ref.ts');
+      const { runnerWith } = await import('./change/runner.ts');
+      const { stateDir } = await import('./platform/state-dir.ts');
+      const runner = runnerWith({ stateDir: stateDir(), progress, signal, keepsV8Flags: true });
+      return await checkAgainstRef(request, lintOnly ? null : runner, signal);
+    } finally {
+      calls.isExclusive = false;
+    }
+  });
+}
+
+/** A call beside `checkChange` could read the base's files in place of its own. */
+const calls = { running: 0, isExclusive: false };
+const overlap = 'checkChange cannot overlap another call; await each one';
+
 function withProgress<Result>(
   { onProgress, signal }: RunOptions,
   work: (progress: Progress, signal: AbortSignal) => Promise<Result>,
@@ -187,16 +230,19 @@ async function abortable<Result>(
   { signal }: AbortOptions,
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
+  if (calls.isExclusive) throw new UsageError(overlap);
   const own = new AbortController();
   const abort = () => own.abort(new InterruptedError('aborted', { cause: signal?.reason }));
   if (signal?.aborted) abort();
   own.signal.throwIfAborted();
   signal?.addEventListener('abort', abort);
+  calls.running++;
   try {
     return await work(own.signal);
   } catch (error) {
     throw own.signal.aborted ? own.signal.reason : error;
   } finally {
+    calls.running--;
     signal?.removeEventListener('abort', abort);
   }
 }

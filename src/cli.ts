@@ -23,6 +23,10 @@ async function main(argv: readonly string[]): Promise<number> {
     const note = unusedPlansNote('.', invocation.command, invocation.flags.values);
     if (note !== null) process.stderr.write(printable(`${note}\n`));
   }
+  if ('baseRef' in invocation) {
+    const { changeCommand } = await import('./cli/change-command.ts');
+    return changeCommand(invocation.baseRef, invocation, abort.signal);
+  }
   switch (invocation.command) {
     case 'help': {
       const { helpText } = await import('./cli/help.ts');

@@ -7,19 +7,34 @@ import { compareFolders } from '../stored/compare-folders.ts';
 import { commentNote, commentVerdict } from './comment.ts';
 import { addToSummary } from './summary.ts';
 
+export const worseThanBaseline = 'The run is worse than its baseline';
+
 /**
- * Compares the run with its baseline and puts the result into the job's summary and an annotation.
- * A missing baseline, as on the first night, is a warning and not a failure.
+ * Puts the comparison with the baseline into the job's summary and the comment.
  * @returns false when the run is worse
- * @throws UsageError for a baseline that is no report, or that asked a different question
  */
 export async function heldAgainst(baseline: string, reportDir: string): Promise<boolean> {
+  const { isWorse, text, note } = compareWithBaseline(baseline, reportDir);
+  if (text) await addToSummary(text);
+  if (isWorse) commentVerdict('fail', worseThanBaseline, note);
+  else commentNote(note);
+  return !isWorse;
+}
+
+/**
+ * Annotates the result. `note` is the `text` in a fold, unless the run is worse.
+ * A missing baseline, as on the first night, is a warning and not a failure.
+ * @throws UsageError for a baseline that is no report, or that asked a different question
+ */
+export function compareWithBaseline(
+  baseline: string,
+  reportDir: string,
+): { readonly isWorse: boolean; readonly text?: string; readonly note: string } {
   if (!existsSync(baseline)) {
     core.warning(`there is no ${baseline} yet, so nothing was compared`, {
       title: 'redis-k8s-chaos: no baseline',
     });
-    commentNote('⚠️ There is no baseline yet, so nothing was compared.');
-    return true;
+    return { isWorse: false, note: '⚠️ There is no baseline yet, so nothing was compared.' };
   }
   const comparison = compareFolders({
     base: baseline,
@@ -27,7 +42,6 @@ export async function heldAgainst(baseline: string, reportDir: string): Promise<
     thresholdPercent: usualThresholdPercent,
   });
   const text = comparisonMarkdown(comparison);
-  await addToSummary(text);
   if (comparison.starved) {
     core.warning(
       `this run or ${baseline} was starved of CPU, so only lost writes and checks were compared`,
@@ -36,10 +50,8 @@ export async function heldAgainst(baseline: string, reportDir: string): Promise<
   }
   if (!comparison.regressed) {
     const caveat = comparison.starved ? '; times not compared' : meaningCaveat(comparison);
-    commentNote(folded(`Not worse than the baseline${caveat}`, [text]));
-    return true;
+    return { isWorse: false, text, note: folded(`Not worse than the baseline${caveat}`, [text]) };
   }
-  commentVerdict('fail', 'The run is worse than its baseline', text);
   const worse = [...comparison.figures, ...comparison.checks].filter(({ regressed }) => regressed);
   core.error(
     `worse than ${baseline} in ${worse.map(({ id }) => id).join(', ')}; the job summary has the figures`,
@@ -47,5 +59,5 @@ export async function heldAgainst(baseline: string, reportDir: string): Promise<
       title: 'redis-k8s-chaos: worse than the baseline',
     },
   );
-  return false;
+  return { isWorse: true, text, note: text };
 }

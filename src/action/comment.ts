@@ -10,15 +10,13 @@ import { markedTitle } from '../report/verdict-marks.ts';
 import { setOutputs } from './outputs.ts';
 import { logAnnotation } from './step-log.ts';
 
-/** A step can have several results: lint, two runs, a comparison and `fail-on`. */
+/** A step can have several results: a run, a comparison and `fail-on`. */
 interface Part {
   /** Null for a note. Any other part begins with a heading that states its verdict. */
   readonly verdict: Verdict | null;
   readonly markdown: string;
   /** What the part is about, where it is a report. */
   readonly label?: string;
-  /** What a pass lost or left open all the same; such a pass comes first. */
-  readonly loss?: string | null;
 }
 
 type Ending = 'success' | 'failure' | 'error';
@@ -37,18 +35,22 @@ export function endComment(ending: Ending): void {
   comment = null;
 }
 
-/** Adds the comment of a report that this step wrote. The first such file takes the whole comment. */
+/** Adds the comment of a report that this step wrote. */
 export async function commentReport(
   label: string,
   verdict: Verdict,
   reportDir: string,
-  loss: string | null = null,
 ): Promise<void> {
   const file = join(reportDir, commentFile);
   const markdown = await readTextOrNull(file);
   if (comment === null || markdown === null) return;
-  comment.parts.push({ verdict, markdown, label, loss });
-  comment.inReport ??= file;
+  comment.parts.push({ verdict, markdown, label });
+  commentIn(reportDir);
+}
+
+/** From now on, the comment of this report is that of the whole step. */
+export function commentIn(reportDir: string): void {
+  if (comment !== null) comment.inReport ??= join(reportDir, commentFile);
   write('error');
 }
 
@@ -97,17 +99,15 @@ function stepComment(parts: readonly Part[], ending: Ending): string {
   // An error may quote an input, and the runner masks the workflow's secrets in its log but in no file.
   const unfinished = verdictPart('error', 'The step did not finish', "The job's log says why.");
   const all = ending === 'success' || parts.some(explains) ? parts : [unfinished, ...parts];
-  const isSeveral = parts.filter(({ label }) => label).length > 1;
   const texts = all
     .toSorted(
       (a, b) =>
-        worstFirst.indexOf(a.verdict) - worstFirst.indexOf(b.verdict) ||
-        Number(Boolean(b.loss)) - Number(Boolean(a.loss)),
+        worstFirst.indexOf(a.verdict) - worstFirst.indexOf(b.verdict),
     )
     .map(({ verdict, markdown, label }) => {
       if (label === undefined) return markdown;
       if (verdict === 'pass' && ending !== 'success') return markdown.replace(/.*/, `## ${label}`);
-      return isSeveral ? markdown.replace(/.*/, `$& (${label.toLowerCase()})`) : markdown;
+      return markdown;
     });
   return `${joinBlocks(withinShares(texts).map((text) => text.trimEnd()))}\n`;
 }

@@ -31,7 +31,7 @@ export async function lintStep(
 }
 
 /** Writes the log, the summary, the comment and the verdict. The caller annotates the findings. */
-export async function reportLint(
+async function reportLint(
   result: LintResult,
   { failOn, sarif }: ActionInputs,
 ): Promise<'success' | 'failure'> {

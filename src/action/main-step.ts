@@ -5,8 +5,7 @@ import { escapeControls } from '../model/text/printable.ts';
 import { isInterrupted } from '../run/run.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { annotateUsageError } from './annotations.ts';
-import { changeStep } from './change/change-step.ts';
-import { showWayThrough } from './change/waiver-line.ts';
+import { changeStep, showWayAfterRefusal } from './change-step.ts';
 import { beginComment, endComment } from './comment.ts';
 import { defaultProvider } from './input-table.ts';
 import { readInputs } from './inputs.ts';
@@ -27,11 +26,11 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
     endComment(outcome);
     return outcome;
   } catch (error) {
-    endComment('error');
     setOutputs({ verdict: 'error' });
     if (error instanceof UsageError) {
       annotateUsageError(error);
       await addToSummary(`### redis-k8s-chaos: not run\n\n${codeBlock(error.message)}\n`);
+      if (core.getInput('base')) await showWayAfterRefusal();
     } else if (isInterrupted(error)) {
       logAnnotation('error', `${describeError(error)}, after healing`, {
         title: 'redis-k8s-chaos: interrupted',
@@ -39,6 +38,7 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
     } else {
       logAnnotation('error', describeError(error), { title: 'redis-k8s-chaos: error' });
     }
+    endComment('error');
     return 'failure';
   }
 }
@@ -48,16 +48,9 @@ async function chosenStep(signal: AbortSignal): Promise<'success' | 'failure'> {
   if (inputs.trend) return trendStep(inputs.trend, inputs);
   if (inputs.lint) return lintStep(inputs, signal);
   const plan = await planFrom(inputs.planPath, inputs.source, defaultProvider);
-  if (inputs.base === null) return (await runStep(plan, inputs, signal)).outcome;
-  return changeStep(inputs.base, plan, inputs, signal).catch(async (error: unknown) => {
-    if (error instanceof UsageError) await showWayThrough(wayAfterRefusal);
-    throw error;
-  });
+  if (inputs.base === null) return runStep(plan, inputs, signal);
+  return changeStep(inputs.base, plan, inputs, signal);
 }
-
-/** A Redis that is removed or scaled to zero on purpose looks the same as one that is by mistake. */
-const wayAfterRefusal =
-  'Correct what the error in the log names. If this change moves Redis, update the plan. If it removes Redis or scales it to zero on purpose, remove this step from the workflow and keep its job, so that a required check still reports.';
 
 /** Indented, because the text could close a fence. */
 function codeBlock(text: string): string {

@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import type { Plan } from '../model/plan.ts';
 import type { SuiteReport } from '../model/suite.ts';
 import { isDeciding } from '../report/suite/suite.ts';
-import { lossText, suiteLines, suiteText } from '../report/suite/suite-table.ts';
+import { suiteLines, suiteText } from '../report/suite/suite-table.ts';
 import { runSuite } from '../run/suite/suite.ts';
 import { annotate, annotationsOf } from './annotations.ts';
 import { commentReport } from './comment.ts';
@@ -21,7 +21,7 @@ export async function suiteStep(
   const verdict = report.suite.interrupted ? 'error' : report.verdict;
   setOutputs({ verdict, 'summary-file': summaryFile });
   await publishSummary(summaryFile);
-  await commentReport('Suite', report.verdict, resolve(plan.reportDir), lossText(report));
+  await commentReport('Suite', report.verdict, resolve(plan.reportDir));
   const checks = results.flatMap(({ row, report: ofRow }) =>
     isDeciding(row) && row.outcome !== 'skipped' && row.outcome !== 'not-run'
       ? (ofRow?.checks ?? []).map((check) => ({

@@ -31,6 +31,7 @@ type Invocation =
       readonly flags: PlanSource;
       readonly failOn: FailOn;
       readonly verifyFix: boolean;
+      readonly baseRef?: string;
     } & Output)
   | ({
       readonly command: 'lint';
@@ -39,6 +40,7 @@ type Invocation =
       readonly failOn: FailOn;
       readonly sarif: string | null;
       readonly annotations: boolean;
+      readonly baseRef?: string;
     } & Output)
   | ({
       readonly command: 'suite';
@@ -199,7 +201,9 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
     quiet: switchOf(flags, 'quiet'),
     verbose: switchOf(flags, 'verbose'),
   };
-  const failOn = parseFailOn('--fail-on', onceOf(flags, 'fail-on', 'failure'), command === 'lint');
+  const base = flags.has('base') && { baseRef: onceOf(flags, 'base', '') };
+  const isLinted = command === 'lint' || base !== false;
+  const failOn = parseFailOn('--fail-on', onceOf(flags, 'fail-on', 'failure'), isLinted);
   switch (command) {
     case 'run':
     case 'plan':
@@ -209,6 +213,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         flags: planSource(command, flags),
         failOn,
         verifyFix: switchOf(flags, 'verify-fix'),
+...base,
         ...output,
       };
     case 'lint': {
@@ -218,7 +223,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       }
       const sarif = flags.has('sarif') ? onceOf(flags, 'sarif', '') : null;
       const source = { planPath: operands[0] ?? null, flags: planSource(command, flags) };
-      return { command, ...source, failOn, sarif, annotations, ...output };
+      return { command, ...source, failOn, sarif, annotations, ...base, ...output };
     }
     case 'fix':
       return {

@@ -109,6 +109,10 @@ const failOn: FlagSpec = {
   choices: failOnLevels,
   plan: null,
 };
+const base: FlagSpec = {
+  ...own('base', 'check the change since this Git revision or folder, as for a pull request'),
+  placeholder: 'REF',
+};
 const verifyFix = own(
   'verify-fix',
   'if the run fails and writes fix.patch, run again on a patched copy and report whether the fix works',
@@ -174,7 +178,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   run: {
     summary: 'set up, load, break, observe, and judge',
     operands: [planFile],
-    flags: [...planFlags, verifyFix, failOn, json, quiet, verbose],
+    flags: [...planFlags, base, verifyFix, failOn, json, quiet, verbose],
   },
   lint: {
     summary: 'find Redis mistakes in manifests or a chart, without a cluster',
@@ -182,6 +186,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     flags: [
       ...planFlags.filter(({ plan }) => sourceFieldIds.some((id) => id === plan)),
       ...planFlags.filter(({ name }) => name.startsWith('to-')),
+      base,
       {
         ...failOn,
         description: 'with error, an error exits with 1; with warning, any finding does',

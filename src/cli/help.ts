@@ -55,6 +55,7 @@ export const commonFlags: readonly string[] = [
   '--probe',
   '--outage-budget',
   '--loss',
+  '--base',
   '--report-dir',
   '--json',
 ];

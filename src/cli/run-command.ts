@@ -10,6 +10,7 @@ import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { interruptedLines } from '../report/result-text.ts';
 import { launch, newRunId } from '../run/launch.ts';
+import type { Progress } from '../run/watch/progress.ts';
 import { errorJson } from './error-json.ts';
 import { printLines, printSummary } from './print-summary.ts';
 import { openProgress } from './progress.ts';
@@ -22,19 +23,19 @@ export interface RunOutput {
   readonly verifyFix?: boolean;
 }
 
+export function progressOf({ quiet, verbose }: RunOutput): Progress {
+  const startUs = systemClock.nowUs();
+  const elapsedMs = (): number => (systemClock.nowUs() - startUs) / 1000;
+  return openProgress({ stream: process.stderr, quiet, verbose, elapsedMs });
+}
+
 /** `run`: the exit codes are those of docs/reference/cli.md. */
 export async function runCommand(
   plan: Plan,
   output: RunOutput,
   signal: AbortSignal,
 ): Promise<number> {
-  const startUs = systemClock.nowUs();
-  const progress = openProgress({
-    stream: process.stderr,
-    quiet: output.quiet,
-    verbose: output.verbose,
-    elapsedMs: () => (systemClock.nowUs() - startUs) / 1000,
-  });
+  const progress = progressOf(output);
   const result = await launch(plan, {
     runId: newRunId(),
     stateDir: stateDir(),

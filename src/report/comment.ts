@@ -28,17 +28,25 @@ export function runComment(report: Report, lastTime: Comparison | null = null): 
   const figures = answers(report, lastTime).filter(
     ({ topic }) => topic !== 'verdict' || report.notJudged,
   );
-  const excused = report.checks.filter((one) => one.verdict === 'fail' && one.expectedRed);
-  const notes = report.verdict === 'pass' ? causesOf(report).filter((one) => !one.expected) : [];
   return commentOf(
     [summaryHeading(report), answersMarkdown(figures), firstFailure(report, 'Why')],
-    [
-      ...caveats(report, [report]),
-      ...named('Expected failures', idsOf(excused)),
-      ...notes.flatMap(({ text }) => named('Note', [text])),
-    ],
+    [...caveats(report, [report]), ...excuses(report)],
     detailsMarkdown(report),
   );
+}
+
+function excuses(report: Report): readonly string[] {
+  const excused = report.checks.filter((one) => one.verdict === 'fail' && one.expectedRed);
+  const notes = report.verdict === 'pass' ? causesOf(report).filter((one) => !one.expected) : [];
+  return [
+    ...named('Expected failures', idsOf(excused)),
+    ...notes.flatMap(({ text }) => named('Note', [text])),
+  ];
+}
+
+/** What qualifies the verdicts of these runs apart from their warnings, each once. */
+export function caveatsOfRuns(reports: readonly Report[]): readonly string[] {
+  return [...new Set([...caveats({}, reports), ...reports.flatMap(excuses)])];
 }
 
 /** A run among several. */
@@ -81,7 +89,7 @@ function commentOf(top: readonly string[], notes: readonly string[], details: st
   return withinLimit(`${joinBlocks(blocks)}\n`, wholeIn, commentBytes);
 }
 
-function firstFailure(report: Report, title: string): string {
+export function firstFailure(report: Report, title: string): string {
   const { verdict, patch } = report;
   const [first, ...others] = withDiagnostics(withFixes(causesOf(report)));
   if (verdict === 'pass' || !first) return '';
@@ -103,7 +111,7 @@ function firstFailure(report: Report, title: string): string {
 }
 
 /** What qualifies the verdict, and therefore stays above the fold. */
-function caveats({ warnings = [] }: Result, reports: readonly Report[]): readonly string[] {
+function caveats({ warnings = [] }: Partial<Result>, reports: readonly Report[]): readonly string[] {
   const sections = reports.flatMap((report) => [
     { title: 'Left behind', lines: report.leftovers ?? [] },
     // A failure has this section already, with advice.

@@ -107,7 +107,7 @@ export function replayLines(report: Report, reportDir: string, files: readonly s
 }
 
 /** What the run left out, made up or could not show. */
-function caveats(report: Report): readonly string[] {
+export function caveats(report: Report): readonly string[] {
   const { verdict, ...anyVerdict } = report;
   const { environment, workloads, probes, eventLines, notApplicable = [] } = report;
   const versions = standInsOf(environment).join('; ');

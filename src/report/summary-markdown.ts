@@ -68,17 +68,34 @@ export function summaryMarkdown(
 export function detailsMarkdown(report: Report, charts: readonly string[] = []): string {
   return joinBlocks([
     causes(report),
+    ...subjectBlocks(report),
+    warningsMarkdown(report.warnings),
+    ...noteSections(report).map(({ title, lines }) =>
+      [`### ${title}`, '', ...lines.map((line) => `- ${cell(line)}`)].join('\n'),
+    ),
+    ...charts,
+    ...recordBlocks(report),
+  ]);
+}
+
+/** The details without causes, warnings and notes, for a page that has said those. */
+export function evidenceBlocks(report: Report, hasCharts: boolean): readonly string[] {
+  return [...subjectBlocks(report), ...(hasCharts ? faultCharts(report) : []), ...recordBlocks(report)];
+}
+
+function subjectBlocks(report: Report): readonly string[] {
+  return [
     patchMarkdown(report.patch),
     clientsMarkdown(report.clients),
     workloadsMarkdown(report.workloads, report.eventLines),
     routesMarkdown(report.routes),
     probesMarkdown(report.probes),
     eventLinesMarkdown(report.eventLines),
-    warningsMarkdown(report.warnings),
-    ...noteSections(report).map(({ title, lines }) =>
-      [`### ${title}`, '', ...lines.map((line) => `- ${cell(line)}`)].join('\n'),
-    ),
-    ...charts,
+  ];
+}
+
+function recordBlocks(report: Report): readonly string[] {
+  return [
     failovers(report),
     repeats(report),
     checksMarkdown(report.checks),
@@ -87,7 +104,7 @@ export function detailsMarkdown(report: Report, charts: readonly string[] = []):
     operations(report),
     limitations(report),
     footer(report),
-  ]);
+  ];
 }
 
 function causes(report: Report): string {

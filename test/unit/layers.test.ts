@@ -14,6 +14,7 @@ const root = join(import.meta.dirname, '..', '..', 'src');
 const layers: readonly (readonly string[])[] = [
   ['.'],
   ['action', 'cli'],
+  ['change'],
   ['fix'],
   ['run', 'init', 'lint'],
   ['patch'],

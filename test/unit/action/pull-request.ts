@@ -2,9 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { vi } from 'vitest';
-import { changeStep } from '../../../src/action/change/change-step.ts';
+import { changeStep } from '../../../src/action/change-step.ts';
 import { beginComment, endComment } from '../../../src/action/comment.ts';
 import { readInputs } from '../../../src/action/inputs.ts';
+import type { RunKind } from '../../../src/change/context.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
@@ -62,13 +63,18 @@ export async function pullRequest(before: Files, changes: Files, options: Option
   runner.with({ plan: 'plan.yaml', base, ...options.inputs });
   const runs: Plan[] = [];
   const installs: Plan[] = [];
-  const install = async (one: Plan): Promise<readonly RunEvent[]> => {
-    installs.push(one);
-    return (
-      options.installs?.[installs.length - 1] ?? [
-        { atUs: 0, kind: 'routes', faultId: null, clients: [] },
-      ]
-    );
+  const run = async (one: Plan, kind: RunKind) => {
+    const ran = { report: reportOf(), failure: null, reportDir: one.reportDir, events: () => [] };
+    if (kind === 'control') return ran;
+    if (kind === 'routes') {
+      const none: RunEvent[] = [{ atUs: 0, kind: 'routes', faultId: null, clients: [] }];
+      const events = options.installs?.[installs.length] ?? none;
+      installs.push(one);
+      return { ...ran, events: () => events };
+    }
+    const report = options.reports?.[runs.length] ?? reportOf();
+    runs.push(one);
+    return { ...ran, report, failure: (kind === 'upgrade' && options.failure) || null };
   };
   const cwd = process.cwd();
   process.chdir(workspace);
@@ -77,21 +83,7 @@ export async function pullRequest(before: Files, changes: Files, options: Option
     const plan = await planFrom(inputs.planPath, inputs.source, 'kind');
     const { signal } = new AbortController();
     beginComment();
-    const outcome = await changeStep(
-      inputs.base ?? '',
-      plan,
-      inputs,
-      signal,
-      async (...args) => {
-        const [one, , , followUp] = args;
-        const report = options.reports?.[runs.length] ?? reportOf();
-        runs.push(one);
-        const passes =
-          followUp?.isSetAside(report, options.failure ?? null) || report.verdict === 'pass';
-        return { outcome: passes ? 'success' : 'failure', verdict: report.verdict };
-      },
-      install,
-    );
+    const outcome = await changeStep(inputs.base ?? '', plan, inputs, signal, run);
     const faults = runs.map((one) => one.faults.name);
     endComment(outcome);
     const { 'comment-file': _, ...outputs } = runner.values('GITHUB_OUTPUT');
@@ -103,6 +95,7 @@ export async function pullRequest(before: Files, changes: Files, options: Option
       log: runner.log(),
       outputs,
       comment: runner.comment(),
+      summary: runner.summary(),
     };
   } finally {
     endComment('error');

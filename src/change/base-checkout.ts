@@ -1,18 +1,18 @@
 import { readdir, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { UsageError } from '../../model/errors.ts';
-import { pathKind } from '../../platform/files.ts';
-import { runProcess } from '../../platform/process.ts';
+import { UsageError } from '../model/errors.ts';
+import { pathKind } from '../platform/files.ts';
+import { runProcess } from '../platform/process.ts';
 
 /** @throws UsageError for a folder that cannot be a checkout of the base branch */
-export async function requireBase(base: string): Promise<void> {
+export async function requireBase(label: string, base: string): Promise<void> {
   const advice =
-    'check the base branch out into a folder of its own first (actions/checkout, path)';
+    'check the base branch out into a folder of its own first (git worktree add, or actions/checkout with path)';
   if ((await pathKind(base)) !== 'folder' || (await readdir(base)).length === 0) {
-    throw new UsageError(`input base: ${base} is missing, empty or no folder; ${advice}`);
+    throw new UsageError(`${label}: ${base} is missing, empty or no folder; ${advice}`);
   }
   if ((await realpath(base)) === (await realpath('.'))) {
-    throw new UsageError(`input base: ${base} is the working folder; ${advice}`);
+    throw new UsageError(`${label}: ${base} is the working folder; ${advice}`);
   }
 }
 

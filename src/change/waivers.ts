@@ -1,17 +1,17 @@
 /** Which failures of the upgrade a pull request accepts. A waiver ends when the base has it too. */
-import type { CauseId } from '../../checker/causes/catalogue.ts';
-import { mayClear, reasonOf } from '../../checker/excuses.ts';
+import type { CauseId } from '../checker/causes/catalogue.ts';
+import { mayClear, reasonOf } from '../checker/excuses.ts';
 import {
   type IgnoreEntry,
   ignoreEntries,
   reasonPlaceholder,
-} from '../../kube/ignore-annotation.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { Report } from '../../model/report.ts';
-import { type CheckId, checkIds, checkTraits } from '../../model/verdict/checks.ts';
-import type { Finding } from '../../model/verdict/finding.ts';
-import type { Verdict } from '../../model/verdict/verdict.ts';
-import type { Source } from '../../source/source.ts';
+} from '../kube/ignore-annotation.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { Report } from '../model/report.ts';
+import { type CheckId, checkIds, checkTraits } from '../model/verdict/checks.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
+import type { Source } from '../source/source.ts';
 
 const startsEmpty: readonly CauseId[] = [
   'empty-after-upgrade',
@@ -77,12 +77,16 @@ export function entriesFor(
   foundRules: readonly string[],
   base: readonly KubeObject[],
 ): readonly IgnoreEntry[] {
-  const used = base.flatMap(ignoreEntries).map(({ id }) => id);
   const ids = failures.map((one) => foundRules.find((id) => covers(id, one)) ?? waivedAs(one));
-  return [...new Set(ids)].map((id) => ({
-    id,
-    reason: foundRules.includes(id) && !used.includes(id) ? null : reasonPlaceholder,
-  }));
+  return [...new Set(ids)].map((id) =>
+    foundRules.includes(id) ? entryOfRule(id, base) : { id, reason: reasonPlaceholder },
+  );
+}
+
+/** Only a reason tells the entry from one that the base has. */
+export function entryOfRule(id: string, base: readonly KubeObject[]): IgnoreEntry {
+  const isUsed = base.flatMap(ignoreEntries).some((one) => one.id === id);
+  return { id, reason: isUsed ? reasonPlaceholder : null };
 }
 
 /** The upgrade as the pull request's check judges it. Its report stays as the run wrote it. */

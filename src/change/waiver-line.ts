@@ -7,74 +7,28 @@ import {
   ignoreAnnotation,
   ignoreLine,
   reasonPlaceholder,
-} from '../../kube/ignore-annotation.ts';
-import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
-import { placeOf } from '../../kube/place.ts';
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { isCustomResource } from '../../kube/scope.ts';
-import { isComparison, serverRules } from '../../lint/catalogue.ts';
-import { failsOn } from '../../lint/gate.ts';
-import type { LintFinding, LintResult } from '../../lint/result.ts';
-import { asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { type Place, type Snippet, yaml } from '../../model/verdict/fix.ts';
-import type { Verdict } from '../../model/verdict/verdict.ts';
-import type { FailOn } from '../../model/verdict/warning.ts';
-import { owningChart } from '../../patch/writers/values/names.ts';
-import { escapedCell } from '../../report/markdown.ts';
-import { placeText, snippetMarkdown } from '../../report/text/fix-text.ts';
-import { commentNote } from '../comment.ts';
-import { logAnnotation } from '../step-log.ts';
-import { addToSummary } from '../summary.ts';
+} from '../kube/ignore-annotation.ts';
+import { type ChartOrigin, chartOriginOf, objectName } from '../kube/manifest-source.ts';
+import { placeOf } from '../kube/place.ts';
+import { podTemplatePath } from '../kube/pod-template.ts';
+import { isCustomResource } from '../kube/scope.ts';
+import { serverRules } from '../lint/catalogue.ts';
+import type { WayThrough } from './result.ts';
+import type { LintFinding, LintResult } from '../lint/result.ts';
+import { asMap, valueAt } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { type Place, yaml } from '../model/verdict/fix.ts';
+import { owningChart } from '../patch/writers/values/names.ts';
+import { placeText } from '../report/text/fix-text.ts';
 
-/** What to do about a run that fails the step with this verdict, where no waiver applies. */
-export const wayAfter: Readonly<Record<Verdict, string>> = {
-  fail: 'The set-up fails on a fresh install, and a waiver covers only the upgrade. Apply the fix that the report names, or state in the plan what you accept for good, as with assert.outageBudget, assert.mustFail or, for a cache, assert.loss.',
-  inconclusive:
-    'An inconclusive run cannot be waived. Run the job again. If the result stays, follow the advice in the report, or set fail-on-inconclusive to false in the workflow.',
-  pass: 'The run passed, but its warnings or its baseline fail the step. Fix what they name, or change fail-on or baseline in the workflow.',
-  error: 'The run could not be completed. Correct what the log names, and run the job again.',
-};
-
-/** Says in the log, the summary and the comment how a failed step can pass. `text` has no secret. */
-export async function showWayThrough(
-  text: string,
-  snippet?: Snippet,
-  place?: Place,
-): Promise<void> {
-  // The runner keeps ten annotations of a level, and a failed run may use up the errors.
-  logAnnotation('notice', snippet ? `${text}\n${snippet.text}` : text, {
-    title: 'redis-k8s-chaos: how to proceed',
-    ...(place?.file !== undefined && { file: place.file }),
-    ...(place?.line !== undefined && { startLine: place.line }),
-  });
-  const block = snippet ? snippetMarkdown(snippet) : [];
-  const markdown = ['### How to proceed', '', escapedCell(text), '', ...block, ''].join('\n');
-  await addToSummary(markdown);
-  commentNote(markdown);
-}
-
-/** The lines that suppress those of lint's findings which fail the step. */
-export function showSuppressions(
-  result: LintResult,
-  objects: readonly KubeObject[],
-  failOn: FailOn,
-): Promise<void> {
-  const findings = result.findings.filter(
-    (one) =>
-      (one.severity === 'error' && isComparison(one)) ||
-      failsOn(failOn, { ...result, findings: [one] }),
-  );
-  const entries = findings.map(({ id }) => ({ id, reason: null }));
-  return showWaiverLines(entries, objects, { ...result, findings });
-}
+const opening = 'Fix the change. If you have prepared for it or accept its effect,';
 
 /** A rule's entry goes on each object that its findings name, and a check's on the servers. */
-export async function showWaiverLines(
+export async function waiverLines(
   entries: readonly IgnoreEntry[],
   objects: readonly KubeObject[],
   { findings, suppressed, servers }: LintResult,
-): Promise<void> {
+): Promise<readonly WayThrough[]> {
   const named = (name: string | undefined) => objects.find((one) => objectName(one) === name);
   const ofServers = named(servers[0]?.workload) ?? objects.find(isCustomResource) ?? objects[0];
   const holdersOf = ({ id, fix }: LintFinding) => {
@@ -93,13 +47,13 @@ export async function showWaiverLines(
     const holders = ofRule?.flatMap(holdersOf) ?? [ofServers];
     return holders.flatMap((object) => (object ? { object, entry } : []));
   });
+  const ways: WayThrough[] = [];
   for (const [object, own] of Map.groupBy(placed, (one) => one.object)) {
     const added = own.map(({ entry }) => entry);
     const spot = await spotFor(object);
     if (spot === null) {
-      await showWayThrough(
-        `Fix the change. No value of the chart was found that annotates ${objectName(object)}, and accepting the change takes this annotation there: ${ignoreLine(added)}`,
-      );
+      ways.push({ text:
+        `Fix the change. No value of the chart was found that annotates ${objectName(object)}, and accepting the change takes this annotation there: ${ignoreLine(added)}`});
       continue;
     }
     const { keys, path, place, note } = spot;
@@ -110,12 +64,12 @@ export async function showWaiverLines(
     const reason = added.some((one) => one.reason !== null)
       ? `, with a new reason in place of ${reasonPlaceholder}`
       : '';
-    await showWayThrough(
-      `Fix the change. If you have prepared for it or accept its effect, set this in ${placeText(place)}${reason}.${note}`,
-      yaml(...lines.map((line, depth) => `${'  '.repeat(depth)}${line}`)),
-      place,
-    );
+    ways.push({ text:
+      `${ways.length === 0 ? opening : 'Also'} set this in ${placeText(place)}${reason}.${note}`,
+snippet: yaml(...lines.map((line, depth) => `${'  '.repeat(depth)}${line}`)),
+place});
   }
+  return ways;
 }
 
 interface Spot {

@@ -1,19 +1,18 @@
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { mappedImage } from '../../kube/images.ts';
-import { imagesOf, withImages } from '../../kube/pod-template.ts';
-import { describeError } from '../../model/errors.ts';
-import { asMap } from '../../model/json-value.ts';
-import type { Plan } from '../../model/plan.ts';
-import { emptySource, type PlanSource } from '../../plan/plan-source.ts';
-import { pathKind } from '../../platform/files.ts';
-import { imagesWithoutStandIn } from '../../provider/embedded/image-scripts.ts';
-import { planFrom, readPlan } from '../../source/plan-from.ts';
-import { selectRedis } from '../../source/select/select-redis.ts';
-import { whereOf } from '../../source/target/where.ts';
-import { defaultProvider } from '../input-table.ts';
-import type { ActionInputs } from '../inputs.ts';
+import { mappedImage } from '../kube/images.ts';
+import { imagesOf, withImages } from '../kube/pod-template.ts';
+import { describeError, UsageError } from '../model/errors.ts';
+import { asMap } from '../model/json-value.ts';
+import type { Plan } from '../model/plan.ts';
+import { emptySource, type PlanSource } from '../plan/plan-source.ts';
+import { pathKind } from '../platform/files.ts';
+import { imagesWithoutStandIn } from '../provider/embedded/image-scripts.ts';
+import { planFrom, readPlan } from '../source/plan-from.ts';
+import { selectRedis } from '../source/select/select-redis.ts';
+import { whereOf } from '../source/target/where.ts';
+import type { ChangeContext, ChangeRequest } from './context.ts';
 import { inBase } from './base-checkout.ts';
 import { comparisonObstacle, doubtAbout } from './doubts.ts';
 import { withoutDrawn } from './drawn-values.ts';
@@ -28,6 +27,8 @@ export interface Comparison {
   readonly from: BaseSetup | Skip;
   /** How the plan's assertions may be weaker than the base's. */
   readonly weakened?: readonly string[];
+  /** Two renderings of a changed set-up, which differ in what a chart draws anew. */
+  readonly renderings?: readonly [SetupDigest['objects'], SetupDigest['objects']];
 }
 
 export interface BaseSetup {
@@ -47,16 +48,14 @@ export interface Skip {
   readonly why: string;
 }
 
-type Inputs = Pick<ActionInputs, 'planPath' | 'source'>;
-
-/** Compares the working folder with the base. Whatever cannot be read counts as a change. */
-export async function compareWithBase(
-  base: string,
-  plan: Plan,
-  inputs: Inputs,
-  signal: AbortSignal,
-): Promise<Comparison> {
-  const obstacle = await comparisonObstacle(base, inputs.planPath, plan, signal);
+/**
+ * Compares the working folder with the base. Whatever cannot be read counts as a change.
+ * @throws UsageError for a command's settings with which no change could ever be compared
+ */
+export async function compareWithBase(inputs: ChangeContext): Promise<Comparison> {
+  const { base, plan, defaultProvider, signal } = inputs;
+  const obstacle = await comparisonObstacle(inputs);
+  if (obstacle !== null && !inputs.workflowInputs) throw new UsageError(`--base: ${obstacle}`);
   if (obstacle !== null) return notCompared('warning', obstacle);
   const context = { where: await whereOf(plan, 'r0', signal), base: await realpath(base), signal };
   const unreadable = (what: string) => (error: unknown) => {
@@ -106,10 +105,12 @@ export async function compareWithBase(
           needsHelm: differs('hidden'),
         })
       : { level: 'notice', why: 'the objects to deploy are the same as in the base' };
-    return { whyRun: 'the set-up changes', baseSettings: old.settings, from, weakened };
+    const again = typeof headAgain === 'string' ? head : headAgain;
+    const renderings = [again.objects, head.objects] as const;
+    return { whyRun: 'the set-up changes', baseSettings: old.settings, from, weakened, renderings };
   }
   const whyRun = isDeepStrictEqual(old.file?.values, file?.values)
-    ? await doubtAbout(base, plan)
+    ? await doubtAbout(inputs)
     : `the plan ${inputs.planPath} ${old.file === null ? 'is new' : 'changes'}`;
   return {
     whyRun,
@@ -159,7 +160,7 @@ export async function planFile(
   return (await pathKind(path)) === 'missing' ? null : readPlan(path, signal);
 }
 
-export function settingsOf(file: PlanSource | null, { source }: Inputs): PlanSource {
+export function settingsOf(file: PlanSource | null, { source }: ChangeRequest): PlanSource {
   const values = { ...file?.values, ...source.values };
   const origins = { ...file?.origins, ...source.origins };
   return { values, origins };

@@ -1,34 +1,29 @@
 /** Why a pull request may change a run although the plan and the set-up look the same. */
 import { glob, readFile } from 'node:fs/promises';
 import { isAbsolute, join, normalize } from 'node:path';
-import { filesSet } from '../../kube/helm/chart-values.ts';
-import type { Plan } from '../../model/plan.ts';
-import { pathKind } from '../../platform/files.ts';
-import { actionInputs } from '../input-table.ts';
-import { inputLines } from '../inputs.ts';
+import { filesSet } from '../kube/helm/chart-values.ts';
+import type { Plan } from '../model/plan.ts';
+import { pathKind } from '../platform/files.ts';
+import type { ChangeContext } from './context.ts';
 import { commitOf } from './base-checkout.ts';
 import { certificateFiles } from './setup-digest.ts';
 
 /** Why the two checkouts cannot be compared at all; null when they can. */
-export async function comparisonObstacle(
-  base: string,
-  planPath: string | null,
-  plan: Plan,
-  signal: AbortSignal,
-): Promise<string | null> {
+export async function comparisonObstacle({ base, planPath, plan, workflowInputs, signal }: ChangeContext): Promise<string | null> {
   if (plan.setup.existing) return 'an existing set-up has no files to compare';
   const outside = [...(planPath === null ? [] : [planPath]), ...pathsOf(plan)].find(isOutside);
   if (outside !== undefined) {
     return `${outside} is no relative path within the repository, so it cannot be read from the base`;
   }
-  const commit = await commitOf('.', signal);
+  // Outside a workflow, the change may not be committed yet.
+  const commit = workflowInputs ? await commitOf('.', signal) : null;
   return commit !== null && commit === (await commitOf(base, signal))
     ? `both checkouts are of commit ${commit.slice(0, 12)}, so there is no change to judge`
     : null;
 }
 
 /** The first reason to run although the plan and the set-up are unchanged; null without one. */
-export async function doubtAbout(base: string, plan: Plan): Promise<string | null> {
+export async function doubtAbout({ base, plan, workflowInputs }: ChangeContext): Promise<string | null> {
   if (process.env.GITHUB_EVENT_NAME === 'pull_request_target') {
     return 'on pull_request_target the checkout may not have the changes of the pull request';
   }
@@ -36,13 +31,17 @@ export async function doubtAbout(base: string, plan: Plan): Promise<string | nul
   if (plan.setup.steps?.some(({ command }) => command !== undefined)) {
     return 'a command among the steps may read any file';
   }
-  const [ours, theirs] = [await workflowFiles('.'), await workflowFiles(base)];
+  const filesIn = (root: string) => workflowFiles(root, workflowInputs !== undefined);
+  const [ours, theirs] = [await filesIn('.'), await filesIn(base)];
   const changed = [...ours.keys(), ...theirs.keys()].find(
     (file) => ours.get(file) !== theirs.get(file),
   );
   if (changed !== undefined) return `${changed} changes`;
-  const computed = computedInput([...ours.values()].join('\n'));
-  return computed === null
+  // An image may be tagged with the commit, and both sides are read with that input.
+  const texts = [...ours.values()].join('\n');
+  const [computed] =
+    Object.entries(workflowInputs ?? {}).find(([, lines]) => lines.some((line) => !texts.includes(line))) ?? [];
+  return computed === undefined
     ? null
     : `input ${computed} is not spelled out in the workflow, so it may differ for the base`;
 }
@@ -63,24 +62,15 @@ function isOutside(path: string): boolean {
 }
 
 /** The texts of the running workflow, and of the workflows and actions that may lead to this step. */
-async function workflowFiles(root: string): Promise<ReadonlyMap<string, string>> {
+async function workflowFiles(root: string, isAction: boolean): Promise<ReadonlyMap<string, string>> {
   const running = /\.github\/workflows\/[^@]+/.exec(process.env.GITHUB_WORKFLOW_REF ?? '')?.[0];
   const texts = new Map<string, string>();
-  for await (const file of glob('.github/{workflows,actions}/**/*.{yml,yaml}', { cwd: root })) {
+  const patterns = ['.github/{workflows,actions}/**/*.{yml,yaml}', '.gitlab-ci.yml'];
+  for await (const file of glob(patterns, { cwd: root })) {
     if ((await pathKind(join(root, file))) !== 'file') continue;
     const text = await readFile(join(root, file), 'utf8');
-    const matters = running === undefined || file === running || /redis-(k8s-)?chaos/.test(text);
+    const matters = (isAction && running === undefined) || file === running || /redis-(k8s-)?chaos/.test(text);
     if (matters) texts.set(file, text);
   }
   return texts;
-}
-
-/** An input such as an image that is tagged with the commit; both sides are read with its value. */
-function computedInput(workflows: string): string | null {
-  const computed = actionInputs.find(
-    ({ name, plan }) =>
-      (name === 'plan' || (plan !== null && plan !== 'seed' && plan !== 'reportDir')) &&
-      inputLines(name).some((line) => !workflows.includes(line)),
-  );
-  return computed?.name ?? null;
 }

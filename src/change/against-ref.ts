@@ -1,0 +1,45 @@
+/** The check for the commands and the API, whose base is a folder or a Git revision. */
+import { isAbsolute, relative } from 'node:path';
+import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
+import { pathKind } from '../platform/files.ts';
+import { planFrom } from '../source/plan-from.ts';
+import { inBase, requireBase } from './base-checkout.ts';
+import { checkChange } from './check-change.ts';
+import type { ChangeRequest, Runner } from './context.ts';
+import { openGitBase } from './git-base.ts';
+import { resolveBaseDependencies } from './base-dependencies.ts';
+import type { ChangeResult } from './result.ts';
+
+type RefRequest = Pick<ChangeRequest, 'base' | 'planPath' | 'source' | 'failOn'>;
+
+/** @param runner null for the static part alone */
+export async function checkAgainstRef(
+  given: RefRequest,
+  runner: Runner | null,
+  signal: AbortSignal,
+): Promise<ChangeResult> {
+  const planPath =
+    given.planPath && isAbsolute(given.planPath) ? relative('.', given.planPath) : given.planPath;
+  const readPlan = () => planFrom(planPath, given.source, 'auto', signal);
+  const plan = await readPlan();
+  const isFolder = (await pathKind(given.base)) === 'folder';
+  if (isFolder) await requireBase('--base', given.base);
+  await using checkout = isFolder ? null : await openGitBase(given.base, signal);
+  const base = checkout?.folder ?? given.base;
+  if (checkout) {
+    runner?.say(`the base is commit ${checkout.commit.slice(0, 12)}`);
+    // The comparison says why a plan of the base cannot be read.
+    const { setup } = await inBase(base, readPlan).catch(() => plan);
+    for (const { chart, releaseName } of [...(setup.steps ?? []), setup])
+      if (chart) await resolveBaseDependencies(chart, base, process.cwd(), signal, releaseName);
+  }
+  const request: ChangeRequest = {
+    ...given,
+    planPath,
+    base,
+    defaultProvider: 'auto',
+    failOnInconclusive: true,
+  };
+  const check = () => checkChange(request, plan, runner, signal);
+  return await (runner ? check() : withConfinedSchemas(check));
+}

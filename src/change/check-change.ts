@@ -1,0 +1,145 @@
+/** The required check, which the Action, the commands and the API share. */
+import { UsageError } from '../model/errors.ts';
+import { upgradeFault } from '../model/fault.ts';
+import type { Plan } from '../model/plan.ts';
+import { hasUpgrade } from '../source/upgrade/upgraded-plan.ts';
+import { haveRoutesChanged } from './changed-routes.ts';
+import { type Comparison, compareWithBase } from './compare-with-base.ts';
+import {
+  type Block,
+  type ChangeContext,
+  type ChangeRequest,
+  ChangeState,
+  type Runner,
+  type RunningContext,
+} from './context.ts';
+import { atChangedValue, differencesOf } from './differences.ts';
+import { gateRun } from './gate.ts';
+import { gateLint, type LintedChange, lintChange } from './lint-change.ts';
+import type { ChangeResult } from './result.ts';
+import { routesStep } from './routes-step.ts';
+import { secondRedis } from './second-redis.ts';
+import { upgradeStep } from './upgrade-step.ts';
+
+/**
+ * No fault for a change that leaves Redis as it is; otherwise lint, the plan's run, the clients'
+ * routes and the upgrade from the base, until one of them fails.
+ * @param runner null for the static part alone
+ */
+export async function checkChange(
+  request: ChangeRequest,
+  plan: Plan,
+  runner: Runner | null,
+  signal: AbortSignal,
+): Promise<ChangeResult> {
+  if (hasUpgrade(plan))
+    throw new UsageError('a base adds the upgrade itself, so the plan must not name one');
+  const state = new ChangeState();
+  const context = { ...request, plan, state, signal };
+  const comparison = await compareWithBase(context);
+  const { whyRun, weakened = [], renderings } = comparison;
+  if (whyRun !== null) runner?.say(`testing, because ${whyRun}`);
+  if (weakened.length > 0) {
+    // This blocks nothing, because a required check would then forbid any such change to the plan.
+    const text = `this change is judged by its own plan, which may allow more than the base's: ${weakened.join('; ')}`;
+    state.warn('assertions changed', text, request.planPath ? { file: request.planPath } : {});
+  }
+  const linted = await lintChange(context, comparison, runner === null);
+  const { head, base } = linted?.sides ?? {};
+  const differences = head && base && renderings ? await differencesOf(base, head, renderings) : [];
+  const hasNewRoutes =
+    head && base && !plan.faults.assertOnly ? haveRoutesChanged(head, base, plan.setup) : false;
+  const block =
+    (linted && (await gateLint(linted, context))) ??
+    (runner && (await runStages({ ...context, runner }, comparison, linted, hasNewRoutes))) ??
+    gateGaps(context);
+  return {
+    verdict: state.verdict,
+    blocks: block !== null,
+    reason: block?.reason ?? scopeOfPass(state, whyRun !== null, hasNewRoutes, runner !== null),
+    changed: whyRun !== null,
+    upgradeVerdict: state.upgradeVerdict,
+    differences,
+    lint: linted && {
+      ...linted.result,
+      findings: linted.result.findings.map((one) => atChangedValue(one, differences)),
+    },
+    runs: state.runs,
+    ...(state.routes && { routes: state.routes }),
+    warningsOfBase: [...state.warningsOfBase],
+    notes: state.notes,
+    waysThrough: block?.waysThrough ?? [],
+  };
+}
+
+async function runStages(
+  given: RunningContext,
+  { whyRun, from, baseSettings }: Comparison,
+  linted: LintedChange | null,
+  hasNewRoutes: boolean,
+): Promise<Block | null> {
+  const { state, runner } = given;
+  if (whyRun === null) {
+    if (baseSettings && hasNewRoutes) return routesStep(given, baseSettings, null);
+    const text = 'the set-up, the plan and the workflow are the same as in the base';
+    state.notes.push({ level: 'notice', title: 'no run', text });
+    return null;
+  }
+  const context = withOneRedis(given, linted);
+  const fresh = await runner.run(context.plan, 'fresh-install');
+  const { report, failure, objection } = fresh;
+  const isSameRedis = baseSettings && 'why' in from && from.level === 'notice';
+  if (isSameRedis) for (const { id } of report.warnings ?? []) state.warningsOfBase.add(id);
+  const { reportDir } = context.plan;
+  const block = gateRun({ stage: 'fresh-install', reportDir, report }, failure, context);
+  if (block) return block;
+  if (objection) return { reason: objection, waysThrough: [] };
+  if (baseSettings && (!isSameRedis || hasNewRoutes)) {
+    const ofRoutes = await routesStep(context, baseSettings, fresh.events());
+    if (ofRoutes) return ofRoutes;
+  }
+  if (!('why' in from)) return upgradeStep(context, from, fresh, linted);
+  state.skipped(upgradeFault, from.why, from.level);
+  return null;
+}
+
+/** Whatever cannot be tested is a warning, which only `fail-on: warning` fails. */
+function gateGaps({ state, failOn }: ChangeContext): Block | null {
+  if (failOn !== 'warning' || !state.notes.some(({ isGap }) => isGap)) return null;
+  return {
+    reason: 'fail-on is warning, and a part of the change was not tested',
+    waysThrough: [{ text: 'Check that part yourself, and set fail-on to error.' }],
+  };
+}
+
+/** What a check that does not block has shown. */
+function scopeOfPass(
+  { verdict, upgradeVerdict }: ChangeState,
+  isChanged: boolean,
+  hasNewRoutes: boolean,
+  hasRun: boolean,
+): string {
+  if (verdict !== 'pass') return 'a run had too little evidence, which is tolerated';
+  if (!isChanged && !hasNewRoutes) return 'Redis is unchanged';
+  if (!hasRun) return 'lint does not block this change, but only run --base tests it';
+  if (!isChanged) return "Redis is unchanged, so only its clients' routes were tested";
+  return upgradeVerdict === 'skipped'
+    ? 'only a fresh install was tested'
+    : 'a fresh install and the upgrade from the base were tested';
+}
+
+/** A run tests one Redis, so beside a new one the check goes on with that of the base. */
+function withOneRedis(context: RunningContext, linted: LintedChange | null): RunningContext {
+  const { plan, source, state } = context;
+  const { head, base } = linted?.sides ?? {};
+  const second =
+    head && base && plan.setup.selector === null && secondRedis(head.objects, base.objects);
+  if (!second) return context;
+  const { selector, warning } = second;
+  state.notTested(warning);
+  return {
+    ...context,
+    plan: { ...plan, setup: { ...plan.setup, selector } },
+    source: { ...source, values: { ...source.values, selector } },
+  };
+}

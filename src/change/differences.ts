@@ -1,0 +1,172 @@
+/** What a change does to the deployed objects, for a reader. No verdict depends on it. */
+import { Document, stringify } from 'yaml';
+import { ignoreAnnotation } from '../kube/ignore-annotation.ts';
+import { chartOriginOf, objectName, type ValueChanges } from '../kube/manifest-source.ts';
+import { placeOf } from '../kube/place.ts';
+import { isComparison } from '../lint/catalogue.ts';
+import { asMap, asText, isMap, valueAt } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { redactionMark } from '../model/text/hidden-values.ts';
+import type { Place } from '../model/verdict/fix.ts';
+import type { YamlPath } from '../model/yaml/document.ts';
+import { alignment } from '../patch/alignment.ts';
+import { showsSecret } from '../patch/diff.ts';
+import { differences } from '../patch/side-effects.ts';
+import { redactor } from '../redact/redact.ts';
+import { secretNodes } from '../redact/secret-lines.ts';
+import { secretsOf } from '../redact/secrets.ts';
+import { leavesOf } from '../source/gitops/values.ts';
+import type { Source } from '../source/source.ts';
+import type { ChangeFinding, Difference } from './result.ts';
+import { wholeOf } from './waivers.ts';
+
+type Objects = readonly KubeObject[];
+
+/** One changed field, or one changed line of a text. */
+interface Row {
+  readonly object: KubeObject;
+  readonly path: YamlPath;
+  readonly line?: number;
+  readonly before: unknown;
+  readonly after: unknown;
+}
+
+const maxValueLength = 100;
+/** Each try is a run of Helm. */
+const maxTries = 6;
+
+/** @param renderings two of the head, which differ in what a chart draws anew */
+export async function differencesOf(
+  base: Source,
+  head: Source,
+  renderings: readonly [Objects, Objects],
+): Promise<readonly Difference[]> {
+  const drawn = new Set(rowsOf(...renderings).map(keyOf));
+  const rank = ({ path }: Row): number => (path.includes('metadata') ? 2 : Math.sign(path.length));
+  const rows = rowsOf(base.objects, head.objects)
+    .filter((row) => !drawn.has(keyOf(row)) && !row.path.includes(ignoreAnnotation))
+    .toSorted((a, b) => rank(a) - rank(b));
+  const places = await placesInValues(rows, base, head);
+  const isSecret = secretTest([base, head]);
+  return rows.map((row) => {
+    const { object, path, line } = row;
+    const isWhole = path.length === 0;
+    const substitute = isWhole ? 'present' : isSecret(row) ? redactionMark : null;
+    const shown = (value: unknown) => (value === undefined ? null : (substitute ?? textOf(value)));
+    const isGone = isWhole && row.after === undefined;
+    return {
+      field: fieldText(row),
+      before: shown(row.before),
+      after: shown(row.after),
+      place: isGone
+        ? { object: objectName(object) }
+        : (places.get(keyOf(row)) ?? placeOf(object, path, line)),
+    };
+  });
+}
+
+/** Moves a finding from a chart's template to the changed value, if only one can be its cause. */
+export function atChangedValue(finding: ChangeFinding, all: readonly Difference[]): ChangeFinding {
+  const { fix, message } = finding;
+  const ofObject = all.filter(({ place }) => place.object === fix.place.object);
+  const quoted = ofObject.filter(({ before, after }) =>
+    [before, after].every((text) => text !== null && message.includes(` ${text}`)),
+  );
+  const [first, ...others] = (quoted.length > 0 ? quoted : all).map(({ place }) => place);
+  const isSure = first?.value !== undefined && others.every(({ value }) => value === first.value);
+  if (!isSure || !isComparison(finding) || ofObject.length === 0) return finding;
+  return { ...finding, fix: { ...fix, place: { ...first, object: fix.place.object } } };
+}
+
+function rowsOf(before: Objects, after: Objects): readonly Row[] {
+  return differences({ objects: before }, { objects: after }).flatMap(split);
+}
+
+/** A text is compared by its lines, and a map that comes or goes by its keys. */
+function split(row: Row): readonly Row[] {
+  const { path, before, after } = row;
+  const only = before === undefined ? after : after === undefined ? before : null;
+  if (isMap(only) && typeof path.at(-1) === 'string') {
+    return Object.keys(only).flatMap((key) =>
+      split({ ...row, path: [...path, key], before: asMap(before)[key], after: asMap(after)[key] }),
+    );
+  }
+  if (typeof before !== 'string' || typeof after !== 'string' || !`${before}${after}`.includes('\n'))
+    return [row];
+  const [old, now] = [before.split('\n'), after.split('\n')];
+  return alignment(old, now).flatMap(({ start, removed, newStart, added }) =>
+    Array.from({ length: Math.max(removed, added) }, (_, at) => ({
+      ...row,
+      line: newStart + Math.min(at, added),
+      before: at < removed ? old[start + at] : undefined,
+      after: at < added ? now[newStart + at] : undefined,
+    })).filter((one) => [one.before, one.after].some((text) => /^\s*[^#\s]/.test(text ?? ''))),
+  );
+}
+
+function keyOf({ object, path, line }: Row): string {
+  return JSON.stringify([objectName(object), path, line]);
+}
+
+/** The end of the path, with an item of a list under its name or after its option. */
+function fieldText({ object, path, after }: Row): string {
+  const words = path.flatMap((key, depth) => {
+    if (typeof key === 'string') return key === 'spec' ? [] : key;
+    // The index of a removed item belongs to the base.
+    if (after === undefined && depth === path.length - 1) return [];
+    const item = (index: number) => valueAt(object, [...path.slice(0, depth), index]);
+    return asText(asMap(item(key)).name) || (/^--[a-z-]+$/.exec(String(item(key - 1))) ?? []);
+  });
+  return words.slice(-4).join('.').replace('.--', ' --');
+}
+
+function textOf(value: unknown): string {
+  const text = (typeof value === 'string' && value.trim()) || JSON.stringify(value);
+  const line = text.replaceAll(/\s+/g, ' ');
+  return line.length > maxValueLength ? `${line.slice(0, maxValueLength)}…` : line;
+}
+
+/** A value is secret by the rules that keep a line out of a patch. */
+function secretTest(sides: readonly Source[]): (row: Row) => boolean {
+  const passwords = sides.flatMap(({ chart }) => chart?.release.passwords ?? []);
+  const redact = redactor(secretsOf(sides.flatMap(wholeOf), passwords));
+  const linesIn = (value: unknown): readonly string[] =>
+    leavesOf(value ?? []).flatMap(([, leaf]) => String(leaf).split('\n').filter(Boolean));
+  const others = sides.flatMap(({ objects }) => objects).filter(({ kind }) => kind !== 'Secret');
+  const root = new Document().createNode(others, { aliasDuplicateObjects: false });
+  const byPlace = new Set(secretNodes(root).flatMap((node) => linesIn(node.toJSON())));
+  return ({ object, path, before, after }) =>
+    (object.kind.endsWith('Secret') && path[1] !== 'labels') ||
+    [before, after].some(
+      (value) =>
+        linesIn(value).some((text) => byPlace.has(text) || showsSecret(text, redact)) ||
+        showsSecret(stringify({ [String(path.at(-1))]: value }, { lineWidth: 0 }), redact),
+    );
+}
+
+/** The changed value behind each row, shown by rendering the chart with the base's value. */
+async function placesInValues(
+  rows: readonly Row[],
+  base: Source,
+  head: Source,
+): Promise<ReadonlyMap<string, Place>> {
+  const places = new Map<string, Place>();
+  const [old, chart] = [base, head].map(({ objects }) => objects.map(chartOriginOf).find(Boolean));
+  const fields = rows.filter(({ path }) => path.length > 0);
+  if (!old || !chart || fields.length === 0) return places;
+  const texts = JSON.stringify(fields.map(({ after }) => after));
+  const isQuoted = (value: unknown): number => Number(texts.includes(String(value)));
+  const changed = [...chart.values]
+    .map(([name, value]) => ({ name, value, was: old.values.get(name) }))
+    .filter(({ value, was }) => value !== was && [value, was].every((v) => typeof v !== 'object'))
+    .toSorted((a, b) => isQuoted(b.value) - isQuoted(a.value));
+  for (const { name, was } of changed.slice(0, maxTries)) {
+    const file = chart.valuesFile(name);
+    if (file?.line === undefined) continue;
+    const reverted = await chart.renderWith({ [name]: was ?? null } as ValueChanges);
+    const current = await chart.renderWith({});
+    for (const row of reverted && current ? rowsOf(reverted, current) : [])
+      places.set(keyOf(row), { object: objectName(row.object), ...file, value: name });
+  }
+  return places;
+}

@@ -1,0 +1,50 @@
+/** Whether a run blocks the change, and what to do then where no waiver applies. */
+import { describeError, UsageError } from '../model/errors.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
+import { isInterrupted } from '../run/run.ts';
+import type { Block, ChangeContext } from './context.ts';
+import type { ChangeRun } from './result.ts';
+
+const wayAfter: Readonly<Record<Verdict, string>> = {
+  fail: 'Apply the fix, because a waiver covers only the upgrade. Or state in the plan what you accept for good, as with assert.outageBudget, assert.mustFail or, for a cache, assert.loss.',
+  inconclusive:
+    'An inconclusive run cannot be waived. Run the check again. If the result stays, follow the advice in the report.',
+  pass: 'Fix what the warnings name, or set fail-on to error.',
+  error: 'Correct what the log names, and run the check again.',
+};
+
+export function blockAfter(verdict: Verdict, reason: string): Block {
+  return { reason, waysThrough: [{ text: wayAfter[verdict] }] };
+}
+
+export function isBlocking(verdict: Verdict, { failOnInconclusive }: ChangeContext): boolean {
+  return verdict === 'inconclusive' ? failOnInconclusive : verdict !== 'pass';
+}
+
+const subjects = { 'fresh-install': 'a fresh install', upgrade: 'the upgrade from the base' };
+const outcomes = {
+  fail: 'fails',
+  inconclusive: 'is inconclusive',
+  error: 'could not be completed',
+};
+
+/**
+ * Adds a run to the state.
+ * @throws the run's failure, if that is bad input or an interruption
+ */
+export function gateRun(run: ChangeRun, failure: unknown, context: ChangeContext): Block | null {
+  if (failure instanceof UsageError || isInterrupted(failure)) throw failure;
+  const { state, failOn } = context;
+  const verdict = failure === null ? run.report.verdict : 'error';
+  state.runs.push(run);
+  state.judged(verdict);
+  if (run.stage === 'upgrade') state.upgradeVerdict = verdict;
+  if (failure !== null && run.report.verdict !== 'error')
+    state.skipped('rest of the run', describeError(failure));
+  if (verdict !== 'pass' && isBlocking(verdict, context))
+    return blockAfter(verdict, `the test of ${subjects[run.stage]} ${outcomes[verdict]}`);
+  const ids = run.report.warnings?.map(({ id }) => id).join(', ');
+  return failOn === 'warning' && ids
+    ? blockAfter('pass', `fail-on is warning, and the report has warnings: ${ids}`)
+    : null;
+}

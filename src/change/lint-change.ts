@@ -1,0 +1,193 @@
+import { saidBy } from '../checker/warnings/settings.ts';
+import type { IgnoreEntry } from '../kube/ignore-annotation.ts';
+import { objectName } from '../kube/manifest-source.ts';
+import { lintObjects } from '../lint/findings.ts';
+import { failsOn } from '../lint/gate.ts';
+import { isComparison, isOfClient, isOfRelease } from '../lint/catalogue.ts';
+import { type LintSource, lintSource, readSource } from '../lint/lint.ts';
+import type { LintFinding, LintResult } from '../lint/result.ts';
+import { UsageError } from '../model/errors.ts';
+import { allowingHelmfile, isReleaseFile } from '../model/release-file.ts';
+import type { PlanSource } from '../plan/plan-source.ts';
+import { isWorkload } from '../source/select/source-index.ts';
+import type { Source } from '../source/source.ts';
+import { inBase } from './base-checkout.ts';
+import { unselectedChanges } from './second-redis.ts';
+import type { Comparison } from './compare-with-base.ts';
+import type { Block, ChangeContext, ChangeState } from './context.ts';
+import type { ChangeLint } from './result.ts';
+import { waiverLines } from './waiver-line.ts';
+import { entryOfRule, newWaivers, wholeOf } from './waivers.ts';
+
+export interface LintedChange {
+  readonly result: ChangeLint;
+  /** What lint read. It holds secrets, so it must not be printed. */
+  readonly sides: { readonly head: Source; readonly base: Source | null };
+  /** The entries by which this change accepts failures of its upgrade. */
+  readonly waivers: readonly IgnoreEntry[];
+}
+
+/**
+ * Lints the pull request's set-up and compares it with the base's. What lint cannot read gives null.
+ * That is left to the run, which knows the cluster and fails if it cannot read it either.
+ * @param isAlone whether no run follows
+ * @throws UsageError for an annotation that names no rule, which must not turn the comparison off
+ */
+export async function lintChange(
+  { base, plan, planPath, source, defaultProvider, failOn, state, signal }: ChangeContext,
+  { whyRun, from, baseSettings }: Comparison,
+  isAlone: boolean,
+): Promise<LintedChange | null> {
+  const { runHelmfile } = (isAlone ? plan : allowingHelmfile(plan)).setup;
+  const read = (planPath: string | null, { values, origins }: PlanSource) => {
+    const flags = { values: { ...values, ...(runHelmfile && { runHelmfile }) }, origins };
+    return readSource(planPath, flags, signal, defaultProvider);
+  };
+  const skipped = (what: string) => (error: unknown) => {
+    if (!(error instanceof UsageError) || (isAlone && what === 'lint')) throw error;
+    state.skipped(what, error.message, baseSettings ? 'warning' : 'notice');
+    return null;
+  };
+  const head = await read(planPath, source).catch(skipped('lint'));
+  if (head === null) return null;
+  if (isAlone && !baseSettings && 'why' in from)
+    state.skipped('comparison with the base', from.why, from.level);
+  const old =
+    baseSettings &&
+    (await inBase(base, () => read(null, asSameRelease(baseSettings, head))).catch(
+      skipped('comparison with the base'),
+    ));
+  const unselected = old ? unselectedChanges(head.read, old.read, plan.setup.selector) : [];
+  for (const line of unselected) state.notTested(line);
+  const whole = old
+    ? await lintSource(head, old, signal)
+    : await lintSource(head, null, signal).catch(skipped('lint'));
+  if (whole === null) return null;
+  const result = old ? withoutExpired(whole, head.read, old.read, state) : whole;
+  const ofBase = old && whyRun !== null ? findingsOfBase(old) : [];
+  const alsoSaidBy: Readonly<Record<string, readonly string[]>> = saidBy;
+  for (const { id } of ofBase)
+    for (const same of [id, ...(alsoSaidBy[id] ?? [])]) state.warningsOfBase.add(same);
+  const findings = result.findings
+    // Without a run, only what the change breaks in the workloads that are left out counts.
+    .filter((one) => whyRun !== null || (one.isNew ?? isHarm(one)))
+    .map((one) => ({
+      ...one,
+      blocks: isHarm(one) || failsOn(failOn, { ...result, findings: [one] }),
+      isInBase: isOfClient(one)
+        ? one.isNew === false
+        : ofBase.some(({ id, severity }) => id === one.id && severity === one.severity),
+    }));
+  return {
+    result: { ...result, findings },
+    sides: { head: head.read, base: old?.read ?? null },
+    waivers: old ? announceWaivers(result, head.read, old.read, state) : [],
+  };
+}
+
+/** An error of the comparison blocks whatever `fail-on` says, because a run may not show it. */
+function isHarm(finding: LintFinding): boolean {
+  return finding.severity === 'error' && isComparison(finding);
+}
+
+/** A wrong annotation in the base must not block its repair. */
+function findingsOfBase({ read, plan }: LintSource): readonly LintFinding[] {
+  try {
+    const rest = { leftOut: read.leftOut, namespace: read.chart?.release.namespace };
+    return lintObjects(read.objects, { selector: plan.setup.selector, rest }).findings;
+  } catch (error) {
+    if (error instanceof UsageError) return [];
+    throw error;
+  }
+}
+
+/** The suppression of a comparing rule ends with its merge. That of a client's rule is for good. */
+function withoutExpired(
+  result: LintResult,
+  head: Source,
+  base: Source,
+  state: ChangeState,
+): LintResult {
+  const stale = result.suppressed.filter(isComparison).filter((finding) => {
+    const holders = wholeOf(head).filter(
+      (one) => !isOfRelease(finding) || objectName(one) === finding.fix.place.object,
+    );
+    return !newWaivers(holders, wholeOf(base), [finding.id]).some(({ id }) => id === finding.id);
+  });
+  const expired = stale.filter((one) => !isOfClient(one));
+  for (const id of new Set(expired.map((one) => one.id)))
+    state.warn('old waiver', `the base already has ${id}, so that entry no longer counts`);
+  const renewed = newWaivers(wholeOf(head), wholeOf(base), stale.map(({ id }) => id));
+  for (const { id, message } of stale.filter(isOfClient).filter(isHarm)) {
+    if (renewed.some((one) => one.id === id)) continue;
+    state.notTested(
+      `${message}. Lint would fail this change, but the base already suppresses ${id}; remove that entry, or give it a new reason`,
+    );
+  }
+  return {
+    ...result,
+    findings: [...expired, ...result.findings],
+    suppressed: result.suppressed.filter((one) => !expired.includes(one)),
+  };
+}
+
+/** Reviewers see each new waiver, also one that no run needs. Returns those for the upgrade. */
+function announceWaivers(
+  { suppressed }: LintResult,
+  head: Source,
+  base: Source,
+  state: ChangeState,
+): readonly IgnoreEntry[] {
+  const compared = suppressed.filter(isComparison);
+  const rules = compared.map(({ id }) => id);
+  const waivers = newWaivers(wholeOf(head), wholeOf(base), rules);
+  for (const { id, reason } of waivers) {
+    const found = compared.filter((one) => one.id === id).map(({ message }) => message);
+    const entry = reason === null ? id : `${id} (${reason})`;
+    const what = found.length > 0 ? `${entry}: ${found.join('; ')}` : `a failure of ${entry}`;
+    state.warn('waiver', `this change accepts ${what}`, { isWaiver: true });
+  }
+  const predicting = predictingRules(suppressed, head);
+  return waivers.filter(({ id }) => !rules.includes(id) || predicting.includes(id));
+}
+
+/** The comparing rules that can explain a failure of the upgrade. A workload that is left out never ran. */
+export function predictingRules(
+  findings: readonly LintFinding[],
+  { objects, leftOut = [] }: Source,
+): readonly string[] {
+  const deployed = objects.map(objectName);
+  const absent = leftOut
+    .filter(isWorkload)
+    .map(objectName)
+    .filter((name) => !deployed.includes(name));
+  return findings
+    .filter((one) => isComparison(one) && !absent.includes(one.fix.place.object))
+    .map(({ id }) => id);
+}
+
+/** A release name that only comes from a chart's folder says nothing about production. */
+function asSameRelease(settings: PlanSource, head: LintSource): PlanSource {
+  const { chart } = settings.values;
+  const releaseName = head.read.chart?.release.name;
+  if (!chart || isReleaseFile(chart) || releaseName === undefined) return settings;
+  return { ...settings, values: { releaseName, ...settings.values } };
+}
+
+export async function gateLint(
+  { result, sides }: LintedChange,
+  { failOn, state }: ChangeContext,
+): Promise<Block | null> {
+  const findings = result.findings.filter(({ blocks }) => blocks);
+  if (findings.length === 0) return null;
+  state.judged('fail');
+  const entries = findings.map((one) =>
+    entryOfRule(one.id, sides.base && isComparison(one) ? wholeOf(sides.base) : []),
+  );
+  return {
+    reason: findings.some(isHarm)
+      ? 'lint finds that this change harms the running set-up'
+      : `fail-on is ${failOn}, and lint has ${failOn === 'error' ? 'errors' : 'findings'}`,
+    waysThrough: await waiverLines(entries, wholeOf(sides.head), { ...result, findings }),
+  };
+}

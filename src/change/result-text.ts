@@ -1,0 +1,206 @@
+/** The check's result for people: the verdict, what changed, why, and the way through. */
+import { isOfRelease } from '../lint/catalogue.ts';
+import { totalLines } from '../lint/text.ts';
+import { manualLink } from '../model/text/manual-link.ts';
+import type { Fix } from '../model/verdict/fix.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
+import { answers, answersMarkdown, answerText } from '../report/answers/answers.ts';
+import { lossOfPass } from '../report/answers/losses.ts';
+import { caveatsOfRuns, firstFailure } from '../report/comment.ts';
+import { escapedCell as cell, folded, joinBlocks } from '../report/markdown.ts';
+import { caveats } from '../report/result-text.ts';
+import { evidenceBlocks } from '../report/summary-markdown.ts';
+import { shortCauseLines } from '../report/text/cause-lines.ts';
+import { placeText, snippetMarkdown } from '../report/text/fix-text.ts';
+import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
+import { lossMark, markedTitle } from '../report/verdict-marks.ts';
+import type { ChangeResult, ChangeRun, Difference, WayThrough } from './result.ts';
+
+const maxDifferences = 10;
+const stageNames = { 'fresh-install': 'Fresh install', upgrade: 'Upgrade from the base' };
+
+/** A finding of lint or of the routes, or a run's warning. */
+interface Item {
+  readonly kind: 'lint rule' | 'warning' | 'check';
+  readonly id: string;
+  readonly message: string;
+  readonly fix?: Fix | undefined;
+  readonly group: 'blocking' | 'warnings' | 'ofBase';
+}
+
+/** No heading says "Pass" of a change that is blocked. */
+export function shownVerdict({ verdict, blocks }: ChangeResult): Verdict {
+  return blocks && verdict === 'pass' ? 'fail' : verdict;
+}
+
+/** What a reader of only the first line must know about a pass. */
+function reservations({ blocks, runs, notes }: ChangeResult): string {
+  const all = [
+    runs.map(({ report }) => lossOfPass(report)).findLast(Boolean),
+    notes.some(({ isWaiver }) => isWaiver) && 'with a waiver',
+    notes.some(({ isGap }) => isGap) && 'partly untested',
+  ];
+  return blocks ? '' : all.flatMap((text) => (text ? `, ${text}` : [])).join('');
+}
+
+function itemsOf({ lint, routes, runs, warningsOfBase }: ChangeResult) {
+  const items = (lint?.findings ?? []).map((finding): Item => {
+    const { id, message, blocks, isInBase } = finding;
+    // That snippet is the suppression, which the way through gives in its right place.
+    const { snippet: _, ...bare } = finding.fix;
+    const group = blocks ? 'blocking' : isInBase ? 'ofBase' : 'warnings';
+    return { kind: 'lint rule', id, message, fix: isOfRelease(finding) ? bare : finding.fix, group };
+  });
+  if (routes) items.push({ ...routes, kind: 'check', message: routes.observed, group: 'blocking' });
+  for (const warning of runs.flatMap(({ report }) => report.warnings ?? [])) {
+    const group = warningsOfBase.includes(warning.id) ? 'ofBase' : 'warnings';
+    if (!items.some(({ id }) => id === warning.id)) items.push({ ...warning, kind: 'warning', group });
+  }
+  return { blocking: [], warnings: [], ofBase: [], ...Object.groupBy(items, ({ group }) => group) };
+}
+
+function differenceTexts(differences: readonly Difference[]): readonly string[] {
+  const whole = (verb: string, side: 'before' | 'after'): readonly string[] => {
+    const some = differences.filter((one) => one.field === '' && one[side] === null);
+    return some.length === 0 ? [] : [`${verb} ${some.map(({ place }) => place.object).join(', ')}`];
+  };
+  const fields = differences.filter(({ field }) => field !== '');
+  // A chart repeats a label on every object.
+  const same = Map.groupBy(
+    fields,
+    ({ field, before, after }) => `${field}: ${before ?? '(none)'} → ${after ?? '(none)'}`,
+  );
+  const texts = [...same].map(([text, [first, ...others]]) => {
+    const more = others.length > 0 ? ` and ${others.length} more` : '';
+    return `${text}, at ${first ? placeText(first.place) : ''}${more}`;
+  });
+  const rest = texts.length > maxDifferences ? [`and ${texts.length - maxDifferences} more`] : [];
+  return [
+    ...whole('removes', 'after'),
+    ...whole('adds', 'before'),
+    ...texts.slice(0, maxDifferences),
+    ...rest,
+  ];
+}
+
+function figuresOf({ report }: ChangeRun) {
+  return answers(report, null).filter(({ topic }) => topic !== 'verdict' || report.notJudged);
+}
+
+function idsOf(items: readonly Item[]): string {
+  return [...new Set(items.map(({ id }) => id))].join(', ');
+}
+
+function itemMarkdown({ kind, id, message, fix }: Item): string {
+  const where = fix?.place ? ` At ${cell(placeText(fix.place))}.` : '';
+  return [
+    `- [\`${id}\`](${manualLink(kind, id)}): ${cell(message)}`,
+    ...(fix ? [`  - **Fix:** ${cell(fix.summary)}.${where}`] : []),
+    ...(fix?.snippet ? snippetMarkdown(fix.snippet).map((line) => `    ${line}`) : []),
+    // A text that is too long is cut between two blocks.
+    '',
+  ].join('\n');
+}
+
+function section(title: string, lines: readonly string[]): string {
+  return lines.length === 0 ? '' : [`### ${title}`, '', ...lines].join('\n').trimEnd();
+}
+
+export function waysMarkdown(ways: readonly WayThrough[]): string {
+  return section(
+    'How to proceed',
+    ways.flatMap(({ text, snippet }) => [
+      cell(text),
+      ...(snippet ? ['', ...snippetMarkdown(snippet)] : []),
+      '',
+    ]),
+  );
+}
+
+/** @param baseline the comparison with one, as Markdown */
+export function changeMarkdown(
+  result: ChangeResult,
+  form: 'summary' | 'comment',
+  baseline = '',
+): string {
+  const { runs, lint, notes } = result;
+  const { blocking, warnings, ofBase } = itemsOf(result);
+  const [verdict, reserved] = [shownVerdict(result), reservations(result)];
+  const title = verdict === 'pass' && reserved ? `${lossMark} Pass` : markedTitle(verdict);
+  const bullets = (texts: readonly string[]) => texts.map((text) => `- ${cell(text)}`);
+  const ofNotes = notes.map(({ level, title, text, quotesInput }) => {
+    const shown = quotesInput && form === 'comment' ? "the job's log says why" : cell(text);
+    const label = title.replace(/./, (letter) => letter.toUpperCase());
+    return `- ${level === 'warning' ? '⚠️ ' : ''}**${label}:** ${shown}`;
+  });
+  const evidence = runs.map(({ report }) => evidenceBlocks(report, form === 'summary'));
+  const blocks = [
+    `## ${title}${reserved}: ${cell(result.reason)}`,
+    section('What changed', bullets(differenceTexts(result.differences))),
+    section('Why', blocking.map(itemMarkdown)),
+    ...runs.map(({ report }) => firstFailure(report, 'Why')),
+    waysMarkdown(result.waysThrough),
+    baseline,
+    section('Warnings and notes', [
+      ...ofNotes,
+      ...warnings.map(itemMarkdown),
+      ...caveatsOfRuns(runs.map(({ report }) => report)),
+    ]),
+    ...runs.map((run) => section(stageNames[run.stage], [answersMarkdown(figuresOf(run))])),
+    folded(`Also in the base: ${idsOf(ofBase)}`, ofBase.map(itemMarkdown)),
+    folded('What lint read', lint && result.changed ? bullets(totalLines(lint)) : []),
+    ...runs.map(({ stage }, at) => {
+      const own = evidence[at]?.filter((block) => !evidence[at - 1]?.includes(block)) ?? [];
+      return folded(`${stageNames[stage]}: details`, [joinBlocks(own)]);
+    }),
+  ];
+  return `${joinBlocks(blocks)}\n`;
+}
+
+/** @param verbose also prints the warnings that the base has too */
+export function changeLines(result: ChangeResult, verbose = false): readonly Line[] {
+  const { runs, notes, lint } = result;
+  const { blocking, warnings, ofBase } = itemsOf(result);
+  const verdict = shownVerdict(result);
+  const code = (text = ''): string[] => (text ? text.split('\n').map((one) => `    ${one}`) : []);
+  const itemLines = ({ id, message, fix, group }: Item): Line[] => [
+    ...labelled('  ', `${id}: ${message}`),
+    ...(fix ? labelled('    fix: ', fix.summary) : []),
+    ...(fix?.place ? [`    at:  ${placeText(fix.place)}`] : []),
+    ...(group === 'blocking' || verbose ? code(fix?.snippet?.text) : []),
+  ];
+  const part = (mark: string, lines: readonly Line[]): Line[] =>
+    lines.length === 0 ? [] : ['', { mark, tone: 'heading', rest: '' }, ...lines];
+  const indented = (texts: readonly string[]) => texts.flatMap((text) => labelled('  ', text));
+  const failed = runs.filter(({ report }) => report.verdict !== 'pass');
+  return [
+    ...labelled(`${verdict.toUpperCase()}${reservations(result)}: `, result.reason, {
+      tone: verdictTones[verdict],
+    }),
+    ...part('What changed', indented(differenceTexts(result.differences))),
+    ...part('Why', [
+      ...blocking.flatMap(itemLines),
+      ...failed.flatMap(({ report }) => shortCauseLines(report)),
+    ]),
+    ...part(
+      'How to proceed',
+      result.waysThrough.flatMap(({ text, snippet }) => [...indented([text]), ...code(snippet?.text)]),
+    ),
+    ...part('Warnings and notes', [
+      ...indented(notes.map(({ title, text }) => `${title}: ${text}`)),
+      ...warnings.flatMap(itemLines),
+      ...indented([...new Set(runs.flatMap(({ report }) => caveats(report)))]),
+    ]),
+    ...part(
+      'Also in the base',
+      verbose ? ofBase.flatMap(itemLines) : indented([idsOf(ofBase)].filter(Boolean)),
+    ),
+    ...part('Lint', lint && result.changed ? indented(totalLines(lint).slice(verbose ? 0 : -1)) : []),
+    ...runs.flatMap((run) =>
+      part(stageNames[run.stage], [
+        ...indented(figuresOf(run).map((one) => `${one.label} ${answerText(one)}`)),
+        `  report: ${run.reportDir}`,
+      ]),
+    ),
+  ];
+}

@@ -1,0 +1,70 @@
+import type { LintFinding, LintResult } from '../lint/result.ts';
+import type { Report } from '../model/report.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import type { Place, Snippet } from '../model/verdict/fix.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
+
+/** What `run --base` and `lint --base` print with `--json`. */
+export interface ChangeResult {
+  readonly verdict: Verdict;
+  /** Whether the check fails. `fail-on` can block a change whose verdict is a pass. */
+  readonly blocks: boolean;
+  readonly reason: string;
+  /** False when Redis is the same as in the base. */
+  readonly changed: boolean;
+  readonly upgradeVerdict: Verdict | 'skipped';
+  readonly differences: readonly Difference[];
+  /** Null when lint could not read the set-up. */
+  readonly lint: ChangeLint | null;
+  readonly runs: readonly ChangeRun[];
+  /** The comparison of the clients' routes, unless it passed. */
+  readonly routes?: Finding;
+  /** The ids of the runs' warnings that the base has too. */
+  readonly warningsOfBase: readonly string[];
+  readonly notes: readonly Note[];
+  readonly waysThrough: readonly WayThrough[];
+}
+
+/** A field of a deployed object, or with an empty `field` the object itself. Secrets are hidden. */
+export interface Difference {
+  readonly field: string;
+  /** Null on the side that lacks it. */
+  readonly before: string | null;
+  readonly after: string | null;
+  readonly place: Place;
+}
+
+export interface ChangeFinding extends LintFinding {
+  readonly blocks: boolean;
+  readonly isInBase: boolean;
+}
+
+export interface ChangeLint extends LintResult {
+  readonly findings: readonly ChangeFinding[];
+}
+
+export interface ChangeRun {
+  readonly stage: 'fresh-install' | 'upgrade';
+  readonly reportDir: string;
+  /** Without what is waived or the base's fault. The stored report keeps the run's own verdict. */
+  readonly report: Report;
+}
+
+export interface Note {
+  readonly level: 'warning' | 'notice';
+  readonly title: string;
+  readonly text: string;
+  readonly file?: string;
+  readonly isWaiver?: true;
+  /** Whether a part of the change went untested. */
+  readonly isGap?: true;
+  /** The text may quote an input with a secret, which a CI system masks in no file. */
+  readonly quotesInput?: true;
+}
+
+/** How a blocked change can pass. */
+export interface WayThrough {
+  readonly text: string;
+  readonly snippet?: Snippet;
+  readonly place?: Place;
+}

@@ -1,0 +1,102 @@
+/** Compares the clients' routes on fresh installs of both sides of a pull request. */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { routeResults, routeText, triedClients } from '../checker/applications/routes.ts';
+import { compareRoutes, needsBaseRoutes } from '../checker/compare-routes.ts';
+import { brokenRoutes, mixedRoutes, needlessPasswords } from '../checker/warnings/routes.ts';
+import { ignoreLine, reasonPlaceholder } from '../kube/ignore-annotation.ts';
+import { stateOf } from '../model/application/routes.ts';
+import { ImageGoneError, UsageError } from '../model/errors.ts';
+import type { RunEvent } from '../model/event.ts';
+import type { Plan } from '../model/plan.ts';
+import { emptySource, type PlanSource } from '../plan/plan-source.ts';
+import { routeLines } from '../report/tables/route-table.ts';
+import { planFrom } from '../source/plan-from.ts';
+import { inBase } from './base-checkout.ts';
+import { yaml } from '../model/verdict/fix.ts';
+import { openReportFolder } from '../stored/report-folder.ts';
+import type { Block, Runner, RunningContext } from './context.ts';
+import { blockAfter, isBlocking } from './gate.ts';
+
+const stage = 'comparison of routes';
+
+/** @param ofRun the events of the plan's own run; null when only clients changed, so that there is none */
+export async function routesStep(
+  context: RunningContext,
+  baseSettings: PlanSource,
+  ofRun: readonly RunEvent[] | null,
+): Promise<Block | null> {
+  const { state, failOn } = context;
+  const head = ofRun ?? (await installHead(context));
+  const base = needsBaseRoutes(head) ? await installBase(context, baseSettings) : [];
+  const { finding, warnings: falls } = compareRoutes(base, head);
+  const verdict = finding?.verdict ?? 'pass';
+  // A run has reported these itself.
+  const events = ofRun || verdict === 'fail' ? [] : head;
+  const atStart = [brokenRoutes, mixedRoutes, needlessPasswords].flatMap((detect) =>
+    detect({ events }),
+  );
+  const warnings = [...falls, ...atStart.map(({ message }) => message)];
+  for (const text of warnings) state.warn('route', text);
+  state.judged(verdict);
+  if (finding && verdict !== 'pass') state.routes = finding;
+  if (finding?.verdict === 'fail') {
+    const text = 'Correct the route. If the client does not need it, add this annotation to its workload.';
+    const snippet = yaml(ignoreLine([{ id: finding.id, reason: reasonPlaceholder }]));
+    return { reason: 'a client loses its route to Redis', waysThrough: [{ text, snippet }] };
+  }
+  if (isBlocking(verdict, context)) return blockAfter(verdict, `the ${stage} is inconclusive`);
+  return failOn === 'warning' && warnings.length > 0
+    ? blockAfter('pass', "fail-on is warning, and a client's route has a warning")
+    : null;
+}
+
+/** Installs the plan's set-up and tries its clients' routes, with no load and no fault. */
+async function install({ probes: _, ...plan }: Plan, runner: Runner): Promise<readonly RunEvent[]> {
+  const values = { assertOnly: true };
+  const { faults, load } = await planFrom(null, { ...emptySource, values }, 'kind');
+  const { mustFail: _expected, ...assert } = plan.assert;
+  const ran = await runner.run({ ...plan, faults, load, assert, keep: 'never' }, 'routes');
+  if (ran.failure !== null) throw ran.failure;
+  return ran.events();
+}
+
+async function installHead({ plan, runner, state }: RunningContext): Promise<readonly RunEvent[]> {
+  runner.say("testing the clients' routes without a fault, because only their settings change");
+  // The next run refuses a folder without our marker.
+  if (!existsSync(plan.reportDir)) openReportFolder(plan.reportDir).useReserve();
+  const reportDir = join(plan.reportDir, 'routes');
+  const events = await install({ ...plan, reportDir }, runner);
+  const clients = triedClients(events);
+  if (!clients)
+    state.skipped(stage, `the set-up did not become healthy; see ${reportDir}`);
+  for (const line of routeLines(routeResults(events))) runner.say(line);
+  for (const { workload, routes } of clients ?? []) {
+    for (const route of routes.filter(({ counts }) => counts)) {
+      if (stateOf(route) === 'unknown') runner.say(`not judged: ${routeText(workload, route)}`);
+      else if (route.login === 'assumed') runner.say(`not judged: the login of ${workload}`);
+    }
+  }
+  return events;
+}
+
+/** A base that cannot start must not block its repair. */
+async function installBase(
+  { base, plan, defaultProvider, runner, state }: RunningContext,
+  baseSettings: PlanSource,
+): Promise<readonly RunEvent[]> {
+  runner.say("installing the base, because a client's route does not write");
+  const reportDir = resolve(plan.reportDir, 'routes-of-base');
+  try {
+    const events = await inBase(base, async () =>
+      install({ ...(await planFrom(null, baseSettings, defaultProvider)), reportDir }, runner),
+    );
+    if (events.some(({ kind }) => kind === 'broken') && !triedClients(events))
+      state.skipped(stage, `the base did not become healthy; see ${reportDir}`);
+    return events;
+  } catch (error) {
+    if (!(error instanceof UsageError || error instanceof ImageGoneError)) throw error;
+    state.skipped(stage, `the base cannot be installed: ${error.message}`);
+    return [];
+  }
+}

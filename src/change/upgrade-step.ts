@@ -1,0 +1,188 @@
+import { reasonsOf } from '../checker/compose.ts';
+import { evaluate } from '../checker/evaluate.ts';
+import { indexEvidence } from '../checker/index-evidence.ts';
+import { warningsOf } from '../checker/warnings/warnings.ts';
+import { isRunRule } from '../model/setting-rules.ts';
+import { relative } from 'node:path';
+import { ImageGoneError, UsageError } from '../model/errors.ts';
+import { upgradeFault } from '../model/fault.ts';
+import { notTestedPrefix, type Report } from '../model/report.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import { upgradeFromBase } from '../run/upgrade-from-base.ts';
+import { readEvidence } from '../stored/stored-evidence.ts';
+import { type BaseSetup, planFile, settingsOf } from './compare-with-base.ts';
+import { type LintedChange, predictingRules } from './lint-change.ts';
+import { unreadSettings } from './unread-settings.ts';
+import { waiverLines } from './waiver-line.ts';
+import type { Block, ChangeState, Launched, RunningContext } from './context.ts';
+import { gateRun } from './gate.ts';
+import type { WayThrough } from './result.ts';
+import { type Ran, runUpgrade } from './upgrade-runs.ts';
+import { entriesFor, type Review, reviewUpgrade, wholeOf } from './waivers.ts';
+
+/** Runs the upgrade from the base, and judges it with the pull request's waivers. */
+export async function upgradeStep(
+  context: RunningContext,
+  from: BaseSetup,
+  fresh: Launched,
+  linted: LintedChange | null,
+): Promise<Block | null> {
+  const { base, plan, state, runner, signal } = context;
+  const skip = (why: string): null => {
+    state.skipped(upgradeFault, why);
+    return null;
+  };
+  // The embedded provider refuses such a set-up before any pod could fail to pull.
+  const unknown = from.droppedImages.find((image) => from.imagesForKind.includes(image));
+  if (plan.provider.name === 'embedded' && unknown !== undefined) {
+    return skip(`the embedded provider cannot pull the base's image ${unknown}`);
+  }
+  const settings = settingsOf(await planFile(context.planPath, signal), context);
+  const upgrade = await upgradeFromBase({ base, from: from.plan, to: plan, settings }, signal);
+  if (typeof upgrade === 'string') return skip(upgrade);
+  if (upgrade.note) runner.say(upgrade.note);
+  const { undecided: untestable = [], assumed = [] } = upgrade.hidden ?? {};
+  for (const line of [...untestable, ...assumed]) state.notTested(withoutFlags(line));
+  const { head, base: old } = linted?.sides ?? {};
+  const unread = head && old ? unreadSettings(head.objects, old.objects) : [];
+  for (const line of unread) state.notTested(line);
+
+  const reviewOf = ({ report, reportDir }: Ran): Review =>
+    reviewUpgrade(report, {
+      waivers: linted?.waivers ?? [],
+      untestable,
+      withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
+    });
+  let hasRun = false;
+  const ran = await runUpgrade(upgrade, {
+    fresh: fresh.report,
+    isAccepted: (one) => reviewOf(one).verdict === 'pass',
+    async run(own, purpose, isUpgrade) {
+      runner.say(`testing ${purpose}`);
+      const one = await (isUpgrade ? runner.run(own, 'upgrade', fresh) : runner.run(own, 'control'));
+      hasRun = true;
+      return one;
+    },
+  }).catch((error: unknown) => {
+    if (error instanceof UsageError && !hasRun) return skip(error.message);
+    throw error;
+  });
+  if (ran === null) return null;
+  const reportDir = relative('.', ran.reportDir);
+  const defect = defectOfBase(from, ran.report, ran.failure);
+  if (defect) return skip(`${defect}; see ${reportDir}`);
+  for (const text of ran.warnings) state.warn('defect of the base', text);
+  for (const line of gapsOfRun(from, ran.report)) state.notTested(line);
+  if (ran.failure !== null)
+    return gateRun({ stage: 'upgrade', reportDir, report: ran.report }, ran.failure, context);
+
+  const review = reviewOf(ran);
+  const ofBase = warningsBeforeRollout(ran);
+  for (const id of ofBase) state.warningsOfBase.add(id);
+  // The fresh install has those of the base's warnings that the change keeps.
+  const warnings = ran.report.warnings?.filter(({ id }) => !ofBase.includes(id)) ?? [];
+  const report = { ...reviewed(ran.report, review, state), warnings };
+  const block = gateRun({ stage: 'upgrade', reportDir, report }, null, context);
+  return block && review.verdict === 'fail'
+    ? { ...block, waysThrough: await waysAfter(review, linted) }
+    : block;
+}
+
+/** The ids of the warnings that the base had earned before the change reached it. */
+function warningsBeforeRollout({ report, reportDir }: Ran): readonly string[] {
+  const rollout = report.faults.find(({ name }) => name === upgradeFault);
+  if (!rollout || !report.warnings?.length) return [];
+  const evidence = readEvidence(reportDir, report);
+  const end = evidence.events.findIndex((one) => one.kind === 'fault' && one.faultId === rollout.id);
+  const run = indexEvidence({ ...evidence, events: evidence.events.slice(0, Math.max(end, 0)) });
+  const findings = report.checks.filter(({ faultId }) => run.faults.some(({ id }) => id === faultId));
+  // Only the settings before the first fault are linted.
+  const ofSettings = report.warnings.filter(({ id }) => isRunRule(id));
+  return [...warningsOf(run, findings), ...ofSettings].map(({ id }) => id);
+}
+
+/** What the provider could not do as production would. */
+function gapsOfRun({ needsHelm }: BaseSetup, { environment }: Report): readonly string[] {
+  const gaps = environment.fidelity
+    .filter((line) => line.startsWith(notTestedPrefix))
+    .map((line) => line.slice(notTestedPrefix.length));
+  const ofChart =
+    'the change reaches a template with lookup or IsUpgrade, for which the embedded provider has only the chart’s own Secrets and ConfigMaps; the provider kind tests it';
+  return needsHelm && environment.provider === 'embedded' ? [...gaps, ofChart] : gaps;
+}
+
+/** The advice of a run names flags that a step with a base does not take. */
+function withoutFlags(line: string): string {
+  return line.replace(/; [^;]*--[^;]*$/, '');
+}
+
+/** Why the base cannot start, if that is its own defect. It must not block its repair. */
+function defectOfBase(
+  from: BaseSetup,
+  { faults, checks }: Report,
+  failure: unknown,
+): string | null {
+  if (faults.length > 0) return null;
+  if (failure instanceof ImageGoneError && from.droppedImages.includes(failure.image)) {
+    return `the base's image ${failure.image} cannot be pulled`;
+  }
+  if (failure instanceof UsageError) return failure.message;
+  const neverFormed = checks.some(
+    ({ id, verdict }) => id === 'topology-formed' && verdict === 'fail',
+  );
+  return failure === null && neverFormed ? "the base's set-up does not become healthy" : null;
+}
+
+function findingsWithLossAllowed(reportDir: string, report: Report): readonly Finding[] {
+  const { plan, ...evidence } = readEvidence(reportDir, report);
+  return evaluate({ ...evidence, plan: { ...plan, assert: { ...plan.assert, loss: 'any' } } })
+    .findings;
+}
+
+/** The report without what the change accepts. The notes name that. */
+function reviewed(
+  report: Report,
+  { verdict, waived, unwaived, violations, unreached, undecided }: Review,
+  state: ChangeState,
+): Report {
+  if (verdict === report.verdict && waived.length === 0) return report;
+  for (const { id, headline } of waived)
+    state.warn('waived', `${id}: ${headline ?? checkTraits[id].failure}`);
+  if (waived.some(({ cause }) => cause?.id === 'change-refused')) {
+    state.notTested(
+      'the whole rollout, because the waived refusal stopped it. Nothing shows that the rest of this change reaches the servers or keeps their data; put that into a pull request of its own',
+    );
+  } else if (unreached.length > 0) {
+    state.notTested(
+      `the upgrade after its waived failure, which left ${idsOf(unreached)} undecided`,
+    );
+  }
+  const open = [...violations, ...unwaived, ...undecided];
+  return {
+    ...report,
+    verdict,
+    reasons: [...reasonsOf(open), ...(report.leftovers ?? [])],
+    checks: report.checks.filter((one) => one.verdict === 'pass' || one.expectedRed || open.includes(one)),
+  };
+}
+
+async function waysAfter(
+  { violations, unwaived }: Review,
+  linted: LintedChange | null,
+): Promise<readonly WayThrough[]> {
+  if (violations.length > 0) {
+    const text = `A consistency violation (${idsOf(violations)}) cannot be waived. Apply the fix that the report names, or split the change into steps that each pass.`;
+    return [{ text }];
+  }
+  if (!linted?.sides.base)
+    return [{ text: 'Fix the change. To waive the failure, first correct what lint could not read.' }];
+  const { result, sides } = linted;
+  const rules = predictingRules([...result.findings, ...result.suppressed], sides.head);
+  const entries = entriesFor(unwaived, rules, wholeOf(linted.sides.base));
+  return waiverLines(entries, wholeOf(sides.head), result);
+}
+
+function idsOf(findings: readonly Finding[]): string {
+  return [...new Set(findings.map(({ id }) => id))].join(', ');
+}

@@ -1,0 +1,47 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { checkAgainstRef } from '../change/against-ref.ts';
+import { changeLines, changeMarkdown, shownVerdict } from '../change/result-text.ts';
+import { runnerWith } from '../change/runner.ts';
+import { writeSarif } from '../lint/sarif.ts';
+import { printableJson } from '../model/text/printable.ts';
+import { exitCodes } from '../model/verdict/verdict.ts';
+import type { PlanSource } from '../plan/plan-source.ts';
+import { stateDir } from '../platform/state-dir.ts';
+import { commentFile } from '../report/comment.ts';
+import { commentBytes, withinLimit } from '../report/markdown.ts';
+import { printLines } from './print-summary.ts';
+import { progressOf, type RunOutput } from './run-command.ts';
+
+interface ChangeInvocation extends RunOutput {
+  readonly command: string;
+  readonly planPath: string | null;
+  readonly flags: PlanSource;
+  readonly sarif?: string | null;
+  readonly annotations?: boolean;
+}
+
+/** `run --base` and `lint --base`. */
+export async function changeCommand(
+  base: string,
+  invocation: ChangeInvocation,
+  signal: AbortSignal,
+): Promise<number> {
+  const { command, planPath, flags: source, failOn, verifyFix = false, sarif } = invocation;
+  const progress = command === 'run' ? progressOf(invocation) : null;
+  const runner = progress && runnerWith({ stateDir: stateDir(), progress, signal, verifyFix });
+  const result = await checkAgainstRef({ base, planPath, source, failOn }, runner, signal).finally(
+    () => progress?.end(),
+  );
+  if (sarif && result.lint) await writeSarif(sarif, result.lint);
+  if (invocation.annotations)
+    (await import('../action/lint-step.ts')).annotateFindings(result.lint?.findings ?? []);
+  if (invocation.json) process.stdout.write(printableJson(result));
+  else printLines(changeLines(result, invocation.verbose));
+  const [first] = result.runs;
+  if (first) {
+    const comment = withinLimit(changeMarkdown(result, 'comment'), 'the report', commentBytes);
+    await writeFile(join(first.reportDir, commentFile), comment);
+  }
+  return exitCodes[shownVerdict(result)];
+}
