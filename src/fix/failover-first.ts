@@ -1,17 +1,23 @@
 /** In production the master has moved, so a rollout is tested after a failover where there can be one. */
 import { defaultFault } from '../model/fault.ts';
+import { faultId } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
+import type { Report } from '../model/report.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
+import type { Finding } from '../model/verdict/finding.ts';
 import { withFailoverFirst } from '../run/suite/choice.ts';
-import { failuresOf, type Trial } from './trial.ts';
+import { failuresOf, type Reported, type Trial, withoutFindings } from './trial.ts';
+
+export function hasManagedFailover({ environment }: Report): boolean {
+  return /^(cluster|sentinel)/.test(environment.topology);
+}
 
 export function canFailOver({ servers, report }: Trial): boolean {
-  const isManaged = /^(cluster|sentinel)/.test(report.environment.topology);
-  return isManaged && servers.some(({ role }) => role === 'replica');
+  return hasManagedFailover(report) && servers.some(({ role }) => role === 'replica');
 }
 
 /** No rollout can follow a failover from which the set-up does not recover. */
-export function staysBrokenAfterFailover(trial: Trial): boolean {
+export function staysBrokenAfterFailover(trial: Reported): boolean {
   const [first] = trial.report.faults;
   return (
     first?.name === defaultFault &&
@@ -28,22 +34,25 @@ export function afterFailover(plan: Plan): Plan {
   return { ...plan, faults: { ...faults, keepGoing: true } };
 }
 
-/** Whether the run ended with its failover, before any rollout. */
-export function endedWithFailover({ report: { faults } }: Trial): boolean {
-  return faults.length > 0 && faults.every(({ name }) => name === defaultFault);
+export function isOfFailover(finding: Finding): boolean {
+  return finding.faultId === faultId(1);
 }
 
-/** The failover hits the old files, so what fails in it says nothing of the patch. */
-export function withoutFailover(trial: Trial): Trial {
-  const { report } = trial;
-  const [first] = report.faults;
-  if (first?.name !== defaultFault || endedWithFailover(trial)) return trial;
-  const ofFailover = failuresOf(trial).filter(({ faultId }) => faultId === first.id);
-  if (report.verdict !== 'fail' || ofFailover.length === 0) return trial;
-  const checks = report.checks.filter((check) => !ofFailover.includes(check));
-  const [worst] = ['fail', 'inconclusive'].flatMap((verdict) =>
-    checks.filter((check) => check.verdict === verdict && !check.expectedRed),
+/** A rollout that replaces no pod has no victim, so only its checks show it. */
+export function reachedRollout({ report: { faults, checks } }: Reported): boolean {
+  return (
+    faults.some(({ name }) => name !== defaultFault) ||
+    checks.some((one) => one.faultId === faultId(2))
   );
-  const reasons = worst ? [`${worst.id}: ${worst.observed}`] : [];
-  return { ...trial, report: { ...report, checks, verdict: worst?.verdict ?? 'pass', reasons } };
+}
+
+/** Whether the run ended with its failover, before any rollout. */
+export function endedWithFailover(trial: Reported): boolean {
+  return trial.report.faults.length > 0 && !reachedRollout(trial);
+}
+
+/** The failover hits the old files, so what fails in it says nothing of the new ones. */
+export function withoutFailover<T extends Reported>(trial: T): T {
+  if (trial.report.faults[0]?.name !== defaultFault || !reachedRollout(trial)) return trial;
+  return withoutFindings(trial, failuresOf(trial).filter(isOfFailover));
 }

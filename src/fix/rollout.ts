@@ -2,7 +2,6 @@
 import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
-import type { Finding } from '../model/verdict/finding.ts';
 import { endsWithPod } from '../patch/migration/risks.ts';
 import {
   afterFailover,
@@ -15,9 +14,11 @@ import {
   failuresOf,
   harm,
   objecting,
+  type Reported,
   type Review,
   type RunHead,
   type RunPlan,
+  recursIn,
   requirePass,
   type Trial,
 } from './trial.ts';
@@ -29,7 +30,7 @@ export interface RolloutPlans {
   readonly restartNew: Plan;
 }
 
-export function hasStarted(trial: Trial): boolean {
+export function hasStarted(trial: Reported): boolean {
   return (
     trial.report.faults.length > 0 || !failuresOf(trial).some(({ id }) => id === 'topology-formed')
   );
@@ -117,8 +118,6 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
       plans.restartOld,
     ),
   );
-  const recurs = ({ id, client, probe }: Finding): boolean =>
-    failuresOf(old).some((one) => one.id === id && one.client === client && one.probe === probe);
   if (old.report.verdict === 'pass') {
     const { objections = [] } = requirePass(upgrade);
     return {
@@ -128,7 +127,7 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
       ],
     };
   }
-  if (!failures.every(recurs)) return requirePass(upgrade);
+  if (!failures.every(recursIn(old))) return requirePass(upgrade);
   const next = await run(
     { name: 'restart-after', purpose: 'whether the patched files survive a rollout' },
     plans.restartNew,

@@ -1,3 +1,4 @@
+import { reasonsOf } from '../checker/compose.ts';
 import type { FreshInstallEvent, ServerSettings } from '../model/event/settings.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
@@ -50,8 +51,31 @@ export function objecting(verdict: Verdict, reason: string): Review {
   return { objections: [{ verdict, reason }] };
 }
 
-export function failuresOf({ report }: Trial): readonly Finding[] {
+export type Reported = Pick<Trial, 'report'>;
+
+export function failuresOf({ report }: Reported): readonly Finding[] {
   return report.checks.filter(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
+}
+
+/** Whether the control run fails the same check for the same client or probe. */
+export function recursIn(control: Reported): (failure: Finding) => boolean {
+  return ({ id, client, probe }) =>
+    failuresOf(control).some(
+      (one) => one.id === id && one.client === client && one.probe === probe,
+    );
+}
+
+/** A failed run as its other findings judge it; the same object if nothing is taken out. */
+export function withoutFindings<T extends Reported>(trial: T, findings: readonly Finding[]): T {
+  const { report } = trial;
+  if (report.verdict !== 'fail' || findings.length === 0) return trial;
+  const checks = report.checks.filter((check) => !findings.includes(check));
+  const [worst] = ['fail', 'inconclusive'].flatMap((verdict) =>
+    checks.filter((check) => check.verdict === verdict && !check.expectedRed),
+  );
+  const verdict = worst?.verdict ?? (report.leftovers ? 'error' : 'pass');
+  const reasons = [...reasonsOf(checks), ...(report.leftovers ?? [])];
+  return { ...trial, report: { ...report, checks, verdict, reasons } };
 }
 
 const endings = { fail: 'failed', inconclusive: 'did not decide', error: 'ended with an error' };

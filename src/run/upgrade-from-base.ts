@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { filesSet, withoutReplaced } from '../kube/helm/chart-values.ts';
 import { UsageError } from '../model/errors.ts';
 import type { HiddenChanges } from '../model/event/fault.ts';
-import { upgradeFault } from '../model/fault.ts';
+import { restartFault, upgradeFault } from '../model/fault.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../model/plan.ts';
 import { allowingHelmfile, isReleaseFile } from '../model/release-file.ts';
@@ -20,6 +20,8 @@ import type { Setup } from '../source/setup.ts';
 import { untestedImages } from '../source/target/choose-provider.ts';
 import { checkPlan } from './check-plan.ts';
 import { asUpgradeFromBase } from './setup/upgrade/from-base.ts';
+import { planOf } from './suite/choice.ts';
+import { canFailOver } from './suite/failover-ability.ts';
 
 export interface UpgradeSides {
   /** The base's checkout; empty when both sides are in the working folder. */
@@ -35,6 +37,12 @@ export interface PlannedUpgrade {
   readonly plan: Plan;
   /** The changes that its run cannot make as production would. */
   readonly hidden: HiddenChanges | undefined;
+  /** A plain restart of the base under the same load, which shows what fails without the change. */
+  readonly restart: Plan;
+  /** Whether a replica of the base can take over; null when only its running servers can tell. */
+  readonly canFailOver: boolean | null;
+  /** False when production would leave every Redis pod as it is. */
+  readonly affectsServers: boolean;
   /** For the log: what the upgrade leaves out of the plan. */
   readonly note?: string;
 }
@@ -88,15 +96,29 @@ export async function upgradeFromBase(
     const { plan, setup } = await checked(withoutClients);
     const { undecided = [], assumed = [] } = setup.upgrade?.hidden ?? {};
     const hidden = { undecided, assumed: [...assumed, ...(await untestedImages(plan, setup))] };
-    if (!clients?.length) return { plan, hidden };
-    if (!mayChangePassword(setup)) return { plan: (await checked(values)).plan, hidden };
+    const planned = (own: Plan): PlannedUpgrade => ({
+      plan: own,
+      hidden,
+      restart: restartOfBase(own, sides),
+      canFailOver: canFailOver(sides.from.setup, setup),
+      affectsServers: setup.upgrade?.affectsServers !== false,
+    });
+    if (!clients?.length) return planned(plan);
+    if (!mayChangePassword(setup)) return planned((await checked(values)).plan);
     const note =
       "the upgrade runs without the plan's clients, which could not follow a new password";
-    return { plan, hidden, note };
+    return { ...planned(plan), note };
   } catch (error) {
     if (error instanceof UsageError) return error.message;
     throw error;
   }
+}
+
+function restartOfBase({ probes = [], ...upgrade }: Plan, { from, to }: UpgradeSides): Plan {
+  // The base may lack the target of a new probe.
+  const old = probes.filter(({ name }) => from.probes?.some((one) => one.name === name));
+  const base = { ...upgrade, ...(old.length > 0 && { probes: old }), reportDir: to.reportDir };
+  return planOf(base, { id: 'base-restart', fault: restartFault, hold: 'auto' }, { failovers: 1 });
 }
 
 /** Without `auth`, only the running servers tell which Secret has the password. */

@@ -28,9 +28,8 @@ function settingSides({ events, faults }: RunIndex): SettingSides | null {
   const at = (stage: string) =>
     ofKind(events, 'server-settings').findLast((one) => one.stage === stage)?.servers ?? [];
   // A pod that the rollout did not reach has its old settings for that reason.
-  const isWhole = faults.some(({ targets, confirmed }) =>
-    targets.every(({ uid }) => confirmed.has(uid)),
-  );
+  const last = faults.at(-1);
+  const isWhole = last?.targets.every(({ uid }) => last.confirmed.has(uid));
   return { base: at('installed'), upgraded: isWhole ? at('upgraded') : [], fresh: fresh.servers };
 }
 
@@ -103,11 +102,8 @@ function untriedHooks({ events }: RunIndex): readonly string[] {
  * base. The fresh install decides, because a failover during the rollout may move the master away from
  * a Service without any change to it.
  */
-export function masterServiceFinding({
-  events,
-  faults: [fault],
-  topology,
-}: RunIndex): Finding | null {
+export function masterServiceFinding({ events, faults, topology }: RunIndex): Finding | null {
+  const [fault] = faults;
   if (!fault || topology === topologyOf('cluster')) return null;
   const routes = ofKind(events, 'fresh-install').flatMap((fresh) => fresh.routes);
   const judged = routes.filter((route) => {
@@ -133,7 +129,8 @@ export function masterServiceFinding({
         ? lines
         : judged.map((one) => `${one.workload} names Service ${one.service}`),
     ),
-    faultId: fault.id,
+    // The first fault may be a failover of the base, whose findings do not count.
+    faultId: (faults.at(-1) ?? fault).id,
     ...(lines.length > 0 && { symptoms: [{ kind: 'replicas-behind-service' }] }),
   };
 }

@@ -214,6 +214,9 @@ export const plan = object('The plan as carried out', {
     toValues: optional(list(text('File'), 'Values of the chart after the upgrade')),
     toSet: optional(list(text('KEY=VALUE'), 'Single values that the upgrade adds')),
     fromBase: optional(flag('Whether the Action added this upgrade from a pull request’s base')),
+    skipsOwnRestart: optional(
+      flag('Whether that upgrade restarts no server that it does not affect'),
+    ),
     toLogin: optional(
       object('The login after that upgrade, for a base that needs none', {
         auth: optional(passwordSource('Where the password comes from')),

@@ -37,6 +37,8 @@ export interface DescribedRollout extends Rollout {
   readonly deferred?: readonly KubeObject[];
   /** The workloads that keep their old configuration, because they never roll by themselves. */
   readonly notRestarted?: readonly string[];
+  /** Whether the change replaces, reconfigures, adds or removes a server or a Sentinel. */
+  readonly affectsServers?: boolean;
   readonly hidden?: HiddenChanges;
   /** The objects that the release no longer has and that are deleted, by `nameOf`. */
   readonly deleted?: readonly string[];
@@ -48,6 +50,7 @@ export interface DescribedRollout extends Rollout {
  * Compares two set-ups whose pods are labelled with their part, and decides which workloads roll.
  * @param ofHelm the release's objects by `nameOf`, if Helm upgrades it
  * @param deletable those that are deleted if the new set-up lacks them
+ * @param skipsOwnRestart leaves the servers running if nothing affects them
  * @throws UsageError when the servers' pods would not be replaced by a rolling update
  */
 export function rolloutBetween(
@@ -55,6 +58,7 @@ export function rolloutBetween(
   after: readonly KubeObject[],
   ofHelm: readonly string[] | null = null,
   deletable: readonly string[] = ofHelm ?? [],
+  skipsOwnRestart = false,
 ): DescribedRollout {
   const old = new Map(before.map((object) => [nameOf(object), object]));
   const dropped = before.filter((object) => !after.some((next) => nameOf(next) === nameOf(object)));
@@ -118,7 +122,8 @@ export function rolloutBetween(
   // Without any of these, a restart still shows whether the servers start in the new set-up.
   const affectsServers =
     updated.length > 0 || reconfiguredServers.length > 0 || changesReplicaCount(resize);
-  const restarted = affectsServers ? reconfiguredServers : kept.filter(holdsData);
+  const restarted =
+    affectsServers || skipsOwnRestart ? reconfiguredServers : kept.filter(holdsData);
   const rolled = [...updated, ...restarted];
   for (const workload of rolled.filter((one) => !recreated.includes(one))) {
     const why =
@@ -171,6 +176,7 @@ export function rolloutBetween(
     restarted: byRunOnly.map(nameOf),
     deferred: byRunOnly.some((one) => reconfigured.includes(one)) ? byRunOnly : [],
     notRestarted,
+    affectsServers,
     deleted,
   };
 }

@@ -167,8 +167,9 @@ describe('service-keeps-master', () => {
     const finding = masterServiceFinding({
       ...runIndexOf([at(0, freshInstall(eventsOf(fresh)))]),
       topology: topologyOf('sentinel'),
-      faults: [indexedFault({ before: worldAt(eventsOf({ kv }), 0) })],
+      faults: [indexedFault({ before: worldAt(eventsOf({ kv }), 0) }), indexedFault({ id: 'f2' })],
     });
     expect(finding?.verdict).toBe(verdict);
+    expect(finding?.faultId).toBe(verdict && 'f2');
   });
 });

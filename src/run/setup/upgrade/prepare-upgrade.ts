@@ -64,7 +64,8 @@ export function withUpgrade(
   const ofHelm = chart?.isLive ? (setup.chart?.objects.map(nameOf) ?? []) : null;
   const tested = withoutHarness(first);
   const deletable = ofHelm ?? droppedConfiguration(setup.chart, chart);
-  const rollout = rolloutBetween(tested, withoutHarness(next), ofHelm, deletable);
+  const { skipsOwnRestart } = plan.faults;
+  const rollout = rolloutBetween(tested, withoutHarness(next), ofHelm, deletable, skipsOwnRestart);
   // An installation hook's Secret, or one that Flux leaves alone, keeps the old password.
   const holderOf = (source: Plan['setup']['auth'] | undefined) =>
     source?.kind === 'secret' &&

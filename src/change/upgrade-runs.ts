@@ -1,0 +1,150 @@
+/** The runs that tell what an upgrade breaks from what its base breaks by itself. */
+import { rename, rm } from 'node:fs/promises';
+import {
+  afterFailover,
+  hasManagedFailover,
+  isOfFailover,
+  reachedRollout,
+  staysBrokenAfterFailover,
+  withoutFailover,
+} from '../fix/failover-first.ts';
+import { hasStarted } from '../fix/rollout.ts';
+import { failuresOf, recursIn, withoutFindings } from '../fix/trial.ts';
+import { UsageError } from '../model/errors.ts';
+import type { Plan } from '../model/plan.ts';
+import type { Report } from '../model/report.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
+
+export interface Ran {
+  readonly report: Report;
+  /** Null without one. */
+  readonly failure: unknown;
+  readonly reportDir: string;
+}
+
+export interface UpgradeRunner {
+  /** The head's fresh install. */
+  readonly fresh: Report;
+  run(plan: Plan, purpose: string, isUpgrade: boolean): Promise<Ran>;
+  /** Whether waivers cover every failure, so that no further run is needed. */
+  isAccepted(ran: Ran): boolean;
+}
+
+type Decided = Ran & { readonly warnings: readonly string[] };
+
+/**
+ * The run that decides, and warnings about the base. A failure that the base shares is never just
+ * dropped, because it could hide the change's own: a run that avoids the base's defect decides.
+ */
+export function runUpgrade(upgrade: PlannedUpgrade, options: UpgradeRunner): Promise<Decided> {
+  const { fresh } = options;
+  // Where scripts hide the base's topology, the head's is the best guess.
+  const canFailOver =
+    upgrade.canFailOver ??
+    (hasManagedFailover(fresh) && fresh.faults.some(({ mode }) => mode === 'promoted'));
+  return canFailOver ? fromFailover(upgrade, options) : fromFreshBase(upgrade, options, []);
+}
+
+async function fromFailover(upgrade: PlannedUpgrade, runner: UpgradeRunner): Promise<Decided> {
+  const purpose = 'the upgrade from the base, after a failover';
+  const whole = await runner.run(afterFailover(upgrade.plan), purpose, true);
+  const isRefused = whole.failure instanceof UsageError && !reachedRollout(whole);
+  if (!isRefused && (hasError(whole) || !hasStarted(whole))) return { ...whole, warnings: [] };
+
+  const aside = `${whole.reportDir}-after-failover`;
+  const startAgain = async (why: string | null): Promise<Decided> => {
+    await move(whole.reportDir, aside);
+    const warning = `${why}, so the upgrade of a fresh base decides; see ${aside}`;
+    return fromFreshBase(upgrade, runner, why === null ? [] : [warning]);
+  };
+  if (isRefused || !hasManagedFailover(whole.report)) return startAgain(null);
+  const losses = lossesInFailover(whole);
+  const troubles = whole.report.checks.filter((one) => isOfFailover(one) && one.verdict !== 'pass');
+  const ofBase = `the base does not pass a failover${listed([...troubles, ...losses])}`;
+  if (!reachedRollout(whole) || staysBrokenAfterFailover(whole) || losses.length > 0) {
+    return startAgain(ofBase);
+  }
+
+  const ran = withoutFailover(whole);
+  if (isBlocking(ran, runner)) {
+    const defect = await defectInRestart(ran, afterFailover(upgrade.restart), runner);
+    if (defect !== null) return startAgain(`after a failover, ${defect}`);
+  } else if (troubles.some(({ id }) => id !== 'outage-within-budget')) {
+    // An app that the failover has broken cannot show what the upgrade does to it.
+    return startAgain(ofBase);
+  } else if (troubles.length > 0 && ran.report.verdict === 'inconclusive') {
+    return startAgain(ofBase);
+  }
+  const warning = `${ofBase}, which does not count because it came before the upgrade`;
+  return { ...ran, warnings: ran === whole ? [] : [warning] };
+}
+
+async function fromFreshBase(
+  { plan, restart, affectsServers }: PlannedUpgrade,
+  runner: UpgradeRunner,
+  warnings: readonly string[],
+): Promise<Decided> {
+  const ran = await runner.run(plan, 'the upgrade from the base', true);
+  const mayBeOurRestart = !affectsServers && hasStarted(ran) && isBlocking(ran, runner);
+  const defect = mayBeOurRestart ? await defectInRestart(ran, restart, runner) : null;
+  if (defect === null) return { ...ran, warnings };
+
+  const aside = `${ran.reportDir}-with-restart`;
+  await move(ran.reportDir, aside);
+  const asInProduction = { ...plan, faults: { ...plan.faults, skipsOwnRestart: true } };
+  const warning = `${defect}. This change restarts no Redis pod, so the upgrade without a restart decides; see ${aside}`;
+  return {
+    ...(await runner.run(asInProduction, 'the upgrade from the base, without a restart', true)),
+    warnings: [...warnings, warning],
+  };
+}
+
+/** Says how a plain restart of the base fails, if that explains all that blocks the upgrade. */
+async function defectInRestart(
+  upgraded: Ran,
+  restart: Plan,
+  runner: UpgradeRunner,
+): Promise<string | null> {
+  const hasFailover = Boolean(restart.faults.steps?.length);
+  const reportDir = `${restart.reportDir}${hasFailover ? '-after-failover' : ''}`;
+  let control: Ran;
+  try {
+    control = await runner.run({ ...restart, reportDir }, 'a plain restart of the base', false);
+    if (control.failure !== null) throw control.failure;
+  } catch (error) {
+    // A base that cannot be restarted excuses nothing.
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+  const shared = failuresOf(upgraded).filter(recursIn(withoutFailover(control)));
+  return isBlocking(withoutFindings(upgraded, shared), runner)
+    ? null
+    : `the base fails a plain restart${listed(shared)}`;
+}
+
+/** The checks of the data cover the whole run, so they cannot tell such a loss from a later one. */
+function lossesInFailover(ran: Ran): readonly Finding[] {
+  if (!ran.report.faults[0]?.survivingGap) return [];
+  return failuresOf(ran).filter(({ id }) => checkTraits[id].aboutData !== null);
+}
+
+function hasError({ failure, report }: Ran): boolean {
+  return failure !== null || report.verdict === 'error';
+}
+
+function isBlocking(ran: Ran, runner: UpgradeRunner): boolean {
+  return ran.failure === null && ran.report.verdict === 'fail' && !runner.isAccepted(ran);
+}
+
+function listed(findings: readonly Finding[]): string {
+  const ids = [...new Set(findings.map(({ id }) => id))];
+  return ids.length > 0 ? ` (${ids.join(', ')})` : '';
+}
+
+/** Frees the upgrade's folder for the run that decides. */
+async function move(reportDir: string, to: string): Promise<void> {
+  await rm(to, { recursive: true, force: true });
+  await rename(reportDir, to);
+}

@@ -1,0 +1,152 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { runUpgrade } from '../../../src/change/upgrade-runs.ts';
+import { failuresOf } from '../../../src/fix/trial.ts';
+import { UsageError } from '../../../src/model/errors.ts';
+import type { FaultName } from '../../../src/model/fault.ts';
+import { faultsText } from '../../../src/model/fault-step.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+import type { Report } from '../../../src/model/report.ts';
+import type { Finding } from '../../../src/model/verdict/finding.ts';
+import type { PlannedUpgrade } from '../../../src/run/upgrade-from-base.ts';
+import { faultOf, findingOf, reportOf } from '../action/report.ts';
+
+type Outcome = Report & { readonly failure?: Error };
+
+function failing(...failures: readonly Partial<Finding>[]): Report {
+  return {
+    ...reportOf(),
+    faults: [faultOf({})],
+    verdict: failures.length > 0 ? 'fail' : 'pass',
+    checks: [
+      findingOf({ id: 'fault-landed', faultId: 'f2' }),
+      ...failures.map((one) => findingOf({ verdict: 'fail', ...one })),
+    ],
+  };
+}
+
+const passing = failing();
+const loss = { id: 'counter-continuity' } as const;
+const lateFailover = { id: 'outage-within-budget', faultId: 'f1' } as const;
+const lateRollout = { id: 'outage-within-budget', faultId: 'f2' } as const;
+const waived = { id: 'settings-applied', faultId: 'f2' } as const;
+
+/** Expects exactly as many runs as there are outcomes. */
+async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrade> = {}) {
+  const root = mkdtempSync(join(tmpdir(), 'upgrade-runs-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const planOf = (name: FaultName, folder: string): Plan => ({
+    ...passing.plan,
+    faults: { ...passing.plan.faults, name, steps: [] },
+    reportDir: join(root, folder),
+  });
+  const plan = planOf('upgrade', 'upgrade');
+  const restart = planOf('rolling-restart', 'base-restart');
+  const runs: string[] = [];
+  const { report, reportDir, warnings } = await runUpgrade(
+    { plan, restart, hidden: undefined, canFailOver: true, affectsServers: true, ...facts },
+    {
+      fresh: passing,
+      isAccepted: (ran) => failuresOf(ran).every(({ id }) => id === waived.id),
+      async run({ faults, reportDir }) {
+        const report = outcomes[runs.length] ?? expect.unreachable('one run too many');
+        runs.push(`${faultsText(faults)}${faults.skipsOwnRestart ? ' alone' : ''}`);
+        mkdirSync(reportDir);
+        return { report, failure: report.failure ?? null, reportDir };
+      },
+    },
+  );
+  expect(runs).toHaveLength(outcomes.length);
+  expect(reportDir).toBe(plan.reportDir);
+  return { report, runs, warnings: warnings.join(), folders: readdirSync(root).sort() };
+}
+
+describe('a base that can fail over', () => {
+  test.each([
+    ['passes', passing],
+    ['has only waived failures', failing(waived)],
+    ['does not start', { ...failing({ id: 'topology-formed' }), faults: [] }],
+    ['ends with an error', { ...failing(loss), failure: new Error('interrupted') }],
+  ])('needs one run if that %s', async (_, outcome) => {
+    const result = await decide([outcome]);
+    expect(result).toMatchObject({ runs: ['master-delete, upgrade'], warnings: '' });
+    expect(result.report).toBe(outcome);
+  });
+
+  test('only warns of its slow failover', async () => {
+    expect(await decide([failing(lateFailover)])).toMatchObject({
+      report: { verdict: 'pass', reasons: [] },
+      warnings: expect.stringContaining('outage-within-budget'),
+    });
+  });
+
+  test.each([loss, lateRollout])('does not hide $id behind its slow failover', async (own) => {
+    const result = await decide([failing(lateFailover, own), failing(lateFailover)]);
+    expect(result.report.verdict).toBe('fail');
+    expect(failuresOf(result)).toMatchObject([own]);
+  });
+
+  const survivingGap = { key: null, fromMs: 0, ms: 1, lost: 1, ended: true };
+  test.each([
+    ['stays broken', failing({ id: 'ip-rewrite', faultId: 'f1' }, lateRollout)],
+    ['breaks its app', failing({ id: 'app-survives', faultId: 'f1' })],
+    ['loses writes', { ...failing(loss), faults: [{ ...faultOf({}), survivingGap }] }],
+    ['never gets to the rollout', { ...passing, checks: [] }],
+  ])('is installed again if it %s', async (_, outcome) => {
+    expect(await decide([outcome, passing])).toMatchObject({
+      report: passing,
+      runs: ['master-delete, upgrade', 'upgrade'],
+      warnings: expect.stringContaining('does not pass a failover'),
+    });
+  });
+
+  test.each([passing, failing(loss)])(
+    'takes the $verdict of a fresh base if a restart fails alike',
+    async (report) => {
+      expect(await decide([failing(loss, waived), failing(loss), report])).toEqual({
+        report,
+        runs: ['master-delete, upgrade', 'master-delete, rolling-restart', 'upgrade'],
+        warnings: expect.stringContaining('fails a plain restart (counter-continuity)'),
+        folders: ['base-restart-after-failover', 'upgrade', 'upgrade-after-failover'],
+      });
+    },
+  );
+
+  test.each([
+    { ...passing, environment: { ...passing.environment, topology: 'standalone' } },
+    { ...passing, checks: [], faults: [], failure: new UsageError('no replica') },
+  ] as const)('is upgraded without a warning if that was a wrong guess', async (outcome) => {
+    expect((await decide([outcome, passing], { canFailOver: null })).warnings).toBe('');
+  });
+});
+
+describe('a change that affects no Redis pod', () => {
+  const facts = { canFailOver: false, affectsServers: false };
+
+  test.each([passing, failing(loss)])(
+    'takes the $verdict without a restart if the base fails one',
+    async (report) => {
+      expect(await decide([failing(loss), failing(loss), report], facts)).toEqual({
+        report,
+        runs: ['upgrade', 'rolling-restart', 'upgrade alone'],
+        warnings: expect.stringContaining('restarts no Redis pod'),
+        folders: ['base-restart', 'upgrade', 'upgrade-with-restart'],
+      });
+    },
+  );
+
+  test.each([
+    ['passes', passing],
+    ['explains only a part', failing(loss)],
+    ['is refused', { ...passing, failure: new UsageError('paused') }],
+  ])('fails if the restart of the base %s', async (_, control) => {
+    const report = failing(loss, lateRollout);
+    expect(await decide([report, control], facts)).toMatchObject({ report, warnings: '' });
+  });
+});
+
+test('a change that restarts a single server answers for that restart', async () => {
+  expect((await decide([failing(loss)], { canFailOver: false })).report.verdict).toBe('fail');
+});
