@@ -96,7 +96,7 @@ export async function withDependencies(
   const original = resolve(source.chart);
   // The copies keep their paths, so that `file://../common` still leads to its chart.
   const copyOf = (path: string) => join(folder.path, 'copy', path);
-  const repositories = await repositoriesIn(original, ['Chart.yaml', 'requirements.yaml']);
+  const repositories = await repositoriesIn(original, 'yaml');
   const beside = repositories.flatMap((url) => /^file:\/\/([^/].*)/.exec(url)?.[1] ?? []);
   for (const path of [original, ...beside.map((relative) => resolve(original, relative))]) {
     if ((await pathKind(path)) === 'missing') continue; // Helm says which
@@ -104,7 +104,7 @@ export async function withDependencies(
       basename(file) !== '.git' && (file === path || !isReportFolder(file));
     await cp(path, copyOf(path), { recursive: true, dereference: true, filter });
   }
-  const locked = await repositoriesIn(original, ['Chart.lock', 'requirements.lock']);
+  const locked = await repositoriesIn(original, 'lock');
   for (const url of [...repositories, ...locked]) {
     // Helm packs a dependency from where it is, unless its path stays among the copies.
     const path = /^file:\/\/(.*)/s.exec(url)?.[1];
@@ -113,24 +113,51 @@ export async function withDependencies(
       `chart ${source.chart}: its dependency ${url} includes .git or a report; name it by the shortest relative path`,
     );
   }
-  const config = join(folder.path, 'repositories.yaml');
-  await writeFile(config, JSON.stringify({ repositories: await entriesFor(helm, repositories) }));
-  const registries = repositories.filter((url) => url.startsWith('oci://'));
-  await helmOrThrow(helm, source, [
-    ...['dependency', 'build', copyOf(original), '--repository-config', config],
-    ...['--repository-cache', join(folder.path, 'cache')],
-    ...(registries.length > 0 && registries.every(isLoopbackRegistry) ? ['--plain-http'] : []),
-  ]);
+  await buildDependencies(helm, copyOf(original), source);
   const packed = join(folder.path, 'packed');
   await mkdir(packed);
   await helmOrThrow(helm, source, ['package', copyOf(original), '--destination', packed]);
   return { ...fetched, content: await readFile(await archiveIn(packed, source)) };
 }
 
-async function repositoriesIn(chart: string, files: readonly string[]): Promise<string[]> {
+/** Fills `charts/` of the folder `chart`. The user's list of repositories does not change. */
+export async function buildDependencies(
+  helm: Helm,
+  chart: string,
+  source: ChartSource,
+): Promise<void> {
+  await using folder = privateFolder();
+  const repositories = await repositoriesIn(chart, 'yaml');
+  const config = join(folder.path, 'repositories.yaml');
+  await writeFile(config, JSON.stringify({ repositories: await entriesFor(helm, repositories) }));
+  const registries = repositories.filter((url) => url.startsWith('oci://'));
+  await helmOrThrow(helm, source, [
+    ...['dependency', 'build', chart, '--repository-config', config],
+    ...['--repository-cache', join(folder.path, 'cache')],
+    ...(registries.length > 0 && registries.every(isLoopbackRegistry) ? ['--plain-http'] : []),
+  ]);
+}
+
+export interface Dependency {
+  readonly name: string;
+  readonly version: string;
+  readonly repository: string;
+}
+
+/** What a chart's folder declares, or what its lock file has. */
+export async function dependenciesIn(chart: string, kind: 'yaml' | 'lock'): Promise<Dependency[]> {
+  const files = [`Chart.${kind}`, `requirements.${kind}`];
   return (await Promise.all(files.map((name) => readMap(join(chart, name)))))
-    .flatMap(({ dependencies }) => asList(dependencies))
-    .map((dependency) => String(asMap(dependency).repository ?? ''));
+    .flatMap(({ dependencies }) => asList(dependencies).map(asMap))
+    .map(({ name, version, repository }) => ({
+      name: String(name ?? ''),
+      version: String(version ?? ''),
+      repository: String(repository ?? ''),
+    }));
+}
+
+async function repositoriesIn(chart: string, kind: 'yaml' | 'lock'): Promise<string[]> {
+  return (await dependenciesIn(chart, kind)).map(({ repository }) => repository);
 }
 
 /** `helm dependency build` needs an entry for each repository; the user's own has their login. */
