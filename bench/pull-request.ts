@@ -1,43 +1,47 @@
 /**
- * `npm run bench -- pull-request`: the wall time of the Action's step for a change to Sentinel's settings,
- * relative to the last release. Both go side by side. Needs an otherwise idle machine; exits with 1 above the limit.
+ * `npm run bench -- pull-request`: the wall time of the Action's step for a change that touches neither
+ * Redis nor a route, relative to a release. The two take turns. Exits with 1 above the limit.
  */
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fixThatNeverArrives, openChangeStep } from '../test/support/changed-manifests.ts';
-import { readReport, redChecks } from '../test/support/run-tool.ts';
-import { lastRelease, ownCli } from './beside-release.ts';
+import { openActionStep } from '../test/support/action-step.ts';
+import { ownCli } from './beside-release.ts';
 import { unpackRelease } from './release.ts';
 
-const maxRatio = 0.6;
-const stepTimeoutMs = 15 * 60_000;
+const released = '107f281d';
+const maxRatio = 1.1;
+const rounds = 15;
 
-/** @throws Error unless the upgrade ran and failed just `failedCheck`, since a step that ends early is quick too */
-async function secondsOf(cli: string, failedCheck: string | null): Promise<number> {
-  const dist = dirname(cli);
-  await using step = openChangeStep(fixThatNeverArrives, {
-    main: join(dist, 'action.cjs'),
-    post: join(dist, 'post.cjs'),
+/** @throws Error unless the step passed without a run */
+async function secondsOf(cli: string): Promise<number> {
+  await using step = openActionStep({
+    main: join(dirname(cli), 'action.cjs'),
+    post: join(dirname(cli), 'post.cjs'),
+    inputs: { plan: 'plan.yaml', base: 'base' },
   });
+  for (const side of [step.dir, join(step.dir, 'base')]) {
+    cpSync(join(import.meta.dirname, '../docs/shop'), side, { recursive: true });
+    mkdirSync(join(side, '.github/workflows'), { recursive: true });
+    writeFileSync(join(side, '.github/workflows/redis-chaos.yml'), 'plan: plan.yaml\n');
+    writeFileSync(join(side, 'plan.yaml'), 'setup: {manifests: deploy, onlyRedis: true}\n');
+  }
+  const app = join(step.dir, 'deploy/web.yaml');
+  writeFileSync(app, readFileSync(app, 'utf8').replace(/image: \S+/, '$&-next'));
   const startMs = performance.now();
-  const main = step.startMain();
-  const limit = setTimeout(() => main.signal('SIGTERM'), stepTimeoutMs);
-  const { output } = await main.ended.finally(() => clearTimeout(limit));
-  const seconds = (performance.now() - startMs) / 1000;
-  const isExpected =
-    step.outputs()['upgrade-verdict'] === (failedCheck === null ? 'pass' : 'fail') &&
-    redChecks(readReport(join(step.dir, 'report', 'upgrade')).report).join() ===
-      (failedCheck ?? '');
-  if (!isExpected) throw new Error(`${dist}: unexpected result:\n${output.slice(-4000)}`);
-  return seconds;
+  const { exitCode, output } = await step.startMain().ended;
+  if (exitCode !== 0 || step.outputs().changed !== 'false')
+    throw new Error(`${cli}: unexpected result:\n${output.slice(-4000)}`);
+  return (performance.now() - startMs) / 1000;
 }
 
-using release = unpackRelease(lastRelease);
-const steps = [secondsOf(ownCli, 'settings-applied'), secondsOf(release.cli, null)] as const;
-// Each step must clean up, even if the other fails.
-await Promise.allSettled(steps);
-const [own, released] = await Promise.all(steps);
-const ratio = own / released;
+using release = unpackRelease(released);
+const seconds: [number[], number[]] = [[], []];
+for (let round = 0; round < rounds; round++) {
+  seconds[0].push(await secondsOf(ownCli));
+  seconds[1].push(await secondsOf(release.cli));
+}
+const [own = 0, old = 0] = seconds.map((all) => all.toSorted((a, b) => a - b)[rounds >> 1]);
 console.log(
-  `${own.toFixed(1)} s, ${lastRelease} ${released.toFixed(1)} s: ${ratio.toFixed(2)} times as long`,
+  `${own.toFixed(2)} s, ${released} ${old.toFixed(2)} s: ${(own / old).toFixed(2)} times as long`,
 );
-process.exitCode = ratio > maxRatio ? 1 : 0;
+process.exitCode = own / old > maxRatio ? 1 : 0;

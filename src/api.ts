@@ -4,7 +4,6 @@
  */
 
 import type { ChangeResult } from './change/result.ts';
-import { type FailOn, parseFailOn } from './model/verdict/warning.ts';
 import { planFlags } from './cli/commands.ts';
 import type { FixResult } from './fix/result.ts';
 import type { LintResult } from './lint/result.ts';
@@ -15,6 +14,7 @@ import type { ProviderName, TopologyName } from './model/plan.ts';
 import type { Report } from './model/report.ts';
 import { printable } from './model/text/printable.ts';
 import { didYouMean } from './model/text/suggestion.ts';
+import { type FailOn, parseFailOn } from './model/verdict/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from './plan/plan-source.ts';
 import type { Progress } from './run/watch/progress.ts';
 
@@ -167,7 +167,8 @@ export interface ChangeOptions extends RunOptions {
  */
 export async function checkChange(options: ChangeOptions): Promise<ChangeResult> {
   const { onProgress: _, base, failOn = 'failure', lintOnly = false, ...setup } = checked(options);
-  if (typeof base !== 'string') throw new UsageError('option base: expected a folder or a Git revision');
+  if (typeof base !== 'string')
+    throw new UsageError('option base: expected a folder or a Git revision');
   if (typeof lintOnly !== 'boolean') throw new UsageError('option lintOnly: expected a boolean');
   const request = {
     base,

@@ -72,7 +72,8 @@ function runInStep({ baseline, verifyFix }: ActionInputs, signal: AbortSignal): 
 
 function planInputs(): Record<string, readonly string[]> {
   const shaping = actionInputs.filter(
-    ({ name, plan }) => name === 'plan' || (plan !== null && plan !== 'seed' && plan !== 'reportDir'),
+    ({ name, plan }) =>
+      name === 'plan' || (plan !== null && plan !== 'seed' && plan !== 'reportDir'),
   );
   return Object.fromEntries(shaping.map(({ name }) => [name, inputLines(name)]));
 }
@@ -94,9 +95,14 @@ async function annotateChange(result: ChangeResult, { probes }: Plan): Promise<v
     const warnings = report.warnings?.filter(({ id }) => !said.has(id)) ?? [];
     for (const { id } of warnings) said.add(id);
     // Only the plan's own probes know where they were written.
-    await annotateRun({ ...report.plan, reportDir, ...(probes && { probes }) }, { ...report, warnings });
+    await annotateRun(
+      { ...report.plan, reportDir, ...(probes && { probes }) },
+      { ...report, warnings },
+    );
   }
-  const sorted = lint?.findings.toSorted((a, b) => Number(isComparison(b)) - Number(isComparison(a)));
+  const sorted = lint?.findings.toSorted(
+    (a, b) => Number(isComparison(b)) - Number(isComparison(a)),
+  );
   if (sorted?.length) logFolded("lint's annotations", () => annotateFindings(sorted));
 }
 

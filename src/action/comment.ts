@@ -100,10 +100,7 @@ function stepComment(parts: readonly Part[], ending: Ending): string {
   const unfinished = verdictPart('error', 'The step did not finish', "The job's log says why.");
   const all = ending === 'success' || parts.some(explains) ? parts : [unfinished, ...parts];
   const texts = all
-    .toSorted(
-      (a, b) =>
-        worstFirst.indexOf(a.verdict) - worstFirst.indexOf(b.verdict),
-    )
+    .toSorted((a, b) => worstFirst.indexOf(a.verdict) - worstFirst.indexOf(b.verdict))
     .map(({ verdict, markdown, label }) => {
       if (label === undefined) return markdown;
       if (verdict === 'pass' && ending !== 'success') return markdown.replace(/.*/, `## ${label}`);

@@ -1,13 +1,14 @@
 /** The check for the commands and the API, whose base is a folder or a Git revision. */
 import { isAbsolute, relative } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
+import { UsageError } from '../model/errors.ts';
 import { pathKind } from '../platform/files.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { inBase, requireBase } from './base-checkout.ts';
+import { resolveBaseDependencies } from './base-dependencies.ts';
 import { checkChange } from './check-change.ts';
 import type { ChangeRequest, Runner } from './context.ts';
-import { openGitBase } from './git-base.ts';
-import { resolveBaseDependencies } from './base-dependencies.ts';
+import { isRevision, openGitBase } from './git-base.ts';
 import type { ChangeResult } from './result.ts';
 
 type RefRequest = Pick<ChangeRequest, 'base' | 'planPath' | 'source' | 'failOn'>;
@@ -23,6 +24,11 @@ export async function checkAgainstRef(
   const readPlan = () => planFrom(planPath, given.source, 'auto', signal);
   const plan = await readPlan();
   const isFolder = (await pathKind(given.base)) === 'folder';
+  if (isFolder && (await isRevision(given.base, signal))) {
+    throw new UsageError(
+      `--base ${given.base} is both a folder and a revision; write ./${given.base} or ${given.base}~0`,
+    );
+  }
   if (isFolder) await requireBase('--base', given.base);
   await using checkout = isFolder ? null : await openGitBase(given.base, signal);
   const base = checkout?.folder ?? given.base;

@@ -4,7 +4,7 @@ import { ignoreAnnotation } from '../kube/ignore-annotation.ts';
 import { chartOriginOf, objectName, type ValueChanges } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
 import { isComparison } from '../lint/catalogue.ts';
-import { asMap, asText, isMap, valueAt } from '../model/json-value.ts';
+import { asMap, asText, fieldAt, isMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
 import type { Place } from '../model/verdict/fix.ts';
@@ -91,7 +91,11 @@ function split(row: Row): readonly Row[] {
       split({ ...row, path: [...path, key], before: asMap(before)[key], after: asMap(after)[key] }),
     );
   }
-  if (typeof before !== 'string' || typeof after !== 'string' || !`${before}${after}`.includes('\n'))
+  if (
+    typeof before !== 'string' ||
+    typeof after !== 'string' ||
+    !`${before}${after}`.includes('\n')
+  )
     return [row];
   const [old, now] = [before.split('\n'), after.split('\n')];
   return alignment(old, now).flatMap(({ start, removed, newStart, added }) =>
@@ -114,7 +118,7 @@ function fieldText({ object, path, after }: Row): string {
     if (typeof key === 'string') return key === 'spec' ? [] : key;
     // The index of a removed item belongs to the base.
     if (after === undefined && depth === path.length - 1) return [];
-    const item = (index: number) => valueAt(object, [...path.slice(0, depth), index]);
+    const item = (index: number) => fieldAt(object, [...path.slice(0, depth), index]);
     return asText(asMap(item(key)).name) || (/^--[a-z-]+$/.exec(String(item(key - 1))) ?? []);
   });
   return words.slice(-4).join('.').replace('.--', ' --');

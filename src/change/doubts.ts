@@ -4,12 +4,18 @@ import { isAbsolute, join, normalize } from 'node:path';
 import { filesSet } from '../kube/helm/chart-values.ts';
 import type { Plan } from '../model/plan.ts';
 import { pathKind } from '../platform/files.ts';
-import type { ChangeContext } from './context.ts';
 import { commitOf } from './base-checkout.ts';
+import type { ChangeContext } from './context.ts';
 import { certificateFiles } from './setup-digest.ts';
 
 /** Why the two checkouts cannot be compared at all; null when they can. */
-export async function comparisonObstacle({ base, planPath, plan, workflowInputs, signal }: ChangeContext): Promise<string | null> {
+export async function comparisonObstacle({
+  base,
+  planPath,
+  plan,
+  workflowInputs,
+  signal,
+}: ChangeContext): Promise<string | null> {
   if (plan.setup.existing) return 'an existing set-up has no files to compare';
   const outside = [...(planPath === null ? [] : [planPath]), ...pathsOf(plan)].find(isOutside);
   if (outside !== undefined) {
@@ -23,7 +29,11 @@ export async function comparisonObstacle({ base, planPath, plan, workflowInputs,
 }
 
 /** The first reason to run although the plan and the set-up are unchanged; null without one. */
-export async function doubtAbout({ base, plan, workflowInputs }: ChangeContext): Promise<string | null> {
+export async function doubtAbout({
+  base,
+  plan,
+  workflowInputs,
+}: ChangeContext): Promise<string | null> {
   if (process.env.GITHUB_EVENT_NAME === 'pull_request_target') {
     return 'on pull_request_target the checkout may not have the changes of the pull request';
   }
@@ -40,7 +50,9 @@ export async function doubtAbout({ base, plan, workflowInputs }: ChangeContext):
   // An image may be tagged with the commit, and both sides are read with that input.
   const texts = [...ours.values()].join('\n');
   const [computed] =
-    Object.entries(workflowInputs ?? {}).find(([, lines]) => lines.some((line) => !texts.includes(line))) ?? [];
+    Object.entries(workflowInputs ?? {}).find(([, lines]) =>
+      lines.some((line) => !texts.includes(line)),
+    ) ?? [];
   return computed === undefined
     ? null
     : `input ${computed} is not spelled out in the workflow, so it may differ for the base`;
@@ -62,14 +74,18 @@ function isOutside(path: string): boolean {
 }
 
 /** The texts of the running workflow, and of the workflows and actions that may lead to this step. */
-async function workflowFiles(root: string, isAction: boolean): Promise<ReadonlyMap<string, string>> {
+async function workflowFiles(
+  root: string,
+  isAction: boolean,
+): Promise<ReadonlyMap<string, string>> {
   const running = /\.github\/workflows\/[^@]+/.exec(process.env.GITHUB_WORKFLOW_REF ?? '')?.[0];
   const texts = new Map<string, string>();
   const patterns = ['.github/{workflows,actions}/**/*.{yml,yaml}', '.gitlab-ci.yml'];
   for await (const file of glob(patterns, { cwd: root })) {
     if ((await pathKind(join(root, file))) !== 'file') continue;
     const text = await readFile(join(root, file), 'utf8');
-    const matters = (isAction && running === undefined) || file === running || /redis-(k8s-)?chaos/.test(text);
+    const matters =
+      (isAction && running === undefined) || file === running || /redis-(k8s-)?chaos/.test(text);
     if (matters) texts.set(file, text);
   }
   return texts;

@@ -56,6 +56,12 @@ export async function openGitBase(ref: string, signal: AbortSignal): Promise<Git
   }
 }
 
+/** False also without Git or a repository. */
+export async function isRevision(ref: string, signal: AbortSignal): Promise<boolean> {
+  if ((await findOnPath('git', process.env)) === null) return false;
+  return (await commitNamed({ root: '.', signal }, ref)) !== '';
+}
+
 async function repositoryRoot(ref: string, signal: AbortSignal): Promise<string> {
   const problem = `--base ${ref} is no folder, and`;
   if ((await findOnPath('git', process.env)) === null) {

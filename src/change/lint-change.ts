@@ -1,9 +1,9 @@
 import { saidBy } from '../checker/warnings/settings.ts';
 import type { IgnoreEntry } from '../kube/ignore-annotation.ts';
 import { objectName } from '../kube/manifest-source.ts';
+import { isComparison, isOfClient, isOfRelease } from '../lint/catalogue.ts';
 import { lintObjects } from '../lint/findings.ts';
 import { failsOn } from '../lint/gate.ts';
-import { isComparison, isOfClient, isOfRelease } from '../lint/catalogue.ts';
 import { type LintSource, lintSource, readSource } from '../lint/lint.ts';
 import type { LintFinding, LintResult } from '../lint/result.ts';
 import { UsageError } from '../model/errors.ts';
@@ -12,10 +12,10 @@ import type { PlanSource } from '../plan/plan-source.ts';
 import { isWorkload } from '../source/select/source-index.ts';
 import type { Source } from '../source/source.ts';
 import { inBase } from './base-checkout.ts';
-import { unselectedChanges } from './second-redis.ts';
 import type { Comparison } from './compare-with-base.ts';
 import type { Block, ChangeContext, ChangeState } from './context.ts';
 import type { ChangeLint } from './result.ts';
+import { unselectedChanges } from './second-redis.ts';
 import { waiverLines } from './waiver-line.ts';
 import { entryOfRule, newWaivers, wholeOf } from './waivers.ts';
 
@@ -117,7 +117,11 @@ function withoutExpired(
   const expired = stale.filter((one) => !isOfClient(one));
   for (const id of new Set(expired.map((one) => one.id)))
     state.warn('old waiver', `the base already has ${id}, so that entry no longer counts`);
-  const renewed = newWaivers(wholeOf(head), wholeOf(base), stale.map(({ id }) => id));
+  const renewed = newWaivers(
+    wholeOf(head),
+    wholeOf(base),
+    stale.map(({ id }) => id),
+  );
   for (const { id, message } of stale.filter(isOfClient).filter(isHarm)) {
     if (renewed.some((one) => one.id === id)) continue;
     state.notTested(

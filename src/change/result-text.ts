@@ -21,7 +21,7 @@ const stageNames = { 'fresh-install': 'Fresh install', upgrade: 'Upgrade from th
 
 /** A finding of lint or of the routes, or a run's warning. */
 interface Item {
-  readonly kind: 'lint rule' | 'warning' | 'check';
+  readonly kind: 'lint rule' | 'warning' | 'cause';
   readonly id: string;
   readonly message: string;
   readonly fix?: Fix | undefined;
@@ -49,12 +49,22 @@ function itemsOf({ lint, routes, runs, warningsOfBase }: ChangeResult) {
     // That snippet is the suppression, which the way through gives in its right place.
     const { snippet: _, ...bare } = finding.fix;
     const group = blocks ? 'blocking' : isInBase ? 'ofBase' : 'warnings';
-    return { kind: 'lint rule', id, message, fix: isOfRelease(finding) ? bare : finding.fix, group };
+    return {
+      kind: 'lint rule',
+      id,
+      message,
+      fix: isOfRelease(finding) ? bare : finding.fix,
+      group,
+    };
   });
-  if (routes) items.push({ ...routes, kind: 'check', message: routes.observed, group: 'blocking' });
+  if (routes) {
+    const { id, cause, observed: message, fix } = routes;
+    items.push({ kind: 'cause', id: cause?.id ?? id, message, fix, group: 'blocking' });
+  }
   for (const warning of runs.flatMap(({ report }) => report.warnings ?? [])) {
     const group = warningsOfBase.includes(warning.id) ? 'ofBase' : 'warnings';
-    if (!items.some(({ id }) => id === warning.id)) items.push({ ...warning, kind: 'warning', group });
+    if (!items.some(({ id }) => id === warning.id))
+      items.push({ ...warning, kind: 'warning', group });
   }
   return { blocking: [], warnings: [], ofBase: [], ...Object.groupBy(items, ({ group }) => group) };
 }
@@ -184,7 +194,10 @@ export function changeLines(result: ChangeResult, verbose = false): readonly Lin
     ]),
     ...part(
       'How to proceed',
-      result.waysThrough.flatMap(({ text, snippet }) => [...indented([text]), ...code(snippet?.text)]),
+      result.waysThrough.flatMap(({ text, snippet }) => [
+        ...indented([text]),
+        ...code(snippet?.text),
+      ]),
     ),
     ...part('Warnings and notes', [
       ...indented(notes.map(({ title, text }) => `${title}: ${text}`)),
@@ -195,10 +208,13 @@ export function changeLines(result: ChangeResult, verbose = false): readonly Lin
       'Also in the base',
       verbose ? ofBase.flatMap(itemLines) : indented([idsOf(ofBase)].filter(Boolean)),
     ),
-    ...part('Lint', lint && result.changed ? indented(totalLines(lint).slice(verbose ? 0 : -1)) : []),
+    ...part(
+      'Lint',
+      lint && result.changed ? indented(totalLines(lint).slice(verbose ? 0 : -1)) : [],
+    ),
     ...runs.flatMap((run) =>
       part(stageNames[run.stage], [
-        ...indented(figuresOf(run).map((one) => `${one.label} ${answerText(one)}`)),
+        ...indented(figuresOf(run).map((one) => `${one.label}: ${answerText(one)}`)),
         `  report: ${run.reportDir}`,
       ]),
     ),

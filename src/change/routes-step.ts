@@ -9,12 +9,12 @@ import { stateOf } from '../model/application/routes.ts';
 import { ImageGoneError, UsageError } from '../model/errors.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
+import { yaml } from '../model/verdict/fix.ts';
 import { emptySource, type PlanSource } from '../plan/plan-source.ts';
 import { routeLines } from '../report/tables/route-table.ts';
 import { planFrom } from '../source/plan-from.ts';
-import { inBase } from './base-checkout.ts';
-import { yaml } from '../model/verdict/fix.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
+import { inBase } from './base-checkout.ts';
 import type { Block, Runner, RunningContext } from './context.ts';
 import { blockAfter, isBlocking } from './gate.ts';
 
@@ -41,7 +41,8 @@ export async function routesStep(
   state.judged(verdict);
   if (finding && verdict !== 'pass') state.routes = finding;
   if (finding?.verdict === 'fail') {
-    const text = 'Correct the route. If the client does not need it, add this annotation to its workload.';
+    const text =
+      'Correct the route. If the client does not need it, add this annotation to its workload.';
     const snippet = yaml(ignoreLine([{ id: finding.id, reason: reasonPlaceholder }]));
     return { reason: 'a client loses its route to Redis', waysThrough: [{ text, snippet }] };
   }
@@ -68,8 +69,7 @@ async function installHead({ plan, runner, state }: RunningContext): Promise<rea
   const reportDir = join(plan.reportDir, 'routes');
   const events = await install({ ...plan, reportDir }, runner);
   const clients = triedClients(events);
-  if (!clients)
-    state.skipped(stage, `the set-up did not become healthy; see ${reportDir}`);
+  if (!clients) state.skipped(stage, `the set-up did not become healthy; see ${reportDir}`);
   for (const line of routeLines(routeResults(events))) runner.say(line);
   for (const { workload, routes } of clients ?? []) {
     for (const route of routes.filter(({ counts }) => counts)) {

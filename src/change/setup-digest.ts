@@ -1,10 +1,5 @@
 import { resolve } from 'node:path';
-import {
-  chartFiles,
-  type FileContext,
-  filesDigest,
-  pathDigest,
-} from '../kube/helm/chart-files.ts';
+import { chartFiles, type FileContext, filesDigest, pathDigest } from '../kube/helm/chart-files.ts';
 import { filesSet } from '../kube/helm/chart-values.ts';
 import type { Release } from '../kube/helm/release.ts';
 import { objectName } from '../kube/manifest-source.ts';

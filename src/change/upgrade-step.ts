@@ -1,24 +1,24 @@
+import { relative } from 'node:path';
 import { reasonsOf } from '../checker/compose.ts';
 import { evaluate } from '../checker/evaluate.ts';
 import { indexEvidence } from '../checker/index-evidence.ts';
 import { warningsOf } from '../checker/warnings/warnings.ts';
-import { isRunRule } from '../model/setting-rules.ts';
-import { relative } from 'node:path';
 import { ImageGoneError, UsageError } from '../model/errors.ts';
 import { upgradeFault } from '../model/fault.ts';
 import { notTestedPrefix, type Report } from '../model/report.ts';
+import { isRunRule } from '../model/setting-rules.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { upgradeFromBase } from '../run/upgrade-from-base.ts';
 import { readEvidence } from '../stored/stored-evidence.ts';
 import { type BaseSetup, planFile, settingsOf } from './compare-with-base.ts';
-import { type LintedChange, predictingRules } from './lint-change.ts';
-import { unreadSettings } from './unread-settings.ts';
-import { waiverLines } from './waiver-line.ts';
 import type { Block, ChangeState, Launched, RunningContext } from './context.ts';
 import { gateRun } from './gate.ts';
+import { type LintedChange, predictingRules } from './lint-change.ts';
 import type { WayThrough } from './result.ts';
+import { unreadSettings } from './unread-settings.ts';
 import { type Ran, runUpgrade } from './upgrade-runs.ts';
+import { waiverLines } from './waiver-line.ts';
 import { entriesFor, type Review, reviewUpgrade, wholeOf } from './waivers.ts';
 
 /** Runs the upgrade from the base, and judges it with the pull request's waivers. */
@@ -60,7 +60,9 @@ export async function upgradeStep(
     isAccepted: (one) => reviewOf(one).verdict === 'pass',
     async run(own, purpose, isUpgrade) {
       runner.say(`testing ${purpose}`);
-      const one = await (isUpgrade ? runner.run(own, 'upgrade', fresh) : runner.run(own, 'control'));
+      const one = await (isUpgrade
+        ? runner.run(own, 'upgrade', fresh)
+        : runner.run(own, 'control'));
       hasRun = true;
       return one;
     },
@@ -94,9 +96,13 @@ function warningsBeforeRollout({ report, reportDir }: Ran): readonly string[] {
   const rollout = report.faults.find(({ name }) => name === upgradeFault);
   if (!rollout || !report.warnings?.length) return [];
   const evidence = readEvidence(reportDir, report);
-  const end = evidence.events.findIndex((one) => one.kind === 'fault' && one.faultId === rollout.id);
+  const end = evidence.events.findIndex(
+    (one) => one.kind === 'fault' && one.faultId === rollout.id,
+  );
   const run = indexEvidence({ ...evidence, events: evidence.events.slice(0, Math.max(end, 0)) });
-  const findings = report.checks.filter(({ faultId }) => run.faults.some(({ id }) => id === faultId));
+  const findings = report.checks.filter(({ faultId }) =>
+    run.faults.some(({ id }) => id === faultId),
+  );
   // Only the settings before the first fault are linted.
   const ofSettings = report.warnings.filter(({ id }) => isRunRule(id));
   return [...warningsOf(run, findings), ...ofSettings].map(({ id }) => id);
@@ -163,7 +169,9 @@ function reviewed(
     ...report,
     verdict,
     reasons: [...reasonsOf(open), ...(report.leftovers ?? [])],
-    checks: report.checks.filter((one) => one.verdict === 'pass' || one.expectedRed || open.includes(one)),
+    checks: report.checks.filter(
+      (one) => one.verdict === 'pass' || one.expectedRed || open.includes(one),
+    ),
   };
 }
 
@@ -176,7 +184,9 @@ async function waysAfter(
     return [{ text }];
   }
   if (!linted?.sides.base)
-    return [{ text: 'Fix the change. To waive the failure, first correct what lint could not read.' }];
+    return [
+      { text: 'Fix the change. To waive the failure, first correct what lint could not read.' },
+    ];
   const { result, sides } = linted;
   const rules = predictingRules([...result.findings, ...result.suppressed], sides.head);
   const entries = entriesFor(unwaived, rules, wholeOf(linted.sides.base));

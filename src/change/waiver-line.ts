@@ -13,13 +13,13 @@ import { placeOf } from '../kube/place.ts';
 import { podTemplatePath } from '../kube/pod-template.ts';
 import { isCustomResource } from '../kube/scope.ts';
 import { serverRules } from '../lint/catalogue.ts';
-import type { WayThrough } from './result.ts';
 import type { LintFinding, LintResult } from '../lint/result.ts';
 import { asMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { type Place, yaml } from '../model/verdict/fix.ts';
 import { owningChart } from '../patch/writers/values/names.ts';
 import { placeText } from '../report/text/fix-text.ts';
+import type { WayThrough } from './result.ts';
 
 const opening = 'Fix the change. If you have prepared for it or accept its effect,';
 
@@ -52,8 +52,9 @@ export async function waiverLines(
     const added = own.map(({ entry }) => entry);
     const spot = await spotFor(object);
     if (spot === null) {
-      ways.push({ text:
-        `Fix the change. No value of the chart was found that annotates ${objectName(object)}, and accepting the change takes this annotation there: ${ignoreLine(added)}`});
+      ways.push({
+        text: `Fix the change. No value of the chart was found that annotates ${objectName(object)}, and accepting the change takes this annotation there: ${ignoreLine(added)}`,
+      });
       continue;
     }
     const { keys, path, place, note } = spot;
@@ -64,10 +65,11 @@ export async function waiverLines(
     const reason = added.some((one) => one.reason !== null)
       ? `, with a new reason in place of ${reasonPlaceholder}`
       : '';
-    ways.push({ text:
-      `${ways.length === 0 ? opening : 'Also'} set this in ${placeText(place)}${reason}.${note}`,
-snippet: yaml(...lines.map((line, depth) => `${'  '.repeat(depth)}${line}`)),
-place});
+    ways.push({
+      text: `${ways.length === 0 ? opening : 'Also'} set this in ${placeText(place)}${reason}.${note}`,
+      snippet: yaml(...lines.map((line, depth) => `${'  '.repeat(depth)}${line}`)),
+      place,
+    });
   }
   return ways;
 }

@@ -1,11 +1,7 @@
 /** Which failures of the upgrade a pull request accepts. A waiver ends when the base has it too. */
 import type { CauseId } from '../checker/causes/catalogue.ts';
 import { mayClear, reasonOf } from '../checker/excuses.ts';
-import {
-  type IgnoreEntry,
-  ignoreEntries,
-  reasonPlaceholder,
-} from '../kube/ignore-annotation.ts';
+import { type IgnoreEntry, ignoreEntries, reasonPlaceholder } from '../kube/ignore-annotation.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Report } from '../model/report.ts';
 import { type CheckId, checkIds, checkTraits } from '../model/verdict/checks.ts';

@@ -213,7 +213,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         flags: planSource(command, flags),
         failOn,
         verifyFix: switchOf(flags, 'verify-fix'),
-...base,
+        ...base,
         ...output,
       };
     case 'lint': {

@@ -111,7 +111,10 @@ export function firstFailure(report: Report, title: string): string {
 }
 
 /** What qualifies the verdict, and therefore stays above the fold. */
-function caveats({ warnings = [] }: Partial<Result>, reports: readonly Report[]): readonly string[] {
+function caveats(
+  { warnings = [] }: Partial<Result>,
+  reports: readonly Report[],
+): readonly string[] {
   const sections = reports.flatMap((report) => [
     { title: 'Left behind', lines: report.leftovers ?? [] },
     // A failure has this section already, with advice.

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { openWorkspace, type Workspace } from './run-tool.ts';
 import { root } from './tool-program.ts';
 
-/** The pages of the guide that follow the sample in docs/shop. */
-type Page = 'test-your-redis' | 'fix-a-failure' | 'pull-requests' | 'nightly';
+/** The pages of the guide that follow a sample. */
+type Page = 'test-your-redis' | 'fix-a-failure' | 'pull-requests' | 'nightly' | 'replace-a-chart';
 
 type Language = 'sh' | 'text' | 'diff' | 'yaml';
 
@@ -34,9 +34,17 @@ export function runGit({ dir }: Workspace, page: Page, start: string): void {
 }
 
 /** A copy of one of the tutorial's samples, as a Git repository. */
-export function openSample(name: 'shop' | 'queue'): Workspace {
+export function openSample(name: 'shop' | 'queue' | 'swap'): Workspace {
   const workspace = openWorkspace();
   cpSync(join(root, 'docs', name), workspace.dir, { recursive: true });
   runGit(workspace, 'test-your-redis', 'git init');
   return workspace;
+}
+
+/** Commits all files as the branch main of a new repository. */
+export function commitAsMain(dir: string): void {
+  const identity = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
+  const env = { PATH: process.env.PATH, GIT_CONFIG_GLOBAL: '/dev/null' };
+  for (const args of ['init', 'checkout -B main', 'add -A', 'commit -m base'])
+    execFileSync('git', [...identity, ...args.split(' ')], { cwd: dir, env, stdio: 'pipe' });
 }

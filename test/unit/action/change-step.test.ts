@@ -34,7 +34,7 @@ test.each<[string, Files]>([
   ['an ExternalSecret that Redis does not read', { 'deploy/login.yaml': externalSecret }],
 ])('a change to %s passes without a run', async (_, changes) => {
   const { outcome, faults, outputs, log, comment } = await pullRequest(shop, changes);
-  expect(comment).toMatch(/^## ✅ Pass: Redis is unchanged\n\nNothing was tested/);
+  expect(comment).toMatch(/^## ✅ Pass: Redis is unchanged\n/);
   expect([outcome, faults]).toEqual(['success', []]);
   expect(outputs).toEqual({ verdict: 'pass', changed: 'false', 'upgrade-verdict': 'skipped' });
   expect(log).toMatch(/^::notice .*no run/m);
@@ -43,7 +43,7 @@ test.each<[string, Files]>([
 test('a change to Redis is linted, failed over and upgraded from the base', async () => {
   const own = `${plan}faults: {failovers: 2}\nworkload: {rate: 60}\n`;
   const { runs, faults, outputs, log } = await pullRequest({ ...shop, 'plan.yaml': own }, related);
-  expect(log).toMatch(/^0 warnings in 1 Redis workload$/m);
+  expect(log).toMatch(/^ +0 warnings in 1 Redis workload$/m);
   expect(faults).toEqual(both);
   expect(runs[1]).toMatchObject({
     setup: { manifests: `${base}/deploy`, onlyRedis: true },

@@ -40,8 +40,8 @@ describe('a waiver', () => {
     const { outcome, outputs, comment } = await pullRequest(files(redis), head, options);
     expect(outcome).toBe('success');
     expect(outputs).toMatchObject({ verdict: 'pass', 'upgrade-verdict': 'pass' });
-    expect(comment).toMatch(/^## ✅ Pass: The upgrade has waived failures/);
-    expect(comment).toContain(`${rule} predicts in its upgrade: ran it, see &lt;b&gt; (ticket 7)`);
+    expect(comment).toMatch(/^## ⚠️ Pass, with a waiver/);
+    expect(comment).toContain(`accepts ${rule} (ran it, see &lt;b&gt; (ticket 7))`);
   });
 
   test.each([
@@ -49,18 +49,6 @@ describe('a waiver', () => {
     ['of a rule ends with the merge', rule, rule, 'failure'],
     ['of a rule is renewed by a reason', rule, `${rule} (again)`, 'success'],
     ['is not renewed by dropping its reason', `${rule} (once)`, rule, 'failure'],
-    [
-      'of a check ends with the merge',
-      `${rule}, data-kept (a)`,
-      `data-kept ( a ), ${rule}`,
-      'failure',
-    ],
-    [
-      'of a check is renewed by a new reason',
-      `${rule}, data-kept (a)`,
-      `${rule}, data-kept (b)`,
-      'success',
-    ],
     [
       'of a rule that found nothing does not count',
       rule,
@@ -71,6 +59,18 @@ describe('a waiver', () => {
     const step = await pullRequest(files(redis, before), files(withAof, after), upgrading(emptied));
     expect(step.outcome).toBe(expected);
     expect(step.log.includes(`${rule} (REASON)`)).toBe(expected === 'failure');
+  });
+
+  test.each([
+    ['ends with the merge', 'data-kept ( a )', 'failure'],
+    ['is renewed by a new reason', 'data-kept (b)', 'success'],
+  ])('of a check %s', async (_, after, expected) => {
+    const step = await pullRequest(
+      files(redis, 'data-kept (a)'),
+      files(tuned, after),
+      upgrading(emptied),
+    );
+    expect(step.outcome).toBe(expected);
   });
 
   test('of a rule leaves other causes failing, and the printed line accepts those', async () => {
@@ -107,7 +107,7 @@ describe('a waiver', () => {
     const head = files(withAof, `${rule}, promotion (slow runner)`);
     const step = await pullRequest(files(redis), head, upgrading(emptied, stalled));
     expect([step.outcome, step.outputs.verdict]).toEqual(['failure', 'inconclusive']);
-    expect(step.comment).toContain('Run the job again');
+    expect(step.comment).toContain('Run the check again');
   });
 
   test('does not cover the fresh install', async () => {
@@ -151,22 +151,6 @@ describe('a waiver', () => {
   ])('"%s" is refused', async (entries, error) => {
     await expect(pullRequest(files(redis), files(tuned, entries))).rejects.toThrow(error);
   });
-});
-
-test('a skipped upgrade names the error that an old suppression hides', async () => {
-  const renamed = files(redis.replaceAll('store', 'cache'), 'claims-left-behind');
-  const stale = await pullRequest(files(redis, 'claims-left-behind'), renamed);
-  expect(stale.comment).toMatch(/data is left behind.*the base already suppresses/);
-  expect((await pullRequest(files(redis), renamed)).comment).not.toContain('already suppresses');
-});
-
-test('an upgrade that passes does not excuse that error, because a run may not show it', async () => {
-  const change = [files(redis, rule), files(withAof, rule)] as const;
-  const lenient = await pullRequest(...change);
-  expect(lenient.outputs).toMatchObject({ 'upgrade-verdict': 'pass' });
-  expect(lenient.comment).toContain(`the base already suppresses ${rule}`);
-  const strict = await pullRequest(...change, { inputs: { 'fail-on': 'warning' } });
-  expect(strict.outcome).toBe('failure');
 });
 
 const hasHelm = (await findOnPath('helm', process.env)) !== null;

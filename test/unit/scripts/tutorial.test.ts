@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -8,6 +8,7 @@ import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { runTool, type Workspace } from '../../support/run-tool.ts';
 import { root } from '../../support/tool-program.ts';
 import {
+  commitAsMain,
   openSample,
   runGit,
   tutorialArguments,
@@ -96,12 +97,15 @@ const renamed = (metadata = 'metadata:\n'): string =>
 
 test('lint reports a renamed StatefulSet as the guide shows', async () => {
   using shop = openSample('shop');
-  cpSync(join(shop.dir, 'deploy'), join(shop.dir, 'base/deploy'), { recursive: true });
+  await runTool(shop, ['init']);
+  commitAsMain(shop.dir);
   writeFileSync(join(shop.dir, 'deploy/redis.yaml'), renamed());
-  const args = tutorialArguments('pull-requests', 'redis-k8s-chaos lint').map((word) =>
-    word.replace('../', ''),
+  const { stdout, exitCode } = await runTool(
+    shop,
+    tutorialArguments('pull-requests', 'redis-k8s-chaos lint'),
   );
-  expect((await runTool(shop, args)).stdout).toContain(tutorialBlocks('pull-requests', 'text')[0]);
+  expect(stdout).toContain(tutorialBlocks('pull-requests', 'text')[0]);
+  expect(exitCode).toBe(1);
 });
 
 test("the required check prints the guide's waiver, and accepts both of its annotations", async () => {

@@ -1,0 +1,3 @@
+apiVersion: redis-k8s-chaos/v1
+setup:
+  manifests: redis.yaml

@@ -1,0 +1,136 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { openActionStep } from '../../support/action-step.ts';
+import { takeRunSlot } from '../../support/machine/run-slot.ts';
+import { openWorkspace, startTool } from '../../support/run-tool.ts';
+import { root, toolProgram } from '../../support/tool-program.ts';
+import { commitAsMain, tutorialArguments, tutorialText } from '../../support/tutorial.ts';
+
+/** Goal: the Action and the command give a pull request the same, right verdict. */
+
+const redis = readFileSync(join(root, 'docs/swap/redis.yaml'), 'utf8');
+const shop = `${redis}---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec: {containers: [{name: web, image: 'web:1', env: [{name: REDIS_HOST, value: redis}]}]}
+`;
+const plan = `setup: {manifests: all.yaml, onlyRedis: true}
+provider: {name: embedded}
+workload: {rate: 60}
+faults: {failovers: 1}
+`;
+const waived = shop.replace(
+  '  name: old\n',
+  '$&  annotations: {redis-k8s-chaos/lint-ignore: claims-left-behind}\n',
+);
+const renamed = (text: string) => text.replace('name: old', 'name: new');
+const swapped = renamed(waived).replace('name: redis', 'name: cache');
+const rolling = `${shop
+  .replace('StatefulSet', 'Deployment')
+  .replace('  serviceName: redis\n', '')
+  .replace(
+    / {2}volumeClaimTemplates.*?1Gi/s,
+    '      volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]',
+  )}---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+`;
+
+type Row = [name: string, base: string, head: string, exitCode: number, says: string];
+
+async function expectSame(...[, base, head, exitCode, says]: Row) {
+  using _slot = await takeRunSlot('few');
+  await using step = openActionStep({
+    main: toolProgram('action'),
+    post: toolProgram('post'),
+    inputs: { base: 'base', plan: 'plan.yaml', client: 'none' },
+  });
+  using laptop = openWorkspace();
+  for (const dir of [step.dir, join(step.dir, 'base'), laptop.dir]) {
+    mkdirSync(join(dir, '.github/workflows'), { recursive: true });
+    writeFileSync(join(dir, '.github/workflows/check.yml'), 'plan: plan.yaml\nclient: none\n');
+    writeFileSync(join(dir, 'plan.yaml'), plan);
+    writeFileSync(join(dir, 'all.yaml'), base);
+  }
+  commitAsMain(laptop.dir);
+  for (const dir of [step.dir, laptop.dir]) writeFileSync(join(dir, 'all.yaml'), head);
+
+  const action = await step.startMain().ended;
+  expect(action.exitCode, action.output).toBe(exitCode);
+  expect(step.summary()).toMatch(exitCode === 0 ? /^## \S+ Pass/ : /^## ❌ Fail/);
+  expect(step.summary()).toContain(says);
+  const args = ['run', 'plan.yaml', '--base', 'main', '--client', 'none', '--json'];
+  const command = await startTool(laptop, args).result;
+  expect(command.exitCode, command.stderr).toBe(exitCode);
+  expect(command.stdout).toContain(says);
+  const { verdict, changed, upgradeVerdict } = JSON.parse(command.stdout);
+  expect(step.outputs()).toMatchObject({
+    verdict,
+    changed: String(changed),
+    'upgrade-verdict': upgradeVerdict,
+  });
+}
+
+test.each<Row>([
+  ['a new tag of the app', shop, shop.replace('web:1', 'web:2'), 0, 'Redis is unchanged'],
+  ['a grown claim', shop, shop.replace('1Gi', '2Gi'), 1, 'immutable-field-changed'],
+  ['a rename', shop, renamed(shop), 1, 'claims-left-behind'],
+  ['a rename under an old waiver', waived, renamed(waived), 1, 'claims-left-behind (REASON)'],
+  ['a waived swap that forgets the host', shop, swapped, 1, 'service-removed'],
+])('%s', expectSame);
+
+test.each<Row>([
+  [
+    'a waived swap',
+    shop,
+    swapped.replace('value: redis', 'value: cache'),
+    0,
+    'only a fresh install',
+  ],
+  [
+    'a new setting',
+    shop,
+    shop.replace('--dir', "--hz, '20', $&"),
+    0,
+    'the upgrade from the base were',
+  ],
+  [
+    'a server that refuses writes',
+    shop,
+    shop.replace('--dir', '--min-replicas-to-write, "1", $&'),
+    1,
+    'a fresh install fails',
+  ],
+  [
+    "a label beside the base's broken rollout",
+    rolling,
+    rolling.replace('  name: redis\n', '$&  labels: {team: shop}\n'),
+    0,
+    'the base fails a plain restart',
+  ],
+])('%s', { tags: 'nightly' }, expectSame);
+
+test("the guide's rehearsal of a move keeps every write", async () => {
+  using _slot = await takeRunSlot('few');
+  using workspace = openWorkspace();
+  const dir = join(workspace.dir, 'swap');
+  cpSync(join(root, 'docs/swap'), dir, { recursive: true });
+  const copies = tutorialText('replace-a-chart', 'sh').match(/^cp .*/gm) ?? [];
+  execFileSync('sh', ['-ec', copies.join('\n')], { cwd: dir });
+  const tool = (command: string, ...more: string[]) =>
+    startTool({ ...workspace, dir }, [
+      ...tutorialArguments('replace-a-chart', `redis-k8s-chaos ${command}`),
+      ...more,
+    ]).result;
+  expect((await tool('lint')).exitCode).toBe(0);
+  const { stdout, stderr } = await tool('run', '--rate', '60', '--json');
+  const result = JSON.parse(stdout);
+  expect(result, stderr).toMatchObject({ blocks: false, upgradeVerdict: 'pass' });
+  expect(result.runs[1].report.operations.lost).toBe(0);
+});

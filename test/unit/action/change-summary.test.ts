@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { findOnPath } from '../../../src/platform/find-on-path.ts';
+import { pullRequest, redis } from './pull-request.ts';
+import { reportOf } from './report.ts';
+
+/** Goal: the summary opens with the verdict and the change, repeats nothing, and shows no secret. */
+
+const hasHelm = (await findOnPath('helm', process.env)) !== null;
+const files = (text: string) => ({
+  'plan.yaml': 'setup: {manifests: all.yaml}\n',
+  'all.yaml': text,
+});
+
+test.skipIf(!hasHelm)('a blocked change names the changed value and its line', async () => {
+  const { summary, comment } = await pullRequest(
+    {
+      'plan.yaml': 'setup: {chart: store, values: [prod.yaml]}\n',
+      'prod.yaml': 'other: 8Gi\nsize: 8Gi\n',
+      'store/Chart.yaml': 'apiVersion: v2\nname: store\nversion: 1.0.0\n',
+      'store/templates/redis.yaml': redis.replace('1Gi', '{{ .Values.size }} '),
+      'store/templates/drawn.yaml':
+        'apiVersion: v1\nkind: Secret\nmetadata: {name: drawn}\nstringData:\n  a: x{{ randAlpha 9 }}\n',
+    },
+    { 'prod.yaml': 'other: 20Gi\nsize: 20Gi\n' },
+  );
+  expect(summary.match(/^#.*/gm)).toEqual([
+    '## ❌ Fail: lint finds that this change harms the running set-up',
+    '### What changed',
+    '### Why',
+    '### How to proceed',
+  ]);
+  expect(summary).toContain('storage: 8Gi → 20Gi, at prod.yaml:2');
+  expect(summary).toMatch(/\*\*Fix:.* At prod.yaml:2/);
+  expect(summary).not.toContain('drawn');
+  expect(comment.trim()).toBe(summary.trim());
+});
+
+test('a warning stands once, and in a fold if the base has it', async () => {
+  const base = redis.replace('redis:7.0', 'redis:latest');
+  const report = reportOf({
+    warnings: [
+      {
+        id: 'stale-reads',
+        message: 'A read was stale',
+        evidence: [],
+        fix: { summary: 'Read from the master' },
+      },
+    ],
+  });
+  const head = base.replace('appendonly no', 'hz 20');
+  const { summary } = await pullRequest(files(base), files(head), { reports: [report, report] });
+  const [top, folds] = summary.split('<summary>Also in the base');
+  expect(top?.match(/A read was stale/g)).toHaveLength(1);
+  expect(top).not.toContain('latest');
+  expect(folds).toContain('latest');
+  expect(folds).not.toContain('A read was stale');
+});
+
+test.each<[string, (value: string) => string]>([
+  ['a directive', (value) => redis.replace('appendonly no', `requirepass ${value}`)],
+  ['an ACL line', (value) => redis.replace('appendonly no', `user app on >${value} +@all`)],
+  [
+    'a variable',
+    (value) => redis.replace(/( +)image:/, `$1env: [{name: S3_KEY, value: ${value}}]\n$&`),
+  ],
+  [
+    'a Secret',
+    (value) =>
+      `${redis}---\n{apiVersion: v1, kind: Secret, metadata: {name: x}, stringData: {a: ${value}}}`,
+  ],
+])('a changed secret in %s is hidden', async (_, write) => {
+  const { summary, log } = await pullRequest(files(write('walrus')), files(write('pelican')));
+  expect(log).toContain('****** → ******');
+  expect(summary + log).not.toMatch(/walrus|pelican/);
+});
