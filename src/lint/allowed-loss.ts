@@ -6,10 +6,16 @@ export const onlyForKeptData: readonly string[] = [
   ...lossRuleIds,
   'claim-beside-data',
   'only-server-without-claim',
+  'replacement-less-durable',
 ];
 
 /** These predict that a change empties the servers, which is worth a warning for a cache too. */
-const lowered = ['claims-left-behind', 'data-folder-changed', 'appendonly-switched-on'];
+const lowered = [
+  'claims-left-behind',
+  'data-folder-changed',
+  'appendonly-switched-on',
+  'appendonly-switched-off',
+];
 
 /** The result for a plan with `loss: any`. */
 export function withAllowedLoss(result: LintResult): LintResult {

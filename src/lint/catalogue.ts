@@ -5,7 +5,7 @@ import { accessRules } from './rules/access.ts';
 import { budgetRules } from './rules/budgets.ts';
 import { capacityRules } from './rules/capacity.ts';
 import { changedFileRules } from './rules/changed-files.ts';
-import { claimRules } from './rules/claims.ts';
+import { claimRules, versionLabelRule } from './rules/claims.ts';
 import { clientAddressRules } from './rules/client-address.ts';
 import { clientLoginRules } from './rules/client-login.ts';
 import { clusterRules } from './rules/cluster.ts';
@@ -13,6 +13,7 @@ import { handoverRules } from './rules/handover.ts';
 import { imageRules } from './rules/images.ts';
 import { lifecycleRules } from './rules/lifecycle.ts';
 import { impatientLivenessRule, livenessRules } from './rules/liveness.ts';
+import { quotaRule } from './rules/quota.ts';
 import { refusedConfigRules } from './rules/refused-config.ts';
 import { releaseRules } from './rules/release.ts';
 import { resourceRules } from './rules/resources.ts';
@@ -41,6 +42,8 @@ export const serverRules: readonly LintRule[] = [
   impatientLivenessRule,
   ...imageRules,
   ...routingRules,
+  versionLabelRule,
+  quotaRule,
   ...upgradeRules,
 ];
 

@@ -12,6 +12,7 @@ import type { Source } from '../source/source.ts';
 import { clientRules, lintRules, serverRules } from './catalogue.ts';
 import { clientProblems } from './clients.ts';
 import { fixWriter } from './own-fix.ts';
+import { predecessorsIn } from './predecessors.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import type { LintedRelease } from './rule.ts';
 import { releaseRules } from './rules/release.ts';
@@ -59,9 +60,9 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     labels === null ? subjectsOf(all) : selectedSubjects(all, labels);
   const subjects = read(objects, selector);
   const oldSubjects = read(previous, previousSelector);
-  const keyOf = ({ kind, workload }: Subject) =>
-    `${kind} ${workload.kind} ${workload.metadata.name}`;
-  const before = new Map(oldSubjects.map((one) => [keyOf(one), one]));
+  const release = { ...rest, objects, servers: subjects };
+  const oldRelease = { ...previousRest, objects: previous, servers: oldSubjects };
+  const predecessors = predecessorsIn(release, oldRelease);
   const fixFor = fixWriter(subjects);
   const { onProposal, onFinding } = context;
   const proposalsAt = new Map<KubeObject, Map<string, Proposal[]>>();
@@ -74,7 +75,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       const { id, of, check } = rule;
       const problem =
         of === 'both' || of === server.kind
-          ? check(server, before.get(keyOf(server)), rest?.leftOut)
+          ? check(server, predecessors.get(server), rest?.leftOut)
           : null;
       if (problem === null) continue;
       const { origin, message, confirm = rule.confirm } = problem;
@@ -102,15 +103,15 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       (isIgnored ? suppressed : findings).push(finding);
     }
   }
-  const release = { ...rest, objects, servers: subjects };
-  const oldRelease = { ...previousRest, objects: previous, servers: oldSubjects };
   for (const { id, fix, confirm, check } of previous.length > 0 ? releaseRules : []) {
-    for (const { origin, severity, message } of check(release, oldRelease)) {
+    for (const { origin, severity, message, file } of check(release, oldRelease, predecessors)) {
       const { object, path } = origin;
       const keys = reported.get(object) ?? new Set();
       if (keys.has(message)) continue;
       reported.set(object, keys.add(message));
-      const place = { ...placeOf(object, path), ...locate?.(origin) };
+      const place = file
+        ? { object: objectName(object), ...file }
+        : { ...placeOf(object, path), ...locate?.(origin) };
       const snippet = suppression(object, id);
       const finding = { id, severity, message, fix: { ...fix, snippet, place }, confirm };
       (ignoredRules(object).includes(id) ? suppressed : findings).push(finding);

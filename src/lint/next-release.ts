@@ -1,7 +1,7 @@
 /** Compares a release with the one that the `--to-…` settings name. */
 import { builtFaults, findFault } from '../fault/catalogue.ts';
 import { mapImages, mappedImage } from '../kube/images.ts';
-import { withSourceOf } from '../kube/manifest-source.ts';
+import { objectName, withSourceOf } from '../kube/manifest-source.ts';
 import { withImages } from '../kube/pod-template.ts';
 import { UsageError } from '../model/errors.ts';
 import { upgradeFault } from '../model/fault.ts';
@@ -17,6 +17,7 @@ import { hasUpgrade, upgradedPlan } from '../source/upgrade/upgraded-plan.ts';
 import { isComparison, isOfRelease } from './catalogue.ts';
 import { comparing, type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
+import { quotaRule } from './rules/quota.ts';
 import { lintWithFixes } from './with-fixes.ts';
 
 /** The fault that applies --to-image. */
@@ -64,25 +65,29 @@ export async function withNextRelease(
   const compared = await lintWithFixes(next, context, files, (one) => one.severity === 'error');
   const names = compared.servers.map(({ workload }) => workload);
   const gone = result.servers.find(({ workload }) => !names.includes(workload));
-  const known = new Set([...result.findings, ...result.suppressed].map(defectOf));
-  const confirm = first.commandWith(rolloutFlags(plan), next.objects);
-  const fixed = fixedBy(compared, result);
-  const fixedIds = [...new Set(fixed.map(({ id }) => id))];
+  const rehearsal = gone ? ' # a replaced server needs the steps of docs/replace-a-chart.md' : '';
+  const confirm = first.commandWith(rolloutFlags(plan), next.objects) + rehearsal;
+  const present = new Set([...next.objects, ...(next.leftOut ?? [])].map(objectName));
+  const fixed = fixedBy(compared, result, present);
+  const kept = result.findings.filter(
+    (one) => !fixed.includes(one) && present.has(one.fix.place.object),
+  );
+  const known = new Set([...kept, ...result.suppressed].map(defectOf));
+  // A quota stops the rollout itself, so that warning is not left to a lint of the next release.
+  const shownIds = [quotaRule, ...result.findings.filter((one) => !kept.includes(one))].map(
+    ({ id }) => id,
+  );
   const added = (findings: readonly LintFinding[]) =>
     findings
       .filter(
         (one) =>
           isComparison(one) ||
-          fixedIds.includes(one.id) ||
-          (one.severity === 'error' && !known.has(defectOf(one))),
+          ((one.severity === 'error' || shownIds.includes(one.id)) && !known.has(defectOf(one))),
       )
       .map((one) => (isOfRelease(one) ? one : { ...one, confirm }));
-  const findings = [
-    ...result.findings.filter((one) => !fixed.includes(one)),
-    ...added(compared.findings),
-  ];
+  const findings = [...kept, ...added(compared.findings)];
   const note = gone
-    ? `the next release has no ${gone.workload} with a server, so that one was not compared`
+    ? `compared with the next release, which has no ${gone.workload} with a server; lint that release alone for its other warnings`
     : 'compared with the next release; lint that one alone for its other warnings';
   return {
     ...result,
@@ -101,17 +106,24 @@ export async function withNextRelease(
 }
 
 /** Findings are matched by rule, because an object's name may hold a hash of its content. */
-function fixedBy(next: LintResult, first: LintResult): readonly LintFinding[] {
+function fixedBy(
+  next: LintResult,
+  first: LintResult,
+  present: ReadonlySet<string>,
+): readonly LintFinding[] {
   // Silence about a server that lint can no longer read proves no repair.
-  const isRead = first.servers.every((old) =>
-    next.servers.some(
-      ({ workload, kind, settingsHidden }) =>
-        workload === old.workload && kind === old.kind && (old.settingsHidden || !settingsHidden),
-    ),
-  );
+  const isRead = first.servers.every((old) => {
+    const heirs = next.servers.filter(
+      ({ workload, kind }) =>
+        kind === old.kind && (workload === old.workload || !present.has(old.workload)),
+    );
+    return heirs.length > 0 && (old.settingsHidden || heirs.every((one) => !one.settingsHidden));
+  });
   const remains = ({ id, severity }: LintFinding) =>
     next.findings.some((one) => one.id === id && [severity, 'error'].includes(one.severity));
-  return isRead ? first.findings.filter((one) => !remains(one)) : [];
+  return first.findings.filter(
+    (one) => (isRead || !present.has(one.fix.place.object)) && !remains(one),
+  );
 }
 
 function defectOf({ id, fix }: LintFinding): string {

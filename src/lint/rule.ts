@@ -1,6 +1,6 @@
 import type { GeneralFix } from '../checker/fixes/advice.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import type { Snippet } from '../model/verdict/fix.ts';
+import type { Place, Snippet } from '../model/verdict/fix.ts';
 import type { Correction, Remedy } from '../remedy/remedy.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
 import type { Origin } from '../source/server/pod.ts';
@@ -35,8 +35,8 @@ export interface LintRule {
   /** Which servers it applies to. */
   readonly of: Server['kind'] | 'both';
   /**
-   * Null when nothing is wrong, and also when the manifests do not decide it. `previous` is the same
-   * server in the release that this one upgrades. `leftOut` is what `--only-redis` left out.
+   * Null when nothing is wrong, and also when the manifests do not decide it. `previous` is its
+   * predecessor in the release that this one upgrades. `leftOut` is what `--only-redis` left out.
    */
   check(server: Subject, previous?: Subject, leftOut?: readonly KubeObject[]): Problem | null;
 }
@@ -50,7 +50,12 @@ export interface LintedRelease extends SplitSource {
 
 export interface ReleaseProblem extends Pick<Problem, 'origin' | 'message'> {
   readonly severity: Severity;
+  /** Where to edit, if not in the object. */
+  readonly file?: Pick<Place, 'file' | 'line'> | null;
 }
+
+/** For each server that has one, the server of the release before that it continues. */
+export type Predecessors = ReadonlyMap<Subject, Subject>;
 
 /** A rule that compares a whole release with the one before. */
 export interface ReleaseRule extends Pick<LintRule, 'id' | 'description'> {
@@ -59,7 +64,11 @@ export interface ReleaseRule extends Pick<LintRule, 'id' | 'description'> {
   /** A whole command for the live set-up, because a run does not show the effect. */
   readonly confirm: string;
   readonly of: 'release';
-  check(release: LintedRelease, previous: LintedRelease): readonly ReleaseProblem[];
+  check(
+    release: LintedRelease,
+    previous: LintedRelease,
+    predecessors: Predecessors,
+  ): readonly ReleaseProblem[];
 }
 
 /** Where a setting is, or where it would be added. */

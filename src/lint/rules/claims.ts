@@ -221,3 +221,34 @@ export const claimRules: readonly LintRule[] = [
     },
   },
 ];
+
+/** Helm's and Kubernetes' standard labels whose values have a version. */
+const versionLabels: readonly string[] = ['helm.sh/chart', 'app.kubernetes.io/version'];
+
+/** It has no remedy, because removing the labels is itself an update that the API server refuses. */
+export const versionLabelRule: LintRule = {
+  id: 'version-in-claim-template',
+  description: "a claim template's labels have the version of the chart or of the app",
+  severity: 'warning',
+  fix: {
+    summary:
+      'Remove these labels before the first installation; where it already runs, that change needs kubectl delete statefulset --cascade=orphan first, which keeps the pods and claims',
+  },
+  confirm: '--fault rolling-restart # only an upgrade to another version shows the refusal',
+  of: 'both',
+  check({ workload }) {
+    for (const [at, template] of asList(asMap(workload.spec).volumeClaimTemplates).entries()) {
+      const { name, labels } = asMap(asMap(template).metadata);
+      const found = versionLabels.filter((label) => label in asMap(labels));
+      if (found.length === 0) continue;
+      return {
+        origin: {
+          object: workload,
+          path: ['spec', 'volumeClaimTemplates', at, 'metadata', 'labels'],
+        },
+        message: `the claim template ${name} has ${found.join(' and ')} among its labels: a claim template is immutable, so the API server refuses a release with another version`,
+      };
+    }
+    return null;
+  },
+};

@@ -1,75 +1,54 @@
 /** Rules that compare whole releases, where no one server has a counterpart to compare with. */
 
-import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { objectName } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { destructiveWorkloads, indexWhole } from '../../source/select/left-out.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
-import { isBatch, podSpecOf } from '../../source/select/source-index.ts';
-import { below, containersIn, mountAt } from '../../source/server/pod.ts';
+import { isBatch } from '../../source/select/source-index.ts';
+import { below } from '../../source/server/pod.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
 import { refusedUpdates } from '../../source/upgrade/refused-updates.ts';
-import type { LintedRelease, ReleaseProblem, ReleaseRule } from '../rule.ts';
+import {
+  claimNamespaces,
+  dataClaims,
+  folderInClaim,
+  knownNamespace,
+  mountedClaims,
+  namespaceMatcher,
+  sharedClaim,
+} from '../predecessors.ts';
+import type { LintedRelease, Predecessors, ReleaseProblem, ReleaseRule } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, type Subject } from '../subject.ts';
 import { oneSidedPasswords } from './changed-password.ts';
-import { claimMounts } from './claims.ts';
 import { blockedClients, removedServices } from './lost-access.ts';
+import { missingClaims } from './missing-claims.ts';
 import { removedSources } from './removed-sources.ts';
+import { lowerDurability, lowerMemoryLimit, orphanedValues } from './replacement.ts';
 import { persists } from './storage.ts';
 
-/** The claim behind a volume; for a template, that of the first pod. */
-function claimOf(workload: KubeObject, volume: unknown): string[] {
-  const templates = asList(asMap(workload.spec).volumeClaimTemplates);
-  if (templates.some((one) => valueAt(one, ['metadata', 'name']) === volume)) {
-    const first = valueAt(workload, ['spec', 'ordinals', 'start']) ?? 0;
-    return [`${volume}-${workload.metadata.name}-${first}`];
-  }
-  const found = asList(podSpecOf(workload).volumes).find((one) => asMap(one).name === volume);
-  const name = valueAt(found, ['persistentVolumeClaim', 'claimName']);
-  return typeof name === 'string' ? [name] : [];
-}
-
-/** Where a script hides the data folder, any claim of the server may hold the data. */
-function dataClaims(server: Subject): readonly string[] {
-  if (server.kind !== 'data' || isOnlyReplica(server) || persists(server) === false) return [];
-  const folder = dataFolderOf(server);
-  const mounts = folder === null ? claimMounts(server) : [mountAt(server.container, folder)];
-  return mounts.flatMap((mount) => (mount ? claimOf(server.workload, mount.name) : []));
-}
-
-function mountedClaims(workload: KubeObject): readonly string[] {
-  return containersIn(workload)
-    .flatMap(({ spec }) => asList(spec.volumeMounts))
-    .flatMap((mount) => claimOf(workload, asMap(mount).name));
-}
-
-/** Charts are rendered for `default` when nothing names a namespace, so that one is not known. */
-function knownNamespace({ metadata }: KubeObject, release: LintedRelease): string | null {
-  const namespace = metadata.namespace || release.namespace || 'default';
-  return namespace === 'default' ? null : namespace;
-}
-
-/** A manifest that spells out `default` means it, for all that is deployed with it. */
-function claimNamespace(workload: KubeObject, release: LintedRelease): string | null {
-  const isInDefault = release.objects.some(
-    (one) => one.metadata.namespace === 'default' && !chartOriginOf(one),
-  );
-  return knownNamespace(workload, release) ?? (isInDefault ? 'default' : null);
+function holdsData(server: Subject): boolean {
+  return !isOnlyReplica(server) && persists(server) !== false && dataClaims(server).length > 0;
 }
 
 function claimsLeftBehind(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
   const workloads = indexWhole(release).workloads.filter((one) => !isBatch(one));
-  const holders = previous.servers.filter((server) => dataClaims(server).length > 0);
-  const isTakenOver = (server: Subject, by: KubeObject): boolean => {
-    const [from, to] = [claimNamespace(server.workload, previous), claimNamespace(by, release)];
-    const isNear = from === null || to === null || from === to;
-    return isNear && dataClaims(server).some((claim) => mountedClaims(by).includes(claim));
+  const holders = previous.servers.filter(holdsData);
+  const areNear = namespaceMatcher(release, previous);
+  /** For each volume that may hold the data, a claim that is needed and that nothing mounts. */
+  const unmounted = (server: Subject): readonly (string | undefined)[] => {
+    const near = workloads.filter((one) => areNear(one, server.workload));
+    const mounted = new Set(near.flatMap(mountedClaims));
+    const stays = near.some((one) => objectName(one) === objectName(server.workload));
+    return dataClaims(server).map((claims) => {
+      // With Sentinels any pod may be the master, and in a cluster each may have other keys.
+      if (server.sentinels.length > 0 && claims.some((one) => mounted.has(one))) return undefined;
+      const needed = server.isCluster && !stays ? claims : claims.slice(0, 1);
+      return needed.find((one) => !mounted.has(one));
+    });
   };
-  const left = holders.filter((server) => !workloads.some((one) => isTakenOver(server, one)));
+  const left = holders.filter((server) => !unmounted(server).includes(undefined));
   const successors = release.servers
     .filter(({ kind }) => kind === 'data')
     .map((one) => one.workload);
@@ -84,44 +63,28 @@ function claimsLeftBehind(release: LintedRelease, previous: LintedRelease): Rele
     const policy = settingValue(server, 'maxmemory-policy', 'noeviction');
     const isCache = policy?.startsWith('allkeys-') === true;
     const mayBeCopy = replacement === undefined && left.length < holders.length;
-    const namespace = claimNamespace(server.workload, previous);
+    const namespace = claimNamespaces(previous)(server.workload);
     return {
       origin: { object, path: ['metadata', 'name'] },
       severity: isCache || mayBeCopy ? 'warning' : 'error',
-      message: `${name} of the release before has its data on claim ${dataClaims(server).join(' or ')}${namespace ? ` in namespace ${namespace}` : ''}, which this release does not mount, so the data is left behind`,
+      message: `${name} of the release before has its data on claim ${unmounted(server).join(' or ')}${namespace ? ` in namespace ${namespace}` : ''}, which this release does not mount, so the data is left behind`,
     };
   });
 }
 
-/** The data folder from the root of its claim. Where a script hides it, the mount's root stands for it. */
-function folderInClaim(server: Subject): string | null {
-  const folder = dataFolderOf(server);
-  const [mount] = asList(server.container.spec.volumeMounts)
-    .map(asMap)
-    .filter(({ name }) =>
-      claimOf(server.workload, name).some((one) => dataClaims(server).includes(one)),
-    )
-    .map(({ mountPath, subPath, subPathExpr }) => ({
-      root: String(subPath || subPathExpr || ''),
-      inner: folder === null ? '' : posix.relative(String(mountPath), folder),
-    }))
-    .filter(({ inner }) => !inner.startsWith('..'))
-    .toSorted((a, b) => a.inner.length - b.inner.length);
-  return mount && !mount.root.includes('$') ? posix.resolve('/', mount.root, mount.inner) : null;
-}
-
 const movesFiles = /\b(mv|cp|ln|rsync)\b/;
 
-function movedFolders(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
-  return release.servers.flatMap((server) => {
-    const [claim = ''] = dataClaims(server);
-    const holders = previous.servers.filter((one) => dataClaims(one).includes(claim));
-    const old = holders.find(
-      ({ workload }) => objectName(workload) === objectName(server.workload),
-    );
+function movedFolders(
+  release: LintedRelease,
+  _: LintedRelease,
+  predecessors: Predecessors,
+): ReleaseProblem[] {
+  return [...predecessors].flatMap(([server, old]) => {
+    const claim = sharedClaim(server, old);
+    if (claim === undefined || !holdsData(old) || !holdsData(server)) return [];
     const isKnown = dataFolderOf(server) !== null;
-    if (!old || isKnown !== (dataFolderOf(old) !== null)) return [];
-    const [from, to] = [folderInClaim(old), folderInClaim(server)];
+    if (isKnown !== (dataFolderOf(old) !== null)) return [];
+    const [from, to] = [folderInClaim(old, claim), folderInClaim(server, claim)];
     if (from === null || to === null || from === to) return [];
     const index = indexWhole(release);
     const mayMove = index.workloads.some(
@@ -198,7 +161,7 @@ export const releaseRules: readonly ReleaseRule[] = [
     },
     fix: {
       summary:
-        'Keep the names of the workload, its namespace and its claims; if you migrate the data or do not need it, suppress this rule',
+        'Keep the names of the workload, its namespace and its claims, or mount the old claim (docs/replace-a-chart.md); if you migrate the data or do not need it, suppress this rule',
     },
     confirm: 'kubectl get persistentvolumeclaims',
     of: 'release',
@@ -285,5 +248,50 @@ export const releaseRules: readonly ReleaseRule[] = [
     confirm: 'kubectl apply --dry-run=server -f NEW_MANIFESTS',
     of: 'release',
     check: refusedChanges,
+  },
+  {
+    id: 'claim-missing',
+    description: 'the next release mounts a claim that it deletes, or that neither release knows',
+    severity: 'error',
+    fix: {
+      summary:
+        'Correct the name, or keep the claim in the release, or protect it from deletion one release earlier (helm.sh/resource-policy: keep); if you create or keep it yourself, suppress this rule',
+    },
+    confirm: 'kubectl get persistentvolumeclaims',
+    of: 'release',
+    check: missingClaims,
+  },
+  {
+    id: 'replacement-less-durable',
+    description: 'a server is replaced by one that keeps less of its data over a restart',
+    severity: 'warning',
+    fix: {
+      summary:
+        "Give the new server a claim and the old one's appendonly and appendfsync; if it is a cache, suppress this rule",
+    },
+    confirm: "redis-cli config get 'append*'",
+    of: 'release',
+    check: lowerDurability,
+  },
+  {
+    id: 'replacement-has-less-memory',
+    description: 'a server is replaced by one with a lower memory limit',
+    severity: 'warning',
+    fix: { summary: 'Give the new server the old limit; if the data fits, suppress this rule' },
+    confirm: 'redis-cli info memory',
+    of: 'release',
+    check: lowerMemoryLimit,
+  },
+  {
+    id: 'values-of-removed-subchart',
+    description: "the next release removes a server's subchart, and still has values under its key",
+    severity: 'warning',
+    fix: {
+      summary:
+        "Move these values to the new chart's keys or delete them; if something still reads them, suppress this rule",
+    },
+    confirm: 'helm dependency list CHART',
+    of: 'release',
+    check: orphanedValues,
   },
 ];

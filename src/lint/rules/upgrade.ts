@@ -1,24 +1,31 @@
-/** Rules that compare a server with itself in the release before. They are silent without one. */
+/** Rules that compare a server with its predecessor. They are silent without one. */
 
-import { valueAt } from '../../model/json-value.ts';
+import { objectName } from '../../kube/manifest-source.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { cliFor, inNamedContainer, loginNote, quoted } from '../../remedy/forms.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
+import { savesOnRequest } from '../../source/server/persistence.ts';
 import { below } from '../../source/server/pod.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
-import { imageVersionOf, refusesDataOf } from '../../source/server/version.ts';
+import { imageVersionOf, refusesDataOf, takesSnapshots } from '../../source/server/version.ts';
 import { serverFacts } from '../../source/server-facts.ts';
+import { dataClaims, folderInClaim, isRenamed, podNames, sharedClaim } from '../predecessors.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, isReplicated, type Subject } from '../subject.ts';
-import { claimMounts } from './claims.ts';
 import { persists } from './storage.ts';
 
 /** Whether the new server starts in the folder that the old one saved its data to. */
 function inheritsFiles(server: Subject, previous: Subject): boolean {
-  const folder = persistentFolder(previous);
-  return folder !== null && folder === persistentFolder(server) && persists(previous) === true;
+  const [from, to] = [persistentFolder(previous), persistentFolder(server)];
+  if (from === null || to === null || persists(previous) !== true) return false;
+  const claim = sharedClaim(server, previous);
+  // Without a claim, the volume is a hostPath or the like.
+  if (claim === undefined)
+    return from === to && [previous, server].flatMap(dataClaims).length === 0;
+  const [old, next] = [folderInClaim(previous, claim), folderInClaim(server, claim)];
+  return old === next && (old !== null || (from === to && !isRenamed(server, previous)));
 }
 
 /** Without the preamble, an append-only file has only commands, and is loaded instead of the RDB. */
@@ -31,19 +38,33 @@ function loadsOnlyCommands(server: Subject): boolean {
 
 /** Whether a script hides where a server with a claim saves, as in most charts. */
 function mayInheritFiles(server: Subject, previous: Subject): boolean {
-  const isHidden = dataFolderOf(previous) === null || persists(previous) === null;
-  const hasClaims = [previous, server].every((one) => claimMounts(one).length > 0);
-  return isHidden && hasClaims && persists(previous) !== false;
+  const isHidden = [dataFolderOf(previous), dataFolderOf(server), persists(previous)].includes(
+    null,
+  );
+  return isHidden && sharedClaim(server, previous) !== undefined && persists(previous) !== false;
 }
 
-function podNames({ workload, replicas }: Subject): readonly string[] {
-  const start = Number(valueAt(workload, ['spec', 'ordinals', 'start']) ?? 0);
-  const length = Math.min(replicas ?? 0, maxPods);
-  return Array.from({ length }, (_, at) => `${workload.metadata.name}-${start + at}`);
+/** Whether the images' tags leave open that the new server refuses the old one's format. */
+function mayRefuseFormat(server: Subject, previous: Subject): boolean {
+  if (server.container.spec.image === previous.container.spec.image) return false;
+  const [to, from] = [imageVersionOf(server), imageVersionOf(previous)];
+  if (!to || !from) return true;
+  const atWorst = refusesDataOf({ ...to, newest: to.pulled }, { ...from, oldest: from.newest });
+  return atWorst && !refusesDataOf(to, from);
 }
 
-/** The most that a cluster is meant to have; `replicas` may be any number in a manifest. */
-const maxPods = 1000;
+/** What decides whether the new server loads the old one's files, and lint cannot read. */
+function hiddenSettings(server: Subject, previous: Subject, claim: string): readonly string[] {
+  const both = [previous, server];
+  const [from, to] = both.map((one) => settingValue(one, 'appendonly', 'no'));
+  const isHidden = {
+    dir: both.some((one) => dataFolderOf(one) === null || folderInClaim(one, claim) === null),
+    appendonly: from === null || to === null,
+    save: from !== to && takesSnapshots(previous) === null,
+    version: mayRefuseFormat(server, previous),
+  };
+  return Object.entries(isHidden).flatMap(([name, hidden]) => (hidden ? name : []));
+}
 
 /** A loop that runs `script` in some pods of the release that is running. */
 function inRunningPods(
@@ -78,7 +99,7 @@ function emptyMasters(previous: Subject, removed: readonly string[]): Snippet | 
   );
 }
 
-function writeAppendOnlyFiles(previous: Subject): Snippet | null {
+function inEveryPod(previous: Subject, script: (cli: string) => readonly string[]): Snippet | null {
   const selector = ({ labels }: ServerFacts) =>
     Object.entries(labels)
       .map((label) => label.join('='))
@@ -86,12 +107,16 @@ function writeAppendOnlyFiles(previous: Subject): Snippet | null {
   return inRunningPods(
     previous,
     (facts, kubectl) => `$(${kubectl} get pods -l ${selector(facts)} -o name)`,
-    (cli) => [
-      `${cli} config set appendonly yes | grep OK`,
-      `while ${cli} info persistence | grep -qE "^aof_rewrite_(in_progress|scheduled):1"; do sleep 1; done`,
-      `${cli} info persistence | grep aof_last_bgrewrite_status:ok`,
-    ],
+    script,
   );
+}
+
+function writeAppendOnlyFiles(previous: Subject): Snippet | null {
+  return inEveryPod(previous, (cli) => [
+    `${cli} config set appendonly yes | grep OK`,
+    `while ${cli} info persistence | grep -qE "^aof_rewrite_(in_progress|scheduled):1"; do sleep 1; done`,
+    `${cli} info persistence | grep aof_last_bgrewrite_status:ok`,
+  ]);
 }
 
 const movesSlots = /\b(reshard|rebalance|setslot|migrateslots)\b/i;
@@ -116,7 +141,7 @@ export const upgradeRules: readonly LintRule[] = [
       if (settingValue(server, 'rdb-version-check', 'strict') === 'relaxed') return null;
       const readsRdb = !(loadsOnlyCommands(previous) && loadsOnlyCommands(server));
       const loadsFiles = readsRdb && inheritsFiles(server, previous);
-      const syncs = isReplicated(previous) && isReplicated(server);
+      const syncs = !isRenamed(server, previous) && isReplicated(previous) && isReplicated(server);
       if (!loadsFiles && !syncs && !(readsRdb && mayInheritFiles(server, previous))) return null;
       const files = loadsFiles ? `the data in ${persistentFolder(server)}` : 'any saved data';
       const { name, origin } = server.container;
@@ -136,8 +161,9 @@ export const upgradeRules: readonly LintRule[] = [
     of: 'data',
     check(server, previous) {
       if (!previous?.isCluster || server.workload.kind !== 'StatefulSet') return null;
-      const kept = new Set(podNames(server));
-      const removed = podNames(previous).filter((pod) => !kept.has(pod));
+      if (isRenamed(server, previous)) return null;
+      const kept = new Set(podNames(server.workload));
+      const removed = podNames(previous.workload).filter((pod) => !kept.has(pod));
       const isHandled = [server, previous].some(({ namespace }) => namespace.mentions(movesSlots));
       if (removed.length === 0 || isHandled) return null;
       return {
@@ -162,6 +188,53 @@ export const upgradeRules: readonly LintRule[] = [
         origin: originOf(server, 'appendonly'),
         message: `with appendonly newly on, the server ignores the snapshot in ${persistentFolder(server)} and starts empty`,
         snippet: writeAppendOnlyFiles(previous),
+      };
+    },
+  },
+  {
+    id: 'appendonly-switched-off',
+    description: 'the next release turns appendonly off, and the server before writes no snapshot',
+    severity: whenOnlyCopy,
+    fix: {
+      summary:
+        'Keep appendonly on, or give the running servers a save point so that they write a snapshot as they stop',
+    },
+    confirm: '--fault upgrade',
+    of: 'data',
+    check(server, previous) {
+      if (!previous || isOnlyReplica(server) || !inheritsFiles(server, previous)) return null;
+      if (settingValue(server, 'appendonly', 'no') !== 'no') return null;
+      if (takesSnapshots(previous) !== false || savesOnRequest(previous)) return null;
+      const origin = originOf(server, 'appendonly');
+      const message = `with appendonly now off, the server ignores the append-only file in ${persistentFolder(server)}, and the one before has no save points, so it starts without the data`;
+      const [to, from] = [imageVersionOf(server), imageVersionOf(previous)];
+      // A snapshot in a format that it refuses would keep the new server from starting.
+      if (to && from && refusesDataOf(to, from))
+        return { origin, message: `${message}; solve older-server-on-newer-data first` };
+      // One SAVE would miss the writes that follow it.
+      const snippet = inEveryPod(previous, (cli) => [`${cli} config set save "300 1" | grep OK`]);
+      return { origin, message, snippet };
+    },
+  },
+  {
+    id: 'claim-takeover-unchecked',
+    description:
+      "another workload takes over a server's claim, and lint cannot tell whether it loads the files",
+    severity: 'warning',
+    fix: {
+      summary:
+        'Give both servers the same folder and appendonly, pin their versions, and rehearse the takeover as in docs/replace-a-chart.md',
+    },
+    confirm: '--fault upgrade',
+    of: 'data',
+    check(server, previous) {
+      if (!previous || !isRenamed(server, previous) || persists(previous) === false) return null;
+      const claim = sharedClaim(server, previous);
+      const hidden = claim === undefined ? [] : hiddenSettings(server, previous, claim);
+      if (hidden.length === 0) return null;
+      return {
+        origin: below(server.container.origin, 'volumeMounts'),
+        message: `it takes over claim ${claim} from ${objectName(previous.workload)}, and may start empty or refuse the files: lint cannot compare their ${hidden.join(', ')}`,
       };
     },
   },

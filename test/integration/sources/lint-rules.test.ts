@@ -1,6 +1,8 @@
 import { execFile } from 'node:child_process';
 import { afterEach, expect, test } from 'vitest';
 import { lintObjects } from '../../../src/lint/findings.ts';
+import { explained, failed } from '../../unit/checker/causes/build-context.ts';
+import { indexedFault } from '../../unit/checker/small-index.ts';
 import { objectsWith, type Parts } from '../../unit/lint/build.ts';
 import { RedisProcess } from '../support/redis-process.ts';
 
@@ -47,6 +49,41 @@ test('after the fix, a server that starts with appendonly has its keys; without 
     return next.call('DBSIZE');
   };
   expect([await keysAfterUpgrade(false), await keysAfterUpgrade(true)]).toEqual([0, 1]);
+});
+
+function pasteCause(port: number): Promise<string> {
+  const shards = [{ name: 'main', masterId: 'a', replicas: 0, members: ['a'] }];
+  const { fix } = explained(failed('data-kept'), {
+    fault: indexedFault({
+      name: 'upgrade',
+      expectation: { ...indexedFault().expectation, shards },
+    }),
+    wiped: true,
+    persistence: { appendOnly: true, hasClaim: true, lostPower: false, lostClaim: false },
+  });
+  return sh(fix?.snippet?.text.replaceAll('redis-cli', `$& -p ${port}`) ?? 'false');
+}
+
+test.each<[string, number, (port: number) => unknown]>([
+  ['no fix', 0, () => null],
+  [
+    "lint's fix",
+    2,
+    (port) =>
+      paste('appendonly-switched-off', { conf: [`port ${port}`, 'appendonly yes', 'save ""'] }, {}),
+  ],
+  ["the cause's fix", 2, pasteCause],
+])('after %s, a server that starts without appendonly has %i keys', async (_, keys, fix) => {
+  const old = await start('--appendonly', 'yes');
+  await old.call('SET', 'before', 'value');
+  await fix(old.port);
+  await old.call('SET', 'after', 'value');
+  const folder = (await sh(`redis-cli -p ${old.port} config get dir | tail -n 1`)).trim();
+  // As on SIGTERM, the server saves only if it has a save point.
+  await sh(`redis-cli -p ${old.port} shutdown`);
+  const next = await start('--dir', folder);
+  await expect.poll(() => next.call('PING').catch(String), { timeout: 60_000 }).toBe('PONG');
+  expect(await next.call('DBSIZE')).toBe(keys);
 });
 
 test('the fix for a scale-in moves every key off the master that goes', async () => {

@@ -4,6 +4,8 @@ import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 
 /** What differs from one server on a claim that reads /conf/redis.conf. */
 export interface Parts {
+  /** The StatefulSet's. */
+  readonly name?: string;
   /** Lines of redis.conf. */
   readonly conf?: readonly string[];
   /** Lines of /conf/start.sh, which then is the command. */
@@ -28,6 +30,25 @@ export const mounts = [
   { name: 'data', mountPath: '/data' },
   { name: 'run', mountPath: '/run/redis' },
 ];
+
+/** A server whose data is on this claim, and not on that of a template. */
+export const onClaim = (claimName: string): Parts => ({
+  workload: { volumeClaimTemplates: [] },
+  pod: {
+    volumes: [
+      { name: 'conf', configMap: { name: 'redis', defaultMode: 0o555 } },
+      { name: 'run', emptyDir: {} },
+      { name: 'data', persistentVolumeClaim: { claimName } },
+    ],
+  },
+});
+
+export const quota = (hard: object, more: object = {}): object => ({
+  apiVersion: 'v1',
+  kind: 'ResourceQuota',
+  metadata: { name: 'team' },
+  spec: { hard, ...more },
+});
 
 export function manifestText(parts: Parts): string {
   const { conf = [], script, sentinel, replicas = 1, mode = 0o555 } = parts;
@@ -64,7 +85,7 @@ export function manifestText(parts: Parts): string {
     volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
     ...parts.workload,
   };
-  const metadata = { name: 'redis', annotations: parts.annotations };
+  const metadata = { name: parts.name ?? 'redis', annotations: parts.annotations };
   return [
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'redis' }, data },
     { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec },

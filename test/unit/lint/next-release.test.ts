@@ -8,7 +8,7 @@ import { lint } from '../../../src/lint/lint.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
-import { manifestText, mounts, objectsWith, type Parts } from './build.ts';
+import { manifestText, mounts, objectsWith, onClaim, type Parts, quota } from './build.ts';
 
 /** Goal: lint and plan name what breaks between two releases that are each sound. */
 
@@ -29,6 +29,8 @@ const aof = (before: Parts): Change => [
   before,
   { ...before, conf: [...(before.conf ?? []), 'appendonly yes'] },
 ];
+const onlyAof = { conf: ['appendonly yes', 'save ""'] };
+const heir = { ...onClaim('data-redis-0'), name: 'valkey' };
 
 const cases: Readonly<Record<string, { wrong: Change[]; right: Change[] }>> = {
   'older-server-on-newer-data': {
@@ -75,6 +77,34 @@ const cases: Readonly<Record<string, { wrong: Change[]; right: Change[] }>> = {
       aof(noClaim),
       aof(hidden),
       aof({ files: { 'before.sh': 'redis-cli config set appendonly yes' } }),
+    ],
+  },
+  'appendonly-switched-off': {
+    wrong: [
+      [onlyAof, {}],
+      [onlyAof, { conf: ['save ""'] }],
+      [onlyAof, heir],
+    ],
+    right: [
+      [{ conf: ['appendonly yes'] }, {}],
+      [{ conf: [...onlyAof.conf, 'shutdown-on-sigterm save'] }, {}],
+      [{ conf: ['save ""'] }, {}],
+      [onlyAof, hidden],
+      [onlyAof, onClaim('other')],
+      [onlyAof, { conf: ['replicaof main 6379'] }],
+    ],
+  },
+  'claim-takeover-unchecked': {
+    wrong: [
+      [hidden, heir],
+      [{}, { ...heir, ...hidden }],
+      [{ container: { image: 'redis:latest' } }, heir],
+    ],
+    right: [
+      [{}, heir],
+      [{ container: { image: 'redis:7' } }, heir],
+      [{}, hidden],
+      [hidden, { name: 'valkey' }],
     ],
   },
 };
@@ -128,7 +158,7 @@ describe('the commands', () => {
   function files(change: Change): readonly string[] {
     return change.map((parts, index) => {
       const path = join(runner.dir, `release-${index}.yaml`);
-      writeFileSync(path, manifestText({ ...parts, others: [service] }));
+      writeFileSync(path, manifestText({ ...parts, others: [service, ...(parts.others ?? [])] }));
       return path;
     });
   }
@@ -194,6 +224,30 @@ describe('the commands', () => {
     const [from = '', to = ''] = files([{ conf: ['maxclient 9'] }, hidden]);
     const { findings } = await linted('--manifests', from, '--to-manifests', to);
     expect(findings.map(({ id }) => id)).toContain('misspelt-directive');
+  });
+
+  const misspelt = { container: { command: ['redis-server', '--maxclient', '9'] } };
+  test.each<[string, Change, string[]]>([
+    [
+      'an error of a removed workload',
+      [misspelt, { ...heir, ...hidden }],
+      ['claim-takeover-unchecked'],
+    ],
+    ['an error that a renamed server no longer has', [{ conf: ['maxclient 9'] }, heir], []],
+    [
+      'an error that moves to the new name',
+      [misspelt, { ...heir, ...misspelt }],
+      ['misspelt-directive'],
+    ],
+    [
+      'a quota that is now too small',
+      [{}, { others: [quota({ pods: '0' })] }],
+      ['quota-too-small'],
+    ],
+  ])('only the next release is blamed: %s', async (_, change, ids) => {
+    const [from = '', to = ''] = files(change);
+    const { findings } = await linted('--manifests', from, '--to-manifests', to);
+    expect(findings.map(({ id, fix }) => [id, fix.place.file])).toEqual(ids.map((id) => [id, to]));
   });
 
   test('lint refuses a next release that cannot be read', async () => {

@@ -1,5 +1,5 @@
 /** Inputs for the rules about what a short run on a test cluster does not meet. */
-import { mounts, type Parts, shell } from './build.ts';
+import { mounts, type Parts, quota, shell } from './build.ts';
 
 const entered = (more: object = {}): Parts => ({
   container: { command: [], args: ['/conf/redis.conf'], ...more },
@@ -35,6 +35,28 @@ function proxied(defaults: string, own = '', port = 6379): Parts {
     ],
   };
 }
+
+const labelledClaim = (labels: object): Parts => ({
+  workload: {
+    volumeClaimTemplates: [
+      {
+        metadata: { name: 'data', labels },
+        spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+      },
+    ],
+  },
+});
+/** Three pods of one CPU each. */
+const underQuota = (...spec: Parameters<typeof quota>): Parts => ({
+  replicas: 3,
+  sentinel: [],
+  container: { resources: { limits: { cpu: '1' } } },
+  pod: { priorityClassName: 'high' },
+  others: [quota(...spec)],
+});
+const ofClass = (operator: string): object => ({
+  scopeSelector: { matchExpressions: [{ scopeName: 'PriorityClass', operator, values: ['high'] }] },
+});
 
 export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }> = {
   'liveness-kills-slow': {
@@ -94,6 +116,26 @@ export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }>
         replicas: 2,
         others: [service()],
       })),
+    ],
+  },
+  'version-in-claim-template': {
+    wrong: [{ 'helm.sh/chart': 'kv-1.4.0' }, { 'app.kubernetes.io/version': '7.0.15' }].map(
+      labelledClaim,
+    ),
+    right: [{}, labelledClaim({ 'app.kubernetes.io/name': 'kv' })],
+  },
+  'quota-too-small': {
+    wrong: [
+      underQuota({ 'requests.cpu': '2500m' }),
+      underQuota({ 'limits.cpu': '2' }, { scopes: ['NotTerminating', 'NotBestEffort'] }),
+      underQuota({ pods: '2' }, ofClass('In')),
+      underQuota({ 'requests.storage': '2Gi' }),
+    ],
+    right: [
+      underQuota({ cpu: '3', pods: '3', 'requests.storage': '3Gi', memory: '1Mi' }),
+      underQuota({ pods: '2' }, { scopes: ['BestEffort'] }),
+      underQuota({ cpu: '2' }, { scopes: ['Terminating'] }),
+      underQuota({ pods: '2' }, ofClass('NotIn')),
     ],
   },
 };

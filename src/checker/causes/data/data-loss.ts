@@ -50,6 +50,16 @@ const waitForOldPod: Advice = {
   inVictim: true,
 };
 
+const snapshotAtStop: Advice = {
+  summary:
+    'If the old set-up survives --fault rolling-restart, look for a change of dir, appendfilename, the volume or appendonly; a server that starts with appendonly newly off ignores its append-only file, so keep it on, or set a save point before the rollout',
+  snippet: shell(
+    "redis-cli config set save '300 1' # the server then writes a snapshot as it stops",
+  ),
+  at: inWorkload,
+  inVictim: true,
+};
+
 /** Why keys, or all the data of a shard, are missing or changed. */
 export const dataLossCauses = [
   {
@@ -206,7 +216,7 @@ export const dataLossCauses = [
       context.fault?.name === upgradeFault && context.wiped && isOnlyCopy(context),
     fix: {
       summary:
-        'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly; a server that starts with appendonly newly on ignores its RDB file, so run CONFIG SET appendonly yes before the rollout',
+        'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly; a server loads only the kind of file that appendonly selects, so before the rollout run CONFIG SET appendonly yes if you turn it on, or CONFIG SET save if you turn it off',
       snippet: shell(
         'redis-cli config set appendonly yes',
         "redis-cli info persistence | grep -E 'aof_enabled|aof_rewrite_(in_progress|scheduled)' # roll out only on 1, 0 and 0",
@@ -214,6 +224,7 @@ export const dataLossCauses = [
       at: inWorkload,
       inVictim: true,
     },
+    narrow: ({ persistence }) => (persistence?.appendOnly ? snapshotAtStop : null),
   },
   {
     id: 'only-copy-not-persisted',

@@ -1,0 +1,122 @@
+/** What a server loses when another one takes over its job, as when a team replaces its chart. */
+
+import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { valueAt } from '../../model/json-value.ts';
+import { chartContent, subchartFiles } from '../../source/helm/chart-content.ts';
+import { memoryLimitBytes } from '../../source/server/facts.ts';
+import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
+import { below } from '../../source/server/pod.ts';
+import { settingValue } from '../../source/server/server.ts';
+import { dataClaims, isRenamed, sharedClaim } from '../predecessors.ts';
+import type { LintedRelease, ReleaseProblem, ReleaseRule } from '../rule.ts';
+import { isOnlyReplica, type Subject } from '../subject.ts';
+
+function onlyMaster({ servers }: LintedRelease): Subject | undefined {
+  const [only, another] = servers.filter(
+    (one) => one.kind === 'data' && one.replicas !== 0 && !isOnlyReplica(one),
+  );
+  return another ? undefined : only;
+}
+
+/** Makes a rule's check from one that compares a new server with the one whose job it inherits. */
+function ofReplacements(
+  compare: (server: Subject, old: Subject) => Omit<ReleaseProblem, 'severity'> | null,
+): ReleaseRule['check'] {
+  return (release, previous, predecessors) => {
+    const [only, oldOnly] = [onlyMaster(release), onlyMaster(previous)];
+    return release.servers.flatMap((server) => {
+      const old = predecessors.get(server) ?? (server === only ? oldOnly : undefined);
+      if (!old) return [];
+      const leavesClaim = dataClaims(old).length > 0 && !sharedClaim(server, old);
+      const isReplaced = isRenamed(server, old) || (server === only && leavesClaim);
+      const problem = isReplaced ? compare(server, old) : null;
+      return problem ? { ...problem, severity: 'warning' } : [];
+    });
+  };
+}
+
+/** From the least durable to the most. */
+const durabilities = [
+  'no data that outlives its pod',
+  'only snapshots',
+  'an append-only file',
+  'an append-only file with appendfsync always',
+] as const;
+
+/** An index into `durabilities`. `hidden` stands for a setting that lint cannot read. */
+function durabilityOf(server: Subject, hidden: 'weakest' | 'strongest'): number {
+  if (!hasDataVolume(server) || !mayPersist(server)) return 0;
+  const has = (name: string, wanted: string): boolean => {
+    const value = settingValue(server, name, '');
+    return value === null ? hidden === 'strongest' : value.toLowerCase() === wanted;
+  };
+  if (!has('appendonly', 'yes')) return 1;
+  return has('appendfsync', 'always') ? 3 : 2;
+}
+
+export const lowerDurability = ofReplacements((server, old) => {
+  const [from, to] = [durabilityOf(old, 'weakest'), durabilityOf(server, 'strongest')];
+  if (to >= from) return null;
+  return {
+    origin: server.container.origin,
+    message: `it has ${durabilities[to]}, but replaces ${objectName(old.workload)}, which had ${to === 0 ? 'a persistent volume' : durabilities[from]}`,
+  };
+});
+
+export const lowerMemoryLimit = ofReplacements(({ container }, old) => {
+  const [from, to] = [memoryLimitBytes(old.container), memoryLimitBytes(container)];
+  if (to === 0 || (from !== 0 && to >= from)) return null;
+  const path = ['resources', 'limits', 'memory'];
+  return {
+    origin: below(container.origin, ...path),
+    message: `it has a memory limit of ${valueAt(container.spec, path)}, but replaces ${objectName(old.workload)}, which had ${valueAt(old.container.spec, path) ?? 'none'}`,
+  };
+});
+
+/** The values below a subchart's key, if the chart lacks that subchart and does not read them itself. */
+function unreadValues(
+  { release, values }: ChartOrigin,
+  keys: readonly string[],
+): readonly string[] {
+  const [key = ''] = keys.slice(-1);
+  const parent = keys.slice(0, -1).reduce(subchartFiles, chartContent(release.chart));
+  if (subchartFiles(parent, key).size > 0) return [];
+  const text = [...parent]
+    .flatMap(([path, read]) => (/^(charts\/|values\.yaml)/.test(path) ? [] : read().toString()))
+    .join('\n');
+  // A template that takes the whole map, as with `with` or `index`, may read anything in it.
+  const wholeMaps = [...text.matchAll(/\.Values(?:\.| +")([\w-]+)(?![\w.-])/g)];
+  if (wholeMaps.some(([, name]) => name === key)) return [];
+  const prefix = `${keys.join('.')}.`;
+  return [...values.keys()].filter((name) => {
+    const inner = name.slice(prefix.length).split('.')[0];
+    return name.startsWith(prefix) && !text.includes(`${key}.${inner}`);
+  });
+}
+
+export function orphanedValues(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
+  const objects = [...release.servers.map(({ workload }) => workload), ...release.objects];
+  return previous.servers.flatMap(({ workload }): ReleaseProblem[] => {
+    // Helm names a subchart's template after its key: shop/charts/redis/templates/master.yaml.
+    const [folder = ''] = chartOriginOf(workload)?.template.split('/templates/') ?? [];
+    const [root, ...keys] = folder.split('/charts/');
+    const from = (path: string) =>
+      objects.find((one) => chartOriginOf(one)?.template.startsWith(`${path}/`));
+    const object = keys.length > 0 && !from(folder) ? from(String(root)) : undefined;
+    const chart = object && chartOriginOf(object);
+    if (!object || !chart) return [];
+    const shortened = unreadValues(chart, keys).map((name) =>
+      name.split('.', keys.length + 1).join('.'),
+    );
+    const names = [...new Set(shortened)];
+    if (names[0] === undefined) return [];
+    return [
+      {
+        origin: { object, path: ['metadata', 'name'] },
+        file: chart.valuesFile(names[0]),
+        severity: 'warning',
+        message: `the chart no longer has the subchart ${keys.join('.')}, so these values have no effect: ${names.join(', ')}`,
+      },
+    ];
+  });
+}
