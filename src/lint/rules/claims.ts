@@ -234,7 +234,7 @@ export const versionLabelRule: LintRule = {
     summary:
       'Remove these labels before the first installation; where it already runs, that change needs kubectl delete statefulset --cascade=orphan first, which keeps the pods and claims',
   },
-  confirm: '--fault rolling-restart # only an upgrade to another version shows the refusal',
+  confirm: '--fault rolling-restart # only a release with another version shows the refusal',
   of: 'both',
   check({ workload }) {
     for (const [at, template] of asList(asMap(workload.spec).volumeClaimTemplates).entries()) {

@@ -52,7 +52,7 @@ test('after the fix, a server that starts with appendonly has its keys; without 
 });
 
 function pasteCause(port: number): Promise<string> {
-  const shards = [{ name: 'main', masterId: 'a', replicas: 0, members: ['a'] }];
+  const shards = [{ name: '0-5460', masterId: 'a', replicas: 0, members: ['a'] }];
   const { fix } = explained(failed('data-kept'), {
     fault: indexedFault({
       name: 'upgrade',

@@ -177,6 +177,15 @@ describe('data-folder-changed', () => {
   ])('%s', check('data-folder-changed'));
 });
 
+describe('a replaced server whose claim is waived', () => {
+  const swapped = ignoring(store.replaceAll('store', 'valkey'), 'claims-left-behind');
+  const withHost = (host: string): string => web(host).replace('REDIS', 'REDIS_HOST');
+  test.each<Case>([
+    ['a forgotten host', [store, withHost('store')], [swapped, withHost('store')], ['error']],
+    ['the new host', [store, withHost('store')], [swapped, withHost('valkey')], []],
+  ])('%s', check('service-removed'));
+});
+
 describe('service-removed', () => {
   const behind = (name: string, address: string, port = 6379) => [
     store,
