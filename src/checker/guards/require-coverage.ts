@@ -82,12 +82,14 @@ function unknownBefore({ coverage, events }: RunIndex, fault: IndexedFault): rea
 }
 
 /** A fault that does something must be confirmed by its targets. */
-function unconfirmed({ events }: RunIndex, fault: IndexedFault): readonly string[] {
+function unconfirmed({ events, plan }: RunIndex, fault: IndexedFault): readonly string[] {
   if (traitsOf(fault.name).harmless) return [];
   if (fault.targets.length === 0) {
     // An upgrade that only adds pods stops none. The structure's checks require the new ones.
     const rollout = ofKind(events, 'rollout').find(({ faultId }) => faultId === fault.id);
-    return rollout && changesReplicaCount(rollout.resize) ? [] : ['a target of the fault'];
+    const stopsNone =
+      rollout && (plan.faults.skipsOwnRestart || changesReplicaCount(rollout.resize));
+    return stopsNone ? [] : ['a target of the fault'];
   }
   return fault.targets
     .filter(({ uid }) => !fault.confirmed.has(uid))
