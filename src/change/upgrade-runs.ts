@@ -13,7 +13,7 @@ import { failuresOf, recursIn, withoutFindings } from '../fix/trial.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
-import { checkTraits } from '../model/verdict/checks.ts';
+import { type CheckId, checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 
@@ -101,12 +101,21 @@ async function fromFreshBase(
   };
 }
 
+/** A restart lacks these checks, so it need not run to explain them. */
+const upgradeChecks: readonly CheckId[] = [
+  'upgrade-accepted',
+  'settings-applied',
+  'service-keeps-master',
+];
+
 /** Says how a plain restart of the base fails, if that explains all that blocks the upgrade. */
 async function defectInRestart(
   upgraded: Ran,
   restart: Plan,
   runner: UpgradeRunner,
 ): Promise<string | null> {
+  const ofAnyRollout = failuresOf(upgraded).filter(({ id }) => !upgradeChecks.includes(id));
+  if (isBlocking(withoutFindings(upgraded, ofAnyRollout), runner)) return null;
   const hasFailover = Boolean(restart.faults.steps?.length);
   const reportDir = `${restart.reportDir}${hasFailover ? '-after-failover' : ''}`;
   let control: Ran;

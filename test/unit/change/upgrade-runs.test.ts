@@ -67,6 +67,7 @@ describe('a base that can fail over', () => {
   test.each([
     ['passes', passing],
     ['has only waived failures', failing(waived)],
+    ['is refused', failing({ id: 'upgrade-accepted', faultId: 'f2' })],
     ['does not start', { ...failing({ id: 'topology-formed' }), faults: [] }],
     ['ends with an error', { ...failing(loss), failure: new Error('interrupted') }],
   ])('needs one run if that %s', async (_, outcome) => {

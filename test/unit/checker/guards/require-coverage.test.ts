@@ -88,6 +88,19 @@ test('of a fault: its targets, unless it does nothing', () => {
   expect(landed('master-delete')).toBe('no observation of a target of the fault');
 });
 
+test('of an upgrade: its targets, unless it is to restart nothing', () => {
+  const landed = (skipsOwnRestart: boolean) => {
+    const resize = { addedServers: [], addedSentinels: [], removed: [] };
+    const rollout = { kind: 'rollout', faultId: 'f1', resize } as const;
+    const faults = [indexedFault({ name: 'upgrade', targets: [] })];
+    const { plan } = runIndexOf([]);
+    const own = { ...plan, faults: { ...plan.faults, skipsOwnRestart } };
+    return looked('fault-landed', [rollout], { faults, plan: own }, { faultId: 'f1' });
+  };
+  expect(landed(true)).toBe('green');
+  expect(landed(false)).toBe('no observation of a target of the fault');
+});
+
 test('nothing passes on an incomplete record, and other verdicts are unchanged', () => {
   const incomplete = 'events are missing';
   expect(looked('promotion', [], { eventsIncomplete: incomplete })).toBe(incomplete);
