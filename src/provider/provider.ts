@@ -212,12 +212,12 @@ export interface Provider extends LogReader {
     signal: AbortSignal,
   ): Promise<EvictionAnswer>;
   /**
-   * Deletes the claims of this pod with their data. They disappear with the pod, and a StatefulSet
+   * Deletes the `claimsOfDisk` with their data. They disappear with the pod, and a StatefulSet
    * then creates empty ones. Needs the capability `claim-delete`.
    * @returns the claims' names
    */
   deleteClaims?(
-    pod: { readonly name: string; readonly uid: string },
+    pod: { readonly name: string; readonly uid: string; readonly container?: string | undefined },
     signal: AbortSignal,
   ): Promise<readonly string[]>;
   /**

@@ -36,10 +36,10 @@ export const deleteWithClaim: Fault = {
   choose: (choice) => [aimedMaster(choice, 'delete-with-claim')],
   async inject(injection) {
     const { provider, targets, signal } = injection;
-    for (const { pod: name, uid } of targets) {
+    for (const { pod: name, uid, container } of targets) {
       // The claim first: it stays until its pod is gone. In the other order the next pod might get
       // the old claim.
-      const claims = (await provider.deleteClaims?.({ name, uid }, signal)) ?? [];
+      const claims = (await provider.deleteClaims?.({ name, uid, container }, signal)) ?? [];
       if (claims.length > 0) continue;
       throw new InfrastructureError(
         `delete-with-claim: pod ${name} has no PersistentVolumeClaim to delete; a plain master-delete does the same to it`,

@@ -50,7 +50,10 @@ export interface AgentCalls {
   /** The reply is the previous number of pods. */
   scaleDeployment: { request: { deployment: string; replicas: number }; reply: number };
   evictPod: { request: { name: string; uid: string }; reply: EvictionAnswer };
-  deleteClaims: { request: { name: string; uid: string }; reply: readonly string[] };
+  deleteClaims: {
+    request: { name: string; uid: string; container?: string | undefined };
+    reply: readonly string[];
+  };
   signalProcess: {
     request: { name: string; uid: string; container: string; signal: 'SIGKILL' | 'SIGTERM' };
     reply: null;

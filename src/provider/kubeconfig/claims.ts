@@ -1,3 +1,4 @@
+import { claimsOfDisk } from '../../kube/claims.ts';
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { deleteObject } from '../../kube/client/delete.ts';
 import { getObject, knownResource } from '../../kube/client/read.ts';
@@ -12,7 +13,7 @@ import { InfrastructureError } from '../../model/errors.ts';
 export async function deleteClaimsOf(
   connection: KubeConnection,
   namespace: string,
-  pod: { readonly name: string; readonly uid: string },
+  pod: { readonly name: string; readonly uid: string; readonly container?: string | undefined },
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const found = await getObject(connection, namespace, knownResource('Pod'), pod.name, signal);
@@ -21,10 +22,7 @@ export async function deleteClaimsOf(
       `cannot delete the claims of pod ${pod.name} (uid ${pod.uid}): the pod is gone`,
     );
   }
-  const { volumes = [] } = found.spec as {
-    volumes?: readonly { persistentVolumeClaim?: { claimName: string } }[];
-  };
-  const names = volumes.flatMap(({ persistentVolumeClaim: claim }) => claim?.claimName ?? []);
+  const names = claimsOfDisk(pod, found.spec);
   const resource = knownResource('PersistentVolumeClaim');
   for (const name of names) {
     const { uid } =

@@ -1,18 +1,21 @@
 /** Whether a plan's faults can run: the one test of `plan`, `run`, `suite` and lint's commands. */
 import { findFault } from '../../fault/catalogue.ts';
+import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
 import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
 import { roleOf } from '../../model/target.ts';
 import type { Capability } from '../../provider/provider.ts';
 import { declaredPodCount, declaredPodNames, requireServerPods } from '../parts/declared-pods.ts';
-import { declaredSentinel } from '../parts/declared-servers.ts';
+import { dataServerOf, declaredSentinel } from '../parts/declared-servers.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { proxyOf } from '../parts/services/proxy.ts';
 import { hasOnlyStaticVolumes } from '../scheduling/missing-volumes.ts';
-import { containersIn } from '../server/pod.ts';
+import { likelyDataFolder } from '../server/likely.ts';
+import { containersIn, mountAt } from '../server/pod.ts';
 import { serversOf, settingValue } from '../server/server.ts';
 import {
   refuseUnsuitableFault,
@@ -85,7 +88,7 @@ export function needsDisks(needs: readonly Capability[]): boolean {
 
 function missingPart({ fault, hold, target }: FaultStep, facts: DeclaredFacts): string | null {
   const { provider, servers, objects } = facts;
-  const { only, needs } = findFault(fault);
+  const { only, needs, takesClaim } = findFault(fault);
   const hasSlot = target !== null && 'slot' in target;
   if ((only === 'cluster' || hasSlot) && allSay(facts, 'cluster-enabled', 'no')) {
     return `${hasSlot ? 'of a slot ' : ''}needs a Redis Cluster, and no server has cluster-enabled yes`;
@@ -100,7 +103,28 @@ function missingPart({ fault, hold, target }: FaultStep, facts: DeclaredFacts): 
   if (usesProvisioner && hasOnlyStaticVolumes(objects, servers)) {
     return `needs a volume that ${provider} provisions, and the servers' claims bind to PersistentVolumes of the manifests; test with the default StorageClass, or use --provider embedded`;
   }
-  return null;
+  return takesClaim ? missingClaimTemplate(facts) : null;
+}
+
+/** A pod whose claim is deleted stays Pending, unless a template creates the claim again. */
+function missingClaimTemplate({ servers, objects }: DeclaredFacts): string | null {
+  let hasTemplate = false;
+  for (const workload of servers.filter((one) => declaredPodCount(objects, [one]) !== 0)) {
+    const server = dataServerOf(objects, workload);
+    if (server === null) return null;
+    const mounts = asList(server.container.spec.volumeMounts).map((one) => asMap(one).name);
+    const mountsTemplate = claimTemplateNames(workload).some((name) => mounts.includes(name));
+    const folder = likelyDataFolder(server);
+    const lost = mountsTemplate ? [folder && mountAt(server.container, folder)?.name] : mounts;
+    const [, claim] = [...namedClaims(workload)].find(([volume]) => lost.includes(volume)) ?? [];
+    if (claim !== undefined) {
+      return `would delete PersistentVolumeClaim ${claim}, which nothing creates again; it needs the data on a claim from volumeClaimTemplates`;
+    }
+    hasTemplate ||= mountsTemplate;
+  }
+  return hasTemplate
+    ? null
+    : "deletes the volume of a server, and no server's container mounts a PersistentVolumeClaim";
 }
 
 function missingPod({ fault, target }: FaultStep, facts: DeclaredFacts): string | null {

@@ -1,9 +1,9 @@
+import { claimsOfDisk } from '../../../kube/claims.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { isOperatorOwned } from '../../../model/kube/pod.ts';
 import type { HoldRef } from '../../provider.ts';
 import type { AgentCalls } from '../protocol.ts';
 import { deleteObject, removeFinalizer } from './controllers/deletion.ts';
-import { claimNames } from './kubelet/pod-facts.ts';
 import type { Pod } from './store/pod-objects.ts';
 import type { ObjectStore } from './store/store.ts';
 
@@ -37,9 +37,9 @@ export function deletePodByUid(
  */
 export function deleteClaimsOf(
   store: ObjectStore,
-  pod: { name: string; uid: string },
+  pod: { name: string; uid: string; container?: string | undefined },
 ): readonly string[] {
-  const names = claimNames(findPod(store, pod));
+  const names = claimsOfDisk(pod, findPod(store, pod).spec);
   for (const name of names) {
     const claim = store.get('PersistentVolumeClaim', name);
     if (claim) deleteObject(store, claim);
