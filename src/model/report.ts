@@ -6,7 +6,7 @@ export type Report = TypeOf<typeof report>;
 
 export type Environment = Report['environment'];
 /** Something that was made up in place of what production supplies. */
-export type StandIn = NonNullable<Environment['standIns']>[number];
+export type StandIn = NonNullable<Environment['standIns' | 'claimStandIns']>[number];
 export type OperationTotals = Report['operations'];
 /** A time in which no write to a key was acknowledged and kept. */
 export type SurvivingGap = NonNullable<Report['faults'][number]['survivingGap']>;

@@ -157,6 +157,17 @@ const environment = object('What it ran on', {
       'What --only-redis made up in place of what production supplies',
     ),
   ),
+  // A list of its own, because the kinds above are a closed set.
+  claimStandIns: optional(
+    list(
+      object('One stand-in for a claim', {
+        kind: closedSet(['claim'], 'What it stands in for'),
+        name: text('The name of the PersistentVolumeClaim'),
+        text: text('One line'),
+      }),
+      'The claims that --only-redis made up, because a workload mounts them and no file declares them',
+    ),
+  ),
   loweredRequests: optional(text('Which resource requests were lowered to fit on kind')),
   redisService: optional(
     object('The Service through which the built-in app reached Redis; left out without that app', {

@@ -66,6 +66,7 @@ export function beyondTheRun({
       title: 'Stand-ins for what production supplies',
       lines: [
         ...(environment?.standIns?.map(({ text }) => text) ?? []),
+        ...(environment?.claimStandIns?.map(({ text }) => text) ?? []),
         ...(environment?.loweredRequests ? [environment.loweredRequests] : []),
       ],
     },

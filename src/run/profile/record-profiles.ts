@@ -98,7 +98,11 @@ function limitsOf(
   if (!pod) return null;
   const limits = containerLimits(pod, container, dataFolder, mountedFiles(setup.objects, pod));
   const claim = claims.find(({ metadata }) => metadata.name === limits.dataClaim);
-  const dataClaimBytes = claim ? claimBytes(claim) : null;
+  // A stand-in's size says nothing of production's.
+  const isMadeUp = setup.standIns?.some(
+    ({ kind, name }) => kind === 'claim' && name === limits.dataClaim,
+  );
+  const dataClaimBytes = claim && !isMadeUp ? claimBytes(claim) : null;
   return {
     simulated: !provider.traits.enforcesLimits,
     ...limits,

@@ -110,7 +110,9 @@ async function readClients(context: TopologyContext, source: ClientSource, base?
   });
   const madeUp = objects
     .filter(
-      (one) => isSecret(one) && setup.standIns?.some(({ name }) => name === one.metadata.name),
+      (one) =>
+        isSecret(one) &&
+        setup.standIns?.some(({ kind, name }) => kind === 'secret' && name === one.metadata.name),
     )
     .flatMap((one) => [...secretEntries(one).values()]);
   const routing = routingAround({ ...source, objects }, base);

@@ -156,6 +156,8 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
       release,
     }),
   );
+  const standIns = setup.standIns?.filter((one) => one.kind !== 'claim');
+  const claimStandIns = setup.standIns?.filter((one) => one.kind === 'claim');
   return {
     provider: providerOf(environment?.provider ?? null, chosen, plan.provider.name),
     kubernetes: environment?.kubernetes ?? 'unknown',
@@ -169,7 +171,8 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
       ...tooFewFaultsRemarks(topology, plan.faults.failovers),
       ...(environment?.fidelity ?? []),
     ],
-    ...(setup.standIns?.length && { standIns: setup.standIns }),
+    ...(standIns?.length && { standIns }),
+    ...(claimStandIns?.length && { claimStandIns }),
     ...(environment?.loweredRequests && { loweredRequests: environment.loweredRequests }),
     ...(setup.redisService && { redisService: setup.redisService }),
     host: {

@@ -18,7 +18,7 @@ export function missingVolumes(objects: readonly KubeObject[], workload: KubeObj
     .flatMap(({ name, persistentVolumeClaim, csi }) => {
       const claim = asText(asMap(persistentVolumeClaim).claimName);
       if (claim && isMissing('PersistentVolumeClaim', claim)) {
-        return `${start} PersistentVolumeClaim ${claim}; add its file with --manifests, or to the plan's setup.manifests`;
+        return `${start} PersistentVolumeClaim ${claim}; add its file with --manifests, or let --only-redis make a stand-in`;
       }
       const driver = asText(asMap(csi).driver);
       return driver && isMissing('CSIDriver', driver)

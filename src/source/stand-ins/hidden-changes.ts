@@ -129,7 +129,12 @@ function changedClaims(first: Completed, next: Completed): readonly string[] {
     });
 }
 
-const kindNames = { secret: 'Secret', 'storage-class': 'StorageClass', 'node-label': 'node label' };
+const kindNames = {
+  secret: 'Secret',
+  'storage-class': 'StorageClass',
+  'node-label': 'node label',
+  claim: 'PersistentVolumeClaim',
+};
 
 /** That the first set-up runs in production says nothing about these. */
 function newNeeds(plan: Plan, first: Completed, next: Completed): readonly string[] {

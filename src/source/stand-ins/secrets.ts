@@ -26,7 +26,7 @@ import type { StandInPassword } from './password.ts';
 import { passwordTemplate } from './secret-templates.ts';
 import { type SecretUse, secretUses } from './secret-uses.ts';
 
-export interface SecretStandIn extends StandIn {
+export interface SecretStandIn extends Exclude<StandIn, { kind: 'claim' }> {
   readonly secret: KubeObject;
 }
 

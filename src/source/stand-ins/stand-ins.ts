@@ -9,6 +9,7 @@ import { serverWorkloads } from '../parts/workloads.ts';
 import type { Setup } from '../setup.ts';
 import { assumedLogins } from './assumed-logins.ts';
 import { blankPasswordStandIns } from './blank-passwords.ts';
+import { withClaimStandIns } from './claims.ts';
 import { type DeclaredSecret, declaredSecrets, isEncryptedSecret } from './declared-secrets.ts';
 import { nodeLabelsFor, withLabelAliases } from './node-labels.ts';
 import { withoutMoves } from './node-moves.ts';
@@ -27,7 +28,7 @@ export interface Completed {
   readonly secrets: readonly SecretStandIn[];
   /** The workloads of the servers and the Sentinels. */
   readonly servers: readonly KubeObject[];
-  /** For StorageClasses and SecretProviderClasses. */
+  /** For StorageClasses, SecretProviderClasses and claims. */
   readonly classes: readonly StandIn[];
   /** For the set-up to upgrade to: its changes that the run's nodes and volumes cannot follow. */
   readonly withheld: readonly HiddenChanges[];
@@ -58,10 +59,9 @@ export function withStandIns(
   const { ofSteps = [], first } = before;
   const volumes = withSecretVolumes(setup, source.objects, ofSteps, source.leftOut);
   const plain = volumes.objects.filter((object) => !isEncryptedSecret(object));
-  const storage = withStorageStandIns(plain.map(withLabelAliases), [
-    ...ofSteps,
-    ...(first?.objects ?? []),
-  ]);
+  const earlier = [...ofSteps, ...(first?.objects ?? [])];
+  const claims = withClaimStandIns(plain, earlier, first?.classes ?? []);
+  const storage = withStorageStandIns(claims.objects.map(withLabelAliases), earlier);
   const sized = withoutGrowth(first?.objects ?? [], storage.objects, source.leftOut ?? []);
   const placed = withoutMoves(first?.objects ?? [], sized.objects, plan.provider);
   const { objects } = placed;
@@ -102,7 +102,7 @@ export function withStandIns(
     declared: declaredSecrets(leftOut),
     secrets: [...secrets, ...filled],
     servers: [...redis, ...sentinels],
-    classes: [...volumes.standIns, ...storage.standIns],
+    classes: [...volumes.standIns, ...storage.standIns, ...claims.standIns],
     withheld: [sized, placed],
     password,
   };
@@ -123,7 +123,9 @@ export function standInFields(
   );
   const all = completed.flatMap(({ secrets, classes }) => [...secrets, ...classes]);
   const byText = new Map([...all, ...labels.standIns].map((one) => [one.text, one]));
-  const standIns = [...byText.values()].map(({ kind, name, text }) => ({ kind, name, text }));
+  const standIns = [...byText.values()].map(
+    ({ kind, name, text }): StandIn => ({ kind, name, text }),
+  );
   const logins = completed.slice(-1).flatMap(assumedLogins);
   return {
     ...(logins.length > 0 && { assumedLogins: logins }),

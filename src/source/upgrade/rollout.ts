@@ -65,7 +65,7 @@ export function rolloutBetween(
   const droppedServer = dropped.find(isServerWorkload);
   if (droppedServer) {
     throw new UsageError(
-      `fault upgrade rolls workloads in place, and the new set-up has no ${nameOf(droppedServer)} that runs a server; a move to another workload needs a data migration`,
+      `fault upgrade rolls workloads in place, and the new set-up has no ${nameOf(droppedServer)} that runs a server; to rehearse a move to another StatefulSet, keep the old one with replicas: 0 for one release (docs/replace-a-chart.md)`,
     );
   }
   // Helm does not repeat the hooks of an installation, and a Job's template cannot be changed.

@@ -96,7 +96,10 @@ test.each([
   });
   const { output, status } = await written();
   expect(status).toBe('accepted');
-  expect(/will not start without ([^;]+)/.exec(output)?.[1]).toBe(missing);
+  // The plan of init has onlyRedis, so a claim gets a stand-in.
+  expect(/will not start without ([^;]+)/.exec(output)?.[1]).toBe(
+    volume.startsWith('csi') ? missing : undefined,
+  );
   const plan = await planFrom(
     null,
     { values: { manifests: `${root}/store.yaml` }, origins: {} },

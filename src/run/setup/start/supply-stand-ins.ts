@@ -20,13 +20,13 @@ export async function supplyStandIns({
 }: Pick<RunContext, 'setup' | 'provider' | 'progress' | 'recorder' | 'signal'>): Promise<Setup> {
   if (setup.standIns === undefined) return setup;
   const hasClasses = provider.traits.hasStorageClasses;
-  const classes = hasClasses ? await provider.list('StorageClass', null, signal) : [];
+  const listed = async (kind: string): Promise<readonly KubeObject[]> =>
+    (await provider.list(kind, null, signal)).map((object) => ({ ...object, kind }));
+  const classes = hasClasses ? await listed('StorageClass') : [];
   const existing = [
-    ...classes.map((object) => ({ ...object, kind: 'StorageClass' })),
-    ...(await provider.list('Secret', null, signal)).map((object) => ({
-      ...object,
-      kind: 'Secret',
-    })),
+    ...classes,
+    ...(await listed('Secret')),
+    ...(await listed('PersistentVolumeClaim')),
   ];
   const real = setup.standIns.filter((one) => existing.some((object) => isFor(one, object)));
   const standIns = setup.standIns.filter((one) => !real.includes(one));
@@ -42,8 +42,8 @@ export async function supplyStandIns({
       `the cluster has no StorageClass standard that could stand in for ${names.join(', ')}; use a node image of kind that has one`,
     );
   }
-  const secrets = setup.applied.filter((object) => standIns.some((one) => isFor(one, object)));
-  if (copies.length + secrets.length > 0) await provider.apply([...copies, ...secrets], signal);
+  const madeUp = setup.applied.filter((object) => standIns.some((one) => isFor(one, object)));
+  if (copies.length + madeUp.length > 0) await provider.apply([...copies, ...madeUp], signal);
   if (setup.nodeLabels !== undefined) {
     const workers = workersOf(await provider.list('Node', null, signal));
     for (const [index, node] of workers.entries()) {
@@ -56,7 +56,12 @@ export async function supplyStandIns({
 }
 
 function isFor(standIn: StandIn, { kind, metadata }: KubeObject): boolean {
-  const kinds = { secret: 'Secret', 'storage-class': 'StorageClass', 'node-label': null };
+  const kinds = {
+    secret: 'Secret',
+    'storage-class': 'StorageClass',
+    'node-label': null,
+    claim: 'PersistentVolumeClaim',
+  };
   return kinds[standIn.kind] === kind && standIn.name === metadata.name;
 }
 

@@ -292,6 +292,43 @@ describe('an upgrade', () => {
       ...hiddenChanges(plan, first, next),
     };
   }
+
+  describe('of a server that mounts a claim by its name', () => {
+    const name = 'data-old-0';
+    const pod = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: name } }] };
+    const templates = { volumeClaimTemplates: [{ metadata: { name: 'data' } }] };
+    const mounting = workload('kv', {}, pod);
+    const old = (replicas: number) => workload('old', {}, {}, { replicas, ...templates });
+    const claim = object('v1', 'PersistentVolumeClaim', name, { spec: { volumeName: 'disk' } });
+
+    test.each([
+      ['nothing declares it', [mounting], [mounting], true],
+      ['its StatefulSet never has a pod', [old(0), mounting], [old(0), mounting], true],
+      ['the old template creates it', [old(1)], [old(0), mounting], false],
+      ['the old set-up declares it', [claim, mounting], [mounting], false],
+      ['a template replaces its volume', [workload('kv', {}, pod, templates)], [], false],
+    ])('%s', (_, before, after, isMadeUp) => {
+      const { standIns = [], assumed } = upgraded(before, after);
+      expect(standIns).toMatchObject(isMadeUp ? [{ kind: 'claim', name }] : []);
+      expect(assumed).toEqual([]);
+    });
+
+    test('leaves the stand-in unchanged, also if the new set-up declares the claim', () => {
+      for (const after of [[mounting], [claim, mounting]]) {
+        const { first, next } = upgraded([mounting], after);
+        expect(next.objects).toEqual(first.objects);
+      }
+    });
+
+    test('names a claim that only the new set-up needs', () => {
+      expect(upgraded([workload('kv', {})], [mounting]).assumed.join()).toContain(name);
+    });
+
+    test("makes up none on the user's cluster", () => {
+      expect(complete([mounting], [], planOf('kubeconfig'))).toBeNull();
+    });
+  });
+
   const sealed = (password: string, name = 'login', other = 'x') =>
     object('bitnami.com/v1alpha1', 'SealedSecret', name, {
       spec: { encryptedData: { password, other } },
