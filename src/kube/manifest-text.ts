@@ -144,11 +144,12 @@ function objectsOf(
         : `${kind} with generateName: give it a fixed metadata.name, so that it can be found again`,
     );
   }
+  const given = withoutNullFields(value);
   const object: KubeObject = {
-    ...withoutNullFields(value),
+    ...given,
     apiVersion: value.apiVersion as string,
     kind,
-    metadata: { ...metadata, name, ...textsOf(metadata) },
+    metadata: { ...asMap(given.metadata), name, ...textsOf(metadata) },
   };
   rememberSource(object, { document, prefix });
   checkMetadata(object);
@@ -183,7 +184,7 @@ function requireText(
 function checkMetadata(object: KubeObject): void {
   for (const field of ['labels', 'annotations'] as const) {
     const entries: unknown = object.metadata[field];
-    if (entries === undefined || entries === null) continue;
+    if (entries === undefined) continue;
     if (!isMap(entries)) {
       throw objectError(
         object,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { programsFrom } from '../../support/docker-programs.ts';
+import { writeServer } from '../../support/fixable-server.ts';
 import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
 import { finding, openWorkspace, readReport, redChecks } from '../../support/run-tool.ts';
 
@@ -158,4 +159,23 @@ test('image-upgrade rolls a cluster from Redis 7 to Redis 8 without losing a wri
       expect.stringMatching(/^8\.0\./),
     ]);
   }
+});
+
+test('the stand-in for a claim keeps its data through an upgrade', {
+  tags: 'nightly',
+}, async () => {
+  using workspace = openWorkspace();
+  const before = writeServer(workspace.dir, 'appendonly yes');
+  const next = join(workspace.dir, 'next.yaml');
+  const text = readFileSync(before, 'utf8')
+    .replace(/ {2}volumeClaimTemplates:.*/s, '')
+    .replace('volumes: [', 'volumes: [{name: data, persistentVolumeClaim: {claimName: old}}, ');
+  writeFileSync(before, text);
+  writeFileSync(next, text.replace('periodSeconds: 1', 'periodSeconds: 2'));
+  const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
+    ...['run', '--provider', 'embedded', '--rate', '60', '--fault', 'upgrade', '--only-redis'],
+    ...['--manifests', before, '--to-manifests', next],
+  ]);
+  expect(exitCode, stderr + stdout).toBe(0);
+  expect(readReport(workspace.reportDir).file('summary.md')).toContain('PersistentVolumeClaim old');
 });
