@@ -5,6 +5,7 @@
 export const slowUnit: string[] = [
   'action/change-charts',
   'action/change-step',
+  'action/change-summary',
   'action/post-step',
   'action/trend-step',
   'action/waivers',

@@ -143,7 +143,7 @@ export function changeMarkdown(
     const label = title.replace(/./, (letter) => letter.toUpperCase());
     return `- ${level === 'warning' ? '⚠️ ' : ''}**${label}:** ${shown}`;
   });
-  const evidence = runs.map(({ report }) => evidenceBlocks(report, form === 'summary'));
+  const details = runs.map(({ report }) => evidenceBlocks(report, form === 'summary'));
   const blocks = [
     `## ${title}${reserved}: ${cell(result.reason)}`,
     section('What changed', bullets(differenceTexts(result.differences))),
@@ -160,7 +160,7 @@ export function changeMarkdown(
     folded(`Also in the base: ${idsOf(ofBase)}`, ofBase.map(itemMarkdown)),
     folded('What lint read', lint && result.changed ? bullets(totalLines(lint)) : []),
     ...runs.map(({ stage }, at) => {
-      const own = evidence[at]?.filter((block) => !evidence[at - 1]?.includes(block)) ?? [];
+      const own = details[at]?.filter((block) => !details[at - 1]?.includes(block)) ?? [];
       return folded(`${stageNames[stage]}: details`, [joinBlocks(own)]);
     }),
   ];

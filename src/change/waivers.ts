@@ -19,6 +19,7 @@ const losesFolder: readonly CauseId[] = [...startsEmpty, 'nodes-conf-lost'];
 /** The causes of failure that each comparing rule predicts. */
 export const predictedCauses: Readonly<Record<string, readonly CauseId[]>> = {
   'appendonly-switched-on': startsEmpty,
+  'appendonly-switched-off': startsEmpty,
   'data-folder-changed': losesFolder,
   'claims-left-behind': losesFolder,
   'older-server-on-newer-data': ['container-crashes', 'replica-cannot-sync'],
@@ -29,6 +30,11 @@ export const predictedCauses: Readonly<Record<string, readonly CauseId[]>> = {
   'service-removed': ['service-broken-by-upgrade'],
   'policy-blocks-client': ['workload-broken-by-upgrade', 'workload-not-ready'],
   'password-changed-on-one-side': ['app-login-refused', 'workload-refused'],
+  'claim-missing': [],
+  'claim-takeover-unchecked': [],
+  'replacement-less-durable': [],
+  'replacement-has-less-memory': [],
+  'values-of-removed-subchart': [],
 };
 
 export function wholeOf({ objects, leftOut = [] }: Source): readonly KubeObject[] {

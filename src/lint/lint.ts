@@ -119,9 +119,9 @@ export async function lintSource(
   const commandFor = confirmWriter(input, plan, objects);
   const withCommand = (finding: LintFinding) => {
     if (isOfRelease(finding)) return finding;
-    const command = commandFor(finding.confirm.trim());
-    const note = ' # in a checkout of the base, with --to-manifests or --to-chart for this release';
-    return { ...finding, confirm: isComparison(finding) ? command + note : command };
+    // Only the required check compares with a base.
+    const flags = isComparison(finding) ? '--base REF' : finding.confirm.trim();
+    return { ...finding, confirm: commandFor(flags) };
   };
   const result = {
     ...linted,

@@ -1,10 +1,10 @@
 /** Which server of the release before a server continues, and which files it finds. */
 
 import { posix } from 'node:path';
+import { claimTemplateNames, namedClaims } from '../kube/claims.ts';
 import { chartOriginOf, objectName } from '../kube/manifest-source.ts';
-import { asList, asMap, valueAt } from '../model/json-value.ts';
+import { asList, asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { podSpecOf } from '../source/select/source-index.ts';
 import { containersIn, mountAt } from '../source/server/pod.ts';
 import { dataFolderOf } from '../source/server/server.ts';
 import type { LintedRelease, Predecessors } from './rule.ts';
@@ -88,17 +88,12 @@ export function podNames(workload: KubeObject, atLeast = 0): readonly string[] {
   return Array.from({ length }, (_, at) => `${workload.metadata.name}-${start + at}`);
 }
 
-export function templateNames({ spec }: KubeObject): readonly unknown[] {
-  return asList(asMap(spec).volumeClaimTemplates).map((one) => valueAt(one, ['metadata', 'name']));
-}
-
 /** The claims behind a volume. A template has one for each pod, and keeps the first at 0 replicas. */
 export function claimsOf(workload: KubeObject, volume: unknown): readonly string[] {
-  if (templateNames(workload).includes(volume))
+  if (claimTemplateNames(workload).includes(String(volume)))
     return podNames(workload, 1).map((pod) => `${volume}-${pod}`);
-  const found = asList(podSpecOf(workload).volumes).find((one) => asMap(one).name === volume);
-  const name = valueAt(found, ['persistentVolumeClaim', 'claimName']);
-  return typeof name === 'string' ? [name] : [];
+  const name = namedClaims(workload).get(String(volume));
+  return name === undefined ? [] : [name];
 }
 
 export function mountedClaims(workload: KubeObject): readonly string[] {

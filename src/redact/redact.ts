@@ -9,11 +9,19 @@ import { redactWeak } from './weak-passwords.ts';
 
 export type Redact = (text: string) => string;
 
+/** V8 refuses a literal of 32,768 characters, and quotes it. An encoding has up to 15 for one. */
+const maxPatternLength = 2000;
+
 /**
  * Redacts secrets in human-readable text, by pattern and by value in each encoding. Never use it on
  * what is judged (ids, addresses, roles, keys, op ids): a verdict must not depend on a password.
  */
-export function redactor({ anywhere, asWords, weak = [] }: Secrets): Redact {
+export function redactor({ anywhere: all, asWords, weak = [] }: Secrets): Redact {
+  const anywhere = all.filter(({ length }) => length <= maxPatternLength);
+  const files = all
+    .filter(({ length }) => length > maxPatternLength)
+    .flatMap(encodingsOf)
+    .toSorted((a, b) => b.length - a.length);
   const pattern = alternatives([
     ...anywhere.flatMap((value) => encodingsOf(value).map(escaped)),
     ...asWords.flatMap((value) => [
@@ -28,7 +36,8 @@ export function redactor({ anywhere, asWords, weak = [] }: Secrets): Redact {
   // A pattern would end a value at its punctuation or escape, and leave a rest that is not known.
   const hideEarly: Redact = (found) => (/[\s"',;)}\]%\\+]/.test(found) ? redactionMark : found);
   const hideWeak = redactWeak(weak);
-  return (text) => {
+  return (given) => {
+    const text = files.reduce((rest, file) => rest.replaceAll(file, redactionMark), given);
     const whole = punctuated === null ? text : text.replace(punctuated, hideEarly);
     const byPattern = hideWeak(redactByPattern(whole));
     return hideRequestSecrets(

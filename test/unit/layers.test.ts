@@ -246,6 +246,8 @@ test('fault-specific logic stays in the fault’s file: no other layer tests its
                 /^(kube\/helm|run\/setup\/chart)\/|\/helm-installs\.ts$/.test(file)
               ),
           )
+          // the required check has a stage upgrade
+          .filter((name) => !(name === 'upgrade' && /^(action\/)?change[/-]/.test(file)))
           // an HTTP request has an event upgrade
           .filter((name) => !(name === 'upgrade' && file === 'pod/prober.ts'))
           // a stall of the host is a doubt and an excuse

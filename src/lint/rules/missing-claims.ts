@@ -1,17 +1,18 @@
 /** Finds the claims that a release mounts and production will not have. A run's stand-in hides that. */
 
+import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isWorkload, podSpecOf } from '../../source/select/source-index.ts';
-import { claimsOf, mountedClaims, namespaceMatcher, templateNames } from '../predecessors.ts';
+import { claimsOf, mountedClaims, namespaceMatcher } from '../predecessors.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
 
 function creates(object: KubeObject, claim: string): boolean {
   return object.kind === 'PersistentVolumeClaim'
     ? object.metadata.name === claim
-    : templateNames(object).some((name) => claimsOf(object, name).includes(claim));
+    : claimTemplateNames(object).some((name) => claimsOf(object, name).includes(claim));
 }
 
 /** Whether Helm, Argo CD or Flux is told to leave it when a release no longer has it. */
@@ -67,10 +68,8 @@ export function missingClaims(release: LintedRelease, previous: LintedRelease): 
   return running.flatMap((object) =>
     asList(podSpecOf(object).volumes).flatMap((volume, at): ReleaseProblem[] => {
       const field = ['persistentVolumeClaim', 'claimName'];
-      const claim = valueAt(volume, field);
-      // A claim template wins over a volume of the same name.
-      if (typeof claim !== 'string' || templateNames(object).includes(asMap(volume).name))
-        return [];
+      const claim = namedClaims(object).get(String(asMap(volume).name));
+      if (claim === undefined) return [];
       const lack = lackOf(object, claim);
       if (lack === null) return [];
       const path = [...(podTemplatePath(object) ?? []), 'spec', 'volumes', at, ...field];

@@ -36,7 +36,7 @@ test.skipIf(!hasHelm)('a blocked change names the changed value and its line', a
 });
 
 test('a warning stands once, and in a fold if the base has it', async () => {
-  const base = redis.replace('redis:7.0', 'redis:latest');
+  const base = redis.replace('- metadata: {name: data', '$&, labels: {helm.sh/chart: a}');
   const report = reportOf({
     warnings: [
       {
@@ -51,8 +51,8 @@ test('a warning stands once, and in a fold if the base has it', async () => {
   const { summary } = await pullRequest(files(base), files(head), { reports: [report, report] });
   const [top, folds] = summary.split('<summary>Also in the base');
   expect(top?.match(/A read was stale/g)).toHaveLength(1);
-  expect(top).not.toContain('latest');
-  expect(folds).toContain('latest');
+  expect(top).not.toContain('immutable');
+  expect(folds).toContain('immutable');
   expect(folds).not.toContain('A read was stale');
 });
 
@@ -72,4 +72,11 @@ test.each<[string, (value: string) => string]>([
   const { summary, log } = await pullRequest(files(write('walrus')), files(write('pelican')));
   expect(log).toContain('****** → ******');
   expect(summary + log).not.toMatch(/walrus|pelican/);
+});
+
+test('the heading of a pass names the writes that its upgrade lost', async () => {
+  const lossy = reportOf({ operations: { ...reportOf().operations, lost: 7 } });
+  const head = files(redis.replace('appendonly no', 'hz 20'));
+  const { summary } = await pullRequest(files(redis), head, { reports: [reportOf(), lossy] });
+  expect(summary).toMatch(/^## ⚠️ Pass, .*7 writes lost/);
 });

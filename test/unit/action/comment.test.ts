@@ -28,8 +28,9 @@ function store(name: string, report: Report): string {
 
 /** The step around a run that ends with this report. */
 function step(report: Report, inputs = {}, failure: Error | null = null) {
-  runner.with({ provider: 'embedded', 'report-dir': store('report', report), ...inputs });
-  vi.spyOn(launching, 'launch').mockResolvedValue({ report, lastTime: null, failure } as never);
+  const reportDir = store('report', report);
+  runner.with({ provider: 'embedded', 'report-dir': reportDir, ...inputs });
+  vi.spyOn(launching, 'launch').mockResolvedValue({ report, reportDir, lastTime: null, failure });
   return mainStep(new AbortController().signal);
 }
 
@@ -83,7 +84,7 @@ test("a wrong input is not quoted, and leaves the folder's comment alone", async
   expect(inReport()).toBe(runComment(passed));
 });
 
-test('a passed run waits for its upgrade, whose failure comes first, and both fit', async () => {
+test('a passed run waits for the end, a later failure comes first, and both fit', async () => {
   const evidence = Array(20).fill('é'.repeat(100));
   const checks = Array.from({ length: 30 }, (_, at) =>
     findingOf({ verdict: 'fail', faultId: `f${at}`, evidence }),
@@ -96,16 +97,7 @@ test('a passed run waits for its upgrade, whose failure comes first, and both fi
   endComment('failure');
   expectFailure('❌ Fail');
   const text = runner.comment();
-  expect(text).toMatch(/^[^\n]*\(upgrade\)\n.*Cut here.*\n## Run\n.*Cut here/s);
+  expect(text).toMatch(/Cut here.*\n## Run\n.*Cut here/s);
   expect(text.split('<details>').length).toBe(text.split('</details>').length);
   expect(Buffer.byteLength(text)).toBeLessThan(61_000);
-});
-
-test('a pass that lost writes comes before a clean one', async () => {
-  const lossy = reportOf({ operations: { ...passed.operations, lost: 7 } });
-  beginComment();
-  await commentReport('Run', 'pass', store('report', passed));
-  await commentReport('Upgrade', 'pass', store('upgrade', lossy), '7 writes lost');
-  endComment('success');
-  expect(runner.comment()).toMatch(/^## ⚠️ Pass, .*7 writes lost.*\(upgrade\)/);
 });

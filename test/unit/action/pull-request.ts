@@ -74,6 +74,7 @@ export async function pullRequest(before: Files, changes: Files, options: Option
     }
     const report = options.reports?.[runs.length] ?? reportOf();
     runs.push(one);
+    mkdirSync(one.reportDir, { recursive: true });
     return { ...ran, report, failure: (kind === 'upgrade' && options.failure) || null };
   };
   const cwd = process.cwd();
