@@ -16,6 +16,7 @@ import { redactor } from '../redact/redact.ts';
 import { secretNodes } from '../redact/secret-lines.ts';
 import { secretsOf } from '../redact/secrets.ts';
 import { leavesOf } from '../source/gitops/values.ts';
+import { isWorkload } from '../source/select/source-index.ts';
 import type { Source } from '../source/source.ts';
 import type { ChangeFinding, Difference } from './result.ts';
 import { wholeOf } from './waivers.ts';
@@ -42,7 +43,6 @@ export async function differencesOf(
   renderings: readonly [Objects, Objects],
 ): Promise<readonly Difference[]> {
   const drawn = new Set(rowsOf(...renderings).map(keyOf));
-  const rank = ({ path }: Row): number => (path.includes('metadata') ? 2 : Math.sign(path.length));
   const rows = rowsOf(base.objects, head.objects)
     .filter((row) => !drawn.has(keyOf(row)) && !row.path.includes(ignoreAnnotation))
     .toSorted((a, b) => rank(a) - rank(b));
@@ -63,6 +63,12 @@ export async function differencesOf(
         : (places.get(keyOf(row)) ?? placeOf(object, path, line)),
     };
   });
+}
+
+/** Workloads and Services that come or go are first, and labels and annotations last. */
+function rank({ object, path }: Row): number {
+  if (path.length > 0) return path.includes('metadata') ? 4 : 3;
+  return isWorkload(object) ? 0 : object.kind === 'Service' ? 1 : 2;
 }
 
 /** Moves a finding from a chart's template to the changed value, if only one can be its cause. */

@@ -16,7 +16,8 @@ import { type Line, labelled, verdictTones } from '../report/text/terminal-lines
 import { lossMark, markedTitle } from '../report/verdict-marks.ts';
 import type { ChangeResult, ChangeRun, Difference, WayThrough } from './result.ts';
 
-const maxDifferences = 10;
+const maxFields = 8;
+const maxObjects = 4;
 const stageNames = { 'fresh-install': 'Fresh install', upgrade: 'Upgrade from the base' };
 
 /** A finding of lint or of the routes, or a run's warning. */
@@ -72,7 +73,11 @@ function itemsOf({ lint, routes, runs, warningsOfBase }: ChangeResult) {
 function differenceTexts(differences: readonly Difference[]): readonly string[] {
   const whole = (verb: string, side: 'before' | 'after'): readonly string[] => {
     const some = differences.filter((one) => one.field === '' && one[side] === null);
-    return some.length === 0 ? [] : [`${verb} ${some.map(({ place }) => place.object).join(', ')}`];
+    const names = firstOf(
+      some.map(({ place }) => place.object),
+      maxObjects,
+    );
+    return some.length === 0 ? [] : [`${verb} ${names.join(', ')}`];
   };
   const fields = differences.filter(({ field }) => field !== '');
   // A chart repeats a label on every object.
@@ -82,15 +87,15 @@ function differenceTexts(differences: readonly Difference[]): readonly string[] 
   );
   const texts = [...same].map(([text, [first, ...others]]) => {
     const more = others.length > 0 ? ` and ${others.length} more` : '';
-    return `${text}, at ${first ? placeText(first.place) : ''}${more}`;
+    // The template of a downloaded chart is no place to edit.
+    const place = first?.place.template ? { object: first.place.object } : first?.place;
+    return `${text}, at ${place ? placeText(place) : ''}${more}`;
   });
-  const rest = texts.length > maxDifferences ? [`and ${texts.length - maxDifferences} more`] : [];
-  return [
-    ...whole('removes', 'after'),
-    ...whole('adds', 'before'),
-    ...texts.slice(0, maxDifferences),
-    ...rest,
-  ];
+  return [...whole('removes', 'after'), ...whole('adds', 'before'), ...firstOf(texts, maxFields)];
+}
+
+function firstOf(texts: readonly string[], max: number): readonly string[] {
+  return texts.length > max ? [...texts.slice(0, max), `and ${texts.length - max} more`] : texts;
 }
 
 function figuresOf({ report }: ChangeRun) {
