@@ -78,7 +78,8 @@ export interface DestructiveWorkload {
   };
 }
 
-const flush = /\b(flushall|flushdb|swapdb)\b/gi;
+/** A configuration that renames a command does not send it. */
+const flush = /(?<!rename-command\s+)\b(flushall|flushdb|swapdb)\b/gi;
 /** These are common words, so they count only as arguments of a client. */
 const destructiveArgument =
   /(?<=[\s"'])(shutdown|del|unlink|client\s+(kill|pause)|debug\s+(sleep|segfault|reload|restart)|(script|function)\s+flush|acl\s+deluser)(?=[\s"')]|$)/gi;

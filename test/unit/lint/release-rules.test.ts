@@ -139,6 +139,12 @@ describe('destructive-command-added', () => {
       '{name: clear, namespace: ops}',
     );
   test.each<Case>([
+    [
+      'a command that is only renamed',
+      [store],
+      [store, cronJob('echo store rename-command FLUSHALL x')],
+      [],
+    ],
     ['FLUSHALL', [store], [store, flush], ['warning']],
     [
       'CLIENT KILL',
