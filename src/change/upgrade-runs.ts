@@ -9,7 +9,7 @@ import {
   withoutFailover,
 } from '../fix/failover-first.ts';
 import { hasStarted } from '../fix/rollout.ts';
-import { failuresOf, recursIn, withoutFindings } from '../fix/trial.ts';
+import { failuresOf, withoutFindings } from '../fix/trial.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
@@ -127,10 +127,20 @@ async function defectInRestart(
     if (error instanceof UsageError) return null;
     throw error;
   }
-  const shared = failuresOf(upgraded).filter(recursIn(withoutFailover(control)));
-  return isBlocking(withoutFindings(upgraded, shared), runner)
+  const ofBase = failuresOf(withoutFailover(control));
+  // A run without the restart is what production does, so any defect of the base is reason for it.
+  const explained = ofAnyRollout.filter((one) =>
+    ofBase.some((other) => !hasFailover || areAlike(one, other)),
+  );
+  return isBlocking(withoutFindings(upgraded, explained), runner)
     ? null
-    : `the base fails a plain restart${listed(shared)}`;
+    : `the base fails a plain restart${listed(ofBase)}`;
+}
+
+/** Which checks one defect fails depends on timing, but not what it breaks. */
+function areAlike(one: Finding, other: Finding): boolean {
+  const breaksSame = checkTraits[one.id].breaks === checkTraits[other.id].breaks;
+  return breaksSame && one.client === other.client && one.probe === other.probe;
 }
 
 /** The checks of the data cover the whole run, so they cannot tell such a loss from a later one. */

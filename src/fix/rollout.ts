@@ -2,6 +2,7 @@
 import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
+import type { Finding } from '../model/verdict/finding.ts';
 import { endsWithPod } from '../patch/migration/risks.ts';
 import {
   afterFailover,
@@ -18,7 +19,6 @@ import {
   type Review,
   type RunHead,
   type RunPlan,
-  recursIn,
   requirePass,
   type Trial,
 } from './trial.ts';
@@ -118,6 +118,8 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
       plans.restartOld,
     ),
   );
+  const recurs = ({ id, client, probe }: Finding): boolean =>
+    failuresOf(old).some((one) => one.id === id && one.client === client && one.probe === probe);
   if (old.report.verdict === 'pass') {
     const { objections = [] } = requirePass(upgrade);
     return {
@@ -127,7 +129,7 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
       ],
     };
   }
-  if (!failures.every(recursIn(old))) return requirePass(upgrade);
+  if (!failures.every(recurs)) return requirePass(upgrade);
   const next = await run(
     { name: 'restart-after', purpose: 'whether the patched files survive a rollout' },
     plans.restartNew,

@@ -57,14 +57,6 @@ export function failuresOf({ report }: Reported): readonly Finding[] {
   return report.checks.filter(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
 }
 
-/** Whether the control run fails the same check for the same client or probe. */
-export function recursIn(control: Reported): (failure: Finding) => boolean {
-  return ({ id, client, probe }) =>
-    failuresOf(control).some(
-      (one) => one.id === id && one.client === client && one.probe === probe,
-    );
-}
-
 /** A failed run as its other findings judge it; the same object if nothing is taken out. */
 export function withoutFindings<T extends Reported>(trial: T, findings: readonly Finding[]): T {
   const { report } = trial;

@@ -89,6 +89,11 @@ describe('a base that can fail over', () => {
     expect(failuresOf(result)).toMatchObject([own]);
   });
 
+  test('does not hide a loss behind its slow restart', async () => {
+    const report = failing(loss, lateRollout);
+    expect(await decide([report, failing(lateRollout)])).toMatchObject({ report, warnings: '' });
+  });
+
   const survivingGap = { key: null, fromMs: 0, ms: 1, lost: 1, ended: true };
   test.each([
     ['stays broken', failing({ id: 'ip-rewrite', faultId: 'f1' }, lateRollout)],
@@ -106,7 +111,9 @@ describe('a base that can fail over', () => {
   test.each([passing, failing(loss)])(
     'takes the $verdict of a fresh base if a restart fails alike',
     async (report) => {
-      expect(await decide([failing(loss, waived), failing(loss), report])).toEqual({
+      expect(
+        await decide([failing(loss, { id: 'data-kept' }, waived), failing(loss), report]),
+      ).toEqual({
         report,
         runs: ['master-delete, upgrade', 'master-delete, rolling-restart', 'upgrade'],
         warnings: expect.stringContaining('fails a plain restart (counter-continuity)'),
@@ -129,7 +136,7 @@ describe('a change that affects no Redis pod', () => {
   test.each([passing, failing(loss)])(
     'takes the $verdict without a restart if the base fails one',
     async (report) => {
-      expect(await decide([failing(loss), failing(loss), report], facts)).toEqual({
+      expect(await decide([failing(loss, lateRollout), failing(loss), report], facts)).toEqual({
         report,
         runs: ['upgrade', 'rolling-restart', 'upgrade alone'],
         warnings: expect.stringContaining('restarts no Redis pod'),
@@ -140,7 +147,6 @@ describe('a change that affects no Redis pod', () => {
 
   test.each([
     ['passes', passing],
-    ['explains only a part', failing(loss)],
     ['is refused', { ...passing, failure: new UsageError('paused') }],
   ])('fails if the restart of the base %s', async (_, control) => {
     const report = failing(loss, lateRollout);
