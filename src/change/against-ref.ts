@@ -33,7 +33,6 @@ export async function checkAgainstRef(
   await using checkout = isFolder ? null : await openGitBase(given.base, signal);
   const base = checkout?.folder ?? given.base;
   if (checkout) {
-    runner?.say(`the base is commit ${checkout.commit.slice(0, 12)}`);
     // The comparison says why a plan of the base cannot be read.
     const { setup } = await inBase(base, readPlan).catch(() => plan);
     for (const { chart, releaseName } of [...(setup.steps ?? []), setup])
@@ -47,5 +46,11 @@ export async function checkAgainstRef(
     failOnInconclusive: true,
   };
   const check = () => checkChange(request, plan, runner, signal);
-  return await (runner ? check() : withConfinedSchemas(check));
+  const result = await (runner ? check() : withConfinedSchemas(check));
+  if (!checkout) return result;
+  const lack = result.isCompared
+    ? ''
+    : '. If the set-up needs a file that Git ignores or filters, check the base out, add that file, and give --base that folder';
+  const text = `commit ${checkout.commit.slice(0, 12)}, the merge base of ${given.base} and HEAD${lack}`;
+  return { ...result, notes: [...result.notes, { level: 'notice', title: 'base', text }] };
 }

@@ -58,6 +58,7 @@ export async function checkChange(
     blocks: block !== null,
     reason: block?.reason ?? scopeOfPass(state, whyRun !== null, hasNewRoutes, runner !== null),
     changed: whyRun !== null,
+    isCompared: Boolean(base),
     upgradeVerdict: state.upgradeVerdict,
     differences,
     lint: linted && {

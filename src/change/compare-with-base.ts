@@ -14,7 +14,7 @@ import { selectRedis } from '../source/select/select-redis.ts';
 import { whereOf } from '../source/target/where.ts';
 import { inBase } from './base-checkout.ts';
 import type { ChangeContext, ChangeRequest } from './context.ts';
-import { comparisonObstacle, doubtAbout } from './doubts.ts';
+import { comparisonObstacle, doubtAbout, doubtOfMove } from './doubts.ts';
 import { withoutDrawn } from './drawn-values.ts';
 import { type SetupDigest, setupDigest } from './setup-digest.ts';
 import { weakenedAssertions } from './weaker-plan.ts';
@@ -80,7 +80,8 @@ export async function compareWithBase(inputs: ChangeContext): Promise<Comparison
   const old = await readBase();
   if (typeof old === 'string') return notCompared('warning', old);
   if (old === null || (hasRedis(plan, head) && !hasRedis(old.plan, old))) {
-    return notCompared('notice', 'the base has no such set-up');
+    const doubt = await doubtOfMove(base);
+    return notCompared(doubt ? 'warning' : 'notice', `the base has no such set-up${doubt ?? ''}`);
   }
 
   const weakened = weakenedAssertions(old.plan.assert, plan.assert);

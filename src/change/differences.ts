@@ -17,6 +17,7 @@ import { secretNodes } from '../redact/secret-lines.ts';
 import { secretsOf } from '../redact/secrets.ts';
 import { leavesOf } from '../source/gitops/values.ts';
 import { isWorkload } from '../source/select/source-index.ts';
+import { isCommonDirective } from '../source/server/directive-names.ts';
 import type { Source } from '../source/source.ts';
 import type { ChangeFinding, Difference } from './result.ts';
 import { wholeOf } from './waivers.ts';
@@ -52,7 +53,8 @@ export async function differencesOf(
     const { object, path, line } = row;
     const isWhole = path.length === 0;
     const substitute = isWhole ? 'present' : isSecret(row) ? redactionMark : null;
-    const shown = (value: unknown) => (value === undefined ? null : (substitute ?? textOf(value)));
+    const shown = (value: unknown) =>
+      value === undefined ? null : (substitute ?? textOf(value, row));
     const isGone = isWhole && row.after === undefined;
     return {
       field: fieldText(row),
@@ -130,9 +132,25 @@ function fieldText({ object, path, after }: Row): string {
   return words.slice(-4).join('.').replace('.--', ' --');
 }
 
-function textOf(value: unknown): string {
-  const text = (typeof value === 'string' && value.trim()) || JSON.stringify(value);
-  const line = text.replaceAll(/\s+/g, ' ');
+/** The fields in which a user may write anything, and so a secret of a form that we do not know. */
+const freeTexts: readonly unknown[] = [
+  'value',
+  'command',
+  'args',
+  'data',
+  'binaryData',
+  'annotations',
+];
+/** A bare option, or numbers and switches after a name. */
+const plainSetting =
+  /^--[a-z-]+$|^([a-z-]+ ){0,3}((\d{1,10}[a-zA-Z]{0,2}|yes|no|true|false|"")( |$))+$/;
+
+function textOf(value: unknown, row: Row): string {
+  if (typeof value === 'object') return asText(asMap(value).name) ?? '(several values)';
+  const line = String(value).trim().replaceAll(/\s+/g, ' ') || '""';
+  const names = [line.replace(/^--| .*/g, ''), fieldText(row).split(' --')[1] ?? ''];
+  const isSetting = plainSetting.test(line) || names.some(isCommonDirective);
+  if (!isSetting && row.path.some((key) => freeTexts.includes(key))) return '(text)';
   return line.length > maxValueLength ? `${line.slice(0, maxValueLength)}…` : line;
 }
 

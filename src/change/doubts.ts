@@ -1,5 +1,5 @@
 /** Why a pull request may change a run although the plan and the set-up look the same. */
-import { glob, readFile } from 'node:fs/promises';
+import { glob, readdir, readFile } from 'node:fs/promises';
 import { isAbsolute, join, normalize } from 'node:path';
 import { filesSet } from '../kube/helm/chart-values.ts';
 import type { Plan } from '../model/plan.ts';
@@ -56,6 +56,19 @@ export async function doubtAbout({
   return computed === undefined
     ? null
     : `input ${computed} is not spelled out in the workflow, so it may differ for the base`;
+}
+
+/** Why a set-up that seems new may be one that moved with its plan; null without a reason. */
+export async function doubtOfMove(base: string): Promise<string | null> {
+  const advice = 'if Redis moves, change nothing else in the same pull request';
+  if ((await readdir(base)).length === 0) return ` and lacks the working folder; ${advice}`;
+  for await (const file of glob('**/*.{yml,yaml}', { cwd: base })) {
+    if ((await pathKind(file)) !== 'missing' || (await pathKind(join(base, file))) !== 'file')
+      continue;
+    if (/redis|valkey/i.test(await readFile(join(base, file), 'utf8')))
+      return `, but this change removes ${file}, which may have held it; ${advice}`;
+  }
+  return null;
 }
 
 function pathsOf({ setup }: Plan): readonly string[] {

@@ -35,11 +35,13 @@ export function shownVerdict({ verdict, blocks }: ChangeResult): Verdict {
 }
 
 /** What a reader of only the first line must know about a pass. */
-function reservations({ blocks, runs, notes }: ChangeResult): string {
+function reservations({ blocks, isCompared, runs, notes }: ChangeResult): string {
   const all = [
     runs.map(({ report }) => lossOfPass(report)).findLast(Boolean),
     notes.some(({ isWaiver }) => isWaiver) && 'with a waiver',
-    notes.some(({ isGap }) => isGap) && 'partly untested',
+    isCompared
+      ? notes.some(({ isGap }) => isGap) && 'partly untested'
+      : 'not compared with the base',
   ];
   return blocks ? '' : all.flatMap((text) => (text ? `, ${text}` : [])).join('');
 }

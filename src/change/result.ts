@@ -12,6 +12,8 @@ export interface ChangeResult {
   readonly reason: string;
   /** False when Redis is the same as in the base. */
   readonly changed: boolean;
+  /** False when the base has no such set-up, or one that cannot be read. */
+  readonly isCompared: boolean;
   readonly upgradeVerdict: Verdict | 'skipped';
   readonly differences: readonly Difference[];
   /** Null when lint could not read the set-up. */

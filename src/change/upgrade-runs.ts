@@ -1,5 +1,6 @@
 /** The runs that tell what an upgrade breaks from what its base breaks by itself. */
 import { rename, rm } from 'node:fs/promises';
+import { relative } from 'node:path';
 import {
   afterFailover,
   hasManagedFailover,
@@ -38,13 +39,21 @@ type Decided = Ran & { readonly warnings: readonly string[] };
  * The run that decides, and warnings about the base. A failure that the base shares is never just
  * dropped, because it could hide the change's own: a run that avoids the base's defect decides.
  */
-export function runUpgrade(upgrade: PlannedUpgrade, options: UpgradeRunner): Promise<Decided> {
+export async function runUpgrade(
+  upgrade: PlannedUpgrade,
+  options: UpgradeRunner,
+): Promise<Decided> {
   const { fresh } = options;
   // Where scripts hide the base's topology, the head's is the best guess.
   const canFailOver =
     upgrade.canFailOver ??
     (hasManagedFailover(fresh) && fresh.faults.some(({ mode }) => mode === 'promoted'));
-  return canFailOver ? fromFailover(upgrade, options) : fromFreshBase(upgrade, options, []);
+  const ran = await (canFailOver
+    ? fromFailover(upgrade, options)
+    : fromFreshBase(upgrade, options, []));
+  const mayBeOurRestart =
+    !upgrade.affectsServers && hasStarted(ran) && mayComeFromRestart(ran, options);
+  return mayBeOurRestart ? withoutRestart(ran, upgrade.plan, options) : ran;
 }
 
 async function fromFailover(upgrade: PlannedUpgrade, runner: UpgradeRunner): Promise<Decided> {
@@ -56,7 +65,7 @@ async function fromFailover(upgrade: PlannedUpgrade, runner: UpgradeRunner): Pro
   const aside = `${whole.reportDir}-after-failover`;
   const startAgain = async (why: string | null): Promise<Decided> => {
     await move(whole.reportDir, aside);
-    const warning = `${why}, so the upgrade of a fresh base decides; see ${aside}`;
+    const warning = `${why}, so the upgrade of a fresh base decides; see ${relative('.', aside)}`;
     return fromFreshBase(upgrade, runner, why === null ? [] : [warning]);
   };
   if (isRefused || !hasManagedFailover(whole.report)) return startAgain(null);
@@ -69,7 +78,10 @@ async function fromFailover(upgrade: PlannedUpgrade, runner: UpgradeRunner): Pro
 
   const ran = withoutFailover(whole);
   if (isBlocking(ran, runner)) {
-    const defect = await defectInRestart(ran, afterFailover(upgrade.restart), runner);
+    const isOpen = upgrade.affectsServers && mayComeFromRestart(ran, runner);
+    const defect = isOpen
+      ? await defectInRestart(ran, afterFailover(upgrade.restart), runner)
+      : null;
     if (defect !== null) return startAgain(`after a failover, ${defect}`);
   } else if (troubles.some(({ id }) => id !== 'outage-within-budget')) {
     // An app that the failover has broken cannot show what the upgrade does to it.
@@ -82,23 +94,24 @@ async function fromFailover(upgrade: PlannedUpgrade, runner: UpgradeRunner): Pro
 }
 
 async function fromFreshBase(
-  { plan, restart, affectsServers }: PlannedUpgrade,
+  { plan }: PlannedUpgrade,
   runner: UpgradeRunner,
   warnings: readonly string[],
 ): Promise<Decided> {
-  const ran = await runner.run(plan, 'the upgrade from the base', true);
-  const mayBeOurRestart = !affectsServers && hasStarted(ran) && isBlocking(ran, runner);
-  const defect = mayBeOurRestart ? await defectInRestart(ran, restart, runner) : null;
-  if (defect === null) return { ...ran, warnings };
+  return { ...(await runner.run(plan, 'the upgrade from the base', true)), warnings };
+}
 
+async function withoutRestart(ran: Decided, plan: Plan, runner: UpgradeRunner): Promise<Decided> {
   const aside = `${ran.reportDir}-with-restart`;
   await move(ran.reportDir, aside);
   const asInProduction = { ...plan, faults: { ...plan.faults, skipsOwnRestart: true } };
-  const warning = `${defect}. This change restarts no Redis pod, so the upgrade without a restart decides; see ${aside}`;
-  return {
-    ...(await runner.run(asInProduction, 'the upgrade from the base, without a restart', true)),
-    warnings: [...warnings, warning],
-  };
+  const next = await runner.run(
+    asInProduction,
+    'the upgrade from the base, without a restart',
+    true,
+  );
+  const warning = `Redis fails a restart${listed(failuresOf(ran))}. This change restarts no Redis pod, so the upgrade without a restart decides; see ${relative('.', aside)}`;
+  return { ...next, warnings: [...ran.warnings, ...(isBlocking(next, runner) ? [] : [warning])] };
 }
 
 /** A restart lacks these checks, so it need not run to explain them. */
@@ -108,19 +121,23 @@ const upgradeChecks: readonly CheckId[] = [
   'service-keeps-master',
 ];
 
+function rolloutFailures(ran: Ran): readonly Finding[] {
+  return failuresOf(ran).filter(({ id }) => !upgradeChecks.includes(id));
+}
+
+function mayComeFromRestart(ran: Ran, runner: UpgradeRunner): boolean {
+  return isBlocking(ran, runner) && !isBlocking(withoutFindings(ran, rolloutFailures(ran)), runner);
+}
+
 /** Says how a plain restart of the base fails, if that explains all that blocks the upgrade. */
 async function defectInRestart(
   upgraded: Ran,
   restart: Plan,
   runner: UpgradeRunner,
 ): Promise<string | null> {
-  const ofAnyRollout = failuresOf(upgraded).filter(({ id }) => !upgradeChecks.includes(id));
-  if (isBlocking(withoutFindings(upgraded, ofAnyRollout), runner)) return null;
-  const hasFailover = Boolean(restart.faults.steps?.length);
-  const reportDir = `${restart.reportDir}${hasFailover ? '-after-failover' : ''}`;
   let control: Ran;
   try {
-    control = await runner.run({ ...restart, reportDir }, 'a plain restart of the base', false);
+    control = await runner.run(restart, 'a plain restart of the base', false);
     if (control.failure !== null) throw control.failure;
   } catch (error) {
     // A base that cannot be restarted excuses nothing.
@@ -128,9 +145,8 @@ async function defectInRestart(
     throw error;
   }
   const ofBase = failuresOf(withoutFailover(control));
-  // A run without the restart is what production does, so any defect of the base is reason for it.
-  const explained = ofAnyRollout.filter((one) =>
-    ofBase.some((other) => !hasFailover || areAlike(one, other)),
+  const explained = rolloutFailures(upgraded).filter((one) =>
+    ofBase.some((other) => areAlike(one, other)),
   );
   return isBlocking(withoutFindings(upgraded, explained), runner)
     ? null

@@ -74,7 +74,7 @@ export async function upgradeStep(
   const reportDir = relative('.', ran.reportDir);
   const defect = defectOfBase(from, ran.report, ran.failure);
   if (defect) return skip(`${defect}; see ${reportDir}`);
-  for (const text of ran.warnings) state.warn('defect of the base', text);
+  for (const text of ran.warnings) state.warn('not held against the change', text);
   for (const line of gapsOfRun(from, ran.report)) state.notTested(line);
   if (ran.failure !== null)
     return gateRun({ stage: 'upgrade', reportDir, report: ran.report }, ran.failure, context);

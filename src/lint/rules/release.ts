@@ -74,6 +74,20 @@ function claimsLeftBehind(release: LintedRelease, previous: LintedRelease): Rele
 
 const movesFiles = /\b(mv|cp|ln|rsync)\b/;
 
+/** A new name for the file that both servers load at their start. */
+function renamedFile(server: Subject, old: Subject): string | undefined {
+  const both = (name: string, absent: string) =>
+    [old, server].map((one) => settingValue(one, name, absent));
+  const defaults = {
+    'yes,yes': { appenddirname: 'appendonlydir', appendfilename: 'appendonly.aof' },
+    'no,no': { dbfilename: 'dump.rdb' },
+  }[both('appendonly', 'no').join()];
+  return Object.entries(defaults ?? {}).flatMap(([name, absent]) => {
+    const [from, to] = both(name, absent);
+    return from && to && from !== to ? `${name} ${to} in place of ${from}` : [];
+  })[0];
+}
+
 function movedFolders(
   release: LintedRelease,
   _: LintedRelease,
@@ -85,7 +99,10 @@ function movedFolders(
     const isKnown = dataFolderOf(server) !== null;
     if (isKnown !== (dataFolderOf(old) !== null)) return [];
     const [from, to] = [folderInClaim(old, claim), folderInClaim(server, claim)];
-    if (from === null || to === null || from === to) return [];
+    if (from === null || to === null) return [];
+    const move =
+      from === to ? renamedFile(server, old) : `folder ${to} of claim ${claim} in place of ${from}`;
+    if (move === undefined) return [];
     const index = indexWhole(release);
     const mayMove = index.workloads.some(
       (one) => mountedClaims(one).includes(claim) && movesFiles.test(podTexts(index, one).script),
@@ -93,7 +110,7 @@ function movedFolders(
     return {
       origin: below(server.container.origin, 'volumeMounts'),
       severity: isKnown && !mayMove && whenOnlyCopy.isError(server) ? 'error' : 'warning',
-      message: `the server now uses folder ${to} of claim ${claim} in place of ${from}, so it starts without its data unless the files are moved`,
+      message: `the server now uses ${move}, so it starts without its data unless the files are moved`,
     };
   });
 }

@@ -148,7 +148,10 @@ export const upgradeRules: readonly LintRule[] = [
       return {
         origin: below(origin, 'image'),
         message: `${to.name} does not read the RDB format of ${from.name}: after the upgrade the server cannot load ${files}${syncs ? ', nor sync from a master that is not replaced yet' : ''}`,
-        snippet: inNamedContainer(name, `image: ${quoted(String(previous.container.spec.image))}`),
+        // Another chart's scripts may not work in the old image.
+        snippet: isRenamed(server, previous)
+          ? null
+          : inNamedContainer(name, `image: ${quoted(String(previous.container.spec.image))}`),
       };
     },
   },
@@ -219,7 +222,7 @@ export const upgradeRules: readonly LintRule[] = [
   {
     id: 'claim-takeover-unchecked',
     description:
-      "another workload takes over a server's claim, and lint cannot tell whether it loads the files",
+      "another workload or an older version takes over a server's claim, and lint cannot tell whether it loads the files",
     severity: 'warning',
     fix: {
       summary:
@@ -228,9 +231,18 @@ export const upgradeRules: readonly LintRule[] = [
     confirm: '--fault upgrade',
     of: 'data',
     check(server, previous) {
-      if (!previous || !isRenamed(server, previous) || persists(previous) === false) return null;
+      if (!previous || persists(previous) === false) return null;
       const claim = sharedClaim(server, previous);
       const hidden = claim === undefined ? [] : hiddenSettings(server, previous, claim);
+      const [to, from] = [imageVersionOf(server), imageVersionOf(previous)];
+      if (!isRenamed(server, previous)) {
+        const isOlder = to && from && refusesDataOf(to, { ...from, oldest: from.pulled });
+        if (!isOlder || !hidden.includes('version')) return null;
+        return {
+          origin: below(server.container.origin, 'image'),
+          message: `${to.name} cannot load the data on claim ${claim} if the old tag has pulled ${from.pulled.join('.')} or later; ask the running server for its version`,
+        };
+      }
       if (hidden.length === 0) return null;
       return {
         origin: below(server.container.origin, 'volumeMounts'),

@@ -19,6 +19,10 @@ const commonDirectives = `appendonly appendfsync appendfilename appenddirname ao
   tls-replication`.split(/\s+/);
 const isCommon = new Set(commonDirectives);
 
+export function isCommonDirective(name: string): boolean {
+  return isCommon.has(name);
+}
+
 /** The common directive that a name is one edit away from. */
 export function meantDirective(name: string): string | undefined {
   if (isCommon.has(name)) return undefined;

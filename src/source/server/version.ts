@@ -114,8 +114,11 @@ function rdbFormatOf(family: ImageVersion['family'], release: Release): number {
 
 /** Whether `reader` surely refuses the RDB format that `writer` saves and sends to its replicas. */
 export function refusesDataOf(reader: ImageVersion, writer: ImageVersion): boolean {
-  if (isAtLeast(reader.newest, firstUnknown[reader.family])) return false;
+  const isKnown = (release: Release): boolean => !isAtLeast(release, firstUnknown[reader.family]);
+  // Within a family, the new tag may only pin the release that a moving tag gave long ago.
+  const isForeign =
+    reader.family !== writer.family && rdbFormatOf(writer.family, writer.pulled) > lastSharedFormat;
+  if (isForeign) return isKnown(reader.pulled);
   const written = rdbFormatOf(writer.family, writer.oldest);
-  const isForeign = reader.family !== writer.family && written > lastSharedFormat;
-  return isForeign || written > rdbFormatOf(reader.family, reader.newest);
+  return isKnown(reader.newest) && written > rdbFormatOf(reader.family, reader.newest);
 }

@@ -112,7 +112,7 @@ test.each<Row>([
     rolling,
     rolling.replace('  name: redis\n', '$&  labels: {team: shop}\n'),
     0,
-    'the base fails a plain restart',
+    'Redis fails a restart',
   ],
 ])('%s', { tags: 'nightly' }, expectSame);
 

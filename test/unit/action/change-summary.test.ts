@@ -80,3 +80,18 @@ test('the heading of a pass names the writes that its upgrade lost', async () =>
   const { summary } = await pullRequest(files(redis), head, { reports: [reportOf(), lossy] });
   expect(summary).toMatch(/^## ⚠️ Pass, .*7 writes lost/);
 });
+
+test('free text is not quoted, because it may be a secret under any name', async () => {
+  const hook = (word: string) =>
+    files(redis.replace(/( +)image:/, `$1env: [{name: NOTIFY, value: 'send ${word}'}]\n$&`));
+  const { summary } = await pullRequest(hook('walrus'), hook('pelican'));
+  expect(summary).toContain('env.NOTIFY.value: (text) → (text)');
+});
+
+test('a set-up that moves with its plan is not taken for a new one', async () => {
+  const { summary } = await pullRequest(
+    { 'old.yaml': redis },
+    { 'old.yaml': null, ...files(redis) },
+  );
+  expect(summary).toMatch(/^## ⚠️ Pass, not compared with the base.*removes old.yaml/s);
+});

@@ -117,7 +117,7 @@ describe('a base that can fail over', () => {
         report,
         runs: ['master-delete, upgrade', 'master-delete, rolling-restart', 'upgrade'],
         warnings: expect.stringContaining('fails a plain restart (counter-continuity)'),
-        folders: ['base-restart-after-failover', 'upgrade', 'upgrade-after-failover'],
+        folders: ['base-restart', 'upgrade', 'upgrade-after-failover'],
       });
     },
   );
@@ -134,24 +134,16 @@ describe('a change that affects no Redis pod', () => {
   const facts = { canFailOver: false, affectsServers: false };
 
   test.each([passing, failing(loss)])(
-    'takes the $verdict without a restart if the base fails one',
+    'takes the $verdict without a restart if the run with one fails',
     async (report) => {
-      expect(await decide([failing(loss, lateRollout), failing(loss), report], facts)).toEqual({
+      expect(await decide([failing(loss, lateRollout), report], facts)).toEqual({
         report,
-        runs: ['upgrade', 'rolling-restart', 'upgrade alone'],
-        warnings: expect.stringContaining('restarts no Redis pod'),
-        folders: ['base-restart', 'upgrade', 'upgrade-with-restart'],
+        runs: ['upgrade', 'upgrade alone'],
+        warnings: report !== passing ? '' : expect.stringContaining('restarts no Redis pod'),
+        folders: ['upgrade', 'upgrade-with-restart'],
       });
     },
   );
-
-  test.each([
-    ['passes', passing],
-    ['is refused', { ...passing, failure: new UsageError('paused') }],
-  ])('fails if the restart of the base %s', async (_, control) => {
-    const report = failing(loss, lateRollout);
-    expect(await decide([report, control], facts)).toMatchObject({ report, warnings: '' });
-  });
 });
 
 test('a change that restarts a single server answers for that restart', async () => {

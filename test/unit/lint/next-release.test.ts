@@ -37,6 +37,8 @@ const cases: Readonly<Record<string, { wrong: Change[]; right: Change[] }>> = {
     wrong: [
       images('redis:7.4', 'redis:7.0'),
       images('redis:8', 'redis:7.2.5-alpine'),
+      images('redis:7-alpine', 'valkey/valkey:8'),
+      images('redis:8.0', 'valkey/valkey:latest'),
       images('redis:8.6', 'redis:8.4'),
       images('redis:7.4', 'valkey/valkey:9.0'),
       images('valkey/valkey:9.0', 'redis:8.8'),
@@ -97,11 +99,13 @@ const cases: Readonly<Record<string, { wrong: Change[]; right: Change[] }>> = {
   'claim-takeover-unchecked': {
     wrong: [
       [hidden, heir],
+      images('redis:latest', 'redis:7.2'),
       [{}, { ...heir, ...hidden }],
       [{ container: { image: 'redis:latest' } }, heir],
     ],
     right: [
       [{}, heir],
+      images('redis:7', 'redis:8'),
       [{ container: { image: 'redis:7' } }, heir],
       [{}, hidden],
       [hidden, { name: 'valkey' }],
@@ -271,4 +275,15 @@ describe('the commands', () => {
       count,
     );
   });
+});
+
+test.each([
+  ['no', 'dbfilename', 1],
+  ['yes', 'appenddirname', 1],
+  ['yes', 'dbfilename', 0],
+])('with appendonly %s, a new %s hides the data %i times', (aof, name, count) => {
+  const conf = [`appendonly ${aof}`];
+  expect(
+    found([{ conf }, { conf: [...conf, `${name} other`] }], 'data-folder-changed'),
+  ).toHaveLength(count);
 });
