@@ -189,6 +189,7 @@ export function changeLines(result: ChangeResult, verbose = false): readonly Lin
   const part = (mark: string, lines: readonly Line[]): Line[] =>
     lines.length === 0 ? [] : ['', { mark, tone: 'heading', rest: '' }, ...lines];
   const indented = (texts: readonly string[]) => texts.flatMap((text) => labelled('  ', text));
+  const ofRuns = runs.flatMap(({ report }) => caveats(report));
   const failed = runs.filter(({ report }) => report.verdict !== 'pass');
   return [
     ...labelled(`${verdict.toUpperCase()}${reservations(result)}: `, result.reason, {
@@ -209,7 +210,10 @@ export function changeLines(result: ChangeResult, verbose = false): readonly Lin
     ...part('Warnings and notes', [
       ...indented(notes.map(({ title, text }) => `${title}: ${text}`)),
       ...warnings.flatMap(itemLines),
-      ...indented([...new Set(runs.flatMap(({ report }) => caveats(report)))]),
+      // A failure adds advice to a line that the other run has too.
+      ...indented(
+        ofRuns.filter((one, at) => !ofRuns.slice(at + 1).some((next) => next.startsWith(one))),
+      ),
     ]),
     ...part(
       'Also in the base',

@@ -30,6 +30,7 @@ export const predictedCauses: Readonly<Record<string, readonly CauseId[]>> = {
   'service-removed': ['service-broken-by-upgrade'],
   'policy-blocks-client': ['workload-broken-by-upgrade', 'workload-not-ready'],
   'password-changed-on-one-side': ['app-login-refused', 'workload-refused'],
+  'takeover-overlaps': [],
   'claim-missing': [],
   'claim-takeover-unchecked': [],
   'replacement-less-durable': [],

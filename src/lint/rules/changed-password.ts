@@ -40,8 +40,8 @@ export function oneSidedPasswords(
   const apps = appsOf(release, now).filter((one) => !isBatch(one) && counterpart(before, one));
   const problemsOf = (server: KubeObject, { secret, key, values }: Rotation): ReleaseProblem[] => {
     const old = counterpart(before, server);
-    if (old === undefined) return [];
-    const serverRolls = rolls(both, server, secret);
+    // A server under a new name starts with the new password.
+    const serverRolls = !old || rolls(both, server, secret);
     const { configuration } = serverRolls ? podTexts(now, server) : podTexts(before, old);
     // A server can accept both passwords during a rotation.
     if (values && hasWord(configuration, serverRolls ? values.from : values.to)) return [];
@@ -62,9 +62,12 @@ export function oneSidedPasswords(
         };
       }
       const [rolled, stale] = serverRolls ? [server, app] : [app, server];
-      // An app may read a file again, and a run judges an app that it deploys.
+      // An app may read a file again, and an upgrade judges an app that it deploys.
       const isSure =
-        values && !isScripted && use.path.includes('env') && !release.objects.includes(app);
+        values &&
+        !isScripted &&
+        use.path.includes('env') &&
+        !(old && release.objects.includes(app));
       return {
         origin: { object: stale, path: ['metadata', 'name'] },
         severity: isSure ? 'error' : 'warning',
@@ -119,7 +122,12 @@ function definitionOf(source: KubeObject, key: string): unknown {
   return asMap(fetched).remoteRef ?? asMap(encryptedData)[key];
 }
 
-function rolls({ now, before }: Releases, workload: KubeObject, secret: KubeObject): boolean {
+/** Whether the release replaces the workload's pods, given that `source` changes. */
+export function rolls(
+  { now, before }: Releases,
+  workload: KubeObject,
+  source: KubeObject,
+): boolean {
   const { template, updateStrategy } = asMap(workload.spec);
   if (asMap(updateStrategy).type === 'OnDelete') return false;
   if (!isDeepStrictEqual(template, asMap(counterpart(before, workload)?.spec).template))
@@ -127,5 +135,5 @@ function rolls({ now, before }: Releases, workload: KubeObject, secret: KubeObje
   const changed = podReferences(workload)
     .flatMap(({ kind, name }) => now.named(workload, kind, name))
     .filter((one) => !isDeepStrictEqual(contentOf(one), contentOf(counterpart(before, one))));
-  return [secret, ...changed].some((source) => asksForReload(workload, source, true));
+  return [source, ...changed].some((one) => asksForReload(workload, one, true));
 }

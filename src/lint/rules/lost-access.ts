@@ -7,11 +7,14 @@ import {
   type Client,
   counterpartOf,
   defectOf,
+  mayOnlyWait,
   otherHeirs,
   type Route,
+  type Routing,
 } from '../../source/routes/route.ts';
 import { isOverridden, routingIn } from '../clients.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
+import { rolls } from './changed-password.ts';
 
 function problemAt(object: KubeObject, isSure: boolean, message: string): ReleaseProblem {
   const origin = { object, path: ['metadata', 'name'] };
@@ -36,22 +39,54 @@ export function removedServices(release: LintedRelease, previous: LintedRelease)
     const found = now.clients.flatMap((client) =>
       client.routes.flatMap((route) =>
         route.addresses.flatMap(({ service, port, portSetting, defect }) => {
-          const isSure = route.isCertain && !isOverridden(route, client);
+          const wasListed = portsOf(old).some((one) => one.port === port);
+          // An init container that waits for this very name and port keeps its pod from starting.
+          const waits =
+            route.container.isInit && route.setting.kind === 'command' && portSetting !== null;
+          const isSure = (route.isCertain || (waits && wasListed)) && !isOverridden(route, client);
           if (defect?.object === old)
             return problemAt(client.workload, isSure, `it still names ${gone}`);
-          const wasListed = portsOf(old).some((one) => one.port === port);
           if (service !== kept || defect?.kind !== 'port' || !wasListed) return [];
           const message = `it still ${portSetting ? 'names' : 'implies'} port ${port}, which ${objectName(old)} no longer has`;
           return problemAt(client.workload, isSure, message);
         }),
       ),
     );
+    if (!kept) found.push(...unrestartedClients(old, now, before));
     const hadClients = before.clients.some((client) => routesTo(client, old).length > 0);
     return kept || isHeadless(old) || hadClients || found.length > 0
       ? found
       : problemAt(server.workload, false, `clients outside these manifests may use ${gone}`);
   });
   return errorsFirst(problems);
+}
+
+/** The clients whose new address is only in a ConfigMap or Secret. A fresh install hides these. */
+function unrestartedClients(old: KubeObject, now: Routing, before: Routing): ReleaseProblem[] {
+  return now.clients
+    .filter(({ role }) => role === 'app')
+    .flatMap((client) => {
+      // A file may be read again, but a variable is fixed when the container starts.
+      const corrected = client.routes.find(
+        (route) =>
+          route.setting.kind === 'variable' &&
+          route.before?.isCertain &&
+          route.before.addresses.every(
+            ({ service }) => service?.metadata.name === old.metadata.name,
+          ) &&
+          route.before.unknown === null &&
+          route.before.setting.value !== route.setting.value &&
+          !mayOnlyWait(route),
+      );
+      const both = { now: now.index, before: before.index };
+      if (!corrected || rolls(both, client.workload, corrected.setting.origin.object)) return [];
+      const message = `${corrected.setting.label} changes, but nothing restarts this workload, so its pods keep using the removed ${objectName(old)}; change its pod template too`;
+      // Of several heirs of a ConfigMap, this one may have no use for the address.
+      const isSure = otherHeirs(corrected, now.clients).every(
+        ({ container, setting }) => !rolls(both, container.origin.object, setting.origin.object),
+      );
+      return problemAt(client.workload, isSure, message);
+    });
 }
 
 function routesTo(client: Client | undefined, { metadata }: KubeObject): readonly Route[] {

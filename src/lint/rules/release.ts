@@ -25,7 +25,12 @@ import { oneSidedPasswords } from './changed-password.ts';
 import { blockedClients, removedServices } from './lost-access.ts';
 import { missingClaims } from './missing-claims.ts';
 import { removedSources } from './removed-sources.ts';
-import { lowerDurability, lowerMemoryLimit, orphanedValues } from './replacement.ts';
+import {
+  lowerDurability,
+  lowerMemoryLimit,
+  orphanedValues,
+  overlapOnClaim,
+} from './replacement.ts';
 import { persists } from './storage.ts';
 
 function holdsData(server: Subject): boolean {
@@ -277,6 +282,18 @@ export const releaseRules: readonly ReleaseRule[] = [
     confirm: 'kubectl get persistentvolumeclaims',
     of: 'release',
     check: missingClaims,
+  },
+  {
+    id: 'takeover-overlaps',
+    description: 'a new server may start on the files of one that still runs',
+    severity: { errorWhen: 'the old server stays, and both use one folder' },
+    fix: {
+      summary:
+        'Scale the old server to 0, and let the new pod wait for it as in docs/replace-a-chart.md; if you stop it first, suppress this rule',
+    },
+    confirm: 'kubectl describe persistentvolumeclaims',
+    of: 'release',
+    check: overlapOnClaim,
   },
   {
     id: 'replacement-less-durable',

@@ -1,13 +1,15 @@
 /** What a server loses when another one takes over its job, as when a team replaces its chart. */
 
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
-import { valueAt } from '../../model/json-value.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { chartContent, subchartFiles } from '../../source/helm/chart-content.ts';
+import { podLabelsOf } from '../../source/select/source-index.ts';
 import { memoryLimitBytes } from '../../source/server/facts.ts';
 import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
 import { below } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
-import { dataClaims, isRenamed, sharedClaim } from '../predecessors.ts';
+import { dataClaims, folderInClaim, isRenamed, sharedClaim } from '../predecessors.ts';
 import type { LintedRelease, ReleaseProblem, ReleaseRule } from '../rule.ts';
 import { isOnlyReplica, type Subject } from '../subject.ts';
 
@@ -72,6 +74,31 @@ export const lowerMemoryLimit = ofReplacements(({ container }, old) => {
     message: `it has a memory limit of ${valueAt(container.spec, path)}, but replaces ${objectName(old.workload)}, which had ${valueAt(old.container.spec, path) ?? 'none'}`,
   };
 });
+
+/** A rehearsal may miss this, because the old pod often stops first. */
+export const overlapOnClaim: ReleaseRule['check'] = (release, _, predecessors) =>
+  [...predecessors].flatMap(([server, old]): ReleaseProblem[] => {
+    const claim = sharedClaim(server, old);
+    if (claim === undefined || !isRenamed(server, old) || old.replicas === 0) return [];
+    const [from, to] = [old, server].map((one) => folderInClaim(one, claim));
+    if (from !== null && to !== null && from !== to) return [];
+    const stays = release.servers.some(
+      (one) => !isRenamed(one, old) && one.replicas !== 0 && sharedClaim(server, one),
+    );
+    const path = ['affinity', 'podAntiAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'];
+    const waits = asList(valueAt(server.container.pod, path)).some((term) =>
+      matchesSelector(asMap(term).labelSelector, podLabelsOf(old.workload)),
+    );
+    if (waits && !stays) return [];
+    const state = stays ? 'keeps running on it' : 'may still be writing to it';
+    return [
+      {
+        origin: below(server.container.origin, 'volumeMounts'),
+        severity: stays && from !== null && to !== null ? 'error' : 'warning',
+        message: `it mounts claim ${claim} while ${objectName(old.workload)} ${state}`,
+      },
+    ];
+  });
 
 /** The values below a subchart's key, if the chart lacks that subchart and does not read them itself. */
 function unreadValues(

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { comparing, lintObjects } from '../../../src/lint/findings.ts';
@@ -208,7 +209,26 @@ describe('service-removed', () => {
       text.replace('web:1', `$&\n          command: [sh, -c, '${script}']`),
     ),
   ];
+  const configured = (name: string, image = 'web:1') => [
+    ...behind(name, 'none').map((text) =>
+      text.replace('web:1', `${image}\n          envFrom: [{configMapRef: {name: web}}]`),
+    ),
+    `{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {QUEUE_HOST: ${name}}}`,
+  ];
   test.each<Case>([
+    ['a new host that restarts nothing', configured('redis'), configured('main'), ['error']],
+    ['a new host with a new image', configured('redis'), configured('main', 'web:2'), []],
+    [
+      'a wait for the old host',
+      behind('redis', 'redis:6379'),
+      behind('main', 'main:6379').map((text) =>
+        text.replace(
+          /containers:\s+- name: web/,
+          'initContainers: [{name: wait, image: busybox, command: [sh, -c, nc -z redis 6379]}]\n      $&',
+        ),
+      ),
+      ['error'],
+    ],
     ['a trailing comment', ...running('serve # was "redis://redis:6379"'), []],
     ['a URL before a comment', ...running('serve redis://redis:6379 # old'), ['error']],
     ['a URL after a quoted #', ...running('serve "a # b" redis://redis:6379'), ['error']],
@@ -274,6 +294,12 @@ describe('password-changed-on-one-side', () => {
   const withBoth = server.replace('$(PASSWORD)', "$&, --user, default, 'on', '>first'");
   test.each<Case>([
     ['only Redis restarts', old, [...onlyRedis, second], ['error']],
+    [
+      'Redis is renamed',
+      old,
+      [server.replace(/(StatefulSet\nmetadata: .name: )store/, '$1next'), web(), second],
+      ['error'],
+    ],
     ['only the app restarts', old, [...onlyApp, second], ['error']],
     [
       'another remote key',
@@ -298,4 +324,17 @@ describe('password-changed-on-one-side', () => {
     ['another key', old, [...onlyRedis, secret('password: first, b: c')], []],
     ['a move to an ExternalSecret', old, [...onlyRedis, externalSecret], []],
   ])('%s', check('password-changed-on-one-side'));
+});
+
+describe('takeover-overlaps', () => {
+  const [old = '', next = ''] = ['redis', 'next'].map((name) =>
+    readFileSync(new URL(`../../../docs/swap/${name}.yaml`, import.meta.url), 'utf8'),
+  );
+  const hasty = next.replace(/ +affinity:.*?app: old\n/s, '');
+  test.each<Case>([
+    ['a pod that waits', [old], [next], []],
+    ['a pod that does not wait', [old], [hasty], ['warning']],
+    ['a server that was stopped before', [old.replace('replicas: 1', 'replicas: 0')], [hasty], []],
+    ['an old server that stays', [old], [next.replace('replicas: 0', 'replicas: 1')], ['error']],
+  ])('%s', check('takeover-overlaps'));
 });
