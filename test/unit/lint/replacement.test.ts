@@ -16,7 +16,10 @@ type Case = [name: string, before: Parts, after: Parts, findings: string[]];
 
 function check(...[, before, after, expected]: Case): void {
   const { findings } = lintObjects(objectsWith(after), { previous: objectsWith(before) });
-  const found = findings.filter(isComparison).map(({ id, severity }) => `${severity} ${id}`);
+  // No pod here waits for the old one; that rule has its own cases.
+  const found = findings
+    .filter((one) => isComparison(one) && one.id !== 'takeover-overlaps')
+    .map(({ id, severity }) => `${severity} ${id}`);
   expect(found.toSorted()).toEqual(expected);
 }
 
