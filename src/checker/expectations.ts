@@ -13,8 +13,11 @@ export function applies(check: CheckId, fault: RecordedFault): boolean {
 }
 
 /** Whether the plan claims that the set-up survives this fault. */
-export function isClaimed(name: FaultName, claims: readonly FaultClass[]): boolean {
-  return claims.includes(traitsOf(name).class);
+export function isClaimed(
+  fault: RecordedFault | FaultName,
+  claims: readonly FaultClass[],
+): boolean {
+  return claims.includes(traitsOf(fault).class);
 }
 
 /**
@@ -25,7 +28,7 @@ export function isClaimed(name: FaultName, claims: readonly FaultClass[]): boole
  */
 export function withClaims(
   finding: Finding,
-  name: FaultName,
+  fault: RecordedFault | FaultName,
   claims: readonly FaultClass[],
 ): Finding {
   if (finding.verdict === 'pass' || !checkTraits[finding.id].excusedByClaims) return finding;
@@ -34,9 +37,9 @@ export function withClaims(
     return finding;
   const isUnanswered = finding.unanswered && finding.contradiction !== 'sure';
   const isExcused = clears('claim', isUnanswered ? 'unanswered' : reasonOf(finding), {
-    faultClass: traitsOf(name).class,
+    faultClass: traitsOf(fault).class,
     claims,
-    isByDesign: isByDesign(finding.id, name),
+    isByDesign: isByDesign(finding.id, fault),
   });
   if (!isExcused) return finding;
   if (finding.contradiction === undefined) return { ...finding, expectedRed: true };
@@ -45,8 +48,8 @@ export function withClaims(
 }
 
 /** Whether the fault itself makes this check fail, so that its result decides nothing. */
-export function isByDesign(check: CheckId, name: FaultName): boolean {
-  return traitsOf(name).byDesign?.includes(check) ?? false;
+export function isByDesign(check: CheckId, fault: RecordedFault | FaultName): boolean {
+  return traitsOf(fault).byDesign?.includes(check) ?? false;
 }
 
 /**

@@ -11,9 +11,10 @@ import { type JudgedClient, judgeClient } from './clients/judge-client.ts';
 import { withAllowedLoss } from './data/allowed-loss.ts';
 import { dataKeptFinding } from './data/data-kept.ts';
 import { withDataSet } from './data/data-set.ts';
-import { lossWindow, stallWindows } from './data/loss-window.ts';
+import { lossWindows, stallWindows } from './data/loss-window.ts';
 import { oneOwnerFinding } from './data/one-owner.ts';
 import { withUserKeys } from './data/user-keys.ts';
+import { notInjectedFindings } from './guards/landed.ts';
 import { loadWithoutFault } from './guards/load.ts';
 import type { Analysis, LoadResult } from './load-analysis.ts';
 import { phaseUs } from './phases.ts';
@@ -69,6 +70,7 @@ const families: Readonly<Record<string, CheckFamily>> = {
         ),
       ),
   },
+  notInjected: { live: false, wasReached: always, check: ({ run }) => notInjectedFindings(run) },
   settings: {
     live: false,
     wasReached: hasInjected,
@@ -126,9 +128,7 @@ export function finalInput(
 ): FinalInput {
   const dataKept = hasInjected(run) ? dataKeptFinding(run) : null;
   const perFault = faultAccounts(run, analysis, dataKept);
-  const ofFaults = perFault.flatMap(({ fault, victims }) =>
-    victims.flatMap((victim) => lossWindow(run, fault, victim) ?? []),
-  );
+  const ofFaults = perFault.flatMap((account) => lossWindows(run, account));
   const windows = [...ofFaults, ...stallWindows(run)];
   const load = analysis.check(windows, dataKept);
   const dataFindings = dataKept

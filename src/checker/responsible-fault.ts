@@ -16,7 +16,7 @@ export function responsibleFault(
   rollbacks: ReadonlySet<IndexedFault>,
 ): (finding: Finding) => FaultAccount | undefined {
   const { claims } = run.plan.faults;
-  const mustHold = ({ fault }: FaultAccount) => isClaimed(fault.name, claims);
+  const mustHold = ({ fault }: FaultAccount) => isClaimed(fault, claims);
   const last = perFault.at(-1);
   const lossy = perFault.filter(({ fault }) => rollbacks.has(fault));
   const blamed = lossy.find(mustHold) ?? lossy.at(-1) ?? last;

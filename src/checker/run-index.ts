@@ -191,6 +191,14 @@ export function concurrentFaults(
   ];
 }
 
+/** Whether no fault that it overlaps began before it. */
+export function isFirstOfGroup(
+  run: Pick<RunIndex, 'plan' | 'faults'>,
+  fault: IndexedFault,
+): boolean {
+  return concurrentFaults(run, fault).every(({ beginUs }) => beginUs >= fault.beginUs);
+}
+
 /** The fault during which an operation ended, or the next one: it may lose a write made before it. */
 export function faultOfOperation(
   { faults, history }: Pick<RunIndex, 'faults' | 'history'>,

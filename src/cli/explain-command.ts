@@ -2,13 +2,14 @@ import { causes } from '../checker/causes/catalogue.ts';
 import { type Advice, variants } from '../checker/fixes/advice.ts';
 import { exampleFix } from '../checker/fixes/tailor.ts';
 import { type WarningId, warningCatalogue } from '../checker/warnings/catalogue.ts';
-import { builtFaults, findFault } from '../fault/catalogue.ts';
+import { builtFaults, classOfRow, findFault } from '../fault/catalogue.ts';
 import { faultLimits } from '../fault/limits.ts';
 import { lintRules } from '../lint/catalogue.ts';
 import { severityText } from '../lint/severity.ts';
 import { UsageError } from '../model/errors.ts';
 import type { FaultName } from '../model/fault.ts';
 import { verdictStepIds } from '../model/schema/names.ts';
+import { battery } from '../model/suite.ts';
 import { closestName } from '../model/text/suggestion.ts';
 import { checkIds, checkTraits } from '../model/verdict/checks.ts';
 import { fixLines } from '../report/text/fix-text.ts';
@@ -17,7 +18,14 @@ import { checkLimits, ruleLimits, warningLimits } from './limits.ts';
 
 interface Topic {
   readonly id: string;
-  readonly kind: 'fault' | 'check' | 'cause' | 'warning' | 'lint rule' | 'verdict step';
+  readonly kind:
+    | 'fault'
+    | 'suite row'
+    | 'check'
+    | 'cause'
+    | 'warning'
+    | 'lint rule'
+    | 'verdict step';
   readonly lines: readonly string[];
 }
 
@@ -52,6 +60,15 @@ export function explainedIds(): readonly string[] {
 function topics(): readonly Topic[] {
   return [
     ...builtFaults.map((id): Topic => ({ id, kind: 'fault', lines: faultLines(id) })),
+    ...battery.flatMap((row): Topic[] => {
+      const lines = [
+        `${row.summary}.`,
+        `Fault: ${row.fault}`,
+        `Class, for --claims: ${classOfRow(row)}`,
+        'See docs/reference/suite.md',
+      ];
+      return row.summary ? [{ id: row.id, kind: 'suite row', lines }] : [];
+    }),
     ...checkIds.map((id): Topic => {
       const own = causes.filter(({ checks }) => checks.includes(id));
       const lines = own.flatMap((cause) => [`  ${cause.id}`, `    fix: ${cause.fix.summary}`]);

@@ -1,5 +1,6 @@
 import type { DoseTraits } from '../model/dose.ts';
-import type { FaultName, FaultTarget, Prediction } from '../model/fault.ts';
+import type { FaultClass, FaultName, FaultTarget, Prediction } from '../model/fault.ts';
+import { type BatteryEntry, battery } from '../model/suite.ts';
 import type { Timing } from '../topology/topology.ts';
 import type { Fault, FaultTraits } from './fault.ts';
 import { blackhole } from './node/blackhole.ts';
@@ -95,10 +96,12 @@ export interface RecordedFault {
 
 /** What the checker may know of a fault. A name alone does not tell what depends on the dose. */
 export function traitsOf(fault: RecordedFault): FaultTraits;
-export function traitsOf(name: FaultName): Omit<FaultTraits, keyof DoseTraits>;
+export function traitsOf(fault: RecordedFault | FaultName): Omit<FaultTraits, keyof DoseTraits>;
 export function traitsOf(fault: RecordedFault | FaultName): FaultTraits {
   if (typeof fault === 'string') return findFault(fault);
-  return fault.traits ? { ...findFault(fault.name), ...fault.traits } : findFault(fault.name);
+  const { name, traits } = fault;
+  if (!traits) return findFault(name);
+  return { ...findFault(name), ...traits, ...(traits.joint && { class: 'majority' }) };
 }
 
 /**
@@ -123,3 +126,8 @@ export const faultTable: readonly [FaultName, string][] = faults.map(({ name, su
 ]);
 
 export const builtFaults: readonly FaultName[] = faults.map((fault) => fault.name);
+
+/** The class that `--claims` must name for a row of the suite to count. */
+export function classOfRow({ id, fault }: Pick<BatteryEntry, 'id' | 'fault'>): FaultClass {
+  return battery.some((row) => row.id === id && row.group) ? 'majority' : findFault(fault).class;
+}

@@ -47,6 +47,8 @@ export interface Choice {
   readonly turn: number;
   /** The uids of the servers that another active fault has hit; random draws exclude them. */
   readonly alreadyHit?: ReadonlySet<string>;
+  /** Whether the fault belongs to a joint group. */
+  readonly joint?: boolean;
   /** Only when the plan has an upgrade. */
   readonly rollout?: Rollout | undefined;
   /** For choices that the seed decides. */
@@ -114,6 +116,8 @@ export interface Injection {
    * can be held.
    */
   readonly ownerAway?: boolean;
+  /** Set when the victims may be held beside those of an overlapping fault. */
+  readonly besideOthers?: boolean;
   /** The images to roll to, from the plan; none once the servers run them. */
   readonly toImages: Plan['setup']['images'];
   /** Only if the plan has an upgrade. */

@@ -16,6 +16,7 @@ export function majorityRefusal(
   targets: readonly FaultTarget[],
   earlier: readonly FaultTarget[] = [],
 ): string | null {
+  if (world.sentinels.size > 0) return null; // Masters vote only in Redis Cluster.
   const shardsMasteredBy = (victims: readonly FaultTarget[]) => new Set(masteredShards(victims));
   const hitEarlier = shardsMasteredBy(earlier);
   const unserved = shards.filter(

@@ -63,7 +63,9 @@ export function aimedReplica(choice: Choice, fault: FaultName): FaultTarget {
     );
   }
   const master = aimedServer(choice, fault);
-  const [replica] = replicasOf(choice, master);
+  const free = replicasOf(choice, master).filter(({ uid }) => !choice.alreadyHit?.has(uid));
+  // A joint group spares the first pod, which start scripts and OrderedReady treat specially.
+  const replica = free.at(choice.joint ? -1 : 0);
   if (replica) return replica;
   throw new InfrastructureError(
     `${fault}: no reachable pod is a replica of ${master.pod}, ${targetSpecText(choice)}; expected one after forming`,

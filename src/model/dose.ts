@@ -20,7 +20,7 @@ export function parseStrength(text: string, unit: StrengthRange['unit']): number
   return /^\d+ ?%$/.test(text) ? Number.parseInt(text, 10) : null;
 }
 
-/** The traits of a fault that may depend on its dose. They are stored with its event. */
+/** The traits of a fault that may depend on its dose or group. They are stored with its event. */
 export interface DoseTraits {
   /** Which acknowledged writes of a master may be lost; see checker/data/loss-window.ts. */
   readonly losses:
@@ -54,4 +54,6 @@ export interface DoseTraits {
   readonly budgetsFromHealing?: true;
   /** It may block the Sentinels in its victims' pods, so their TILT is not the host's doing. */
   readonly blocksSentinels?: true;
+  /** It belongs to a joint group (fault/together.ts), whose class is `majority`. */
+  readonly joint?: true;
 }

@@ -1,4 +1,5 @@
 import type { Plan } from './plan.ts';
+import { type AimedRole, type Aims, roleOf } from './target.ts';
 
 /** One fault of a plan with all defaults filled in. Times are ms unless the name says otherwise. */
 export type FaultStep = NonNullable<FaultPlan['steps']>[number];
@@ -94,4 +95,26 @@ export function stepOfFault(faults: FaultPlan, id: string): FaultStep | null {
 export function numberOf(id: string): number | null {
   const number = /^f(\d+)$/.exec(firstAttemptOf(id))?.[1];
   return number === undefined ? null : Number(number);
+}
+
+/** Splits faults into those that are in force together. `when: returned` ends the ones before it. */
+export function wavesOf<T>(
+  faults: readonly T[],
+  stepOf: (fault: T) => FaultStep | null,
+): readonly (readonly T[])[] {
+  const waves: T[][] = [];
+  for (const fault of faults) {
+    const step = stepOf(fault);
+    const wave = step?.overlap && step.when !== 'returned' ? waves.at(-1) : undefined;
+    if (wave) wave.push(fault);
+    else waves.push([fault]);
+  }
+  return waves;
+}
+
+/** The role that a step's victim will have, given what its fault aims at; null if that chooses itself. */
+export function aimedRole({ target }: FaultStep, aims: Aims = 'master'): AimedRole | null {
+  if (aims === 'itself') return null;
+  if (aims === 'master' || aims === 'replica') return aims;
+  return target === null ? 'master' : roleOf(target);
 }

@@ -1,6 +1,7 @@
 import { parseDurationMs } from './duration.ts';
 import { UsageError } from './errors.ts';
 import type { FaultName, HoldMode } from './fault.ts';
+import type { FaultStep } from './fault-step.ts';
 import { didYouMean } from './text/suggestion.ts';
 import type { NotJudged } from './verdict/exemption.ts';
 import type { Verdict } from './verdict/verdict.ts';
@@ -29,14 +30,32 @@ export interface BatteryEntry {
    * which hides every start script that assumes so.
    */
   readonly afterFailover?: true;
+  /** What it does, for a row that is not named after its fault. */
+  readonly summary?: string;
+  /** Its steps, for a joint group on a Sentinel set-up with this many replicas. */
+  readonly group?: (replicas: number) => readonly Pick<FaultStep, 'fault' | 'overlap' | 'when'>[];
 }
 
 const row = (fault: FaultName, cost: number) => ({ id: fault, fault, hold: 'auto', cost }) as const;
 
+const thenMaster = (when: NonNullable<FaultStep['when']>) =>
+  ({ fault: 'master-delete', overlap: true, when }) as const;
+
 /** The standard faults, the most telling first: common events, and those that find most defects. */
 export const battery: readonly BatteryEntry[] = [
-  { ...row('master-delete', 1), id: 'held-delete', repeated: true },
-  { ...row('master-delete', 0.7), id: 'plain-delete', hold: 'none', risksData: true },
+  {
+    ...row('master-delete', 1),
+    id: 'held-delete',
+    repeated: true,
+    summary: 'Deletes the master, and holds it down until a replica has taken over',
+  },
+  {
+    ...row('master-delete', 0.7),
+    id: 'plain-delete',
+    hold: 'none',
+    risksData: true,
+    summary: 'Deletes the master as kubectl does, so that it may return before a failover',
+  },
   { ...row('rolling-restart', 1.2), afterFailover: true },
   { ...row('sentinel-delete', 0.7), optInWhenExisting: true },
   row('partition', 1),
@@ -53,6 +72,31 @@ export const battery: readonly BatteryEntry[] = [
   { ...row('busy-script', 1), optInWhenExisting: true },
   { ...row('long-outage', 3), needsClient: true, optInWhenExisting: true },
   { ...row('all-delete', 3), risksData: true, afterFailover: true },
+  {
+    ...row('master-delete', 1.5),
+    id: 'pair-delete',
+    afterFailover: true,
+    summary: 'After a failover, deletes a replica and the master, so that the first pod survives',
+    group: () => [{ fault: 'replica-delete' }, thenMaster('gone')],
+  },
+  {
+    ...row('master-delete', 2),
+    id: 'successor-delete',
+    summary: 'Deletes the master, and then its successor once that has taken writes',
+    group: () => [{ fault: 'master-delete' }, thenMaster('promoted')],
+  },
+  {
+    ...row('master-delete', 1.5),
+    id: 'resync-delete',
+    summary: 'Deletes all replicas, and then the master as soon as they are ready again',
+    group: (replicas) => [
+      ...Array.from(
+        { length: replicas },
+        (_, at) => ({ fault: 'replica-delete', overlap: at > 0 }) as const,
+      ),
+      thenMaster('returned'),
+    ],
+  },
 ];
 
 export const batteryIds = battery.map(({ id }) => id);

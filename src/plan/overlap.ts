@@ -1,6 +1,6 @@
 import type { StrengthRange } from '../model/dose.ts';
 import type { FaultName } from '../model/fault.ts';
-import type { FaultStep } from '../model/fault-step.ts';
+import { aimedRole, type FaultStep, wavesOf } from '../model/fault-step.ts';
 import { type Aims, targetText } from '../model/target.ts';
 
 /** What the plan has to know of a fault; nothing is refused for what is absent. */
@@ -38,16 +38,24 @@ export function checkOverlap(
         `overlap: ${step.fault} can only be done while nothing else is in force`,
       );
     }
-    if (overlaps(before.fault) !== 'held') {
+    if (step.when ? !overlaps(before.fault) : overlaps(before.fault) !== 'held') {
       throw refused(index, `overlap: ${before.fault} before it does not stay in force`);
     }
-    if (before.hold === 'none') {
+    if (before.hold === 'none' && !step.when) {
       throw refused(
         index,
         `overlap: with hold none, ${before.fault} before it may be over already; leave hold out there`,
       );
     }
-    const same = sameServer(steps.slice(0, index), step, aims);
+    const inForce =
+      wavesOf(steps.slice(0, index + 1), (one) => one)
+        .at(-1)
+        ?.slice(0, -1) ?? [];
+    const roles = inForce.map((one) => aimedRole(one, aims?.(one.fault)));
+    if (step.when === 'promoted' && !roles.includes('master') && !roles.includes('either')) {
+      throw refused(index, 'when: promoted needs a step before it that hits a master');
+    }
+    const same = sameServer(inForce, step, aims);
     if (same) {
       const whom = step.target === null ? 'the same server' : targetText(step.target);
       throw refused(index, `overlap: ${same.fault} has ${whom} already; name another target`);
@@ -61,13 +69,14 @@ function sameServer(
   step: FaultStep,
   aims: FaultTraits['aims'],
 ): FaultStep | undefined {
-  const since = earlier.findLastIndex(({ overlap }) => !overlap);
+  // The roles have moved on by then.
+  if (step.when === 'promoted' && step.target?.kind !== 'pod') return undefined;
   const whose = ({ fault, target }: FaultStep) => {
     const aim = aims?.(fault);
     if (aim === 'itself') return null;
     if (target !== null) return fixed.includes(target.kind) ? targetText(target) : null;
-    return aim === 'replica' ? 'a replica' : 'the master';
+    return aim === 'replica' ? null : 'the master';
   };
   const its = whose(step);
-  return earlier.slice(since).find((one) => its !== null && whose(one) === its);
+  return earlier.find((one) => its !== null && whose(one) === its);
 }

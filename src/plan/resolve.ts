@@ -189,7 +189,8 @@ function stepOf(step: StepValues, values: PlanValues): FaultStep {
     ...(step.durationMs && { durationMs: step.durationMs }),
     pauseMs: step.pauseMs ?? 0,
     mustFail: step.mustFail ?? [],
-    ...(step.overlap ? { overlap: true } : {}),
+    ...(step.overlap || step.when ? { overlap: true } : {}),
+    ...(step.when && { when: step.when }),
   };
 }
 

@@ -200,6 +200,8 @@ export interface Provider extends LogReader {
       readonly hold: boolean;
       /** The operator that owns the pod is scaled down, so nobody creates another. */
       readonly ownerAway?: boolean;
+      /** Allows a second hold in an ordered StatefulSet: no pod is awaited until both have ended. */
+      readonly besideOthers?: boolean;
     },
     signal: AbortSignal,
   ): Promise<HoldRef | null>;

@@ -40,7 +40,7 @@ type Kept =
   | 'modules' | 'monitor' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
   | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'own' | 'owner' | 'path'
   | 'pattern' | 'permissions' | 'phase' | 'pod' | 'podIpVariable' | 'pods' | 'probe'
-  | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'runId' | 'save'
+  | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'replicationId' | 'runId' | 'save'
   | 'script' | 'secret' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'shard' | 'silent'
   | 'size' | 'slots' | 'spreadKeys' | 'state' | 'status' | 'summary' | 'template' | 'uid'
   | 'untried' | 'value' | 'variable' | 'version' | 'was' | 'who' | 'withFailover' | 'working' | 'workload' | 'zone';

@@ -33,3 +33,10 @@ export function recoveredWithinMs(
 ): number {
   return greenWithinMs ?? timing.recoveryMs + restartMs(allowance, pods);
 }
+
+/** After a joint group the failover may only begin with the release, and its first election may fail. */
+export function withElection(
+  timing: Readonly<Record<'recoveryMs' | 'silenceMs' | 'failedElectionMs', number>>,
+): { readonly recoveryMs: number } {
+  return { recoveryMs: timing.recoveryMs + timing.silenceMs + timing.failedElectionMs };
+}

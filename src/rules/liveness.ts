@@ -200,6 +200,14 @@ export function readinessProvenMs(
   return Math.max(...moments);
 }
 
+/** The time in which a failing readiness probe makes this pod unready; 0 without one. */
+export function unreadyAfterMs(pod: KubeObject): number {
+  return Math.max(
+    0,
+    ...probedContainers(pod, 'readinessProbe').map(({ probe }) => giveUpMs(probe)),
+  );
+}
+
 function attemptsMs(probe: JsonMap, count: number): number {
   const timeoutMs = secondsFieldMs(probe, 'timeoutSeconds', defaultTimeoutSeconds);
   const periodMs = secondsFieldMs(probe, 'periodSeconds', defaultPeriodSeconds);

@@ -2,6 +2,7 @@ import type { Fault, Hold } from '../fault/fault.ts';
 import type { FaultEvent } from '../model/event/fault.ts';
 import type { FaultTarget, Prediction } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
+import type { WorldState } from '../topology/state.ts';
 import type { Timing } from '../topology/topology.ts';
 import type { TopologyContext } from './context.ts';
 
@@ -17,6 +18,8 @@ export interface AimedFault extends Pick<FaultEvent, 'dose' | 'traits'> {
 
 /** A fault that was injected, with the holds that must be released. */
 export interface InjectedFault extends AimedFault {
+  /** The state in which its targets were chosen. */
+  readonly before: WorldState;
   readonly holds: readonly Hold[];
   /** Whether the victims are kept down until their holds are released. */
   readonly held: boolean;

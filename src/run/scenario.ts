@@ -22,6 +22,7 @@ import { campaign } from './fault/campaign.ts';
 import { followFault } from './fault/follow-fault.ts';
 import { aimFault } from './fault/inject/inject.ts';
 import { refuseDataLoss } from './fault/inject/only-copy.ts';
+import { beginsJointGroup, followJointGroup } from './fault/joint-group.ts';
 import { awaitStable } from './fault/recovery/after-handover.ts';
 import { awaitApplications } from './fault/recovery/await-applications.ts';
 import { extendObservation } from './fault/recovery/extend-observation.ts';
@@ -219,11 +220,21 @@ async function failover(
   using logs = await keepLogsBeforeFault(context, faultId);
   await record('before', numbers);
   using _transfers = watchTransfers(context);
-  const { faults, refused } = await followFault(context, during, number);
+  const isJoint = beginsJointGroup(context, number);
+  const follow = isJoint ? followJointGroup : followFault;
+  const { faults, refused } = await follow(context, during, number);
+  if (refused) {
+    context.recorder.record({
+      kind: 'not-injected',
+      number: number + faults.length,
+      reason: refused.message,
+    });
+  }
   const targets = faults.flatMap((fault) => fault.targets);
   const [{ timing, injectedUs }] = faults;
   const healedUs = context.recorder.nowUs();
-  const deadlineMs = recoveryTimeoutMs(context, { timing, targets }) + possibleTiltMs(faults);
+  const deadlineMs =
+    recoveryTimeoutMs(context, { timing, targets }, isJoint) + possibleTiltMs(faults);
   const expected = currentExpectation(context, expectation);
   const healed = { faultId, injectedUs, healedUs, deadlineMs };
   let recovered = false;
@@ -250,7 +261,7 @@ async function failover(
     await throwIfInfrastructureFailed(context);
     await Promise.all([clients.afterFault(healed), applications.afterFault(healed)]);
   }
-  await record('after', numbers.slice(0, faults.length));
+  await record('after', numbers);
   await logs.recordTrouble(recovered);
   await verify(faultId, recovered);
   if (refused) throw refused;

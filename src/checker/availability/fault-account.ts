@@ -9,7 +9,13 @@ import { landedFinding } from '../guards/landed.ts';
 import { loadFinding } from '../guards/load.ts';
 import type { DataEffects } from '../load-analysis.ts';
 import { lostZone } from '../lost-power.ts';
-import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import {
+  concurrentFaults,
+  type IndexedFault,
+  isFirstOfGroup,
+  ofKind,
+  type RunIndex,
+} from '../run-index.ts';
 import { withBystanders } from '../structure/bystanders.ts';
 import { convergenceFindings, type Recovery, recoveryOf } from '../structure/convergence.ts';
 import { withFirstStep } from '../structure/first-step.ts';
@@ -85,8 +91,15 @@ export function faultOutage(
 ): Finding | null {
   const budgeted =
     run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault);
+  const isJoint = fault.traits?.joint;
+  if (isJoint && !isFirstOfGroup(run, fault)) return null;
+  if (isJoint && !budgeted) {
+    // A master that took writes between the faults may have gone before the app found it.
+    const targets = concurrentFaults(run, fault).flatMap((one) => one.targets);
+    return neverServedAgain(run, { ...fault, targets }, recovery.recoveredUs);
+  }
   if (!budgeted) return neverServedAgain(run, fault, lastTakingWrites(victims));
-  const ofGaps = outageFinding(run, fault, victims[0]?.moments ?? nobodyAway);
+  const ofGaps = outageFinding(run, fault, (isJoint ? null : victims[0]?.moments) ?? nobodyAway);
   // The run's own restart replaces the connections, which ends errors that would have lasted.
   const restart = ownRestart(run, fault);
   const beforeRestart = withPersistentErrors(
@@ -109,6 +122,9 @@ function findingsOf(
   const injection = upgrade ? [landed, withFirstStep(run, fault, upgrade)] : [landed];
   // If a fault was never injected, there is nothing else to check.
   if (fault.injectedUs === null) return injection;
+  // What holds again after faults that overlap is judged once, from the first of them on.
+  const isFirst = isFirstOfGroup(run, fault);
+  if (fault.traits?.joint && !isFirst) return injection;
   const snapshots = ofKind(run.events, 'snapshot');
   const refined = (finding: Finding) => run.topology.refine(finding, fault, snapshots);
   const promotions =
@@ -118,8 +134,6 @@ function findingsOf(
   const outage = withGeneratorStalls(run, fault, (one) =>
     faultOutage(one, { fault, recovery, victims }),
   );
-  // What holds again after faults that overlap is judged once, from the first of them on.
-  const isFirst = concurrentFaults(run, fault).every(({ beginUs }) => beginUs >= fault.beginUs);
   const converged = isFirst ? convergenceFindings(run, fault, recovery) : [];
   const structural = converged.map((finding) => {
     // If nobody knows the addresses at the end, there is nothing to compare with.
@@ -179,6 +193,7 @@ function recordOf(
     ...(mode === 'restarted' && isMissed(fault, target, moments) && { missed: true }),
     ...(isRemoved && { removed: true }),
     ...(isHandoverOf(run, fault, target) ? { handover: true } : {}),
+    ...(fault.traits?.joint && { joint: true }),
     timeline: timelineOf(moments),
     ...(target === fault.targets[0] && doseFigures(run, fault)),
     predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,

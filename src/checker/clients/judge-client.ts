@@ -144,9 +144,7 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   };
   const faultOf = responsibleFault(run, reference.perFault, analysis.rollbacks);
   const { name: planned, claims } = run.plan.faults;
-  const claimed = parts.map((part) =>
-    withClaims(part, faultOf(part)?.fault.name ?? planned, claims),
-  );
+  const claimed = parts.map((part) => withClaims(part, faultOf(part)?.fault ?? planned, claims));
   return {
     result,
     finding: informational ? null : findingOf(run, result, unjudged ? [] : claimed),

@@ -2,11 +2,12 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { acknowledgesAs } from '../../model/fault.ts';
+import type { FaultAccount } from '../availability/fault-account.ts';
 import { hasTakenOver, type Moments, promotionOf } from '../availability/timeline.ts';
 import { clockSteps } from '../guards/clock-steps.ts';
 import { processStalls, stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
 import type { History, OpIndex } from '../history.ts';
-import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { during, type IndexedFault, isFirstOfGroup, ofKind, type RunIndex } from '../run-index.ts';
 import {
   durabilityOf,
   isPromiseUnknown,
@@ -15,6 +16,7 @@ import {
   unsyncedFromUs,
 } from './durability.ts';
 import { fencedAfterMs } from './fence.ts';
+import { jointTerms } from './joint-windows.ts';
 import { type Replicated, replicatedAt } from './replicated.ts';
 
 /**
@@ -52,6 +54,21 @@ const fenceMs = 2000;
 
 /** If the old master itself goes on running, nothing depends on what its replicas copied. */
 const neverCopied = (): Replicated => ({ copied: 'no' });
+
+/** The windows of a fault's victims. The first fault of a joint group has those of the whole group. */
+export function lossWindows(
+  run: RunIndex,
+  { fault, victims, recovery }: FaultAccount,
+): readonly LossWindow[] {
+  if (!fault.traits?.joint) return victims.flatMap((one) => lossWindow(run, fault, one) ?? []);
+  if (run.plan.assert.loss === 'strict' || !isFirstOfGroup(run, fault)) return [];
+  const text = 'during a group of faults that left no replicated copy of them';
+  return jointTerms(run, fault, recovery.recoveredUs).map((term) => ({
+    ...term,
+    faultId: fault.id,
+    text,
+  }));
+}
 
 /**
  * The loss window (docs/reference/faults.md) of one victim; null where no loss is allowed.

@@ -13,7 +13,7 @@ export type Replicated =
  * Offsets are recorded every second and when a server goes away. Older ones say nothing about the
  * last second.
  */
-const freshUs = 1_500_000;
+export const freshUs = 1_500_000;
 
 /**
  * Reads the replication offsets around a sudden death (INFO replication: `master_repl_offset`

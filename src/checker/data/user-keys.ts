@@ -25,7 +25,7 @@ export function withUserKeys(canaries: Finding, run: RunIndex): Finding {
   const expected = `${canaries.expected}; no master evicts keys that the one before had room for; no sampled key without a TTL vanishes while no other client writes`;
   const isToSurvive = ({ before }: KeyspaceChange) => {
     const fault = run.faults.find(({ id }) => id === before.faultId);
-    return isClaimed(fault?.name ?? run.plan.faults.name, run.plan.faults.claims);
+    return isClaimed(fault ?? run.plan.faults.name, run.plan.faults.claims);
   };
   const losses = changes.flatMap(
     (change) =>

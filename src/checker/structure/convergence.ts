@@ -1,6 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { recoveredWithinMs } from '../../rules/green-within.ts';
+import { recoveredWithinMs, withElection } from '../../rules/green-within.ts';
 import { shortenedToMs } from '../../rules/handover.ts';
 import { deadlineAfterStallsUs } from '../../rules/host-stall.ts';
 import { tiltAllowanceMs } from '../../rules/tilt-allowance.ts';
@@ -71,7 +71,12 @@ export function recoveryMs(
   const { plan, timing, allowance } = run;
   const victims = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
   const withinMs =
-    recoveredWithinMs(plan.assert, timing, allowance, victims.length) +
+    recoveredWithinMs(
+      plan.assert,
+      fault.traits?.joint ? withElection(timing) : timing,
+      allowance,
+      victims.length,
+    ) +
     tiltAllowanceMs(
       run.events,
       lastEndUs(concurrentFaults(run, fault)) ?? fault.endUs,

@@ -79,7 +79,7 @@ function scrapesAfter(
     .filter((scrape) => exporters.has(nameOf(scrape)))
     .flatMap((scrape) => {
       const role = fault.after.views.get(scrape.uid)?.server?.replication.role;
-      const claimed = isClaimed(fault.name, plan.faults.claims);
+      const claimed = isClaimed(fault, plan.faults.claims);
       return role === undefined
         ? []
         : [{ said: scrape, role, mismatch: mismatchOf(scrape, role), claimed }];

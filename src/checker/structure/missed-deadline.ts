@@ -16,7 +16,7 @@ export function hasMissedDeadline(run: RunIndex): boolean {
   const spans = afterLastTarget(run, fault, recovery.parts, recovery.baseUs);
   const deadlines = deadlinesOf(run, fault, recovery.baseUs);
   const checks = convergenceFindings(run, fault, recovery).map((finding) => ({
-    ...withClaims(weighed(run, finding), fault.name, run.plan.faults.claims),
+    ...withClaims(weighed(run, finding), fault, run.plan.faults.claims),
     state: deadlineState(finding.id, spans, deadlines),
   }));
   return (

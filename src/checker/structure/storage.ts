@@ -1,8 +1,9 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
 import { wideningUs } from '../generators.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
-import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /**
  * Whether lost storage explains lost data. Data that is gone although its storage survived the
@@ -103,11 +104,8 @@ function oldestOf({ history, keys, ledgers }: RunIndex): ReadonlyMap<string, num
  * The data of a shard outlives a fault in a member that the fault did not touch, or on the volume
  * of one that came back.
  */
-function storageSurvived(
-  { topology, events }: RunIndex,
-  fault: IndexedFault,
-  shard: Shard,
-): Survived {
+function storageSurvived(run: RunIndex, fault: IndexedFault, shard: Shard): Survived {
+  const { topology, events } = run;
   const idOf = (target: FaultTarget) => {
     const view = fault.before.views.get(target.uid);
     return target.nodeId ?? (view ? topology.identityOf(view) : null);
@@ -117,6 +115,11 @@ function storageSurvived(
     ({ faultId, stage }) => faultId === fault.id && stage === 'before',
   );
   const survivals = shard.members.map((id): Survived => {
+    if (fault.traits?.joint) {
+      const isMember = ({ nodeId, pod }: FaultTarget): boolean => (nodeId ?? pod) === id;
+      // In doubt the loss stays a failure that counts if the group is claimed.
+      return outlives(run, concurrentFaults(run, fault), isMember) === 'yes' ? 'yes' : 'no';
+    }
     const target = targets.get(id);
     if (!target) return 'yes';
     const snapshot = snapshots.find(({ uid }) => uid === target.uid) ?? null;
@@ -124,4 +127,24 @@ function storageSurvived(
   });
   if (survivals.includes('yes')) return 'yes';
   return survivals.includes('unknown') ? 'unknown' : 'no';
+}
+
+/** Whether one server's data outlives these faults of a joint group, in its process or on its claim. */
+export function outlives(
+  { events }: Pick<RunIndex, 'events'>,
+  faults: readonly IndexedFault[],
+  isServer: (target: FaultTarget) => boolean,
+): Survived {
+  for (const fault of faults) {
+    const target = fault.targets.find((one) => one.role !== 'sentinel' && isServer(one));
+    if (!target || traitsOf(fault).ends === 'never') continue;
+    const { mayForget, persists } =
+      ofKind(events, 'snapshot').find(
+        ({ faultId, stage, pod }) =>
+          faultId === fault.id && stage === 'before' && pod === target.pod,
+      ) ?? {};
+    if (persists === false) return 'no';
+    if (mayForget !== false) return 'unknown';
+  }
+  return 'yes';
 }

@@ -103,9 +103,9 @@ function applyClaims(
 ): readonly Finding[] {
   const byDesign = new Set<Finding>();
   const claimed = findings.map((finding) => {
-    const name = faultOf(finding)?.fault.name ?? run.plan.faults.name;
-    const result = withClaims(finding, name, run.plan.faults.claims);
-    if (finding.verdict !== 'fail' && isByDesign(finding.id, name)) byDesign.add(result);
+    const fault = faultOf(finding)?.fault ?? run.plan.faults.name;
+    const result = withClaims(finding, fault, run.plan.faults.claims);
+    if (finding.verdict !== 'fail' && isByDesign(finding.id, fault)) byDesign.add(result);
     return result;
   });
   return withoutIdleExcuses(claimed, byDesign);

@@ -19,11 +19,17 @@ export async function deletePods({
   hold,
   graceSeconds,
   ownerAway = false,
+  besideOthers,
   signal,
 }: Injection): Promise<readonly Hold[]> {
   const deleteOne = async (target: FaultTarget): Promise<Hold | null> => {
     const pod = { name: target.pod, uid: target.uid };
-    const options = { graceSeconds, hold: hold === 'auto', ownerAway };
+    const options = {
+      graceSeconds,
+      hold: hold === 'auto',
+      ownerAway,
+      ...(besideOthers && { besideOthers }),
+    };
     const held = await provider.deletePod(pod, options, signal);
     return (
       held && {

@@ -16,6 +16,7 @@ export type AroundFaultEvent =
   | WorkloadRolloutEvent
   | RolloutProgressEvent
   | FaultEvent
+  | NotInjectedEvent
   | DoseEvent
   | RepeatEvent
   | ShortenedEvent
@@ -46,6 +47,14 @@ export interface FaultEvent {
   readonly dose?: Dose;
   readonly traits?: DoseTraits;
   readonly detail: string;
+}
+
+/** A step of the plan had no target, was refused, or waited in vain for its trigger. */
+interface NotInjectedEvent {
+  readonly kind: 'not-injected';
+  /** Its place in the run, from 1. */
+  readonly number: number;
+  readonly reason: string;
 }
 
 /** What one hold of a fault measured of its dose, right before the release. */

@@ -57,6 +57,8 @@ interface OffsetEvent {
   readonly uid: string;
   readonly role: 'master' | 'slave';
   readonly offset: number;
+  /** `master_replid`: the stream that the offset counts. Old versions left it out. */
+  readonly replicationId?: string;
 }
 
 /** The observer stopped polling this server because its pod is gone. */

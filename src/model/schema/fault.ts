@@ -94,6 +94,7 @@ export const fault = object('One victim of one fault', {
   target,
   zone: optional(text('For a zone outage: the zone that was powered off')),
   mode: recoveryMode,
+  joint: optional(flag('True in a joint group of faults, whose class is majority')),
   handover: optional(
     flag(
       'The master was replaced on purpose when it was told to stop. Failure detection was not tested, and predictedMs does not apply',

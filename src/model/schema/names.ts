@@ -71,3 +71,6 @@ export const verdictStepIds = [
   'repeat',
   'expected-failure',
 ] as const;
+
+/** The states for which a step of a group can wait. */
+export const triggers = ['gone', 'promoted', 'returned'] as const;

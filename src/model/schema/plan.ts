@@ -1,6 +1,13 @@
 import type { TargetSpec } from '../target.ts';
 import { checkIds } from '../verdict/checks.ts';
-import { exposables, faultClasses, faultNames, providerNames, topologyNames } from './names.ts';
+import {
+  exposables,
+  faultClasses,
+  faultNames,
+  providerNames,
+  topologyNames,
+  triggers,
+} from './names.ts';
 import {
   count,
   dictionary,
@@ -110,6 +117,7 @@ const step = object('One fault of several', {
   pauseMs: number('Pause before the fault, ms'),
   mustFail: list(oneOf(checkIds, 'Check'), 'Checks that must fail after it'),
   overlap: optional(flag('Whether it began while the step before it was in force')),
+  when: optional(oneOf(triggers, 'The state of the steps before it for which it waited')),
 });
 
 const client = object('A client library under load', {

@@ -1,5 +1,6 @@
 import type { FaultName, HoldMode } from '../../model/fault.ts';
 import { faultNames } from '../../model/fault.ts';
+import { triggers } from '../../model/schema/names.ts';
 import type { TargetSpec } from '../../model/target.ts';
 import { checkIds, checkTraits } from '../../model/verdict/checks.ts';
 import type { CheckId } from '../../model/verdict/finding.ts';
@@ -20,6 +21,7 @@ export interface StepValues {
   readonly durationMs?: number;
   readonly pauseMs?: number;
   readonly overlap?: boolean;
+  readonly when?: (typeof triggers)[number];
   readonly mustFail?: readonly CheckId[];
 }
 
@@ -76,8 +78,13 @@ export function steps(): Codec<readonly StepValues[]> {
       overlap: {
         key: 'overlap',
         codec: flag(),
-        description: 'Whether it begins while the step before it is in force, and ends before that',
+        description: 'Whether it begins while the step before it is in force',
         idle: false,
+      },
+      when: {
+        key: 'when',
+        codec: choice(triggers),
+        description: 'The state of the steps before it for which it waits; it implies overlap',
       },
       mustFail: {
         key: 'mustFail',

@@ -5,6 +5,7 @@ import type { Reply } from '../../redis/connection.ts';
 export interface ServerOffset {
   readonly role: 'master' | 'slave';
   readonly offset: number;
+  readonly replicationId?: string;
 }
 
 /** How a server of one kind is polled on one connection. */

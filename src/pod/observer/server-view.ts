@@ -82,7 +82,9 @@ export function lookDigest(replies: readonly Reply[]): string | null {
 export function lookOffset(replies: readonly Reply[]): ServerOffset | null {
   const info = parseInfo(String(replies[1]));
   const offset = replicationOffset(info);
-  return offset === null ? null : { role: replicationInfo(info).role, offset };
+  if (offset === null) return null;
+  const replicationId = info.get('replication')?.get('master_replid');
+  return { role: replicationInfo(info).role, offset, ...(replicationId && { replicationId }) };
 }
 
 /**

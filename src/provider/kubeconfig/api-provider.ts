@@ -96,15 +96,11 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
 
   async function deletePod(
     pod: PodRef,
-    {
-      graceSeconds,
-      hold: withHold,
-      ownerAway = false,
-    }: { graceSeconds: number | null; hold: boolean; ownerAway?: boolean },
+    { graceSeconds, hold: withHold, ...allowed }: Parameters<Provider['deletePod']>[1],
     signal: AbortSignal,
   ): Promise<HoldRef | null> {
     await pods.refuseOthers(pod, 'delete', signal);
-    const hold = withHold ? await holds.put(pod, ownerAway, signal) : null;
+    const hold = withHold ? await holds.put(pod, allowed, signal) : null;
     const resource = knownResource('Pod');
     try {
       const there = await deleteObject(connection, namespace, resource, pod, graceSeconds, signal);

@@ -16,7 +16,11 @@ export interface Holds {
    * Adds the finalizer, after recording its undo. The pod must belong to a StatefulSet, or to an
    * operator that is scaled down (`ownerAway`).
    */
-  put(pod: PodIdentity, ownerAway: boolean, signal: AbortSignal): Promise<HoldRef>;
+  put(
+    pod: PodIdentity,
+    allowed: { readonly ownerAway?: boolean; readonly besideOthers?: boolean },
+    signal: AbortSignal,
+  ): Promise<HoldRef>;
   /** Removes the finalizer; no error when the pod is gone. */
   release(hold: HoldRef, signal: AbortSignal): Promise<void>;
   releaseAll(signal: AbortSignal): Promise<void>;
@@ -36,7 +40,7 @@ interface HoldUndo extends ClusterUndo, HoldRef {
  * stays, and a StatefulSet creates no successor while an object with that name exists. A ReplicaSet
  * replaces a terminating pod at once, so a hold there is refused. With ordered pod management a
  * held pod also keeps later ordinals from returning, so a second hold in the same StatefulSet is
- * refused.
+ * refused, unless it is meant (`besideOthers`).
  */
 export function createHolds(
   connection: KubeConnection,
@@ -61,7 +65,7 @@ export function createHolds(
   }
 
   return {
-    async put(pod, ownerAway, signal) {
+    async put(pod, { ownerAway, besideOthers }, signal) {
       const found = await getObject(connection, namespace, knownResource('Pod'), pod.name, signal);
       if (found?.metadata.uid !== pod.uid) {
         const now = found ? `its uid is ${found.metadata.uid} now` : 'it is gone';
@@ -72,7 +76,7 @@ export function createHolds(
           ? null
           : await statefulSetOf(connection, namespace, found, signal);
       const other = [...held.values()].find((one) => one.owner === owner?.metadata.uid);
-      if (owner && other && managementPolicyOf(owner) === 'OrderedReady') {
+      if (owner && other && !besideOthers && managementPolicyOf(owner) === 'OrderedReady') {
         throw new InfrastructureError(
           `cannot hold pod ${pod.name}: ${other.hold.pod} of the same StatefulSet ${owner.metadata.name} is held, and podManagementPolicy OrderedReady would not bring both back; use Parallel, or hold one pod at a time`,
         );

@@ -119,8 +119,9 @@ function result(report: Report): Answered {
 }
 
 /** No class includes another, so `--claims all` leaves the loss of one pod unclaimed. */
-function unclaimedText({ checks, plan: { faults } }: Report): string {
+function unclaimedText({ checks, faults: records, plan: { faults } }: Report): string {
   const tried = stepsOf(faults).map(({ fault }) => traitsOf(fault).class);
+  if (records.some(({ joint }) => joint)) tried.push('majority');
   const needed = faultClasses.filter((one) => tried.includes(one) || faults.claims.includes(one));
   const unclaimed = needed.filter((one) => !faults.claims.includes(one));
   return unclaimed.length > 0 && checks.some((one) => one.expectedRed && !one.asPlanned)

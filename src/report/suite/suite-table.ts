@@ -1,4 +1,4 @@
-import { traitsOf } from '../../fault/catalogue.ts';
+import { classOfRow } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { faultClasses } from '../../model/schema/names.ts';
 import {
@@ -113,12 +113,12 @@ export function contextLines({ environment, suite, rows }: SuiteReport): readonl
   const budget = suite.budgetMs === null ? '' : ` of a budget of ${formatMs(suite.budgetMs)}`;
   const jobs = suite.jobs === undefined ? '' : ` with ${suite.jobs} jobs`;
   const took = `${seedText(suite)}; took ${formatMs(suite.wallMs)}${budget}${jobs}`;
-  const unclaimed = [...new Set(rows.filter(isExcused).map(({ fault }) => traitsOf(fault).class))];
+  const unclaimed = [...new Set(rows.filter(isExcused).map(classOfRow))];
   const classes = faultClasses.filter(
     (one) =>
       one === 'one-pod' ||
       unclaimed.includes(one) ||
-      rows.some(({ fault, claimed }) => claimed && traitsOf(fault).class === one),
+      rows.some((row) => row.claimed && classOfRow(row) === one),
   );
   return [
     environment === null ? took : `${environment}; ${took}`,

@@ -63,6 +63,10 @@ export async function campaign(
       await failover(number);
     } catch (error) {
       if (!(error instanceof NoFaultTarget)) throw error;
+      // A group has recorded its own step.
+      if (error.done === 0 && number <= minFaults()) {
+        recorder.record({ kind: 'not-injected', number, reason: error.message });
+      }
       return end(context, `no more faults after ${number - 1 + error.done}: ${error.message}`);
     }
   }
@@ -80,7 +84,10 @@ function mayLoseWrites({ plan, setup, recorder }: CampaignContext): boolean {
     plan.assert.loss === 'any' ||
     !loadCheckerFor(setup.app, plan).keepsLedger ||
     stepsOf(plan.faults).some(({ fault }) => traitsOf({ name: fault }).losses !== 'none') ||
-    recorder.events.some((event) => event.kind === 'fault' && traitsOf(event).losses !== 'none')
+    recorder.events.some(
+      (event) =>
+        event.kind === 'fault' && (event.traits?.joint || traitsOf(event).losses !== 'none'),
+    )
   );
 }
 

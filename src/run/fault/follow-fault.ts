@@ -23,7 +23,7 @@ import { awaitUpgradeEnd } from './rollout/upgrade.ts';
 import { awaitWorkloadsOfStep } from './rollout/upgrade-workloads.ts';
 
 /** The state of the load when a fault is injected. */
-interface UnderLoad {
+export interface UnderLoad {
   readonly keys: RunKeys;
   readonly load: Load;
   readonly expectation: Expectation;
@@ -32,7 +32,7 @@ interface UnderLoad {
 }
 
 /** The faults that were in force together, the first one first. */
-interface FaultGroup {
+export interface FaultGroup {
   readonly faults: readonly [InjectedFault, ...InjectedFault[]];
   /** Why the next overlapping fault was not injected; null when all were. */
   readonly refused: NoFaultTarget | null;

@@ -47,6 +47,6 @@ function hasFailedForGood(run: RunIndex, world: WorldState): boolean {
   // The load is running, so a set-up that is healthy is spared the replay of its fault.
   if (!fault || run.topology.violations(world, fault.expectation).length === 0) return false;
   return convergenceFindings(run, fault, recoveryOf(run, fault))
-    .map((finding) => withClaims(weighed(run, finding), fault.name, run.plan.faults.claims))
+    .map((finding) => withClaims(weighed(run, finding), fault, run.plan.faults.claims))
     .some(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
 }

@@ -1,4 +1,4 @@
-import { isClaimed } from '../../checker/expectations.ts';
+import { classOfRow } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { UsageError } from '../../model/errors.ts';
 import { defaultFault } from '../../model/fault.ts';
@@ -6,7 +6,8 @@ import { stepsOf } from '../../model/fault-step.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type BatteryEntry, battery } from '../../model/suite.ts';
 import type { RowResult } from '../../report/suite/suite.ts';
-import { type DeclaredFacts, faultObstacle } from '../../source/target/fault-fit.ts';
+import { declaredPodCount } from '../../source/parts/declared-pods.ts';
+import { type DeclaredFacts, faultObstacle, hasSentinels } from '../../source/target/fault-fit.ts';
 import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 import { declareWorkloads } from '../applications/workloads/declare.ts';
 
@@ -39,13 +40,14 @@ export function chooseRows(
     .filter(({ id }) => only?.includes(id) ?? true)
     .map((entry) => {
       const named = only !== null;
-      const alone = planOf(base, entry, facts);
+      const alone = withGroup(planOf(base, entry, facts), entry, facts);
       const isAfterFailover = entry.afterFailover && canFailOverFirst(base, facts);
       const own = isAfterFailover ? withFailoverFirst(alone) : alone;
       const plan =
         base.setup.existing && named ? { ...own, faults: { ...own.faults, named } } : own;
-      const claimed = isClaimed(entry.fault, base.faults.claims);
+      const claimed = base.faults.claims.includes(classOfRow(entry));
       const obstacle =
+        whyNoGroup(entry, base, facts) ??
         obstacleOf(plan, facts) ??
         missingFailover(entry, facts) ??
         (named ? null : missingClient(entry, plan, facts)) ??
@@ -109,9 +111,31 @@ function canFailOverFirst(base: Plan, facts: SetupFacts): boolean {
  * Sentinels it loses writes, which the row would then show.
  */
 export function withFailoverFirst(plan: Plan): Plan {
-  const [own] = stepsOf(plan.faults);
-  const steps = [{ ...own, fault: defaultFault, hold: 'auto' as const }, own];
+  const own = stepsOf(plan.faults);
+  const steps = [{ ...own[0], fault: defaultFault, hold: 'auto' as const }, ...own];
   return { ...plan, faults: { ...plan.faults, name: defaultFault, failovers: null, steps } };
+}
+
+function withGroup(plan: Plan, { group }: BatteryEntry, facts: SetupFacts): Plan {
+  if (!group) return plan;
+  const [defaults] = stepsOf(plan.faults);
+  const steps = group(replicaCount(facts)).map((step) => ({ ...defaults, ...step }));
+  return { ...plan, faults: { ...plan.faults, failovers: null, steps } };
+}
+
+function replicaCount({ objects, servers }: SetupFacts): number {
+  return (declaredPodCount(objects, servers) ?? 0) - 1;
+}
+
+function whyNoGroup({ group }: BatteryEntry, { setup }: Plan, facts: SetupFacts): string | null {
+  if (!group) return null;
+  if (setup.existing) return 'it may leave an existing set-up without a master or its data';
+  if (!hasSentinels(facts)) return 'it needs Sentinels, and the manifests have none';
+  // Several workloads may be several shards, unless one is the master's alone.
+  const sets = facts.servers.filter((one) => declaredPodCount(facts.objects, [one]) !== 1);
+  return replicaCount(facts) >= 2 && sets.length === 1
+    ? null
+    : 'it needs one master with two or more replicas, and the manifests do not show that';
 }
 
 function missingFailover({ needsFailover }: BatteryEntry, facts: SetupFacts): string | null {
@@ -185,7 +209,8 @@ export function reasonToStop(
   if (isExisting && damaging) {
     return `${damaging.id} did not pass, and an existing set-up cannot be deployed anew`;
   }
-  const [first] = ran;
+  // The error of a row that does not count would leave the suite without its reason.
+  const first = ran.find(({ claimed, decides }) => claimed || decides);
   const cannotStart =
     !hasReachedFault && first?.figures === null && ['fail', 'error'].includes(first.outcome);
   return cannotStart ? `${first.id} ended before its fault, and so would this` : null;

@@ -40,15 +40,13 @@ export async function runRows(
 }
 
 /**
- * Claimed rows stay first. Among them, one that runs alone comes before any job is busy, and the
+ * A row that runs alone comes before any job is busy, and the
  * short ones come last, so that the jobs end together.
  */
 function longestFirst(rows: readonly PlannedRow[]): readonly PlannedRow[] {
   return rows.toSorted(
     (one, other) =>
-      Number(other.claimed) - Number(one.claimed) ||
-      Number(takesCore(other.plan)) - Number(takesCore(one.plan)) ||
-      other.cost - one.cost,
+      Number(takesCore(other.plan)) - Number(takesCore(one.plan)) || other.cost - one.cost,
   );
 }
 

@@ -3,7 +3,7 @@ import { dosed } from '../../fault/dose.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { type FaultStep, overlapping, stepOfNumber } from '../../model/fault-step.ts';
 import type { AssertPlan, Plan } from '../../model/plan.ts';
-import { recoveredWithinMs } from '../../rules/green-within.ts';
+import { recoveredWithinMs, withElection } from '../../rules/green-within.ts';
 import { holdAfterPromotionMs } from '../../rules/hold-after-promotion.ts';
 import { minimumDowntimeMs } from '../../rules/outage-budget.ts';
 import { startAllowance } from '../../rules/start-allowance.ts';
@@ -90,7 +90,13 @@ export function possibleTiltMs(faults: readonly InjectedFault[]): number {
 export function recoveryTimeoutMs(
   { plan, setup }: Pick<TopologyContext, 'plan' | 'setup'>,
   { timing, targets }: Pick<InjectedFault, 'timing' | 'targets'>,
+  isJoint = false,
 ): number {
   const redis = startAllowance(recoveringWorkloads(setup));
-  return recoveredWithinMs(plan.assert, timing, redis, targets.length);
+  return recoveredWithinMs(
+    plan.assert,
+    isJoint ? withElection(timing) : timing,
+    redis,
+    targets.length,
+  );
 }

@@ -1,11 +1,12 @@
 /** Whether a plan's faults can run: the one test of `plan`, `run`, `suite` and lint's commands. */
+
 import { findFault } from '../../fault/catalogue.ts';
 import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
 import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { Plan, ProviderName } from '../../model/plan.ts';
+import { isShipped, type Plan, type ProviderName } from '../../model/plan.ts';
 import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
 import { roleOf } from '../../model/target.ts';
 import type { Capability } from '../../provider/provider.ts';
@@ -22,6 +23,7 @@ import {
   refuseUnsupportedFault,
   withoutUnsupportedHolds,
 } from './fault-needs.ts';
+import { groupObstacle, type Layout } from './group-fit.ts';
 
 /** What is known of a set-up before anything runs. */
 export interface DeclaredFacts {
@@ -52,6 +54,11 @@ export function faultObstacle(plan: Plan, facts: DeclaredFacts): string | null {
  */
 export function refuseUnfitFaults(plan: Plan, facts: DeclaredFacts): void {
   refuseUnsupportedFault(withNeededWorker(plan, facts), facts.provider);
+  if (plan.setup.existing && stepsOf(plan.faults).some(({ when }) => when)) {
+    throw new UnsuitableFaultError(
+      'a group of faults with `when` may leave an existing set-up without a master or its data; test a copy, without --existing',
+    );
+  }
   // Only the cluster shows what exists already, and what a step creates.
   if (plan.setup.existing || plan.setup.steps || facts.servers.length === 0) return;
   requireServerPods(facts.objects, facts.servers);
@@ -61,6 +68,27 @@ export function refuseUnfitFaults(plan: Plan, facts: DeclaredFacts): void {
     if (why !== null) throw new UnsuitableFaultError(`fault ${step.fault} ${why}`);
     if (rollsTo === 'to-setup') return; // Later faults meet other manifests.
   }
+  const layout = plan.faults.steps?.some(({ overlap }) => overlap) && layoutOf(plan, facts);
+  const why = layout ? groupObstacle(plan, layout) : null;
+  if (why !== null) throw new UnsuitableFaultError(why);
+}
+
+/** Null where only the running servers tell: several workloads, or a cluster that may form itself. */
+function layoutOf({ setup }: Plan, facts: DeclaredFacts): Layout | null {
+  const count = declaredPodCount(facts.objects, facts.servers);
+  if (count === null || facts.servers.length > 1) return null;
+  if (hasSentinels(facts) || allSay(facts, 'cluster-enabled', 'no'))
+    return { shards: 1, members: count };
+  const members = 1 + (setup.clusterReplicas ?? 1);
+  const isOurs = isShipped(setup) || setup.form === 'tool';
+  return isOurs && count % members === 0 ? { shards: count / members, members } : null;
+}
+
+export function hasSentinels({ objects, servers }: DeclaredFacts): boolean {
+  return (
+    objects.some((one) => markedPart(one) === 'sentinel') ||
+    servers.some((one) => declaredSentinel(objects, one) !== null)
+  );
 }
 
 /**

@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import type { EventLines } from '../../../model/application/event-lines/event-lines.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
-import { type LossWindow, lossWindow, stallWindows } from '../../data/loss-window.ts';
+import { type LossWindow, lossWindows, stallWindows } from '../../data/loss-window.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { type RedisOutage, redisOutageOf } from '../probes/redis-outage.ts';
 import { type Holds, holdsOf } from './holds.ts';
@@ -31,10 +31,10 @@ export function lineEvidence(
 ): LineEvidence {
   const perFault = accounts.filter(({ fault }) => fault.injectedUs !== null);
   const plan = { ...run.plan, assert: { ...run.plan.assert, loss: 'window' as const } };
-  const windows = perFault.flatMap(({ fault, victims }) =>
-    victims
-      .flatMap((victim) => lossWindow({ ...run, plan }, fault, victim) ?? [])
-      .flatMap((window) => whileAnswering(fault, window)),
+  const windows = perFault.flatMap((account) =>
+    lossWindows({ ...run, plan }, account).flatMap((window) =>
+      whileAnswering(account.fault, window),
+    ),
   );
   const index = indexLines(lines);
   const outages = perFault.map((account) => redisOutageOf(run, account));

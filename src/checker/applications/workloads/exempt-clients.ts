@@ -136,7 +136,7 @@ export function exemptState(
   const standIn = error && standInDoubt(run, error);
   if (standIn) return { state: 'unknown', text: `${text}; ${standIn}`, evidence };
   // A claim would excuse the failure, although this trouble is older than the fault.
-  const areClaimed = run.faults.every(({ name }) => isClaimed(name, run.plan.faults.claims));
+  const areClaimed = run.faults.every((one) => isClaimed(one, run.plan.faults.claims));
   if (isCrashing && (displacedBy !== null || (error && areClaimed))) {
     return {
       state: 'fails',

@@ -20,6 +20,7 @@ export function budgetOf(
   fault: IndexedFault,
   moments: VictimDowntime,
 ): number | null {
+  if (fault.traits?.joint) return run.plan.assert.outageBudgetMs;
   const faults = concurrentFaults(run, fault);
   // Nothing predicts how long a failover takes without DNS.
   if (

@@ -6,8 +6,9 @@ import type { FaultTarget } from '../../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../../model/fault-step.ts';
 import type { TargetSpec } from '../../../model/target.ts';
 import { companionsOf, proxyOf } from '../../../source/parts/services/proxy.ts';
+import type { WorldState } from '../../../topology/state.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
-import type { AimedFault } from '../../injected-fault.ts';
+import type { InjectedFault } from '../../injected-fault.ts';
 import { serverIn } from '../../watch/world.ts';
 
 /**
@@ -45,10 +46,11 @@ export function chooseTargets(
   shards: readonly string[],
   fault: Fault,
   choice: Omit<Choice, 'topology' | 'world' | 'proxy' | 'alreadyHit'>,
-  inForce: readonly AimedFault[],
+  inForce: readonly InjectedFault[],
 ): readonly FaultTarget[] {
   const { topology, recorder, setup } = context;
   const { world } = recorder;
+  const before = inForce[0]?.before ?? world;
   let targets: readonly FaultTarget[];
   try {
     const proxy = proxyOf(setup.objects)?.name ?? null;
@@ -56,14 +58,22 @@ export function chooseTargets(
       inForce.filter(keepsVictimsToItself).flatMap((one) => one.targets.map(({ uid }) => uid)),
     );
     const companions = companionsOf(setup);
-    targets = fault.choose({ topology, world, proxy, companions, alreadyHit, ...choice });
+    const chooseIn = (state: WorldState): readonly FaultTarget[] =>
+      fault.choose({ topology, world: state, proxy, companions, alreadyHit, ...choice });
+    try {
+      targets = chooseIn(world);
+    } catch (error) {
+      if (before === world || !(error instanceof InfrastructureError)) throw error;
+      // A replica is found through its master, which the group may have taken.
+      targets = chooseIn(before);
+    }
   } catch (error) {
     if (choice.number === 1 || !(error instanceof InfrastructureError)) throw error;
     throw new NoFaultTarget(error.message, { cause: error });
   }
   const refused =
     inForce.length > 0
-      ? overlapRefusal(topology, world, shards, inForce, { fault, targets })
+      ? overlapRefusal(topology, world, shards, inForce, { fault, targets }, before)
       : fault.class === 'one-pod'
         ? majorityRefusal(topology, world, shards, targets)
         : null;

@@ -39,11 +39,18 @@ export async function injectFault(
   number: number,
   expectation: Pick<Expectation, 'shards'>,
   inForce: readonly InjectedFault[],
-  watches: { readonly applications: boolean; readonly consumers: boolean },
+  watches: {
+    readonly applications: boolean;
+    readonly consumers: boolean;
+    /** Set in a joint group, whose hold waits for readiness probes. */
+    readonly joint?: { readonly unreadyMs: number };
+  },
 ): Promise<InjectedFault> {
   const { plan, recorder, progress } = context;
   const planned = stepOfNumber(plan.faults, number);
-  const { targets, draws } = aimFault(context, keys, number, expectation, inForce);
+  const { world } = recorder;
+  const { joint } = watches;
+  const { targets, draws } = aimFault(context, keys, number, expectation, inForce, !!joint);
   const risk = await dataLossRisk(context, planned, targets);
   if (risk !== null) throw new NoFaultTarget(risk);
   const isPlain = number === plainDelete(plan, context.topology, recorder.events);
@@ -52,7 +59,10 @@ export async function injectFault(
     progress.say('plain delete (like `kubectl delete pod`): the pod may return before a failover');
   }
   const timing = afterBlockedSentinels(faultTiming(context, step.fault, targets), inForce);
-  const dosage = dosed(findFault(step.fault), step, timing);
+  const own = dosed(findFault(step.fault), step, timing);
+  const { losses, takeover, refusesWrites } = findFault(step.fault);
+  const traits = { losses, takeover, refusesWrites, ...own.traits, joint: true } as const;
+  const dosage = joint ? { ...own, traits } : own;
   const fault = { ...findFault(step.fault), ...dosage.traits };
   const predicted = promotionAfter({ name: fault.name, ...dosage }, targets, timing);
   const id = attemptId(recorder.events, number);
@@ -63,7 +73,7 @@ export async function injectFault(
     : 0;
   const forConsumersMs = watches.consumers ? recoveryTimeoutMs(context, { timing, targets }) : 0;
   const moreMs = forApplicationsMs + forConsumersMs + (fault.whileHeld ? longestProbeHoldMs : 0);
-  const healAfterMs = faultDeadlineMs(plan, number, timing, moreMs);
+  const healAfterMs = faultDeadlineMs(plan, number, timing, moreMs + 2 * (joint?.unreadyMs ?? 0));
   const injection = injectionOf(context, keys, aimed, { healAfterMs });
   const steps = {
     requireDiskWrites: () => requireWrittenDisks(context, injection, aimed),
@@ -91,9 +101,19 @@ export async function injectFault(
   const held =
     holds.length > 0 && fault.takeover === 'when-held' && !(step.hold === 'none' && fault.lastsMs);
   recordFault(context, aimed, 'injected', `done${held ? ', held' : ''}`, { held });
-  const before = { promoted: false, released: false };
+  const initial = { promoted: false, released: false };
   const doneUs = recorder.nowUs();
-  return { ...aimed, holds, held, timing, injectedUs, doneUs, runIds, progress: before };
+  return {
+    ...aimed,
+    holds,
+    held,
+    timing,
+    injectedUs,
+    doneUs,
+    runIds,
+    before: world,
+    progress: initial,
+  };
 }
 
 /**
@@ -106,14 +126,16 @@ export function aimFault(
   number: number,
   expectation: Pick<Expectation, 'shards'>,
   inForce: readonly InjectedFault[] = [],
+  joint = false,
 ): { readonly targets: readonly FaultTarget[]; readonly draws: readonly Draw[] } {
   const { plan } = context;
   const planned = stepOfNumber(plan.faults, number);
-  const fault = findFault(planned.fault);
+  const fault = { ...findFault(planned.fault), ...(joint && { joint }) };
   const draws: Draw[] = [];
   const shards = expectation.shards.map(({ name }) => name);
   const choice = {
     key: keys.aim,
+    joint,
     target: aimOf(context, fault, planned, number),
     rollout: context.setup.upgrade,
     number,

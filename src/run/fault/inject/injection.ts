@@ -40,6 +40,7 @@ export function injectionOf(
     provider,
     targets,
     hold: step.hold,
+    besideOthers: step.overlap === true && !plan.setup.existing,
     dose,
     graceSeconds: step.graceSeconds,
     nodeOf: (target) => nodeNameOf(context, target),

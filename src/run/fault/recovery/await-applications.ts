@@ -140,7 +140,7 @@ function overdueSince(
   const wasDue =
     held || fault.budgetsFromHealing
       ? mustRecoverWhileHeld({ name: fault.name, traits: fault, held, targets }, progress.promoted)
-      : applies('probe-recovers', fault);
+      : applies('probe-recovers', { name: fault.name, traits: fault });
   if (!wasDue) return new Set();
   const since = { faultId, injectedUs, sinceUs: doneUs + applicationGraceMs * 1000, budgetMs };
   const standing = applications.pending({ ...since, graceMs: Number.POSITIVE_INFINITY });
