@@ -2,7 +2,6 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { acknowledgesAs } from '../../model/fault.ts';
-import type { FaultAccount } from '../availability/fault-account.ts';
 import { hasTakenOver, type Moments, promotionOf } from '../availability/timeline.ts';
 import { clockSteps } from '../guards/clock-steps.ts';
 import { processStalls, stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
@@ -55,10 +54,16 @@ const fenceMs = 2000;
 /** If the old master itself goes on running, nothing depends on what its replicas copied. */
 const neverCopied = (): Replicated => ({ copied: 'no' });
 
+interface FaultOutcome {
+  readonly fault: IndexedFault;
+  readonly victims: readonly { readonly target: FaultTarget; readonly moments: Moments }[];
+  readonly recovery: { readonly recoveredUs: number | null };
+}
+
 /** The windows of a fault's victims. The first fault of a joint group has those of the whole group. */
 export function lossWindows(
   run: RunIndex,
-  { fault, victims, recovery }: FaultAccount,
+  { fault, victims, recovery }: FaultOutcome,
 ): readonly LossWindow[] {
   if (!fault.traits?.joint) return victims.flatMap((one) => lossWindow(run, fault, one) ?? []);
   if (run.plan.assert.loss === 'strict' || !isFirstOfGroup(run, fault)) return [];

@@ -7,6 +7,7 @@ import { builtFaults } from '../../../src/fault/catalogue.ts';
 import { faultLimits } from '../../../src/fault/limits.ts';
 import { lintRules } from '../../../src/lint/catalogue.ts';
 import { UsageError } from '../../../src/model/errors.ts';
+import { batteryIds } from '../../../src/model/suite.ts';
 import { checkIds } from '../../../src/model/verdict/finding.ts';
 
 test('every cause and warning is explained with its fix, and every check with its rule', () => {
@@ -73,4 +74,8 @@ test.each([
 ])('the unknown id %j is a usage error', (id, message) => {
   expect(() => explainText(id)).toThrow(UsageError);
   expect(() => explainText(id)).toThrow(message);
+});
+
+test.each(batteryIds)('explains the row %s', (id) => {
+  expect(explainText(id)).toContain('Class, for --claims');
 });

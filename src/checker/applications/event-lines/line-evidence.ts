@@ -58,10 +58,11 @@ const printedUs = 1_000_000;
  * acknowledged a job, but one that is silent for everybody acknowledged none.
  */
 function whileAnswering(fault: IndexedFault, window: LossWindow): readonly LossWindow[] {
-  const { losses } = traitsOf(fault);
+  const { losses, joint } = traitsOf(fault);
   const silentUs = (fault.injectedUs ?? fault.beginUs) + printedUs;
   const heardUs = fault.releaseUs;
-  const isSilent = losses === 'silenced' || losses === 'paused';
+  // A joint group's windows are also those of other masters.
+  const isSilent = !joint && (losses === 'silenced' || losses === 'paused');
   if (!isSilent || heardUs === null || heardUs <= silentUs) return [window];
   return [
     { ...window, toUs: Math.min(window.toUs, silentUs) },

@@ -34,14 +34,14 @@ function suiteOf(only: string[], jobs: number, budgetMs: number | null = null) {
   return { ...runs, results, outcomes, reportDir, abort, time };
 }
 
-test('starts the longest claimed row first, fills each free job, and keeps the table’s order', async () => {
+test('starts the longest row first, claimed or not, fills each free job, and keeps the table’s order', async () => {
   const suite = suiteOf(['plain-delete', 'rolling-restart', 'partition', 'all-delete'], 2);
-  await suite.reachFault('rolling-restart', 'partition');
-  expect(await suite.names()).toEqual(['rolling-restart', 'partition']);
-  await suite.end('partition', failed);
-  await suite.reachFault('plain-delete');
+  await suite.reachFault('all-delete', 'rolling-restart');
+  expect(await suite.names()).toEqual(['all-delete', 'rolling-restart']);
   await suite.end('rolling-restart');
-  expect(await suite.names()).toEqual(['plain-delete', 'all-delete']);
+  await suite.reachFault('partition');
+  await suite.end('partition', failed);
+  expect(await suite.names()).toEqual(['all-delete', 'plain-delete']);
   await suite.end('all-delete');
   await suite.end('plain-delete');
   expect(await suite.outcomes()).toEqual([

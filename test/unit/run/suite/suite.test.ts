@@ -53,12 +53,39 @@ const obstacles = (rows: readonly PlannedRow[]) =>
   Object.fromEntries(rows.flatMap(({ id, obstacle }) => (obstacle ? [[id, obstacle]] : [])));
 const existing = { provider: 'kubeconfig', allowContext: 'c', existing: true } as const;
 
+const groups = ['pair-delete', 'successor-delete', 'resync-delete'];
+
 describe('the choice of rows', () => {
+  test('a group counts if majority is claimed, and has a step for each pod', () => {
+    const facts = { servers: [workload('StatefulSet', { replicas: 3 })], canFailOver: true };
+    const rows = rowsOf({ claims: ['majority'] }, facts, groups);
+    expect(
+      rows.map(({ claimed, obstacle, plan }) => [claimed, obstacle, faultsText(plan.faults)]),
+    ).toEqual([
+      [true, null, 'master-delete, replica-delete, master-delete'],
+      [true, null, 'master-delete, master-delete'],
+      [true, null, 'replica-delete, replica-delete, master-delete'],
+    ]);
+  });
+
+  test.each([
+    [existing, workload('StatefulSet'), 'an existing set-up'],
+    [{}, workload('StatefulSet', { replicas: 2 }), 'two or more replicas'],
+    [{}, workload('Deployment'), 'only a StatefulSet'],
+  ])('skips the groups where they do not apply (%#)', (values, server, why) => {
+    expect(Object.values(obstacles(rowsOf(values, { servers: [server] }, groups)))).toEqual(
+      groups.map(() => expect.stringContaining(why)),
+    );
+  });
+
   test('with workers in zones every row applies', () => {
     const rows = rowsOf({ nodes: 7, zones: 3 });
     expect(rows.map(({ id }) => id)).toEqual(batteryIds);
     expect(obstacles(rows)).toEqual({});
-    expect(rows.filter(({ claimed }) => !claimed).map(({ id }) => id)).toEqual(['all-delete']);
+    expect(rows.filter(({ claimed }) => !claimed).map(({ id }) => id)).toEqual([
+      'all-delete',
+      ...groups,
+    ]);
   });
 
   test('one node skips the node and zone faults, and names the flag', () => {
@@ -72,6 +99,7 @@ describe('the choice of rows', () => {
 
   test('skips the rows for clients and for Sentinel pods where there are none', () => {
     expect(obstacles(rowsOf({ zones: 3 }, { objects: [] }))).toEqual({
+      ...Object.fromEntries(groups.map((id) => [id, expect.stringContaining('needs Sentinels')])),
       'sentinel-delete': expect.stringContaining('a pod of its own'),
       'long-outage': expect.stringContaining('include your app'),
     });
@@ -89,6 +117,7 @@ describe('the choice of rows', () => {
         'failover',
         'busy-script',
         'all-delete',
+        ...groups,
       ],
     ]);
     expect(obstacles(rows).partition).toContain('kubeconfig provider does not have');

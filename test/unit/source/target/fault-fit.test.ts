@@ -111,3 +111,27 @@ test('lint gives the reason in place of a command that a run would refuse', asyn
   expect(await confirmFor(0)).toMatch(/^# no run .*replicas: 0/);
   expect(await confirmFor(1)).toMatch(/^redis-k8s-chaos run /);
 });
+
+test.each([
+  ['sentinel', '{}, {when: promoted}', null],
+  ['sentinel', '{}, {fault: replica-delete, overlap: true}', null],
+  ['sentinel', '{hold: none}, {when: returned}, {when: returned}', null],
+  ['sentinel', '{}, {target: any-master, overlap: true}', 'add when: promoted'],
+  [
+    'sentinel',
+    '{}, {when: promoted}, {fault: replica-delete, when: gone}',
+    "step 3 (replica-delete) cannot overlap those before it: none of the shard's 3",
+  ],
+  ['sentinel', '{fault: replica-delete}, {when: promoted}', 'a step before it that hits a master'],
+  ['cluster', '{}, {when: promoted}', "none of the shard's 2"],
+  ['cluster', '{}, {target: any-master, overlap: true}', 'only 1 of 3 masters'],
+  ['cluster', '{}, {target: any-master, when: promoted}', null],
+])('plan on %s with the steps %s is refused for: %s', async (topology, steps, reason) => {
+  const folder = folderWith({
+    'plan.yaml': `setup: {topology: ${topology}}\nfaults: {steps: [${steps}]}`,
+  });
+  const refusal = await planFrom(`${folder}/plan.yaml`, { values: {}, origins: {} }, 'kind')
+    .then((plan) => checkPlan(plan, signal))
+    .then(() => null, String);
+  expect(refusal).toEqual(reason && expect.stringContaining(reason));
+});

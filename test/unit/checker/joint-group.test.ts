@@ -1,0 +1,149 @@
+import { expect, test } from 'vitest';
+import { budgetOf } from '../../../src/checker/availability/outage/budget.ts';
+import { lossWindows } from '../../../src/checker/data/loss-window.ts';
+import { withClaims } from '../../../src/checker/expectations.ts';
+import { notInjectedFindings } from '../../../src/checker/guards/landed.ts';
+import type { IndexedFault, RunIndex } from '../../../src/checker/run-index.ts';
+import { recoveryMs } from '../../../src/checker/structure/convergence.ts';
+import type { RunEvent } from '../../../src/model/event.ts';
+import { type FaultStep, stepsOf } from '../../../src/model/fault-step.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+import { sentinelTopology } from '../../../src/topology/replication/replication.ts';
+import { serverView, unreachable, worldOf } from '../topology/replication-world.ts';
+import { at, indexedFault, noMoments } from './small-index.ts';
+import { bareIndex, overlapPlan, passedFinding, us, viewAt } from './structure/bare-index.ts';
+
+const before = worldOf();
+const traits = {
+  losses: 'none',
+  takeover: 'when-held',
+  refusesWrites: false,
+  joint: true,
+} as const;
+const deleted = (id: string, pod: number, seconds: number): IndexedFault =>
+  indexedFault({
+    id,
+    traits,
+    before,
+    beginUs: us(seconds),
+    targets: sentinelTopology.targets(before).slice(pod, pod + 1),
+  });
+/** A replica goes at 10 s and the master at 15 s. redis-1 survives. */
+const first = deleted('f1', 2, 10);
+const faults = [first, deleted('f2', 0, 15)];
+
+/** A sample every second; the stream grows by a byte in each, up to `most`. */
+const offsets = (pod: number, untilSeconds: number, most = 15, replicationId = 'a'): RunEvent[] =>
+  Array.from({ length: untilSeconds + 1 }, (_, second) =>
+    at(second * 1000, {
+      kind: 'offset',
+      uid: `uid-${pod}`,
+      role: pod === 0 ? 'master' : 'slave',
+      offset: Math.min(second, most),
+      replicationId,
+    }),
+  );
+const disks = (persists: boolean, mayForget: boolean): RunEvent[] =>
+  faults.flatMap(({ id, targets }) =>
+    targets.map(({ pod, uid }) =>
+      at(0, {
+        kind: 'snapshot',
+        stage: 'before',
+        faultId: id,
+        pod,
+        uid,
+        persists,
+        mayForget,
+        diskMyselfIp: null,
+        diskNodes: [],
+        announceIp: null,
+        nodeTimeoutMs: null,
+        error: null,
+      }),
+    ),
+  );
+
+function runOf(
+  events: readonly RunEvent[],
+  assert: Partial<Plan['assert']> = {},
+  when: FaultStep['when'] = 'gone',
+): RunIndex {
+  const steps = stepsOf(overlapPlan.faults).map((step) =>
+    step.overlap ? { ...step, when } : step,
+  );
+  const plan = {
+    ...overlapPlan,
+    faults: { ...overlapPlan.faults, steps },
+    assert: { ...overlapPlan.assert, ...assert },
+  };
+  const views = [...before.views.values()].map((view) => viewAt(0, view));
+  return bareIndex(
+    [
+      ...views,
+      viewAt(15.1, unreachable(serverView(0, null))),
+      viewAt(25, serverView(1, null)),
+      ...events,
+    ],
+    { plan, faults },
+  );
+}
+const windowsOf = (run: RunIndex, fault = first) =>
+  lossWindows(run, { fault, victims: [], recovery: { recoveredUs: us(30) } });
+const ofVictims = [...offsets(0, 15), ...offsets(2, 10)];
+const lagging = [...ofVictims, ...offsets(1, 20, 8)];
+
+test.each([
+  ['the survivor reached its offset', 12.5, [...ofVictims, ...offsets(1, 20)], 'yes'],
+  ['no replica reached its offset', 12.5, lagging, 'no'],
+  ['the offset is of another stream', 12.5, [...ofVictims, ...offsets(1, 20, 15, 'b')], 'no'],
+  ['it came after the last offset', 15.05, [...ofVictims, ...offsets(1, 20)], 'no'],
+  ["the survivor's offsets are missing", 12.5, [...ofVictims, ...offsets(1, 11)], 'unknown'],
+  ["the master's offsets are missing", 12.5, [...offsets(0, 9), ...offsets(1, 20)], 'unknown'],
+  ['only victims had it, in memory', 9.5, [...lagging, ...disks(false, true)], 'no'],
+  ['only victims had it, on claims', 9.5, [...lagging, ...disks(true, false)], 'yes'],
+  ['only victims had it, perhaps on disk', 9.5, [...lagging, ...disks(true, true)], 'unknown'],
+])('whether a write must stay if %s', (_, seconds, events, copied) => {
+  expect(windowsOf(runOf(events))[0]?.copiedAt(us(seconds)).copied).toBe(copied);
+});
+
+test('a replica that was ready again before the master went excuses no loss', () => {
+  const run = runOf([...lagging, ...disks(false, true)], {}, 'returned');
+  expect(windowsOf(run)[0]?.copiedAt(us(9.5)).copied).toBe('yes');
+});
+
+test('each master has one window until the recovery, and none with --loss strict', () => {
+  expect(faults.flatMap((fault) => windowsOf(runOf([]), fault))).toMatchObject([
+    { node: 'run-0', fromUs: us(8.5), toUs: us(15.1) },
+    { node: 'run-1', fromUs: us(23.5), toUs: us(30) },
+  ]);
+  expect(windowsOf(runOf([], { loss: 'strict' }))).toEqual([]);
+});
+
+test('a failure counts if majority is claimed, and a contradiction always', () => {
+  const failed = { ...passedFinding, verdict: 'fail' } as const;
+  expect(withClaims(failed, first, ['one-pod']).expectedRed).toBe(true);
+  expect(withClaims(failed, first, ['majority']).expectedRed).toBeUndefined();
+  expect(
+    withClaims({ ...failed, contradiction: 'sure' }, first, ['one-pod']).expectedRed,
+  ).toBeUndefined();
+});
+
+test("the outage has only the user's budget", () => {
+  expect(budgetOf(runOf([]), first, noMoments)).toBeNull();
+  expect(budgetOf(runOf([], { outageBudgetMs: 9000 }), first, noMoments)).toBe(9000);
+});
+
+test("the deadline allows for a failed election, unless it is the user's", () => {
+  const run = runOf([]);
+  expect(recoveryMs(run, first)).toBe(35_000 + run.timing.failedElectionMs);
+  expect(recoveryMs(runOf([], { greenWithinMs: 9000 }), first)).toBe(9000);
+});
+
+test('a step that was not injected is named, and is no pass', () => {
+  expect(notInjectedFindings(runOf([]))).toEqual([]);
+  expect(
+    notInjectedFindings(runOf([at(0, { kind: 'not-injected', number: 2, reason: 'why' })])),
+  ).toMatchObject([
+    { verdict: 'inconclusive', observed: 'fault 2 (master-delete) was not injected: why' },
+  ]);
+});
