@@ -108,7 +108,8 @@ export function faultOutage(
     { recoveredUs: restart?.watchedFromUs ?? null },
     ofGaps,
   );
-  return withOpenEnd(run, fault, withPersistentErrors(run, fault, recovery, beforeRestart));
+  const last = (isJoint && concurrentFaults(run, fault).at(-1)) || fault;
+  return withOpenEnd(run, last, withPersistentErrors(run, fault, recovery, beforeRestart));
 }
 
 function findingsOf(

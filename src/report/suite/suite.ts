@@ -51,17 +51,18 @@ export function rowOf(head: RowHead, report: Report): SuiteRow {
   const { verdict, faults, checks, reasons } = report;
   // A run passes when the claims excuse its failures, but the set-up did not survive the fault.
   const excused = checks.find((check) => check.verdict === 'fail' && check.client === undefined);
-  const [outcome, detail] =
-    verdict !== 'pass'
-      ? [verdict, reasons[0] ?? '']
-      : excused && !head.claimed
-        ? (['fail', `${excused.id}: ${excused.observed}`] as const)
-        : [verdict, recoveryText(report)];
+  // A set-up that a group left without a master cannot be read, which must not hide that defect.
+  const isUnread = verdict === 'inconclusive' && faults.some(({ joint }) => joint);
+  const isDefect = excused && !head.claimed && (verdict === 'pass' || isUnread);
+  const [outcome, detail] = isDefect
+    ? (['fail', `${excused.id}: ${excused.observed}`] as const)
+    : [verdict, verdict === 'pass' ? recoveryText(report) : (reasons[0] ?? '')];
   const wasNotHeld = head.hold === 'auto' && report.plan.faults.hold === 'none';
   const text = wasNotHeld ? `these pods cannot be held; ${detail}` : detail;
   return {
     ...unfinishedRow(head, outcome, text, report),
-    ...((verdict === 'fail' || verdict === 'inconclusive') && { headline: headline(report) }),
+    ...(!isDefect &&
+      (verdict === 'fail' || verdict === 'inconclusive') && { headline: headline(report) }),
     ...(!head.claimed && isBeyondExcuse(report) && { decides: true }),
     ...(report.notJudged && { notJudged: report.notJudged }),
     figures: faults.length === 0 ? null : figuresOf(report),

@@ -154,7 +154,11 @@ function heldMsOf(run: RunIndex, records: readonly FaultRecord[], gap: Gap): num
     const waited = ({ timeline: { lastAckMs, firstAckMs, promotedMs } }: FaultRecord) =>
       (lastAckMs === null || firstAckMs === null || firstAckMs >= Math.floor(releaseMs)) &&
       (promotedMs === null || (lastAckMs !== null && releaseMs - promotedMs > afterPromotionMs));
-    if (masters.length > 0 && !masters.some(waited)) return [];
+    // A joint group's hold may be what put off the promotion.
+    const wasPutOff = ({ timeline }: FaultRecord): boolean =>
+      (timeline.promotedMs ?? 0) > releaseMs;
+    const isByHold = masters.some(waited) || (traits?.joint && masters.some(wasPutOff));
+    if (masters.length > 0 && !isByHold) return [];
     return Math.round(releaseMs - Math.max(gap.fromUs, beginUs) / 1000);
   });
   // The restart after a full disk is the run's doing too.
