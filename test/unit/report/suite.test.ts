@@ -234,3 +234,17 @@ describe('a failure that --claims all excuses', () => {
     expect(resultOf('one-pod')).not.toContain('--claims');
   });
 });
+
+test('an unclaimed group shows its defect although the data could not be read', () => {
+  const unread: Partial<Report> = {
+    verdict: 'inconclusive',
+    faults: [{ ...faultOf({}), joint: true }],
+  };
+  const { row } = ran('pair-delete', { ...excused, ...unread }, false);
+  expect([row.outcome, row.detail, row.decides]).toEqual([
+    'fail',
+    'slots-covered: down',
+    undefined,
+  ]);
+  expect(ran('pair-delete', unread, false).row.outcome).toBe('inconclusive');
+});
