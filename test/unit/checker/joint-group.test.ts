@@ -3,6 +3,7 @@ import { budgetOf } from '../../../src/checker/availability/outage/budget.ts';
 import { lossWindows } from '../../../src/checker/data/loss-window.ts';
 import { withClaims } from '../../../src/checker/expectations.ts';
 import { notInjectedFindings } from '../../../src/checker/guards/landed.ts';
+import { ledgerCounter } from '../../../src/checker/loads/ledger-counter/workload.ts';
 import type { IndexedFault, RunIndex } from '../../../src/checker/run-index.ts';
 import { recoveryMs } from '../../../src/checker/structure/convergence.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
@@ -10,7 +11,15 @@ import { type FaultStep, stepsOf } from '../../../src/model/fault-step.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { sentinelTopology } from '../../../src/topology/replication/replication.ts';
 import { serverView, unreachable, worldOf } from '../topology/replication-world.ts';
-import { at, indexedFault, noMoments } from './small-index.ts';
+import {
+  at,
+  indexedFault,
+  initial,
+  lossWindowAt,
+  noMoments,
+  request,
+  runIndexOf,
+} from './small-index.ts';
 import { bareIndex, overlapPlan, passedFinding, us, viewAt } from './structure/bare-index.ts';
 
 const before = worldOf();
@@ -146,4 +155,26 @@ test('a step that was not injected is named, and is no pass', () => {
   ).toMatchObject([
     { verdict: 'inconclusive', observed: 'fault 2 (master-delete) was not injected: why' },
   ]);
+});
+
+test.each([
+  ['another lost write has the number before it', [1, 2], false],
+  ['nobody has the number before it', [2], true],
+])('a dead branch where %s', (_, values, isIllegal) => {
+  const writes = values.map((value) =>
+    request({ id: `w${value}`, value, startUs: 60 * value, node: 'n@a' }),
+  );
+  const run = {
+    ...runIndexOf(
+      [
+        at(0, initial('hits', 0)),
+        at(1, { kind: 'ledger', key: 'hits', owner: 'x', offset: 0, entries: [], last: true }),
+      ],
+      writes,
+    ),
+    faults,
+  };
+  const { findings } = ledgerCounter.analyse(run).check([lossWindowAt()], passedFinding);
+  const evidence = findings.find(({ id }) => id === 'linearizable')?.evidence.join();
+  expect(evidence?.includes('went to no request')).toBe(isIllegal);
 });

@@ -69,6 +69,11 @@ function anomaliesOf(run: RunIndex, account: KeyAccount, losses: Losses): readon
   const { key, ledger, members, lost } = account;
   if (ledger === null) return [];
   const { history, ledgers } = run;
+  const deadBranches = losses.branchesOf(account);
+  // In a joint group a dead branch may go on from other lost writes, which explain its gap.
+  const mayChain =
+    run.faults.some(({ traits }) => traits?.joint) &&
+    deadBranches.some((branch) => branch.lost.length < lost.length);
   const legality = checkCounter({
     key,
     base: ledger.base,
@@ -76,9 +81,9 @@ function anomaliesOf(run: RunIndex, account: KeyAccount, losses: Losses): readon
     members,
     ledger: ledger.entries,
     idOf: ledgers.idOf,
-    deadBranches: losses.branchesOf(account),
+    deadBranches,
     externalIncrements: aheadOfLedger(account),
-    hasHoles: run.historyIncomplete !== null,
+    hasHoles: run.historyIncomplete !== null || mayChain,
   });
   const illegal = counterexample(key, legality, 'sure');
   const forbidden = lost.filter((index) => !losses.allowed.has(index));
