@@ -47,8 +47,8 @@ data:
     sentinel down-after-milliseconds mymaster 5000
     # An election that fails is tried again after twice this time. In milliseconds.
     sentinel failover-timeout mymaster 10000
-    # Replicas that copy from a new master at the same time: one goes on answering reads.
-    sentinel parallel-syncs mymaster 1
+    # All replicas turn to a new master at once. In turns, a lost one would hold up the rest, and so the writes.
+    sentinel parallel-syncs mymaster 9
   common.sh: |
     # Sourced by both scripts.
     set -u
@@ -71,17 +71,24 @@ data:
     cli() { timeout 2 redis-cli --raw "$@" 2>/dev/null; }
     role_of() { cli -h "$1" role | head -n 1; }
 
-    # The master's name as the Sentinel with the newest configuration has it; nothing when none answers.
-    named() {
+    # field HOST NAME: that field of the Sentinel's entry for the master.
+    field() { cli -h "$1" -p 26379 sentinel master "$MASTER_NAME" | sed -n "/^$2\$/{n;p;}"; }
+    # "EPOCH MASTER" from each Sentinel that answers.
+    views() {
       for i in $(ordinals); do
         host=$(peer "$i"); [ "$i" = "$ordinal" ] && host=localhost
-        cli -h "$host" -p 26379 sentinel master "$MASTER_NAME" |
-          awk '{ a[NR] = $0 } END { for (i = 1; i < NR; i += 2) m[a[i]] = a[i + 1]; if (m["ip"]) print m["config-epoch"], m["ip"] }'
-      done | sort -rn | head -n 1 | cut -d ' ' -f 2
+        epoch=$(field "$host" config-epoch)
+        # Not the entry's own address, which is the old one until the failover has ended.
+        [ -z "$epoch" ] || cli -h "$host" -p 26379 sentinel get-master-addr-by-name "$MASTER_NAME" | sed -n "1s/^/$epoch /p"
+      done
     }
-    # The same as the Sentinel beside us had it on its disk when it ended.
-    last_named() { sed -n "s/^sentinel monitor $MASTER_NAME \([^ ]*\) .*/\1/p" /data/sentinel/sentinel.conf 2>/dev/null; }
-    last_epoch() { sed -n "s/^sentinel config-epoch $MASTER_NAME //p" /data/sentinel/sentinel.conf 2>/dev/null; }
+    # The same from the disk of the Sentinel beside us, which may be the only one to know of the last failover.
+    last_view() {
+      awk '$2 == "monitor" { m = $4 } $2 == "config-epoch" { e = $4 } END { if (m) print e + 0, m }' \
+        /data/sentinel/sentinel.conf 2>/dev/null
+    }
+    newest() { { views; last_view; } | sort -rn | head -n 1; }
+    named() { newest | cut -d ' ' -f 2; }
     has_data() { [ -e /data/appendonlydir ] || [ -s /data/dump.rdb ]; }
     peer_answers() {
       for i in $(ordinals); do
@@ -89,14 +96,20 @@ data:
       done
       return 1
     }
-    # A failover takes a majority of the Sentinels and another server.
-    can_fail_over() {
-      up=0
+    has_successor() {
+      for i in $(ordinals); do cli -h "$(peer "$i")" info replication; done | grep -qE '^(role:master|slave_priority:[1-9])'
+    }
+    # Fewer than a majority may all have missed a failover.
+    is_confirmed() { [ "$(views | grep -cF " $self")" -gt $((REPLICAS / 2)) ]; }
+    allow_promotion() { [ "$(cli -h "$1" config set replica-priority 100)" = OK ]; }
+    # A Sentinel promotes no replica that lost the master 10 x down-after before it did. So after a long outage
+    # only one that saw it begin can fail over, and a new one may win each election.
+    urge_failover() {
       for i in $(ordinals); do
-        host=$(peer "$i"); [ "$i" = "$ordinal" ] && host=localhost
-        [ "$(cli -h "$host" -p 26379 ping)" != PONG ] || up=$((up + 1))
+        cli -h "$(peer "$i")" -p 26379 sentinel master "$MASTER_NAME" | awk '{ m[key] = $0; key = $0 }
+          END { exit !(m["flags"] ~ /o_down/ && m["s-down-time"] > 10 * m["down-after-milliseconds"]) }' || continue
+        case $(cli -h "$(peer "$i")" -p 26379 sentinel failover "$MASTER_NAME") in OK | INPROG*) return ;; esac
       done
-      [ $up -gt $((REPLICAS / 2)) ] && peer_answers
     }
   redis.sh: |
     #!/bin/sh
@@ -108,16 +121,20 @@ data:
       if [ -n "$master" ] && [ "$master" != "$self" ]; then
         # Only one that answers: a name that leads nowhere may be on its way to be replaced.
         if [ "$(cli -h "$master" ping)" = PONG ]; then say "the Sentinels name $master: its replica"; break; fi
-        if [ $tries -ge 120 ]; then say "$master does not answer: its replica all the same"; break; fi
+        if [ $tries -ge 60 ] && has_data; then say "$master does not answer: its replica all the same"; break; fi
       elif [ -n "$master" ] && has_data; then
         # The Sentinels name the old master until a failover has ended, and may start one before they see it
         # again. Writes that it took meanwhile would be lost.
-        if [ $tries -ge 120 ] || ! can_fail_over; then say 'named master, with data, and no failover: master'; master=; break; fi
+        if [ $tries -ge 120 ] || { ! has_successor && is_confirmed; }; then
+          say 'named master, with data, and no failover: master'; master=; break
+        fi
         [ $((tries % 20)) = 0 ] && say 'named master, but a replica can take over: waiting for the failover'
       elif [ -n "$master" ]; then
         # I am named and have no data: as the master I would empty the replicas. They fail over first.
         if [ $tries -ge 120 ] && ! peer_answers; then say 'named master, nobody else is there: master'; master=; break; fi
         [ $((tries % 20)) = 0 ] && say 'named master, but without data: waiting for the failover'
+        # My disk is lost, so an old copy is the best that is left.
+        [ $tries -lt 60 ] || has_successor || for i in $(ordinals); do allow_promotion "$(peer "$i")"; done
       elif has_data && [ $tries -lt 120 ]; then
         # Whose data is the newest only the Sentinels know: one of them is about to start.
         [ $((tries % 20)) = 0 ] && say 'data, and nobody who says whose is the newest: waiting for a Sentinel'
@@ -127,34 +144,36 @@ data:
         say 'no Sentinel and no other server answers: the first master'; break
       fi
       tries=$((tries + 1))
+      [ -z "$master" ] || [ $((tries % 4)) != 0 ] || urge_failover
       pause
     done
     # By printf, which is the shell's own: an argument of another program could be seen in the process list.
     {
       printf 'requirepass "%s"\nmasterauth "%s"\n' "$quoted" "$quoted"
       printf 'replica-announce-ip %s\nreplica-announce-port 6379\n' "$self"
-      [ -z "$master" ] || printf 'replicaof %s 6379\n' "$master"
+      [ -z "$master" ] || printf 'replicaof %s 6379\nreplica-priority 0\n' "$master"
     } > /run/redis/own.conf
+    # Priority 0 until it has synced: the Sentinels cannot tell how old the data from a disk is.
+    if [ -n "$master" ]; then
+      until cli info replication | grep -qE '^(role:master|master_link_status:up)' && allow_promotion localhost; do sleep 0.2; done &
+    fi
     exec "$1" /conf/redis.conf
   sentinel.sh: |
     #!/bin/sh
     # Usage: sentinel.sh PROGRAM
     . /conf/common.sh
-    # A name alone is not enough: a Sentinel that starts on a dead address stays there.
+    # Also on a master that is down: the others may need this vote to replace it.
     while :; do
-      master=$(named)
-      [ -n "$master" ] && [ "$(role_of "$master")" = master ] && break
-      master=
+      view=$(newest); epoch=${view% *}; master=${view#* }
+      # Without a Sentinel, the servers say who it is.
       for i in $(ordinals); do
-        [ "$(role_of "$(peer "$i")")" = master ] && { master=$(peer "$i"); break; }
+        [ -z "$master" ] && [ "$(role_of "$(peer "$i")")" = master ] && master=$(peer "$i")
       done
-      # All were gone, and the master waits for somebody to name it.
-      [ -n "$master" ] || [ -n "$(named)" ] || master=$(last_named)
+      [ -n "$master" ] || master=$(cli info replication | tr -d '\r' | sed -n 's/^master_host://p')
       [ -n "$master" ] && break
       pause
     done
     say "watching $master"
-    epoch=$(last_epoch)
     mkdir -p /data/sentinel
     {
       printf 'port 26379\ndir /run/redis\n'
@@ -166,6 +185,10 @@ data:
       printf 'sentinel monitor %s %s 6379 %s\n' "$MASTER_NAME" "$master" $((REPLICAS / 2 + 1))
       printf 'sentinel auth-pass %s "%s"\n' "$MASTER_NAME" "$quoted"
       printf 'sentinel config-epoch %s %s\n' "$MASTER_NAME" "${epoch:-0}"
+      # A master that is down cannot list its replicas, through which the Sentinels also find each other.
+      for i in $(ordinals); do
+        [ "$(peer "$i")" = "$master" ] || printf 'sentinel known-replica %s %s 6379\n' "$MASTER_NAME" "$(peer "$i")"
+      done
       # Two Sentinels that miss the master at the same moment may each vote for itself, and the next
       # election comes much later. So each is up to 250 ms less patient than the one before it.
       awk -v nth=$((ordinal % 3)) '

@@ -48,8 +48,8 @@ data:
     sentinel down-after-milliseconds mymaster 2000
     # An election that fails is tried again after twice this time. In milliseconds.
     sentinel failover-timeout mymaster 10000
-    # Replicas that copy from a new master at the same time: one goes on answering reads.
-    sentinel parallel-syncs mymaster 1
+    # All replicas turn to a new master at once. In turns, a lost one would hold up the rest, and so the writes.
+    sentinel parallel-syncs mymaster 9
   common.sh: |
     # Sourced by both scripts.
     set -u
@@ -72,19 +72,39 @@ data:
     cli() { timeout 2 redis-cli --raw "$@" 2>/dev/null; }
     role_of() { cli -h "$1" role | head -n 1; }
 
-    # The master's name as the Sentinel with the newest configuration has it; nothing when none answers.
-    named() {
+    # field HOST NAME: that field of the Sentinel's entry for the master.
+    field() { cli -h "$1" -p 26379 sentinel master "$MASTER_NAME" | sed -n "/^$2\$/{n;p;}"; }
+    # "EPOCH MASTER" from each Sentinel that answers.
+    views() {
       for i in $(ordinals); do
         host=$(peer "$i"); [ "$i" = "$ordinal" ] && host=localhost
-        cli -h "$host" -p 26379 sentinel master "$MASTER_NAME" |
-          awk '{ a[NR] = $0 } END { for (i = 1; i < NR; i += 2) m[a[i]] = a[i + 1]; if (m["ip"]) print m["config-epoch"], m["ip"] }'
-      done | sort -rn | head -n 1 | cut -d ' ' -f 2
+        epoch=$(field "$host" config-epoch)
+        # Not the entry's own address, which is the old one until the failover has ended.
+        [ -z "$epoch" ] || cli -h "$host" -p 26379 sentinel get-master-addr-by-name "$MASTER_NAME" | sed -n "1s/^/$epoch /p"
+      done
     }
+    newest() { views | sort -rn | head -n 1; }
+    named() { newest | cut -d ' ' -f 2; }
     peer_answers() {
       for i in $(ordinals); do
         [ "$i" = "$ordinal" ] || [ "$(cli -h "$(peer "$i")" ping)" != PONG ] || return 0
       done
       return 1
+    }
+    # Every pod is there and runs no server. Silence would not prove that.
+    no_copy_left() {
+      for i in $(ordinals); do
+        timeout 2 redis-cli -h "$(peer "$i")" ping 2>&1 | grep -q 'Connection refused' || return 1
+      done
+    }
+    # A Sentinel promotes no replica that lost the master 10 x down-after before it did. So after a long outage
+    # only one that saw it begin can fail over, and a new one may win each election.
+    urge_failover() {
+      for i in $(ordinals); do
+        cli -h "$(peer "$i")" -p 26379 sentinel master "$MASTER_NAME" | awk '{ m[key] = $0; key = $0 }
+          END { exit !(m["flags"] ~ /o_down/ && m["s-down-time"] > 10 * m["down-after-milliseconds"]) }' || continue
+        case $(cli -h "$(peer "$i")" -p 26379 sentinel failover "$MASTER_NAME") in OK | INPROG*) return ;; esac
+      done
     }
   redis.sh: |
     #!/bin/sh
@@ -98,11 +118,11 @@ data:
     while :; do
       master=$(named)
       if [ -n "$master" ] && [ "$master" != "$self" ]; then
-        # Only one that answers: a name that leads nowhere may be on its way to be replaced.
+        # Only one that answers: an empty replica of a dead master could be promoted.
         if [ "$(cli -h "$master" ping)" = PONG ]; then say "the Sentinels name $master: its replica"; break; fi
-        if [ $tries -ge 120 ]; then say "$master does not answer: its replica all the same"; break; fi
       elif [ -n "$master" ]; then
         # I am named and have no data: as the master I would empty the replicas. They fail over first.
+        if no_copy_left; then say 'named master, and no pod has data: master'; master=; break; fi
         if [ $tries -ge 120 ] && ! peer_answers; then say 'named master, nobody else is there: master'; master=; break; fi
         [ $((tries % 20)) = 0 ] && say 'named master, but without data: waiting for the failover'
       elif [ "$ordinal" != 0 ]; then
@@ -111,6 +131,7 @@ data:
         say 'no Sentinel and no other server answers: the first master'; break
       fi
       tries=$((tries + 1))
+      [ -z "$master" ] || [ $((tries % 4)) != 0 ] || urge_failover
       pause
     done
     # By printf, which is the shell's own: an argument of another program could be seen in the process list.
@@ -124,14 +145,14 @@ data:
     #!/bin/sh
     # Usage: sentinel.sh PROGRAM
     . /conf/common.sh
-    # A name alone is not enough: a Sentinel that starts on a dead address stays there.
+    # Also on a master that is down: the others may need this vote to replace it.
     while :; do
-      master=$(named)
-      [ -n "$master" ] && [ "$(role_of "$master")" = master ] && break
-      master=
+      view=$(newest); epoch=${view% *}; master=${view#* }
+      # Without a Sentinel, the servers say who it is.
       for i in $(ordinals); do
-        [ "$(role_of "$(peer "$i")")" = master ] && { master=$(peer "$i"); break; }
+        [ -z "$master" ] && [ "$(role_of "$(peer "$i")")" = master ] && master=$(peer "$i")
       done
+      [ -n "$master" ] || master=$(cli info replication | tr -d '\r' | sed -n 's/^master_host://p')
       [ -n "$master" ] && break
       pause
     done
@@ -145,6 +166,11 @@ data:
       printf 'sentinel announce-ip %s\nsentinel announce-port 26379\n' "$self"
       printf 'sentinel monitor %s %s 6379 %s\n' "$MASTER_NAME" "$master" $((REPLICAS / 2 + 1))
       printf 'sentinel auth-pass %s "%s"\n' "$MASTER_NAME" "$quoted"
+      printf 'sentinel config-epoch %s %s\n' "$MASTER_NAME" "${epoch:-0}"
+      # A master that is down cannot list its replicas, through which the Sentinels also find each other.
+      for i in $(ordinals); do
+        [ "$(peer "$i")" = "$master" ] || printf 'sentinel known-replica %s %s 6379\n' "$MASTER_NAME" "$(peer "$i")"
+      done
       # Two Sentinels that miss the master at the same moment may each vote for itself, and the next
       # election comes much later. So each is up to 250 ms less patient than the one before it.
       awk -v nth=$((ordinal % 3)) '

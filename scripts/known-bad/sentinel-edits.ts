@@ -119,11 +119,17 @@ export const exporterWithoutPassword: SentinelEdit = () => [
   },
 ];
 
+const noKnownReplicas = (text: string): TextEdit => ({
+  from: blockOf(text, '      # A master that is down cannot list', '      # Two Sentinels that'),
+  to: '',
+});
+
 const namesOfSentinel = (text: string) =>
   blockOf(text, '      # The same id after every restart', "      printf 'sentinel monitor ");
 
 export const addressesAndRandomIds: SentinelEdit = (text) => [
   { from: namesOfSentinel(text), to: '' },
+  noKnownReplicas(text),
   ...addressesForNames,
 ];
 
@@ -137,6 +143,7 @@ export const byAddress: SentinelEdit = (text) => [
     from: `'requirepass "%s"\\nsentinel sentinel-pass "%s"\\n' "$quoted" "$quoted"`,
     to: `'requirepass "%s"\\n' "$quoted"`,
   },
+  noKnownReplicas(text),
   ...addressesForNames,
 ];
 
