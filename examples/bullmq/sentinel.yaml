@@ -35,16 +35,25 @@ spec:
           args:
             - |
               self=$HOSTNAME.redis
+              has_data() { ls /data/appendonly* >/dev/null 2>&1; }
               # A master that returns waits up to 20 s for the failover, which would discard its new writes.
               for try in $(seq 40); do
                 until master=$(redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name mymaster); do
                   sleep 0.5
                 done
                 set -- $master
-                [ "$1" = "$self" ] && ls /data/appendonly* >/dev/null 2>&1 || break
+                [ "$1" = "$self" ] && has_data || break
+                for n in 0 1 2; do timeout 2 redis-cli -h redis-$n.redis info replication; done 2>/dev/null |
+                  grep -qE '^(role:master|slave_priority:100)' || break
                 sleep 0.5
               done
               if [ "$1" = "$self" ]; then set --; else set -- --replicaof "$1" 6379; fi
+              # The data on a replica's disk may be old, so it cannot be promoted until it has synced.
+              if [ $# != 0 ] && has_data; then
+                set -- "$@" --replica-priority 0
+                until redis-cli info replication | grep -qE '^(role:master|master_link_status:up)' &&
+                  redis-cli config set replica-priority 100; do sleep 0.2; done >/dev/null 2>&1 &
+              fi
               exec redis-server --dir /data --appendonly yes --protected-mode no \
                 --repl-diskless-sync-delay 0 --replica-announce-ip "$self" "$@"
           ports: [{name: redis, containerPort: 6379}]
