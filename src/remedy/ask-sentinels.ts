@@ -6,6 +6,7 @@ import { cliFor, loginNote, sentinelOf, whichLogin } from './forms.ts';
 import { patientStartup } from './probes.ts';
 import { type Correction, type Hazard, type OwnSetup, remedy, together } from './remedy.ts';
 import { atStart, headlessNote, monitoredPod, podHosts, whetherHeadless } from './script-forms.ts';
+import { addingToConf } from './sentinels.ts';
 
 interface Asking {
   readonly hosts: string;
@@ -17,6 +18,14 @@ interface Asking {
   readonly waitSeconds: number;
 }
 
+const askFunction = (hosts: string, sentinelCli: string) => [
+  'ask_sentinels() {',
+  `  for host in ${hosts}; do`,
+  `    ${sentinelCli} -h "$host" --raw sentinel "$@" 2>/dev/null || true`,
+  '  done',
+  '}',
+];
+
 /**
  * A master that does not answer is this pod before its restart, or is about to be replaced. Starting
  * as that master without its data would empty the replicas, so it waits for the failover. Of several
@@ -24,11 +33,7 @@ interface Asking {
  */
 const askLines = ({ hosts, masterName, sentinelCli, serverCli, port, waitSeconds }: Asking) => [
   '# Follow the master that the Sentinels name. While it does not answer, wait for the failover.',
-  'ask_sentinels() {',
-  `  for host in ${hosts}; do`,
-  `    ${sentinelCli} -h "$host" --raw sentinel "$@" 2>/dev/null || true`,
-  '  done',
-  '}',
+  ...askFunction(hosts, sentinelCli),
   `ask_until=$(($(date +%s) + ${waitSeconds}))`,
   'while [ "$(date +%s)" -lt "$ask_until" ]; do',
   `  answer=$(ask_sentinels ${masterName === null ? 'masters' : `master ${masterName}`} | awk '`,
@@ -44,12 +49,41 @@ const askLines = ({ hosts, masterName, sentinelCli, serverCli, port, waitSeconds
   `    set -- "$@" --replicaof "$named_master" ${port}`,
   '    break',
   '  fi',
+  `  master_name=$(echo "$answer" | cut -d ' ' -f 4)`,
   '  # Without a live replica, no failover will come.',
-  `  ask_sentinels slaves "$(echo "$answer" | cut -d ' ' -f 4)" |`,
+  '  ask_sentinels slaves "$master_name" |',
   `    awk 'key == "flags" && !/s_down/ { up = 1 } { key = $0 } END { exit !up }' || break`,
+  '  # A quorum has missed the master for 10 s. Restarted Sentinels may be unable to replace it.',
+  `  if ask_sentinels master "$master_name" | awk 'key == "s-down-time" && $0 > 10000 { n++ }`,
+  `    key == "quorum" { q = $0 } { key = $0 } END { exit !(n > 1 && n >= q) }'; then`,
+  `    for host in ${hosts}; do`,
+  `      if ${sentinelCli} -h "$host" sentinel failover "$master_name" 2>&1 | grep -qE '^OK|INPROG'; then break; fi`,
+  '    done',
+  '  fi',
   '  sleep 1',
   'done',
 ];
+
+/**
+ * For a Sentinel that restarts with its server. It takes the names as the others spell them, or it
+ * would list a server twice, and no IP address, which may be that of a pod that is gone.
+ */
+function learningReplicas(sentinel: ServerFacts, server: ServerFacts): Correction | null {
+  const { masterName, workload, script } = sentinel;
+  const hosts = hostsByPod(sentinel);
+  if (workload.name !== server.workload.name || !monitoredPod(sentinel, server)) return null;
+  if (!hosts || !masterName || script?.asksPeers || loginNote(sentinel).length > 0) return null;
+  return addingToConf(sentinel, (path) => [
+    '# A master that is down cannot list its replicas, so take them from the other Sentinels.',
+    ...askFunction(hosts, cliFor(sentinel, sentinel, 'timeout 2 ')),
+    `for known in $({ ask_sentinels master ${masterName}; ask_sentinels slaves ${masterName}; } |`,
+    `  awk 'key == "ip" && /-/ { print } { key = $0 }'); do`,
+    `  if getent hosts "$known" && ! grep -q " ${masterName} \${known%%.*}[. ]" ${path}; then`,
+    String.raw`    printf '\nsentinel known-replica ${masterName} %s ${server.port}\n' "$known" >> ${path}`,
+    '  fi',
+    'done',
+  ]);
+}
 
 /** The wait outlasts down-after-milliseconds and the election. */
 function waitSecondsFor(sentinel: ServerFacts): number {
@@ -135,7 +169,11 @@ export const askSentinelsAtStart = remedy(
       monitoredPod(sentinel, server) !== null ||
       all.some(({ workload }) => workload.name === server.workload.name);
     if (server.script?.asksPeers) return { showsExample: true };
-    const whole = withTimeToWait(asking, setup, waitSeconds);
+    const whole = together(
+      withTimeToWait(asking, setup, waitSeconds),
+      learningReplicas(sentinel, server) ?? {},
+      'a Sentinel that starts must learn the replicas from the others',
+    );
     if (!isWatched) {
       const { kind, name } = server.workload;
       const question = `Does the ${kind} ${name} belong to these Sentinels? sentinel monitor names none of its pods; if it does not, test it by itself`;

@@ -246,6 +246,15 @@ export const writableSentinelConf = remedy(
     server.kind === 'sentinel' && server.script?.isConfigReadOnly ? fromCopy(server, []) : null,
 );
 
+/** Runs commands that add to a Sentinel's file, or to a copy where that is read-only. */
+export function addingToConf(
+  server: ServerFacts,
+  lines: (path: string) => readonly string[],
+): Correction | null {
+  if (server.script?.isConfigReadOnly) return fromCopy(server, lines(stateFile));
+  return server.configPath === null ? null : atStart(server, { lines: lines(server.configPath) });
+}
+
 const idLine = (configPath: string) =>
   String.raw`printf '\nsentinel myid %s\n' "$(echo "$HOSTNAME" | sha1sum | cut -c 1-40)" >> ${configPath}`;
 
@@ -260,9 +269,7 @@ export const stableSentinelId = remedy(
   ({ server, servers }) => {
     const { kind, configPath, workload, script, settings } = server;
     if (kind !== 'sentinel' || configPath === null) return null;
-    const derived = script?.isConfigReadOnly
-      ? fromCopy(server, [idLine(stateFile)])
-      : atStart(server, { lines: [idLine(configPath)] });
+    const derived = addingToConf(server, (path) => [idLine(path)]);
     // An id that is not known is one that a script works out already.
     const goals = settings['sentinel myid']?.value === null ? [] : (derived?.goals ?? []);
     const title = script?.isConfigReadOnly
