@@ -47,19 +47,24 @@ function run([shell = '', ...args]: string[], file: string, script: string, repl
     const objects = parseManifests(readFileSync(join(manifestsFolder, file), 'utf8'), file);
     const data = asMap(objects.find(({ kind }) => kind === 'ConfigMap')?.data);
     const local = (key: string) =>
-      String(data[key]).replace(/\/conf\/|\/etc\/|\/proc\/1\/fd\//g, `${dir}/`);
+      String(data[key])
+        .replaceAll('/run/redis/', `${dir}/run-`)
+        .replace(/\/conf\/|\/etc\/|\/data\/|\/proc\/1\/fd\//g, `${dir}/`);
     const files = {
       'script.sh': clock + local(script),
       'common.sh': local('common.sh'),
       'redis-cli': redisCli(replies),
       hosts: '10.0.0.1 redis-0.ns redis-0\n',
       sent: '',
+      'sentinel.conf': '',
+      // Stands in for redis-server, and prints the configuration that a start script wrote.
+      server: '#!/bin/sh\ncat "$DIR/run-own.conf" >&2 || cat "$1" >&2',
     };
     for (const [name, text] of Object.entries(files)) {
       writeFileSync(join(dir, name), text, { mode: 0o755 });
     }
     const pod = { POD_NAME: 'redis-0', REPLICAS: '3', MASTER_NAME: 'm', REDISCLI_AUTH: 's3cret' };
-    const { status, stderr } = spawnSync(shell, [...args, join(dir, 'script.sh')], {
+    const { status, stderr } = spawnSync(shell, [...args, join(dir, 'script.sh'), 'server'], {
       encoding: 'utf8',
       timeout: 60_000,
       env: { PATH: `${dir}:${process.env.PATH}`, DIR: dir, ...pod },
@@ -124,6 +129,40 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
     ])('on %s exits with %i', (_name, status, reply) => {
       const probe = run(shell, 'cluster-handover.yaml', 'ready.sh', `*) lines ${reply} ;;`);
       expect(probe.status).toBe(status);
+    });
+  });
+
+  describe.each(['sentinel.yaml', 'sentinel-claims.yaml'])('the start scripts of %s', (file) => {
+    const entry = (fields: string) => `printf '%s\\n' down-after-milliseconds 5000 ${fields} ;;`;
+
+    test('start a Sentinel without a live master, on the newest name and with its replicas', () => {
+      const replies = `
+        'redis-1 sentinel master m') ${entry('ip redis-1.ns config-epoch 9')}
+        'redis-2 sentinel master m') ${entry('ip redis-1.ns config-epoch 10')}
+        *get-master-addr*) echo $host.ns ;;
+        *) ;;`;
+      const { stderr } = run(shell, file, 'sentinel.sh', replies);
+      expect(stderr.match(/(monitor|config-epoch|known-replica) .*/g)).toEqual([
+        'monitor m redis-2.ns 6379 2',
+        'config-epoch m 10',
+        'known-replica m redis-0.ns 6379',
+        'known-replica m redis-1.ns 6379',
+      ]);
+    });
+
+    test.each([
+      ['s_down,o_down', ['redis-2 sentinel failover m']],
+      ['s_down', []],
+    ])('after a long outage with the flags %s, send %j', (flags, requests) => {
+      const replies = `
+        'redis-1 sentinel master m') ${entry(`flags ${flags} s-down-time 900`)}
+        'redis-2 sentinel master m') ${entry(`flags ${flags} s-down-time 60000 config-epoch 1`)}
+        *get-master-addr*) sent 'redis-0 sentinel' && echo redis-2.ns || echo redis-0.ns ;;
+        'redis-2 ping') echo PONG ;;
+        *' info'*) lines master_link_status:up ;;`;
+      const { changes, stderr } = run(shell, file, 'redis.sh', replies);
+      expect(changes.filter((line) => line.includes('failover'))).toEqual(requests);
+      expect(stderr).toContain('replicaof redis-2.ns');
     });
   });
 
