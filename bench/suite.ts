@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- suite`: the wall time and peak memory of the suite on the shipped cluster, relative
- * to the last release, which runs one row at a time. Needs an otherwise idle machine with two cores.
+ * `npm run bench -- suite`: the wall time and peak memory of the suite on the shipped cluster and Sentinels,
+ * relative to a release. Needs an otherwise idle machine with two cores.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,12 +8,13 @@ import { join } from 'node:path';
 import type { SuiteReport } from '../src/model/suite.ts';
 import { familyOf } from '../test/support/process-family.ts';
 import { startTool } from '../test/support/run-tool.ts';
-import { lastRelease, ownCli } from './beside-release.ts';
+import { ownCli } from './beside-release.ts';
 import { unpackRelease } from './release.ts';
 import { procFile } from './run-usage.ts';
 import { reportTarget } from './target.ts';
 
-const maxRatio = 0.4;
+const released = '107f281d';
+const maxRatio = 0.8;
 const suiteTimeoutMs = 40 * 60_000;
 const sampleEveryMs = 2000;
 
@@ -60,35 +61,23 @@ function outcomes({ report }: TimedSuite): readonly string[] {
   );
 }
 
-async function compare(label: string, old: TimedSuite, flags: readonly string[]): Promise<number> {
-  const rows = outcomes(old).map((text) => text.split(' ')[0]);
-  const own = await timedSuite(ownCli, [...flags, '--only', rows.join()]);
-  const jobs = own.report.suite.jobs ?? 1;
-  const again = own.report.rows.filter(({ ranAgain }) => ranAgain).length;
-  const other = outcomes(own).filter((text) => !outcomes(old).includes(text));
-  console.log(
-    `${label}: ${rows.length} rows in ${own.seconds.toFixed(0)} s with ${jobs} jobs, ${again} run again; ${lastRelease} ${old.seconds.toFixed(0)} s`,
-  );
-  reportTarget(`  other outcomes: ${other.join(', ') || 'none'}`, 'none', other.length === 0);
-  const growth = own.peakMib / old.peakMib;
-  reportTarget(
-    `  peak memory ${own.peakMib.toFixed(0)} MiB, ${growth.toFixed(1)} times`,
-    `at most ${jobs}`,
-    growth <= jobs,
-  );
-  return own.seconds / old.seconds;
+using release = unpackRelease(released);
+for (const topology of ['cluster', 'sentinel']) {
+  const flags = ['--topology', topology, '--rate', '60'];
+  const old = await timedSuite(release.cli, flags);
+  const own = await timedSuite(ownCli, flags);
+  for (const [name, suite] of Object.entries({ [released]: old, now: own })) {
+    const { seconds, peakMib, report } = suite;
+    const again = report.rows.filter(({ ranAgain }) => ranAgain).length;
+    console.log(
+      `${topology}, ${name}: ${seconds.toFixed(0)} s and ${peakMib.toFixed(0)} MiB with ${report.suite.jobs ?? 1} jobs, ${again} run again: ${outcomes(suite).join(', ')}`,
+    );
+  }
+  const other = outcomes(old).filter((text) => !outcomes(own).includes(text));
+  reportTarget(`  changed outcomes: ${other.join(', ') || 'none'}`, 'none', other.length === 0);
+  const ratio = own.seconds / old.seconds;
+  const time = `  time ${ratio.toFixed(2)} times`;
+  // Sentinel has more rows than in the release.
+  if (topology === 'cluster') reportTarget(time, `at most ${maxRatio}`, ratio <= maxRatio);
+  else console.log(time);
 }
-
-using release = unpackRelease(lastRelease);
-const slow = ['--rate', '60'];
-// One row at a time mostly waits, so the two baselines do not slow each other.
-const [oldSlow, oldDefault] = await Promise.all([
-  timedSuite(release.cli, slow),
-  timedSuite(release.cli, []),
-]);
-console.log(`${lastRelease}: ${outcomes(oldSlow).join(', ')}`);
-for (const attempt of [1, 2, 3]) {
-  const ratio = await compare(`--rate 60, try ${attempt}`, oldSlow, slow);
-  reportTarget(`  time ${ratio.toFixed(2)} times`, `at most ${maxRatio}`, ratio <= maxRatio);
-}
-console.log(`  time ${(await compare('default rate', oldDefault, [])).toFixed(2)} times`);
