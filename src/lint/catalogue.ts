@@ -14,6 +14,7 @@ import { imageRules } from './rules/images.ts';
 import { lifecycleRules } from './rules/lifecycle.ts';
 import { impatientLivenessRule, livenessRules } from './rules/liveness.ts';
 import { quotaRule } from './rules/quota.ts';
+import { readinessRules } from './rules/readiness.ts';
 import { refusedConfigRules } from './rules/refused-config.ts';
 import { releaseRules } from './rules/release.ts';
 import { resourceRules } from './rules/resources.ts';
@@ -44,6 +45,7 @@ export const serverRules: readonly LintRule[] = [
   ...routingRules,
   versionLabelRule,
   quotaRule,
+  ...readinessRules,
   ...upgradeRules,
 ];
 

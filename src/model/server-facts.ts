@@ -62,6 +62,7 @@ export interface ServerFacts {
   readonly mustBeApart: boolean;
   readonly probes: {
     readonly readinessWaitsForSync: boolean;
+    readonly readinessNeedsMaster?: boolean;
     readonly livenessAcceptsLoading: boolean;
     readonly startupSeconds: number;
     /** Whether each probe also looks at a file or runs another program, by its field. */

@@ -142,18 +142,30 @@ const hasData = 'role:master|master_link_status:up|master_link_down_since_second
 /** In an ordered start the master may be a later pod, so a replica waits a minute for a sync to begin. */
 const waitsInVain = 'master_sync_in_progress:0|uptime_in_seconds:([6-9][0-9]|[0-9]{3})';
 
+const readiness: Omit<Probe, 'isThere'> = {
+  field: 'readinessProbe',
+  script(cli, server) {
+    const synced = `${cli} info replication | grep -qE "^(${hasData}${orNoAuth(server)})"`;
+    const orLate = `(${synced} || ${cli} info | grep -cE "^(${waitsInVain})" | grep -q 2)`;
+    // A master that loads its data has the role already, and only PING says LOADING.
+    return `${cli} ping | grep -qE "PONG${orNoAuth(server)}" && ${server?.startsInOrder ? orLate : synced}`;
+  },
+  timing: () => ({ periodSeconds: 2, timeoutSeconds: 3 }),
+};
+
 export const readyInSync = probeRemedy(
   'ready-in-sync',
   'Make a replica ready only once it has the data',
+  { ...readiness, isThere: ({ probes }) => probes.readinessWaitsForSync },
+);
+
+/** Publishing unready pods instead could send a start script that tries one address to its own pod. */
+export const readyWithoutMaster = probeRemedy(
+  'ready-without-master',
+  'Keep a replica that has synced ready while its master is down',
   {
-    field: 'readinessProbe',
-    script(cli, server) {
-      const synced = `${cli} info replication | grep -qE "^(${hasData}${orNoAuth(server)})"`;
-      const orLate = `(${synced} || ${cli} info | grep -cE "^(${waitsInVain})" | grep -q 2)`;
-      // A master that loads its data has the role already, and only PING says LOADING.
-      return `${cli} ping | grep -qE "PONG${orNoAuth(server)}" && ${server?.startsInOrder ? orLate : synced}`;
-    },
-    timing: () => ({ periodSeconds: 2, timeoutSeconds: 3 }),
-    isThere: ({ probes }) => probes.readinessWaitsForSync,
+    ...readiness,
+    isThere: ({ probes }) => probes.readinessWaitsForSync && !probes.readinessNeedsMaster,
+    corrects: ['readinessProbe'],
   },
 );

@@ -18,7 +18,7 @@ export function probeWords(container: Container): readonly string[] {
 }
 
 const asksOnly =
-  /^(\w+-cli|(ba|da|a)?sh|.*\.sh|timeout|e?grep|awk|head|tr|cut|set|export|echo|exit|test|\[\[?|)$/;
+  /^(\w+-cli|(ba|da|a)?sh|.*\.sh|timeout|e?grep|awk|sed|head|tr|cut|set|export|echo|exit|test|\[\[?|)$/;
 
 function checksMore(container: Container, field: string): boolean {
   const { steps = [], isComplete = true } = traceHandler(container, field) ?? {};
@@ -27,6 +27,16 @@ function checksMore(container: Container, field: string): boolean {
     steps.some(
       ({ program, text }) => !asksOnly.test(program) || /(test|\[) (! )?-[defrswx] /.test(text),
     )
+  );
+}
+
+/** Whether the readiness probe wants a replica's link up, by INFO or ROLE, and shows no other way to pass. */
+export function readinessNeedsMaster(container: Container): boolean {
+  const text = traceHandler(container, 'readinessProbe')?.text ?? '';
+  return (
+    /link_status|\brole\b.*\bconnected\b/is.test(text) &&
+    !/link_down_since|link_status:down/.test(text) &&
+    !checksMore(container, 'readinessProbe')
   );
 }
 
@@ -47,6 +57,7 @@ export function probesOf(container: Container): ServerFacts['probes'] {
   return {
     readinessWaitsForSync:
       readiness.includes('master_link_status') && `${readiness} ${startup}`.includes('PONG'),
+    readinessNeedsMaster: readinessNeedsMaster(container),
     livenessAcceptsLoading: liveness.includes('LOADING') && liveness.includes('MASTERDOWN'),
     startupSeconds: container.spec.startupProbe ? seconds || 0 : 0,
     checksMore: Object.fromEntries(probeFields.map((name) => [name, checksMore(container, name)])),

@@ -36,6 +36,20 @@ function proxied(defaults: string, own = '', port = 6379): Parts {
   };
 }
 
+const linked = 'redis-cli info | grep -E "role:master|master_link_status:up"';
+const readyIf = (probe: string): Parts => ({
+  replicas: 3,
+  sentinel: ['sentinel monitor main redis-0.redis 6379 2'],
+  container: { readinessProbe: shell(probe) },
+});
+const ask = (host: string): string =>
+  `redis-cli -h ${host} -p 26379 sentinel get-master-addr-by-name main`;
+const asking = (line: string, spec: object = {}): Parts => ({
+  ...readyIf(linked),
+  script: [line, 'exec redis-server /conf/redis.conf'],
+  others: [service(spec)],
+});
+
 const labelledClaim = (labels: object): Parts => ({
   workload: {
     volumeClaimTemplates: [
@@ -136,6 +150,29 @@ export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }>
       underQuota({ pods: '2' }, { scopes: ['BestEffort'] }),
       underQuota({ cpu: '2' }, { scopes: ['Terminating'] }),
       underQuota({ pods: '2' }, ofClass('NotIn')),
+    ],
+  },
+  'ordered-start-needs-master': {
+    wrong: [readyIf(linked), readyIf('redis-cli role | grep -E "master|connected"')],
+    right: [
+      { ...readyIf(linked), workload: { podManagementPolicy: 'Parallel' } },
+      { replicas: 3, container: { readinessProbe: shell(linked) } },
+      readyIf('redis-cli ping'),
+      readyIf(`test -f /run/redis/synced || ${linked}`),
+      readyIf(`${linked} || redis-cli info | grep master_link_down_since_seconds:[0-9]`),
+    ],
+  },
+  'discovery-hides-survivor': {
+    wrong: [
+      asking(`master=$(${ask('redis')})`),
+      asking(`peer=redis-1.redis; ${ask('"$peer"')}`),
+      asking(`for ip in $(getent hosts redis); do ${ask('$ip')}; done`),
+    ],
+    right: [
+      asking(ask('redis'), { publishNotReadyAddresses: true }),
+      asking(`${ask('redis')} || ${ask('$OTHER')}`),
+      asking('getent hosts redis'),
+      { ...asking(ask('redis')), ...readyIf('redis-cli ping') },
     ],
   },
 };
