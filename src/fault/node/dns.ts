@@ -1,5 +1,6 @@
 import { InfrastructureError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
+import { companionTargets } from '../companions.ts';
 import { tolerated } from '../dose.ts';
 import type { Fault, Hold, Injection } from '../fault.ts';
 import { sentinelTargets } from '../sentinel-targets.ts';
@@ -11,15 +12,15 @@ const witnessName = 'its connection to the DNS server';
 const readTimeoutMs = 10_000;
 
 /**
- * Lookups time out in the pods of servers and Sentinels, as when the cluster's DNS hangs. Running
- * servers know each other by address and need no names; Sentinels that use host names do, and so do
- * probes that look one up.
+ * Lookups time out in the pods of servers, Sentinels and proxies, as when the cluster's DNS hangs.
+ * Running servers know each other by address and need no names; Sentinels that use host names do,
+ * and so do probes and proxies that look one up.
  */
 export const dns: Fault = {
   name: 'dns',
   victimWas: 'left without DNS',
   summary:
-    'Makes DNS lookups time out in the pods of servers and Sentinels; established connections are not affected',
+    'Makes DNS lookups time out in the pods of servers, Sentinels and proxies; established connections are not affected',
   class: 'one-pod',
   ends: 'never',
   losses: 'none',
@@ -31,9 +32,11 @@ export const dns: Fault = {
   needs: () => ['node-access'],
   aims: 'itself',
   choose: (choice) =>
-    [...everyServer(choice, 'dns'), ...sentinelTargets(choice.world)].filter(
-      ({ uid }, index, all) => all.findIndex((one) => one.uid === uid) === index,
-    ),
+    [
+      ...everyServer(choice, 'dns'),
+      ...sentinelTargets(choice.world),
+      ...companionTargets(choice.world, choice.companions),
+    ].filter(({ uid }, index, all) => all.findIndex((one) => one.uid === uid) === index),
   dosing: { traits: () => ({ ...tolerated, blocksSentinels: true }) },
   async inject(injection) {
     const [first] = injection.targets;

@@ -144,8 +144,8 @@ async function disturbed(
   const until = AbortSignal.any([context.signal, AbortSignal.timeout(20_000)]);
   const { hit, detail } = await hold.proof(until);
   if (!hit) return { done: false, seen: detail };
-  // A Sentinel that waits for a lookup answers nobody.
-  if (!reachable || target.role === 'sentinel')
+  // A Sentinel that waits for a lookup answers nobody, and a proxy has no server to ask.
+  if (!reachable || target.role === 'sentinel' || target.role === 'proxy')
     return { done: true, value: { landed: true, detail } };
   const server = serverIn(context, target);
   const answer =
