@@ -29,6 +29,7 @@ import { policyBlocksJob, reachabilityCauses } from './topology/reachability.ts'
 import { replicationCauses } from './topology/replication.ts';
 import { securityAndMetricsCauses } from './topology/security-and-metrics.ts';
 import { sentinelCauses } from './topology/sentinels.ts';
+import { twoPodCauses } from './topology/two-pods.ts';
 
 /** The first match wins, so a root cause comes before its consequences. */
 const entries = [
@@ -36,6 +37,7 @@ const entries = [
   policyBlocksJob,
   ...startCauses,
   ...orderedStartCauses,
+  ...twoPodCauses,
   ...scaleInCauses,
   ...addressCauses,
   ...membershipCauses,

@@ -31,6 +31,16 @@ export const checksOfService = [
   'app-consumers-resume',
 ] as const satisfies readonly CheckId[];
 
+/** The checks that fail when a set-up with Sentinels does not recover. */
+export const checksOfSentinels = [
+  'topology-converged',
+  'replication-restored',
+  'single-master',
+  'sentinels-agree',
+  'no-ghosts',
+  'endpoint-follows-master',
+] as const satisfies readonly CheckId[];
+
 export function symptomsOfKind<T extends Symptom, K extends T['kind']>(
   symptoms: readonly T[],
   kind: K,

@@ -1,5 +1,6 @@
 import type { Span } from '../../model/duration.ts';
 import type { BlockingWorkload } from '../../model/event/lifecycle.ts';
+import type { RunEvent } from '../../model/event.ts';
 import { masteredShards } from '../../model/fault.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { CountedError, Diagnosis, RepeatedError } from '../../model/verdict/diagnosis.ts';
@@ -56,6 +57,9 @@ export interface CauseContext extends FixContext {
   readonly findings: readonly Finding[];
   /** The state at the end of the fault's span, or at the end of the start. */
   readonly world: WorldState;
+  /** The state before the first of the faults that were in force together, and the events since. */
+  readonly before?: WorldState;
+  readonly events?: readonly RunEvent[];
   /** When more servers than expected reported the master role. */
   readonly twoMasters: readonly Span[];
   /** From each promotion that happened while the old master still ran, to that master's exit. */
@@ -130,6 +134,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
   const account = finding.id === 'topology-formed' ? undefined : sources.account;
   const fault = account?.fault ?? null;
   const related = fault ? concurrentFaults(run, fault).map(({ id }) => id) : [];
+  const first = run.faults.find(({ id }) => related.includes(id));
   const parts = account?.recovery.parts ?? [];
   const own = account?.victims ?? [];
   const all = perFault.flatMap(({ victims }) => victims);
@@ -153,6 +158,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
       ({ faultId }) => faultId === undefined || related.includes(faultId),
     ),
     world: fault?.after ?? run.faults[0]?.before ?? worldAt(run.events, run.endUs),
+    ...(first && { before: first.before, events: during(run.events, first) }),
     twoMasters: parts.filter(({ violations }) =>
       violations.some(({ violation }) => violation.kind === 'too-many-masters'),
     ),

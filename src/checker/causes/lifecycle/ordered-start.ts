@@ -2,7 +2,7 @@ import * as remedies from '../../../remedy/remedies.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import { inWorkload } from '../../fixes/advice.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
-import { type Cause, symptomsOfKind } from '../cause.ts';
+import { type Cause, checksOfSentinels, checksOfService, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
 function ordinalOf(pod: string): number {
@@ -35,16 +35,11 @@ export const orderedStartCauses = [
   {
     id: 'ordered-start-deadlock',
     checks: [
-      'topology-converged',
-      'replication-restored',
-      'single-master',
-      'sentinels-agree',
-      'no-ghosts',
-      'endpoint-follows-master',
+      ...checksOfSentinels,
       'ip-rewrite',
       'identity-kept',
       'slots-covered',
-      'outage-within-budget',
+      ...checksOfService,
     ],
     evidence:
       'After the fault a pod of an OrderedReady StatefulSet runs and is not ready, and later pods do not exist',

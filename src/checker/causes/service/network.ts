@@ -2,6 +2,7 @@ import { traitsOf } from '../../../fault/catalogue.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { inWorkload } from '../../fixes/advice.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
+import { ofKind } from '../../run-index.ts';
 import { type Cause, has, hasFailed, relatedSymptoms, symptomsOfKind } from '../cause.ts';
 import { findWhatStops, ofServers, without } from '../declared.ts';
 
@@ -54,6 +55,26 @@ export const appNeedsFastNetwork = {
   fix: inAppCode(
     "Make fewer round trips for a request, with a pipeline or MGET, or raise the timeout that ended it: the app's own, a probe's timeout in the plan, or the load's --request-timeout",
   ),
+} as const satisfies Cause;
+
+export const proxyNeedsDns = {
+  id: 'proxy-needs-dns',
+  checks: ['outage-within-budget'],
+  evidence:
+    'The load went through a proxy whose DNS lookups timed out, and the master took every direct write meanwhile',
+  explanation:
+    "The master kept taking writes, but the proxy did not lead to it while the proxy's DNS lookups timed out",
+  matches: (_, { fault, throughProxy, events = [], app }) =>
+    fault !== null &&
+    traitsOf(fault).silencesDns === true &&
+    throughProxy === true &&
+    app?.kind !== 'restarted' &&
+    ofKind(events, 'probe').every(({ ok }) => ok),
+  fix: {
+    summary:
+      "Let the proxy keep the master's last address while DNS, or a Sentinel that waits for DNS, does not answer; in HAProxy's resolvers, hold timeout must outlast the failure",
+    at: [],
+  },
 } as const satisfies Cause;
 
 export const proxyMissesMaster = {

@@ -17,7 +17,7 @@ import { anySymptom, type Cause, has, hasFailed, symptomsOfKind } from '../cause
 import type { CauseContext } from '../context.ts';
 import { findWhatStops, lacksSetting, ofApp, without } from '../declared.ts';
 import { promotedReplicaCauses } from '../topology/promoted-replica.ts';
-import { clientGaveUp, proxyMissesMaster } from './network.ts';
+import { clientGaveUp, proxyMissesMaster, proxyNeedsDns } from './network.ts';
 import { refusedWith, serverErrorCauses } from './server-errors.ts';
 import { standStillCauses, withDiscovery } from './stand-still.ts';
 
@@ -182,6 +182,7 @@ export const outageCauses = [
     },
     fix: readySooner,
   },
+  proxyNeedsDns,
   proxyMissesMaster,
   clientGaveUp,
   {

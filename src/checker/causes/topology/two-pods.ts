@@ -1,0 +1,205 @@
+/** What goes wrong with Sentinels when a second pod is lost before the first has recovered. */
+import { formatMs } from '../../../model/duration.ts';
+import { majorityOf } from '../../../model/server-facts.ts';
+import { sentinelConf, shell } from '../../../model/verdict/fix.ts';
+import type { SentinelMaster } from '../../../model/view.ts';
+import * as remedies from '../../../remedy/remedies.ts';
+import { replicationSnapshot } from '../../../topology/replication/snapshot.ts';
+import { advance, type WorldState } from '../../../topology/state.ts';
+import { atSentinelSetting, inScript, inSentinelScript, inWorkload } from '../../fixes/advice.ts';
+import { ofKind } from '../../run-index.ts';
+import { crashed } from '../../structure/pod-trouble.ts';
+import { type Cause, checksOfSentinels, checksOfService } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
+import { isOfLostData, writeChecks } from '../data/data-loss.ts';
+
+/** The pods whose Sentinels have not started, if an election cannot do without them. */
+function missingVoters({ world, before, events = [] }: CauseContext): readonly string[] {
+  const { masters, sentinels, unresponsive } = replicationSnapshot(world, null);
+  const down = sentinels
+    .flatMap(({ reply }) => reply.masters)
+    .find(({ flags }) => flags.includes('s_down'));
+  if (!before || !down || masters.length > 0) return [];
+  const answered = [...before.sentinels.values(), ...ofKind(events, 'view').map(({ view }) => view)]
+    .filter(({ status }) => status !== 'unreachable')
+    .map(({ uid }) => uid);
+  const waiting = unresponsive.filter(
+    ({ pod, view }) =>
+      !answered.includes(view.uid) &&
+      !crashed(pod) &&
+      pod.containers.some(({ state }) => state === 'running'),
+  );
+  const lacking = Math.max(down.quorum, majorityOf(down.sentinels.length + 1)) - sentinels.length;
+  return lacking > 0 && waiting.length >= lacking ? waiting.map(({ pod }) => pod.name) : [];
+}
+
+/** A restarted server that took the master's role from another pod, and had not synced since its start. */
+interface UnsyncedMaster {
+  readonly pod: string;
+  readonly wasReplica: boolean;
+  /** The state just before. */
+  readonly world: WorldState;
+}
+
+function unsyncedMasters({ before, events = [] }: CauseContext): readonly UnsyncedMaster[] {
+  if (!before || before.sentinels.size === 0) return [];
+  const hasData = new Set([...before.views.values()].map(({ server }) => server?.runId));
+  const replicas = new Set<string>();
+  const found: UnsyncedMaster[] = [];
+  let [world, master] = [before, runningMaster(before)];
+  for (const event of events) {
+    if (event.kind === 'view' && event.view.server) {
+      const { pod } = event.view;
+      const { runId, replication } = event.view.server;
+      const isMaster = replication.role === 'master';
+      if (isMaster && pod !== master && !hasData.has(runId))
+        found.push({ pod, wasReplica: replicas.has(runId), world });
+      if (isMaster || replication.masterLink === 'up') hasData.add(runId);
+      if (isMaster) master = pod;
+      else replicas.add(runId);
+    }
+    world = advance(world, event);
+  }
+  return found;
+}
+
+/** A master that hands over is in a terminating pod, which a snapshot leaves out. */
+function runningMaster({ views }: WorldState): string | undefined {
+  return [...views.values()].find(({ server }) => server?.replication.role === 'master')?.pod;
+}
+
+function bootstrapBesideSurvivor(context: CauseContext): string | false {
+  for (const { pod, wasReplica, world } of unsyncedMasters(context)) {
+    const { replicas, sentinels } = replicationSnapshot(world, null);
+    const survivor = replicas.find(
+      (one) =>
+        !one.pod.ready &&
+        context.before?.views.get(one.pod.uid)?.server?.runId === one.server.runId,
+    );
+    // With the Sentinel of a ready pod to ask, readiness hid nothing.
+    const isHidden = sentinels.every((one) => one.pod.name === pod || !one.pod.ready);
+    if (survivor && isHidden && !wasReplica)
+      return `${pod} started as a master while ${survivor.pod.name} was not ready`;
+  }
+  return false;
+}
+
+/** Whether the leader of a failover has told a lost replica to follow, and a live one not yet. */
+function waitsForLostReplica({ flags, replicas }: SentinelMaster): boolean {
+  const hasAny = (own: readonly string[], ...wanted: string[]): boolean =>
+    wanted.some((flag) => own.includes(flag));
+  return (
+    flags.includes('failover_in_progress') &&
+    replicas.some((one) => one.flags.join() === 'slave') &&
+    replicas.some(
+      (one) =>
+        hasAny(one.flags, 'reconf_sent', 'reconf_inprog') &&
+        hasAny(one.flags, 'disconnected', 's_down'),
+    )
+  );
+}
+
+/** A healthy replica's turn takes about this long too, ms. */
+const usualTurnMs = 1000;
+
+function waitedMs({ events = [] }: CauseContext): number {
+  const views = ofKind(events, 'view');
+  return views.reduce((sum, { view, atUs }, index) => {
+    if (!view.sentinel?.masters.some(waitsForLostReplica)) return sum;
+    const next = views.slice(index + 1).find((one) => one.view.uid === view.uid) ?? events.at(-1);
+    return sum + ((next?.atUs ?? atUs) - atUs) / 1000;
+  }, 0);
+}
+
+export const twoPodCauses = [
+  {
+    id: 'sentinels-wait-for-master',
+    checks: [...checksOfSentinels, ...checksOfService],
+    evidence:
+      'There is no master, too few Sentinels answer for an election, and those in the new, running pods never have',
+    explanation:
+      'The Sentinels of the new pods did not start while there was no master, and without their votes no replica can become one',
+    matches: (_, context) => {
+      const pods = missingVoters(context);
+      return pods.length > 0 && `No Sentinel answers in ${pods.join(', ')}`;
+    },
+    fix: {
+      summary:
+        'Start each Sentinel on the master that a peer names, even if that master is down, and list the other pods with sentinel known-replica, as the shipped sentinel.yaml does',
+      at: inSentinelScript,
+    },
+  },
+  {
+    id: 'stale-pod-bootstraps',
+    checks: [...checksOfSentinels, ...writeChecks, 'data-kept'],
+    evidence:
+      "A pod that was not the last master restarted as a master, while a surviving replica and the other Sentinels' pods were not ready",
+    explanation:
+      'A pod with old data made itself the master. The surviving replica was not ready without its master, and by default a Service hides such a pod and its Sentinel',
+    matches: (_, context) => bootstrapBesideSurvivor(context),
+    fix: {
+      summary:
+        'Keep a replica that has synced ready while its master is down, or let a starting pod ask the Sentinel of every pod, ready or not',
+      remedy: remedies.readyWithoutMaster,
+      at: inScript,
+    },
+    narrow: ({ servers = [] }, fix) =>
+      servers.some(({ kind, script }) => kind === 'data' && script?.asksPeers === false)
+        ? {
+            ...fix,
+            summary: remedies.askSentinelsAtStart.title,
+            remedy: remedies.askSentinelsAtStart,
+          }
+        : null,
+  },
+  {
+    id: 'handover-to-unsynced-replica',
+    checks: [...writeChecks, 'data-kept'],
+    evidence:
+      'Data is missing, and a restarted replica whose link was never seen up was promoted while the old master ran',
+    explanation:
+      'The master handed over to a replica that had restarted and not yet synced, so the writes that this replica lacked are lost',
+    matches: (symptoms, context) => {
+      const promoted = unsyncedMasters(context).find(
+        ({ wasReplica, world }) => wasReplica && runningMaster(world) !== undefined,
+      );
+      return (
+        promoted !== undefined && isOfLostData(symptoms, context) && `That was ${promoted.pod}`
+      );
+    },
+    fix: {
+      summary:
+        'Request a failover only once a replica has synced, and let the grace period allow for that wait',
+      snippet: shell(
+        '# in the preStop hook of the master, before it asks for the failover',
+        "until redis-cli info replication | grep -q 'state=online,offset=[1-9]'; do sleep 0.2; done",
+      ),
+      at: ['server-pre-stop-hook', ...inWorkload],
+      inVictim: true,
+    },
+  },
+  {
+    id: 'failover-waits-for-lost-replica',
+    checks: ['outage-within-budget'],
+    evidence:
+      'For over 1 s the leader of a failover waited for a replica that it could not reach, and left a live one with the old master',
+    explanation:
+      'The leading Sentinel points only parallel-syncs replicas at a time to the new master, and a lost replica kept the others waiting',
+    matches: (_, context) => {
+      const ms = waitedMs(context);
+      return ms > usualTurnMs && `That lasted ${formatMs(ms)}`;
+    },
+    fix: {
+      summary:
+        'Raise sentinel parallel-syncs to the number of replicas, which may then all sync at once',
+      at: atSentinelSetting('parallel-syncs'),
+    },
+    narrow: ({ before }, fix) =>
+      before
+        ? {
+            ...fix,
+            snippet: sentinelConf(`sentinel parallel-syncs mymaster ${before.views.size - 1}`),
+          }
+        : null,
+  },
+] as const satisfies readonly Cause[];
