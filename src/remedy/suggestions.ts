@@ -55,11 +55,19 @@ export const syncAlways = suggested(
   'May every write wait for the disk?',
   'appendfsync always',
 );
-export const lowerFence = suggested(
+const fenceOfOne = suggested(
   'lower-fence',
   'Does each master have two replicas?',
   'min-replicas-to-write 1',
 );
+/** Most fences are at 1 already, so one that the manifests hide gets no line. */
+export const lowerFence: Remedy = {
+  ...fenceOfOne,
+  write: (setup) =>
+    Number(ownValue(setup.server, 'min-replicas-to-write')) > 1
+      ? fenceOfOne.write(setup)
+      : nothingToChange,
+};
 export const loadTruncated = suggested(
   'load-truncated',
   'May the server drop an incomplete last command?',
