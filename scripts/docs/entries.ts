@@ -38,7 +38,7 @@ export function lintEntries(): string {
     entry(id, `Finds: ${description}`, {
       Severity: prose(severityText(severity)),
       Fix: prose(fix.summary),
-      'Confirm with': `\`${confirm}\``,
+      'Confirm with': `\`${confirm.startsWith('--only ') ? 'suite ' : ''}${confirm}\``,
     }).concat(limitItems(ruleLimits[id])),
   );
   return `${entries.join('')}\n`;

@@ -59,7 +59,8 @@ export function confirmCommand(input: LintInput, ruleFlags: string): string {
     ((isPipedPlan && !spellsOut) || standardInput.test(given.manifests ?? '')) &&
       'with the same standard input',
   ].filter(Boolean);
-  const command = `${['redis-k8s-chaos', 'run', ...words].map(shellWord).join(' ')} ${ruleFlags}`;
+  const verb = ruleWords.includes('--only') ? 'suite' : 'run';
+  const command = `${['redis-k8s-chaos', verb, ...words].map(shellWord).join(' ')} ${ruleFlags}`;
   return first.length === 0 ? command : `${command} # ${first.join(', ')}`;
 }
 

@@ -30,7 +30,7 @@ export interface LintRule {
   /** What it finds, in one line. */
   readonly description: string;
   readonly fix: GeneralFix;
-  /** The flags of the `run` that would show the effect. */
+  /** The flags of the `run` that would show the effect; with `--only`, those of a `suite`. */
   readonly confirm: string;
   /** Which servers it applies to. */
   readonly of: Server['kind'] | 'both';

@@ -49,7 +49,7 @@ export const readinessRules: readonly LintRule[] = [
     severity: 'warning',
     description: 'a replica is not ready without its master, and OrderedReady waits for it',
     fix: { summary: 'Set podManagementPolicy: Parallel', remedy: remedies.parallelStart },
-    confirm: '--fault all-delete',
+    confirm: '--only pair-delete --claims one-pod,majority',
     of: 'data',
     check(server) {
       const { workload } = server;
@@ -71,7 +71,7 @@ export const readinessRules: readonly LintRule[] = [
       summary: 'Keep a replica that has synced ready while its master is down',
       remedy: remedies.readyWithoutMaster,
     },
-    confirm: '--fault all-delete',
+    confirm: '--only successor-delete --claims one-pod,majority',
     of: 'data',
     check(server) {
       const service = staysUnready(server) && hidingService(server);

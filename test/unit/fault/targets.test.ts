@@ -237,3 +237,13 @@ describe('proxy-delete', () => {
     expect(() => proxyDelete.choose(aimed('', { world, proxy }).choice)).toThrow(message);
   });
 });
+
+test('dns hits the pods of a proxy, and spares those of an app', () => {
+  const others = ['proxy', 'app'].map((name) =>
+    podOf(0, { name: `${name}-0`, uid: name, owner: { kind: 'StatefulSet', name } }),
+  );
+  const placed = others.map((pod) => [pod.uid, { pod, part: 'other' }] as const);
+  const world = { ...whole, pods: new Map([...whole.pods, ...placed]) };
+  const companions = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'proxy' } }];
+  expect(pods(dns.choose(aimed('', { world, companions }).choice)).slice(6)).toEqual(['proxy-0']);
+});

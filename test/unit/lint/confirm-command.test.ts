@@ -26,7 +26,8 @@ function commandFor(plan: string, ruleFlags: string): string {
 async function pasted(command: string) {
   const words = execFileSync('sh', ['-c', `printf '%s\\0' ${command}`], { encoding: 'utf8' });
   const invocation = parseArguments(words.split('\0').slice(1, -1));
-  if (invocation.command !== 'run') throw new Error(`not a run: ${command}`);
+  if (invocation.command !== 'run' && invocation.command !== 'suite')
+    throw new Error(`not a run: ${command}`);
   return planFrom(invocation.planPath, invocation.flags, 'kind');
 }
 

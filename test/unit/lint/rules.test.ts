@@ -488,8 +488,11 @@ describe.each(Object.entries(cases))('%s', (id, { wrong, right }) => {
       const findings = found(parts, id);
       expect(findings).toHaveLength(1);
       const [command = ''] = findings[0]?.confirm.split(' # ') ?? [];
-      const invocation = parseArguments(command.split(' ').slice(1));
-      if (invocation.command !== 'run') throw new Error('not a run');
+      const invocation = parseArguments(
+        command.replace('run --only ', 'suite --only ').split(' ').slice(1),
+      );
+      if (invocation.command !== 'run' && invocation.command !== 'suite')
+        throw new Error('not a run');
       await expect(planFrom(null, invocation.flags, 'auto')).resolves.toHaveProperty('seed');
     },
   );

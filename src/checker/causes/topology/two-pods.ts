@@ -6,7 +6,13 @@ import type { SentinelMaster } from '../../../model/view.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { replicationSnapshot } from '../../../topology/replication/snapshot.ts';
 import { advance, type WorldState } from '../../../topology/state.ts';
-import { atSentinelSetting, inScript, inSentinelScript, inWorkload } from '../../fixes/advice.ts';
+import {
+  type Advice,
+  atSentinelSetting,
+  inScript,
+  inSentinelScript,
+  inWorkload,
+} from '../../fixes/advice.ts';
 import { ofKind } from '../../run-index.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
 import { type Cause, checksOfSentinels, checksOfService } from '../cause.ts';
@@ -111,6 +117,17 @@ function waitedMs({ events = [] }: CauseContext): number {
   }, 0);
 }
 
+const waitInHook: Advice = {
+  summary:
+    'Request a failover only once a replica has synced, and let the grace period allow for that wait',
+  snippet: shell(
+    '# in the preStop hook of the master, before it asks for the failover',
+    "until redis-cli info replication | grep -q 'state=online,offset=[1-9]'; do sleep 0.2; done",
+  ),
+  at: ['server-pre-stop-hook', ...inWorkload],
+  inVictim: true,
+};
+
 export const twoPodCauses = [
   {
     id: 'sentinels-wait-for-master',
@@ -169,14 +186,14 @@ export const twoPodCauses = [
     },
     fix: {
       summary:
-        'Request a failover only once a replica has synced, and let the grace period allow for that wait',
-      snippet: shell(
-        '# in the preStop hook of the master, before it asks for the failover',
-        "until redis-cli info replication | grep -q 'state=online,offset=[1-9]'; do sleep 0.2; done",
-      ),
-      at: ['server-pre-stop-hook', ...inWorkload],
-      inVictim: true,
+        'Make a replica ready only once it has synced, so that a rollout or a disruption budget waits for that',
+      remedy: remedies.readyInSync,
+      at: inWorkload,
     },
+    narrow: ({ servers = [] }) =>
+      servers.some(({ probes }) => probes.readinessWaitsForSync || probes.readinessNeedsMaster)
+        ? waitInHook
+        : null,
   },
   {
     id: 'failover-waits-for-lost-replica',
