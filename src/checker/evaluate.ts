@@ -26,7 +26,7 @@ import { failoverTrials } from './availability/failover-trials.ts';
 import type { FaultAccount } from './availability/fault-account.ts';
 import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
-import { withCause } from './causes/catalogue.ts';
+import { withCause, withSharedCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
 import { diagnosisFor } from './causes/service/diagnosis.ts';
 import { compose } from './compose.ts';
@@ -247,10 +247,11 @@ function explained(
   rollbacks: Analysis['rollbacks'],
 ): Finding[] {
   const accountOf = responsibleFault(run, perFault, rollbacks);
-  return findings.map((finding) => {
+  const all = findings.map((finding) => {
     if (finding.verdict !== 'fail') return finding;
     const account = accountOf(finding);
     const context = causeContext(finding, { run, account, perFault, findings });
     return withDiagnostics(withCause(finding, context), diagnosisFor(run, finding, context));
   });
+  return all.map((finding) => withSharedCause(finding, all));
 }

@@ -92,3 +92,17 @@ export function withCause(finding: Finding, context: CauseContext): Finding {
   const observed = finding.observed + (logged === null ? '' : `; ${logged}`) + choice;
   return { ...finding, observed, why: unknownCause };
 }
+
+/** Faults that overlap each fail for the same outage. With one cause, it is reported once. */
+export function withSharedCause(finding: Finding, all: readonly Finding[]): Finding {
+  if (finding.id !== 'outage-within-budget' || finding.verdict !== 'fail') return finding;
+  const [longest] = finding.evidence;
+  const same = all.filter(
+    ({ id, evidence }) => id === finding.id && longest && evidence[0] === longest,
+  );
+  const [root] = causes.flatMap(({ id }) => same.filter(({ cause }) => cause?.id === id));
+  const { cause, why, explanation, fix } = root ?? {};
+  return cause && why && explanation && fix
+    ? { ...finding, cause, why, explanation, fix }
+    : finding;
+}

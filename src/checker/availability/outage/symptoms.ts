@@ -2,7 +2,7 @@ import type { Span } from '../../../model/duration.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { stalledMs } from '../../guards/host-stalls.ts';
-import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
+import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { isGraceful } from '../stop-modes.ts';
 import { mastersStay } from './budget.ts';
 import type { Gap } from './longest-gaps.ts';
@@ -27,7 +27,8 @@ export function outageSymptomOf(outage: LongOutage): Symptom | null {
   if (isOfHook(outage)) return { kind: 'outage-before-exit' };
   const keys = worst.key ? [worst.key] : run.keys;
   if (waitedForVictim(outage)) return { kind: 'outage-until-return' };
-  if (mastersStay(run, fault) && refusesWithoutReplicas(run, keys, worst))
+  const isMasterSpared = concurrentFaults(run, fault).every((one) => mastersStay(run, one));
+  if (isMasterSpared && refusesWithoutReplicas(run, keys, worst))
     return { kind: 'no-writes-without-replica' };
   const delay = readinessDelay(run, moments.firstAckUs, 'load');
   const unready = delayOverBudget(delay, worst, outage.budgetMs);

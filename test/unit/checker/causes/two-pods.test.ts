@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { withSharedCause } from '../../../../src/checker/causes/catalogue.ts';
 import type { CauseContext } from '../../../../src/checker/causes/context.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
@@ -104,4 +105,12 @@ describe('failover-waits-for-lost-replica', () => {
   ])('%s', (_, context) => {
     expect(causeOf(outage, context)).toBeNull();
   });
+});
+
+test('two faults share the cause of one outage, and not that of another', () => {
+  const outage = { ...failed('outage-within-budget'), evidence: ['9s of hits from 20.0 s on'] };
+  const known = explained({ ...outage, symptoms: [{ kind: 'no-writes-while-degraded' }] });
+  expect(withSharedCause(outage, [outage, known]).cause?.id).toBe('new-master-needs-replica');
+  const later = { ...outage, evidence: ['9s of hits from 50.0 s on'] };
+  expect(withSharedCause(later, [later, known])).toBe(later);
 });
