@@ -132,6 +132,10 @@ export const ruleLimits: LimitsById<string> = {
   'entrypoint-skips-chown': [
     'The rule cannot see your storage. Suppress it where a new volume has no `lost+found`, as with XFS, EFS or local-path.',
   ],
+  'discovery-hides-survivor': [
+    "The rule must see the Service's name in the start script, after `-h` or `getent hosts`.",
+    'Setting `publishNotReadyAddresses` also ends the warning. It is safe only if the script tries every address, because one of them is then its own pod.',
+  ],
   'claim-too-small': [
     'The rule assumes that a copy of the data on disk is as large as `maxmemory`. Data that compresses needs less.',
   ],

@@ -15,7 +15,7 @@ import {
 } from '../../fixes/advice.ts';
 import { ofKind } from '../../run-index.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
-import { type Cause, checksOfSentinels, checksOfService } from '../cause.ts';
+import { type Cause, checksOfSentinels, checksOfService, has } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { isOfLostData, writeChecks } from '../data/data-loss.ts';
 
@@ -158,12 +158,12 @@ export const twoPodCauses = [
       summary:
         'Keep a replica that has synced ready while its master is down, or let a starting pod ask the Sentinel of every pod, ready or not',
       remedy: remedies.readyWithoutMaster,
-      at: inScript,
+      at: inWorkload,
     },
-    narrow: ({ servers = [] }, fix) =>
+    narrow: ({ servers = [] }) =>
       servers.some(({ kind, script }) => kind === 'data' && script?.asksPeers === false)
         ? {
-            ...fix,
+            at: inScript,
             summary: remedies.askSentinelsAtStart.title,
             remedy: remedies.askSentinelsAtStart,
           }
@@ -202,7 +202,9 @@ export const twoPodCauses = [
       'For over 1 s the leader of a failover waited for a replica that it could not reach, and left a live one with the old master',
     explanation:
       'The leading Sentinel points only parallel-syncs replicas at a time to the new master, and a lost replica kept the others waiting',
-    matches: (_, context) => {
+    matches: (symptoms, context) => {
+      // The wait ends, so it does not explain an app that never recovers.
+      if (has(symptoms, 'outage-after-return', 'persistent-errors')) return false;
       const ms = waitedMs(context);
       return ms > usualTurnMs && `That lasted ${formatMs(ms)}`;
     },
