@@ -9,7 +9,7 @@ import { ownCli, timedRun } from '../../bench/beside-release.ts';
 import { triggers } from '../../src/model/schema/names.ts';
 import { seededRandom } from '../../src/platform/random.ts';
 
-const hits: readonly object[] = [
+const hits: readonly [object, ...object[]] = [
   { fault: 'master-delete' },
   { fault: 'master-delete', hold: 'none' },
   { fault: 'replica-delete' },
@@ -36,12 +36,10 @@ export async function measureGroups(args: string[]): Promise<number> {
   mkdirSync(values.keep, { recursive: true });
   for (let seed = Number(values.seed); Date.now() < endMs; seed++) {
     const random = seededRandom(seed);
-    const oneOf = <T>(all: readonly T[]): T | undefined =>
-      all[Math.floor(random.next() * all.length)];
-    const topology = oneOf(['sentinel', 'sentinel', 'cluster']);
-    const steps = Array.from({ length: oneOf([2, 3]) ?? 2 }, (_, at) => ({
-      ...oneOf(hits),
-      ...(at > 0 && { when: oneOf(triggers) }),
+    const topology = random.pick(['sentinel', 'sentinel', 'cluster']);
+    const steps = Array.from({ length: random.pick([2, 3]) }, (_, at) => ({
+      ...random.pick(hits),
+      ...(at > 0 && { when: random.pick(triggers) }),
     }));
     const plan = resolve(values.keep, `${seed}.yaml`);
     const faults = { claims: ['one-pod', 'majority'], steps };

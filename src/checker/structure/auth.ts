@@ -15,6 +15,7 @@ import {
   type EventOf,
   type IndexedFault,
   isExisting,
+  isFirstOfGroup,
   ofKind,
   type RunIndex,
   worldAt,
@@ -126,7 +127,8 @@ function missingAttempts(
     ...(client === 'plain' ? [] : protectedSentinels(run, world)),
   ];
   const wanted: Readonly<Record<Refusal['stage'], readonly Server[]>> = {
-    before: serversOf(fault.before),
+    // A group's servers are asked before its first fault, and those that return meanwhile after its last.
+    before: fault.traits?.joint && !isFirstOfGroup(run, fault) ? [] : serversOf(fault.before),
     during: includesDataServers ? bystanders(run, fault) : [],
     after: serversOf(fault.after),
   };
