@@ -36,6 +36,7 @@ export type ControlName =
   | 'Sentinels, natural'
   | 'Sentinels, failover'
   | 'Sentinels, restart'
+  | 'Sentinels, two pods'
   | 'proxy';
 
 /** One known-bad set-up: manifest, fault, and the check that must fail. */
@@ -85,6 +86,7 @@ const withSentinelSecret = ['--auth', 'secret:redis-sentinel-auth/password'] as 
 const once = ['--failovers', '1'] as const;
 const longOutage = ['--fault', 'long-outage'] as const;
 const sentinelDeleted = ['--fault', 'sentinel-delete', ...once, ...withSentinelSecret] as const;
+const twoPods = ['scripts/known-bad/two-pods.yaml'] as const;
 const anyFault = 'any fault: it is seen before one is injected';
 
 /** A file of manifests/known-bad or a shipped topology, and its fault. */
@@ -124,6 +126,7 @@ export const controls: Readonly<Record<ControlName, Control>> = {
     mode: 'promoted',
   },
   'Sentinels, restart': { file: { shipped: 'sentinel' }, flags: [...restarted, ...once] },
+  'Sentinels, two pods': { file: { shipped: 'sentinel' }, flags: twoPods },
   proxy: { file: { shipped: 'sentinel-proxy' }, flags: [...paused, ...once] },
 };
 
@@ -709,6 +712,18 @@ export const entries: readonly Entry[] = [
     control: 'Sentinels, restart',
     base: 'sentinel',
     edits: sentinel.appendsConfig,
+  },
+  {
+    name: 'sentinel-waits-for-master',
+    mistake: 'A Sentinel starts only once a master answers, and the master waits for a failover.',
+    origin: 'An earlier version of the shipped sentinel.yaml.',
+    hiddenBy: 'The loss of one pod leaves two Sentinels, and after that of all, pod 0 starts anew.',
+    fault: [...twoPods, ...withSentinelSecret],
+    failingCheck: 'topology-converged',
+    cause: 'sentinels-wait-for-master',
+    control: 'Sentinels, two pods',
+    base: 'sentinel',
+    edits: sentinel.waitsForMaster,
   },
 ];
 

@@ -124,6 +124,28 @@ const noKnownReplicas = (text: string): TextEdit => ({
   to: '',
 });
 
+export const waitsForMaster: SentinelEdit = (text) => [
+  {
+    from: blockOf(text, '    # Also on a master that is down', '    say "watching'),
+    to: `    # A name alone is not enough: a Sentinel that starts on a dead address stays there.
+    while :; do
+      master=$(named)
+      [ -n "$master" ] && [ "$(role_of "$master")" = master ] && break
+      master=
+      for i in $(ordinals); do
+        [ "$(role_of "$(peer "$i")")" = master ] && { master=$(peer "$i"); break; }
+      done
+      [ -n "$master" ] && break
+      pause
+    done
+`,
+  },
+  {
+    from: blockOf(text, "      printf 'sentinel config-epoch", '      # Two Sentinels that'),
+    to: '',
+  },
+];
+
 const namesOfSentinel = (text: string) =>
   blockOf(text, '      # The same id after every restart', "      printf 'sentinel monitor ");
 

@@ -27,6 +27,10 @@ describe.concurrent('the known-bad suite', () => {
     ]);
   });
 
+  describe('two pods at once', { tags: 'nightly' }, () => {
+    testKnownBad(['sentinel-waits-for-master']);
+  });
+
   describe('disk faults', { tags: 'nightly' }, () => {
     testKnownBad(['standalone-liveness-wants-pong', 'standalone-no-sync-on-rewrite']);
   });

@@ -89,6 +89,8 @@ const missed: Readonly<Record<string, readonly string[]>> = {
   'sentinel-masterauth-on-replicas': [],
   // The script is right at its first start.
   'sentinel-appends-config': [],
+  // Two scripts wait for each other.
+  'sentinel-waits-for-master': [],
   // A script derives the id from the pod's name.
   'sentinel-deployment': unprotected,
   // awk changes the setting on its way into the file.

@@ -51,6 +51,7 @@ const added: Readonly<Record<string, string | null>> = {
   'sentinel-exporter-without-password': '          env:\n            - name: REDIS_PASSWORD\n',
   'sentinel-masterauth-on-replicas': null,
   'sentinel-appends-config': null,
+  'sentinel-waits-for-master': null,
 };
 /** The causes that a patch leaves. Only that of the proxy does not follow from the corrected one. */
 const left: Readonly<Record<string, readonly (string | undefined)[]>> = {
