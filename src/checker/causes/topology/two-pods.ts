@@ -4,8 +4,7 @@ import { majorityOf } from '../../../model/server-facts.ts';
 import { sentinelConf, shell } from '../../../model/verdict/fix.ts';
 import type { SentinelMaster } from '../../../model/view.ts';
 import * as remedies from '../../../remedy/remedies.ts';
-import { replicationSnapshot } from '../../../topology/replication/snapshot.ts';
-import { advance, type WorldState } from '../../../topology/state.ts';
+import { advance, liveServerPods, podUidOf, type WorldState } from '../../../topology/state.ts';
 import {
   type Advice,
   atSentinelSetting,
@@ -21,22 +20,23 @@ import { isOfLostData, writeChecks } from '../data/data-loss.ts';
 
 /** The pods whose Sentinels have not started, if an election cannot do without them. */
 function missingVoters({ world, before, events = [] }: CauseContext): readonly string[] {
-  const { masters, sentinels, unresponsive } = replicationSnapshot(world, null);
+  const sentinels = [...world.sentinels.values()].flatMap(({ sentinel }) => sentinel ?? []);
   const down = sentinels
-    .flatMap(({ reply }) => reply.masters)
+    .flatMap(({ masters }) => masters)
     .find(({ flags }) => flags.includes('s_down'));
-  if (!before || !down || masters.length > 0) return [];
+  if (!before || !down || runningMaster(world)) return [];
   const answered = [...before.sentinels.values(), ...ofKind(events, 'view').map(({ view }) => view)]
     .filter(({ status }) => status !== 'unreachable')
     .map(({ uid }) => uid);
-  const waiting = unresponsive.filter(
-    ({ pod, view }) =>
-      !answered.includes(view.uid) &&
+  const silent = [...world.sentinels.keys()].filter((id) => !answered.includes(id)).map(podUidOf);
+  const waiting = liveServerPods(world).filter(
+    (pod) =>
+      silent.includes(pod.uid) &&
       !crashed(pod) &&
       pod.containers.some(({ state }) => state === 'running'),
   );
   const lacking = Math.max(down.quorum, majorityOf(down.sentinels.length + 1)) - sentinels.length;
-  return lacking > 0 && waiting.length >= lacking ? waiting.map(({ pod }) => pod.name) : [];
+  return lacking > 0 && waiting.length >= lacking ? waiting.map(({ name }) => name) : [];
 }
 
 /** A restarted server that took the master's role from another pod, and had not synced since its start. */
@@ -69,23 +69,26 @@ function unsyncedMasters({ before, events = [] }: CauseContext): readonly Unsync
   return found;
 }
 
-/** A master that hands over is in a terminating pod, which a snapshot leaves out. */
+/** It may be in a terminating pod, as during a handover. */
 function runningMaster({ views }: WorldState): string | undefined {
   return [...views.values()].find(({ server }) => server?.replication.role === 'master')?.pod;
 }
 
 function bootstrapBesideSurvivor(context: CauseContext): string | false {
   for (const { pod, wasReplica, world } of unsyncedMasters(context)) {
-    const { replicas, sentinels } = replicationSnapshot(world, null);
-    const survivor = replicas.find(
-      (one) =>
-        !one.pod.ready &&
-        context.before?.views.get(one.pod.uid)?.server?.runId === one.server.runId,
+    const isReady = (id: string): boolean => world.pods.get(podUidOf(id))?.pod.ready === true;
+    const survivor = [...world.views.values()].find(
+      ({ uid, server }) =>
+        server?.replication.role === 'slave' &&
+        !isReady(uid) &&
+        context.before?.views.get(uid)?.server?.runId === server.runId,
     );
     // With the Sentinel of a ready pod to ask, readiness hid nothing.
-    const isHidden = sentinels.every((one) => one.pod.name === pod || !one.pod.ready);
+    const isHidden = ![...world.sentinels.values()].some(
+      (one) => one.sentinel && one.pod !== pod && isReady(one.uid),
+    );
     if (survivor && isHidden && !wasReplica)
-      return `${pod} started as a master while ${survivor.pod.name} was not ready`;
+      return `${pod} started as a master while ${survivor.pod} was not ready`;
   }
   return false;
 }
