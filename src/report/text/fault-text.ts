@@ -114,9 +114,8 @@ export function faultsText(faults: readonly (readonly FaultRecord[])[]): string 
   if (kinds.size === faults.length) return faults.map(faultText).join('; ');
   const [role, ...more] = new Set(faults.flat().map(({ target }) => target.role));
   const who = role !== undefined && more.length === 0 ? roles[role] : 'Pods';
-  const actions = [...kinds].map(
-    ([name, { length }]) => `${victimsWere(name, faults.flat())}${timesText(length)}`,
-  );
+  const verbs = Map.groupBy([...kinds.values()].flat(), (name) => victimsWere(name, faults.flat()));
+  const actions = [...verbs].map(([verb, { length }]) => `${verb}${timesText(length)}`);
   return `${who} ${actions.join(' and ')}${where}`;
 }
 
