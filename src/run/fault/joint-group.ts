@@ -23,6 +23,7 @@ import { injectFault } from './inject/inject.ts';
 import { confirmLanded } from './inject/landing.ts';
 import { releaseHolds } from './inject/release.ts';
 import { probeUnauthenticated } from './recovery/auth-probe.ts';
+import { holdForApplications } from './recovery/await-applications.ts';
 import { awaitBaseline } from './recovery/extend-observation.ts';
 import { notHit, notReplaced, notReturned, readySurvivors } from './triggers.ts';
 
@@ -56,7 +57,7 @@ export async function followJointGroup(
       if (nth === number) await awaitBaseline(context, during.load);
       else await awaitFreshPolls(context, inForce);
       const fault = await injectFault(context, during.keys, nth, during.expectation, inForce, {
-        applications: false,
+        applications: during.applications.isWatching(),
         consumers: false,
         joint: { unreadyMs },
       });
@@ -91,6 +92,7 @@ export async function followJointGroup(
       await Promise.all(active.values());
       for (const { id } of faults) await probeUnauthenticated(context, 'during', id);
       await holdTogether(context, [...active.keys()], unreadyMs);
+      await holdForClients(context, [...active.keys()], during);
     });
     return { faults, refused: null };
   } catch (error) {
@@ -178,6 +180,28 @@ async function holdTogether(
     isReached(context, 'the survivors to turn unready', last.timing.silenceMs + unreadyMs, () =>
       readySurvivors(topology, recorder.world, faults),
     ),
+  ]);
+}
+
+/** The release of a silent master would wake the clients that still wait for it. */
+async function holdForClients(
+  context: TopologyContext,
+  faults: readonly InjectedFault[],
+  { applications, load }: UnderLoad,
+): Promise<void> {
+  const { topology, recorder } = context;
+  const silent = faults.findLast(
+    ({ held, fault, targets }) =>
+      held && fault.ends === 'never' && masteredShards(targets).length > 0,
+  );
+  // While Redis itself takes no writes, a longer hold would only add to the outage.
+  const takesWrites = recorder.events.findLast((event) => event.kind === 'probe')?.ok;
+  if (!silent || !takesWrites || notReplaced(topology, recorder.world, faults).length > 0) return;
+  silent.progress.promoted = true;
+  const { joint: _, ...alone } = silent.fault;
+  await Promise.all([
+    holdAfterPromotion(context, silent, load),
+    holdForApplications(context, applications, { ...silent, fault: alone }).wait(),
   ]);
 }
 

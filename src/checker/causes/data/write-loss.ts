@@ -10,6 +10,12 @@ import { isOnlyCopy, writeChecks } from './data-loss.ts';
 import { acknowledgedWithin, lostBeforeMasterEnded, rolledBackAtMasterEnd } from './loss-timing.ts';
 import { missingPersistence } from './persistence.ts';
 
+const promoteOnlySynced: Advice = {
+  summary:
+    'Keep a server that restarts from becoming ready, or the master, until it has synced, as the shipped sentinel-claims.yaml does',
+  at: inWorkload,
+};
+
 const despiteFence: Advice = {
   summary:
     'Route clients through an address that follows the failover. The servers have min-replicas-to-write already, which shortens this window and does not close it',
@@ -170,7 +176,10 @@ export const writeLossCauses = [
       summary:
         'Turn on appendonly and keep its file on a volume, and check the lag of the other replicas',
     },
-    narrow: (context) => (context.restartedFromDisk ? missingPersistence(context) : null),
+    narrow(context) {
+      const advice = context.restartedFromDisk ? missingPersistence(context) : null;
+      return advice ?? (context.persistence?.appendOnly ? promoteOnlySynced : null);
+    },
   },
   {
     id: 'write-lost-without-failover',
