@@ -1,3 +1,4 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import type { Span } from '../../model/duration.ts';
 import { stepOfFault, wavesOf } from '../../model/fault-step.ts';
 import {
@@ -31,8 +32,16 @@ export function jointTerms(
   first: IndexedFault,
   recoveredUs: number | null,
 ): readonly (Term & { copiedAt(acknowledgedUs: number): Replicated })[] {
-  const span = { fromUs: first.beginUs - freshUs, toUs: recoveredUs ?? first.endUs };
+  const span = { fromUs: riskBeginsUs(run, first) - freshUs, toUs: recoveredUs ?? first.endUs };
   return termsWithin(run, span).map((term) => ({ ...term, copiedAt: copiesOf(run, first, term) }));
+}
+
+/** Replicas that have restarted and are ready again must have all that the master wrote meanwhile. */
+function riskBeginsUs(run: Run, first: IndexedFault): number {
+  const waves = wavesOf(concurrentFaults(run, first), ({ id }) => stepOfFault(run.plan.faults, id));
+  const restartsReplicas = (fault: IndexedFault): boolean =>
+    traitsOf(fault).ends !== 'never' && fault.targets.every(({ role }) => role === 'slave');
+  return (waves.find((wave) => !wave.every(restartsReplicas))?.[0] ?? first).beginUs;
 }
 
 function termsWithin({ events }: Run, span: Span): readonly Term[] {

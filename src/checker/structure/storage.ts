@@ -3,7 +3,7 @@ import type { FaultTarget } from '../../model/fault.ts';
 import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
 import { wideningUs } from '../generators.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
-import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /**
  * Whether lost storage explains lost data. Data that is gone although its storage survived the
@@ -64,13 +64,19 @@ export function storageOf(run: RunIndex): Storage {
     (key: string) =>
     ({ name }: Shard) =>
       run.covers(name, key);
+  // Whether data outlives a joint group is just what the claim `majority` is about.
+  const jointUntilUs = faults.findLast(({ traits }) => traits?.joint)?.endUs;
   return {
     ofWrite(account, lost) {
+      if (jointUntilUs !== undefined && (history.startUs[lost] ?? 0) < jointUntilUs) return null;
       if (oldestUs(account.key) < (history.startUs[lost] ?? 0)) return 'sure';
       const earliestUs = (history.endUs[lost] ?? 0) - 2 * wideningUs(history, lost);
       return contradictionSince(earliestUs, ownerOf(account.key));
     },
-    ofKey: (key) => contradictionSince(Number.NEGATIVE_INFINITY, ownerOf(key)),
+    ofKey: (key) =>
+      jointUntilUs === undefined
+        ? contradictionSince(Number.NEGATIVE_INFINITY, ownerOf(key))
+        : null,
   };
 }
 
@@ -104,8 +110,11 @@ function oldestOf({ history, keys, ledgers }: RunIndex): ReadonlyMap<string, num
  * The data of a shard outlives a fault in a member that the fault did not touch, or on the volume
  * of one that came back.
  */
-function storageSurvived(run: RunIndex, fault: IndexedFault, shard: Shard): Survived {
-  const { topology, events } = run;
+function storageSurvived(
+  { topology, events }: RunIndex,
+  fault: IndexedFault,
+  shard: Shard,
+): Survived {
   const idOf = (target: FaultTarget) => {
     const view = fault.before.views.get(target.uid);
     return target.nodeId ?? (view ? topology.identityOf(view) : null);
@@ -115,11 +124,6 @@ function storageSurvived(run: RunIndex, fault: IndexedFault, shard: Shard): Surv
     ({ faultId, stage }) => faultId === fault.id && stage === 'before',
   );
   const survivals = shard.members.map((id): Survived => {
-    if (fault.traits?.joint) {
-      const isMember = ({ nodeId, pod }: FaultTarget): boolean => (nodeId ?? pod) === id;
-      // In doubt the loss stays a failure that counts if the group is claimed.
-      return outlives(run, concurrentFaults(run, fault), isMember) === 'yes' ? 'yes' : 'no';
-    }
     const target = targets.get(id);
     if (!target) return 'yes';
     const snapshot = snapshots.find(({ uid }) => uid === target.uid) ?? null;

@@ -9,7 +9,7 @@ import { asMap } from '../../model/json-value.ts';
 import { unreadyAfterMs } from '../../rules/liveness.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { podSpecOf } from '../../source/select/source-index.ts';
-import { liveServerPods } from '../../topology/state.ts';
+import { livePods, liveServerPods } from '../../topology/state.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import type { InjectedFault } from '../injected-fault.ts';
 import { phase } from '../phase.ts';
@@ -25,6 +25,7 @@ import { releaseHolds } from './inject/release.ts';
 import { probeUnauthenticated } from './recovery/auth-probe.ts';
 import { holdForApplications } from './recovery/await-applications.ts';
 import { awaitBaseline } from './recovery/extend-observation.ts';
+import { outlastFailingProbes } from './recovery/liveness-probes.ts';
 import { notHit, notReplaced, notReturned, readySurvivors } from './triggers.ts';
 
 /** Whether the nth fault begins a joint group. An existing set-up never gets one. */
@@ -181,6 +182,12 @@ async function holdTogether(
       readySurvivors(topology, recorder.world, faults),
     ),
   ]);
+  if (notReplaced(topology, recorder.world, faults).length === 0) return;
+  const victims = faults.flatMap(({ targets }) => targets.map(({ uid }) => uid));
+  const survivors = livePods(recorder.world).flatMap(({ uid }) =>
+    victims.includes(uid) ? [] : uid,
+  );
+  await outlastFailingProbes(context, survivors, last.doneUs);
 }
 
 /** The release of a silent master would wake the clients that still wait for it. */

@@ -14,10 +14,15 @@ async function step(inputs: Record<string, string>, warnings: readonly Warning[]
   using runner = openRunner();
   writeFileSync(join(runner.dir, 'summary.md'), '');
   runner.with({ provider: 'embedded', 'report-dir': runner.dir, ...inputs });
-  const launched = { report: reportOf({ warnings }), lastTime: null, failure: null };
+  const launched = {
+    report: reportOf({ warnings }),
+    reportDir: runner.dir,
+    lastTime: null,
+    failure: null,
+  };
   // The step's conclusion depends only on the report, so the run is replaced by one. `vi.mock` would
   // miss a step that another file of this worker has loaded.
-  vi.spyOn(launching, 'launch').mockResolvedValue(launched as never);
+  vi.spyOn(launching, 'launch').mockResolvedValue(launched);
   const conclusion = await mainStep(new AbortController().signal);
   const errors = runner.log().match(/^::error.*/gm) ?? [];
   return { conclusion, errors, verdict: runner.values('GITHUB_OUTPUT').verdict };

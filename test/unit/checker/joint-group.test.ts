@@ -6,6 +6,7 @@ import { notInjectedFindings } from '../../../src/checker/guards/landed.ts';
 import { ledgerCounter } from '../../../src/checker/loads/ledger-counter/workload.ts';
 import type { IndexedFault, RunIndex } from '../../../src/checker/run-index.ts';
 import { recoveryMs } from '../../../src/checker/structure/convergence.ts';
+import { storageOf } from '../../../src/checker/structure/storage.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import { type FaultStep, stepsOf } from '../../../src/model/fault-step.ts';
 import type { Plan } from '../../../src/model/plan.ts';
@@ -118,6 +119,7 @@ test.each([
 test('a replica that was ready again before the master went excuses no loss', () => {
   const run = runOf([...lagging, ...disks(false, true)], {}, 'returned');
   expect(windowsOf(run)[0]?.copiedAt(us(9.5)).copied).toBe('yes');
+  expect(windowsOf(run)[0]?.fromUs).toBe(us(13.5));
 });
 
 test('each master has one window until the recovery, and none with --loss strict', () => {
@@ -177,4 +179,10 @@ test.each([
   const { findings } = ledgerCounter.analyse(run).check([lossWindowAt()], passedFinding);
   const evidence = findings.find(({ id }) => id === 'linearizable')?.evidence.join();
   expect(evidence?.includes('went to no request')).toBe(isIllegal);
+});
+
+test('data that a joint group lost is no contradiction, so it counts only if claimed', () => {
+  const run = runIndexOf([at(0, initial('hits', 0))], []);
+  expect(storageOf({ ...run, faults }).ofKey('hits')).toBeNull();
+  expect(storageOf({ ...run, faults: [indexedFault({})] }).ofKey('hits')).not.toBeNull();
 });

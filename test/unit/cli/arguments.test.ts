@@ -125,7 +125,9 @@ describe('helpText', () => {
     const lines = text.trimEnd().split('\n');
     expect(lines.length).toBeLessThanOrEqual(2 * 24);
     expect(lines.filter((line) => line.length > 100)).toEqual([]);
-    expect(text.match(/(?<=^ {2})--\S+/gm)).toEqual(commonFlags);
+    expect(text.match(/(?<=^ {2})--\S+/gm)).toEqual(
+      commonFlags.filter((flag) => name === 'run' || flag !== '--base'),
+    );
     expect(text.match(/^ {2}redis-k8s-chaos /gm)).toHaveLength(3);
     expect(lines.at(-1)).toContain(`help ${name} --all`);
   });

@@ -35,7 +35,7 @@ function missingVoters({ world, before, events = [] }: CauseContext): readonly s
       !crashed(pod) &&
       pod.containers.some(({ state }) => state === 'running'),
   );
-  const lacking = Math.max(down.quorum, majorityOf(down.sentinels.length + 1)) - sentinels.length;
+  const lacking = majorityOf(down.sentinels.length + 1) - sentinels.length;
   return lacking > 0 && waiting.length >= lacking ? waiting.map(({ name }) => name) : [];
 }
 

@@ -73,7 +73,12 @@ export async function injectFault(
     : 0;
   const forConsumersMs = watches.consumers ? recoveryTimeoutMs(context, { timing, targets }) : 0;
   const moreMs = forApplicationsMs + forConsumersMs + (fault.whileHeld ? longestProbeHoldMs : 0);
-  const healAfterMs = faultDeadlineMs(plan, number, timing, moreMs + 2 * (joint?.unreadyMs ?? 0));
+  const healAfterMs = faultDeadlineMs(
+    plan,
+    number,
+    timing,
+    moreMs + (joint ? 2 * joint.unreadyMs + longestProbeHoldMs : 0),
+  );
   const injection = injectionOf(context, keys, aimed, { healAfterMs });
   const steps = {
     requireDiskWrites: () => requireWrittenDisks(context, injection, aimed),

@@ -1,4 +1,5 @@
 import { asMap } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import {
   livenessAttemptMs,
   type PendingProbe,
@@ -43,17 +44,48 @@ export async function outlastLivenessProbes(
   { id, targets, fault }: Pick<InjectedFault, 'id' | 'targets' | 'fault'>,
   landedUs: number,
 ): Promise<void> {
-  const { provider, recorder, clock, signal } = context;
   const uids = targets.map(({ uid }) => uid);
-  const pods = await provider.list('Pod', null, signal);
-  const own = pods.filter(({ metadata }) => uids.includes(String(metadata.uid)));
-  const attemptMs = Math.min(maxDelayMs, Math.max(0, ...own.map(livenessAttemptMs)));
-  await clock.sleep(Math.max(0, attemptMs - (recorder.nowUs() - landedUs) / 1000), signal);
+  await awaitFirstAttempt(context, uids, landedUs);
   const held =
     fault.answersWith === 'MISCONF'
       ? { onFullDisk: uids, waitMs: killOnFullDiskMs }
       : { onFullDisk: [], waitMs: killMs };
   await awaitLivenessProbes(context, id, [], { ...held, landedUs });
+}
+
+/** Gives a liveness probe that needs the master the time to kill these pods' servers. */
+export async function outlastFailingProbes(
+  context: ProbeContext,
+  uids: readonly string[],
+  sinceUs: number,
+): Promise<void> {
+  const { provider, clock, signal } = context;
+  await awaitFirstAttempt(context, uids, sinceUs);
+  for (const untilMs = clock.wallMs() + maxWaitMs; clock.wallMs() < untilMs; ) {
+    const events = await provider.list('Event', null, signal).catch(() => []);
+    const pending = pendingLiveness(await podsOf(context, uids), events, clock.wallMs());
+    if (!pending.some(({ state }) => state === 'failing')) return;
+    await clock.sleep(pollIntervalMs, signal);
+  }
+}
+
+async function podsOf(
+  { provider, signal }: ProbeContext,
+  uids: readonly string[],
+): Promise<readonly KubeObject[]> {
+  const pods = await provider.list('Pod', null, signal);
+  return pods.filter(({ metadata }) => uids.includes(String(metadata.uid)));
+}
+
+async function awaitFirstAttempt(
+  context: ProbeContext,
+  uids: readonly string[],
+  sinceUs: number,
+): Promise<void> {
+  const { recorder, clock, signal } = context;
+  const own = await podsOf(context, uids);
+  const attemptMs = Math.min(maxDelayMs, Math.max(0, ...own.map(livenessAttemptMs)));
+  await clock.sleep(Math.max(0, attemptMs - (recorder.nowUs() - sinceUs) / 1000), signal);
 }
 
 /**

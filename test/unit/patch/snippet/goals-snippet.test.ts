@@ -59,7 +59,7 @@ test.each(Object.values(suggestions))(
   'the example value of $id comes with a question',
   (remedy) => {
     const objects = ownSetup('command', {
-      conf: ['replica-read-only no', 'aof-load-truncated no'],
+      conf: ['replica-read-only no', 'aof-load-truncated no', 'min-replicas-to-write 2'],
     });
     const servers = factsOfServers({ objects, selector: null });
     const corrections = servers.map((server) =>
@@ -69,3 +69,9 @@ test.each(Object.values(suggestions))(
     expect(textFor(objects, remedy)).toMatch(/^# answer this first.*\n# in /s);
   },
 );
+
+test('a write fence that is not known to be above 1 is not lowered', () => {
+  const servers = factsOfServers({ objects: ownSetup('command', {}), selector: null });
+  const setup = { servers, victimWorkloads: [], outageBudgetMs: null };
+  expect(servers.map((server) => suggestions.lowerFence.write({ ...setup, server }))).toEqual([{}]);
+});
