@@ -58,12 +58,15 @@ export function emptyMasterServices(run: RunIndex, findings: readonly Finding[])
       const target = fault.targets.find((one) => masteredShard(one) === shard);
       const promoted = target && promotionOf(run, fault, target);
       if (!promoted) return [];
-      const changes = during(ofKind(run.events, 'endpoint'), fault).filter(
+      // A later fault of the group may take the successor too.
+      const next = run.faults.find(({ beginUs }) => beginUs > promoted.atUs);
+      const endUs = Math.min(fault.endUs, next?.beginUs ?? Infinity);
+      const changes = during(ofKind(run.events, 'endpoint'), { ...fault, endUs }).filter(
         (event) => event.service === service,
       );
       return changes.flatMap(({ atUs, addresses }, index) => {
         const fromUs = Math.max(atUs, promoted.atUs);
-        const toUs = changes[index + 1]?.atUs ?? fault.endUs;
+        const toUs = changes[index + 1]?.atUs ?? endUs;
         const forMs = (toUs - fromUs) / 1000;
         if (addresses.length > 0 || forMs - stalledMs(run, fromUs, toUs) <= emptyForMs) return [];
         return {

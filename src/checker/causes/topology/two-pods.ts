@@ -176,12 +176,13 @@ export const twoPodCauses = [
     id: 'handover-to-unsynced-replica',
     checks: [...writeChecks, 'data-kept'],
     evidence:
-      'Data is missing, and a restarted replica whose link was never seen up was promoted while the old master ran',
+      'Data is missing, and a restarted replica whose link was never seen up was promoted while the old master ran, or in a joint group',
     explanation:
-      'The master handed over to a replica that had restarted and not yet synced, so the writes that this replica lacked are lost',
+      'A replica took over that had restarted and not yet synced, so the writes that this replica lacked are lost',
     matches: (symptoms, context) => {
       const promoted = unsyncedMasters(context).find(
-        ({ wasReplica, world }) => wasReplica && runningMaster(world) !== undefined,
+        ({ wasReplica, world }) =>
+          wasReplica && (context.fault?.traits?.joint || runningMaster(world) !== undefined),
       );
       return (
         promoted !== undefined && isOfLostData(symptoms, context) && `That was ${promoted.pod}`

@@ -191,7 +191,9 @@ describe.each(Object.entries(spellings))('%s', (_, app) => {
       'error policy-blocks-client',
     ]);
     const moved = JSON.parse(JSON.stringify(app).replace('sessions', 'main'));
-    expect(changeOf(base, sourceOf(moved, { name: 'main', admits: 'web' }))).toEqual([]);
+    // Nothing restarts an app whose address changes only in its ConfigMap.
+    const stale = app === spellings['an inherited URL'] ? ['error service-removed'] : [];
+    expect(changeOf(base, sourceOf(moved, { name: 'main', admits: 'web' }))).toEqual(stale);
   });
 });
 
