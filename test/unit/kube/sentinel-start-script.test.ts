@@ -9,16 +9,20 @@ import { asMap } from '../../../src/model/json-value.ts';
 
 /** Stands for redis-cli. The Sentinels name redis-0 until the script has paused twice, then redis-1. */
 const redisCli = `#!/bin/sh
+# Its own server has synced at once.
+case "$*" in '--raw info replication') exec echo master_link_status:up ;; *'config set'*) exec echo OK ;; esac
 host=\${3%%.*}; shift 3
 if [ "$1" = -p ]; then up=$SENTINELS; shift 2; else up=$SERVERS; fi
 case " $up " in *" $host "*) ;; *) exit 1 ;; esac
 [ "$1" = ping ] && { echo PONG; exit; }
+[ "$1" = info ] && exec echo "slave_priority:\${PRIORITY:-100}"
 [ "$(cat "$DIR/pauses")" = .. ] && master=1 || master=0
+[ "$2" = get-master-addr-by-name ] && exec echo "redis-$master.nodes"
 printf '%s\\n' ip "redis-$master.nodes" config-epoch $master
 `;
 
 /** Starts redis-0 with data while these peers answer. @returns Whom it follows; null as a master. */
-async function startOldMaster(peers: { SENTINELS: string; SERVERS: string }) {
+async function startOldMaster(peers: { SENTINELS: string; SERVERS: string; PRIORITY?: string }) {
   const dir = mkdtempSync(join(tmpdir(), 'rkc-sentinel-start-'));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   for (const folder of ['conf', 'data/appendonlydir', 'run/redis', 'etc']) {
@@ -51,7 +55,7 @@ async function startOldMaster(peers: { SENTINELS: string; SERVERS: string }) {
 }
 
 describe('sentinel-claims: a master that returns with its data and is still named', () => {
-  test.each(['redis-1 redis-2', 'localhost redis-1'])(
+  test.each(['redis-1 redis-2', 'localhost redis-1', 'redis-1'])(
     'waits for the failover while the Sentinels %s answer',
     async (SENTINELS) => {
       expect(await startOldMaster({ SENTINELS, SERVERS: 'redis-1' })).toBe('redis-1.nodes');
@@ -60,8 +64,8 @@ describe('sentinel-claims: a master that returns with its data and is still name
 
   test.each([
     ['no other server answers', 'localhost redis-1 redis-2', ''],
-    ['the Sentinels lack a majority', 'redis-1', 'redis-1'],
+    ['no replica has synced', 'localhost redis-1', 'redis-1'],
   ])('starts as the master when %s', async (_, SENTINELS, SERVERS) => {
-    expect(await startOldMaster({ SENTINELS, SERVERS })).toBeNull();
+    expect(await startOldMaster({ SENTINELS, SERVERS, PRIORITY: '0' })).toBeNull();
   });
 });
