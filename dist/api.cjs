@@ -5,6 +5,7 @@ exports.InfrastructureError = api.InfrastructureError;
 exports.InterruptedError = api.InterruptedError;
 exports.UsageError = api.UsageError;
 exports.check = api.check;
+exports.checkChange = api.checkChange;
 exports.fix = api.fix;
 exports.lint = api.lint;
 exports.run = api.run;

@@ -5,6 +5,701 @@ export type AbortOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
+export type ChangeOptions = {
+  /** A folder with the base's files, or a Git revision whose merge base with HEAD is taken. */
+  readonly base: string;
+  readonly failOn?: "error" | "failure" | "warning" | undefined;
+  /** As `lint --base`: runs nothing. */
+  readonly lintOnly?: boolean | undefined;
+  readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
+  readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly failovers?: number | undefined;
+  /** Requests per second. */
+  readonly rate?: number | undefined;
+  readonly loss?: "any" | "strict" | "window" | undefined;
+  /** A duration with its unit, such as `10s`. */
+  readonly outageBudget?: string | undefined;
+  readonly seed?: number | undefined;
+  /** By default `report`. Runs at the same time need a folder each. */
+  readonly reportDir?: string | undefined;
+  /** Gets each line of progress. If it throws, the run is stopped. */
+  readonly onProgress?: ((line: string) => void) | undefined;
+  /** The path of a plan file, which the other options override. */
+  readonly plan?: string | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly manifests?: ReadonlyArray<string> | string | undefined;
+  readonly chart?: string | undefined;
+  readonly repo?: string | undefined;
+  readonly chartVersion?: string | undefined;
+  readonly values?: ReadonlyArray<string> | string | undefined;
+  readonly set?: ReadonlyArray<string> | string | undefined;
+  /** Any other flag of the plan, without its dashes: `{ 'node-timeout': '2s' }`. */
+  readonly flags?: undefined | {
+    readonly [key: string]: ReadonlyArray<string> | boolean | number | string | undefined;
+  };
+  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** What `run --base` and `lint --base` print with `--json`. */
+export type ChangeResult = {
+  readonly verdict: Verdict;
+  /** Whether the check fails. `fail-on` can block a change whose verdict is a pass. */
+  readonly blocks: boolean;
+  readonly reason: string;
+  /** False when Redis is the same as in the base. */
+  readonly changed: boolean;
+  /** False when the base has no such set-up, or one that cannot be read. */
+  readonly isCompared: boolean;
+  readonly upgradeVerdict: "error" | "fail" | "inconclusive" | "pass" | "skipped";
+  readonly differences: ReadonlyArray<{
+    readonly field: string;
+    /** Null on the side that lacks it. */
+    readonly before: null | string;
+    readonly after: null | string;
+    readonly place: {
+      readonly object: string;
+      readonly file?: string | undefined;
+      readonly line?: number | undefined;
+      readonly template?: string | undefined;
+      readonly value?: string | undefined;
+    };
+  }>;
+  /** Null when lint could not read the set-up. */
+  readonly lint: null | {
+    /** Errors first, then by file and line. */
+    readonly findings: ReadonlyArray<{
+      readonly blocks: boolean;
+      readonly isInBase: boolean;
+      /** The id of the rule. */
+      readonly id: string;
+      readonly severity: Severity;
+      readonly message: string;
+      readonly fix: {
+        readonly summary: string;
+        readonly snippet?: undefined | {
+          readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+          readonly text: string;
+        };
+        readonly place: {
+          readonly object: string;
+          readonly file?: string | undefined;
+          readonly line?: number | undefined;
+          readonly template?: string | undefined;
+          readonly value?: string | undefined;
+        };
+        readonly remedy?: undefined | {
+          readonly id: string;
+          readonly servers: ReadonlyArray<{
+            readonly workload: string;
+            readonly container: string;
+          }>;
+        };
+      };
+      /** The command that would show the effect in a running set-up. */
+      readonly confirm: string;
+      /** For a finding about a client, when two releases are compared: whether the first one lacks it. */
+      readonly isNew?: boolean | undefined;
+    }>;
+    readonly servers: ReadonlyArray<{
+      /** `StatefulSet redis` */
+      readonly workload: string;
+      readonly container: string;
+      readonly kind: "data" | "sentinel";
+      /** Its configuration comes from where the manifests do not show it, so most rules say nothing. */
+      readonly settingsHidden: boolean;
+    }>;
+    /** The findings that an annotation suppresses. */
+    readonly suppressed: ReadonlyArray<LintFinding>;
+    /** What `--only-redis` left out, and the servers that are not supported; one line each. */
+    readonly notes?: ReadonlyArray<string> | undefined;
+    /** No source was named, so the default shipped manifests were read. */
+    readonly isDefaultSource?: true | undefined;
+  };
+  readonly runs: ReadonlyArray<{
+    readonly stage: "fresh-install" | "upgrade";
+    readonly reportDir: string;
+    /** Without what is waived or the base's fault. The stored report keeps the run's own verdict. */
+    readonly report: Report;
+  }>;
+  /** The comparison of the clients' routes, unless it passed. */
+  readonly routes?: undefined | {
+    /** What the check saw, as data, the worst first. Causes match on these; reports leave them out. */
+    readonly symptoms?: ReadonlyArray<{
+      /** `wrote-to-old-master`: a replaced master acknowledged their writes. `routed-to-non-master`: they reach a server that is not the master. */
+      readonly kind: "routed-to-non-master" | "wrote-to-old-master";
+      readonly stays: boolean;
+    } | {
+      readonly kind: "below-quorum";
+      readonly sentinel: string;
+      readonly reaches: number;
+      readonly quorum: number;
+    } | {
+      readonly kind: "bus-protected";
+    } | {
+      readonly kind: "change-refused" | "new-password-rejected" | "replicas-behind-service" | "restart-missing" | "rollout-stuck" | "service-broken" | "setting-kept" | "upgrade-hook-failed";
+    } | {
+      readonly kind: "clients-astray" | "peer-address";
+      readonly pod: string;
+      readonly node: {
+        readonly id: string;
+        readonly pod: null | string;
+      };
+      readonly address: string;
+      readonly right: ReadonlyArray<string> | null;
+    } | {
+      readonly kind: "cluster-state";
+      readonly pod: string;
+      readonly state: null | string;
+    } | {
+      readonly kind: "command-missing";
+    } | {
+      readonly kind: "consumer-stopped";
+      readonly consumer: "group" | "subscription";
+    } | {
+      readonly kind: "counted-repeatedly";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "crash-loop";
+      readonly how: "ended" | "failed" | "memory" | "stopped";
+    } | {
+      readonly kind: "crlf-script";
+      readonly script: string;
+    } | {
+      readonly kind: "decreased-without-restart";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "dials-elsewhere";
+      readonly pod: string;
+      readonly dialled: string;
+      readonly node: {
+        readonly id: string;
+        readonly pod: null | string;
+      };
+      readonly right: ReadonlyArray<string>;
+    } | {
+      readonly kind: "duplicate-value";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "evicted";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "excess-increments";
+      readonly unknown: number;
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "exporter-wrong";
+      readonly up: boolean | null;
+    } | {
+      readonly kind: "follows-itself";
+      readonly pod: string;
+      readonly address: string;
+    } | {
+      readonly kind: "follows-no-master";
+      readonly pod: string;
+      readonly master: string | {
+        readonly id: string;
+        readonly pod: null | string;
+      };
+    } | {
+      readonly kind: "follows-nobody";
+      readonly pod: string;
+      readonly node: {
+        readonly id: string;
+        readonly pod: null | string;
+      };
+    } | {
+      readonly kind: "follows-stranger";
+      readonly pod: string;
+      readonly address: string;
+    } | {
+      readonly kind: "follows-unnamed";
+      readonly pod: string;
+      readonly master: string;
+    } | {
+      readonly kind: "inconsistent-values";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "job-not-done";
+      readonly how: "in-loss-window" | "passed-over" | "started" | "waiting";
+      /** The worker, where only one did that producer's jobs. */
+      readonly workload: null | string;
+    } | {
+      readonly kind: "key-missing";
+      readonly owner: null | string;
+      readonly moved?: true | undefined;
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "knows-no-master";
+      readonly sentinel: string;
+      readonly name: string;
+    } | {
+      readonly kind: "link-down";
+      readonly pod: string;
+      readonly master: string | {
+        readonly id: string;
+        readonly pod: null | string;
+      };
+      readonly link: null | string;
+      /** The address that it connects to matches no live pod. Left out otherwise. */
+      readonly astray?: true | undefined;
+    } | {
+      readonly kind: "listed-replica-only" | "unlisted-replica";
+      readonly pod: string;
+    } | {
+      readonly kind: "listed-twice";
+      readonly sentinel: string;
+      readonly name: string;
+      readonly pod: string;
+      readonly addresses: ReadonlyArray<string>;
+    } | {
+      readonly kind: "lock-held-twice";
+      readonly workload: string;
+      readonly inFault: boolean;
+    } | {
+      readonly kind: "lonely-master";
+      readonly master: string;
+      readonly name: string;
+    } | {
+      readonly kind: "lonely-slots";
+      readonly pod: string;
+      readonly slots: string;
+    } | {
+      readonly kind: "lost";
+      readonly copied: boolean;
+      readonly replaced?: true | undefined;
+      readonly followed?: true | undefined;
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "master-flags";
+      readonly sentinel: string;
+      readonly name: string;
+      readonly flags: ReadonlyArray<string>;
+    } | {
+      readonly kind: "named-astray" | "named-replica";
+      readonly name: string;
+      readonly who: string;
+    } | {
+      readonly kind: "never-seen";
+      readonly server: string;
+    } | {
+      readonly kind: "no-answer";
+      readonly server: string;
+      readonly status: string;
+      readonly error: null | string;
+    } | {
+      readonly kind: "no-master";
+    } | {
+      readonly kind: "no-node-id";
+      readonly pod: string;
+    } | {
+      readonly kind: "no-own-line";
+      readonly pod: string;
+    } | {
+      readonly kind: "no-replicas";
+    } | {
+      readonly kind: "no-sentinel-knows";
+      readonly name: string;
+    } | {
+      readonly kind: "no-slots-assigned";
+    } | {
+      readonly kind: "no-slots-owned";
+    } | {
+      readonly kind: "no-writes-while-degraded";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "no-writes-without-replica";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "node-count";
+      readonly pod: string;
+      readonly knows: number;
+      readonly expected: number;
+    } | {
+      readonly kind: "node-twice";
+      readonly pods: readonly [string, string];
+      readonly id: string;
+    } | {
+      readonly kind: "not-looked-at";
+      readonly server: string;
+      readonly error: null | string;
+    } | {
+      readonly kind: "operator-did-not-form";
+      readonly owner: string;
+    } | {
+      readonly kind: "other-node";
+      readonly pod: string;
+      readonly id: string;
+      readonly was: string;
+      /** The earlier name of its pod, if that was another. */
+      readonly as: null | string;
+    } | {
+      readonly kind: "others-killed" | "slow-server-killed";
+    } | {
+      readonly kind: "outage-after-return";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "outage-before-exit";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "outage-until-ready";
+      readonly service: string;
+      readonly pod: string;
+      readonly forMs: number;
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "outage-until-return";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "own-address";
+      readonly pod: string;
+      readonly own: string;
+      readonly right: ReadonlyArray<string>;
+    } | {
+      readonly kind: "peer-flags";
+      readonly pod: string;
+      readonly node: {
+        readonly id: string;
+        readonly pod: null | string;
+      };
+      readonly flags: ReadonlyArray<string>;
+    } | {
+      readonly kind: "persistent-errors";
+      readonly by?: "replica" | "silence" | undefined;
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "pod-missing";
+      readonly pod: string;
+    } | {
+      readonly kind: "pod-not-ready";
+      readonly pod: string;
+      readonly phase: string;
+      readonly reason: null | string;
+    } | {
+      readonly kind: "pods-disagree";
+      readonly node: {
+        readonly id: string;
+        readonly pod: null | string;
+      };
+      readonly sides: ReadonlyArray<{
+        readonly role: {
+          readonly of: null | {
+            readonly id: string;
+            readonly pod: null | string;
+          };
+        } | {
+          readonly slots: string;
+        };
+        readonly pods: ReadonlyArray<string>;
+      }>;
+    } | {
+      readonly kind: "pods-unlisted";
+      readonly fromUs: number;
+      readonly toUs: number;
+    } | {
+      readonly kind: "probe-outage";
+      /** It recovered `with-redis`, which its own budget does not allow; `at-release` of a silent master; `late`; `never`; or `partly`, with some tries that go on failing. */
+      readonly recovered: "at-release" | "late" | "never" | "partly" | "with-redis";
+      readonly probe: string;
+      readonly lastError: null | string;
+    } | {
+      readonly kind: "replica-count";
+      readonly sentinel: string;
+      readonly name: string;
+      readonly knows: number;
+      readonly there: number;
+      /** Those that lead to no live pod. */
+      readonly astray: ReadonlyArray<string>;
+    } | {
+      readonly kind: "requests-refused";
+      readonly error: string;
+      readonly beforeFault?: true | undefined;
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "rolled-back";
+      readonly seenUs: number;
+      readonly uncounted?: true | undefined;
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "route-lost";
+      readonly workload: string;
+      readonly outcome: "defect" | "elsewhere" | "master" | "mixed" | "refused" | "replica" | "server-error" | "unobserved" | "unreachable" | "unread";
+      readonly place: {
+        readonly object: string;
+        readonly file?: string | undefined;
+        readonly line?: number | undefined;
+        readonly template?: string | undefined;
+        readonly value?: string | undefined;
+      };
+    } | {
+      readonly kind: "same-sentinel-id";
+      readonly sentinels: ReadonlyArray<string>;
+      readonly id: string;
+    } | {
+      readonly kind: "sample-missing";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "sentinel-count";
+      readonly sentinel: string;
+      readonly name: string;
+      readonly knows: number;
+      readonly there: number;
+      /** Those that are none of the live Sentinels. Old versions left it out. */
+      readonly astray?: ReadonlyArray<string> | undefined;
+    } | {
+      readonly kind: "sentinel-unseen";
+      readonly sentinel: null | string;
+      readonly there: number;
+      readonly before: number;
+    } | {
+      readonly kind: "sentinels-disagree";
+      readonly name: string;
+      readonly sides: ReadonlyArray<{
+        readonly by: ReadonlyArray<string>;
+        readonly who: string;
+      }>;
+    } | {
+      readonly kind: "sentinels-unformed";
+    } | {
+      readonly kind: "service-astray";
+      readonly service: string;
+      readonly addresses: ReadonlyArray<string>;
+      readonly pod: string;
+      readonly ips: ReadonlyArray<string>;
+    } | {
+      readonly kind: "service-refuses";
+      readonly service: string;
+    } | {
+      readonly kind: "slots-claimed-twice";
+      readonly pods: readonly [string, string];
+      readonly slots: string;
+    } | {
+      readonly kind: "slots-elsewhere";
+      readonly pod: string;
+      readonly slots: string;
+      /** Where its CLUSTER SLOTS leads; null: nowhere. */
+      readonly node: null | {
+        readonly id: string;
+        readonly pod: null | string;
+      };
+    } | {
+      readonly kind: "slots-unclaimed";
+      readonly slots: string;
+    } | {
+      readonly kind: "slots-unknown";
+      readonly pod: string;
+      readonly slots: string;
+    } | {
+      readonly kind: "space-in-address";
+    } | {
+      readonly kind: "split-brain";
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "tilt";
+      readonly sentinel: string;
+    } | {
+      readonly kind: "too-few-before";
+      readonly acknowledged: number;
+      readonly atUs?: number | undefined;
+    } | {
+      readonly kind: "too-few-masters" | "too-many-masters";
+      readonly pods: ReadonlyArray<string>;
+      readonly wanted: number;
+    } | {
+      readonly kind: "too-few-replicas";
+      readonly now: number;
+      readonly before: number;
+    } | {
+      readonly kind: "too-few-servers";
+    } | {
+      readonly kind: "two-roles";
+      readonly pod: string;
+      readonly info: string;
+      readonly flags: ReadonlyArray<string>;
+    } | {
+      readonly kind: "unformed";
+    } | {
+      readonly kind: "unreachable";
+      readonly server: string;
+      readonly ready: boolean;
+      readonly error: null | string;
+    } | {
+      readonly kind: "unreadable";
+      readonly server: string;
+      readonly error: null | string;
+    } | {
+      readonly kind: "unreplicated";
+      readonly node: {
+        readonly id: string;
+        readonly pod: null | string;
+      };
+      readonly slots: string;
+      readonly before: number;
+    } | {
+      readonly kind: "work-stood-still";
+      readonly workload: string;
+      readonly role: "contender" | "producer" | "worker";
+      /** It resumed only after the silent master was released. */
+      readonly afterRelease?: boolean | undefined;
+    } | {
+      readonly kind: "workload-down";
+      /** `back-off`: it has not been started again since Redis recovered. `crashing`: it has exited since then too. `not-ready`: it runs and is not ready. `refused`: Redis still refuses its commands. */
+      readonly how: "back-off" | "crashing" | "job-failed" | "not-ready" | "refused";
+      /** With `refused`: the reply's code, such as `NOAUTH`. */
+      readonly error?: string | undefined;
+      readonly workload: string;
+      readonly place?: undefined | {
+        readonly object: string;
+        readonly file?: string | undefined;
+        readonly line?: number | undefined;
+        readonly template?: string | undefined;
+        readonly value?: string | undefined;
+      };
+    } | {
+      readonly kind: "writes-refused";
+      readonly error: "MISCONF" | "NOREPLICAS" | "OOM";
+    }> | undefined;
+    /** For the `host-stall` step: the periods that a failure depends on. Not in reports. */
+    readonly dependsOnHost?: ReadonlyArray<{
+      readonly kind: "cpu-pressure";
+      readonly period: {
+        readonly fromUs: number;
+        readonly toUs: number;
+      };
+      readonly process: "app" | "node";
+    } | {
+      readonly kind: "deadline";
+      readonly period: {
+        readonly fromUs: number;
+        readonly toUs: number;
+      };
+      readonly slackMs: number;
+    } | {
+      readonly kind: "outage";
+      readonly gaps: ReadonlyArray<{
+        readonly fromUs: number;
+        readonly toUs: number;
+      }>;
+      readonly budgetMs: number;
+      /** The host's stalls and those of the load's own app. */
+      readonly stalls: ReadonlyArray<{
+        readonly fromUs: number;
+        readonly toUs: number;
+        readonly share: number;
+      }>;
+    } | {
+      readonly kind: "share";
+      readonly period: {
+        readonly fromUs: number;
+        readonly toUs: number;
+      };
+      readonly share: number;
+      readonly name: string;
+    }> | undefined;
+    /** For the `missing-evidence` step: what the result depends on and the run lacks. Not in reports. */
+    readonly missingEvidence?: string | undefined;
+    /** What the check noticed on the side. Reports list these as warnings, not here. */
+    readonly risks?: ReadonlyArray<{
+      readonly id: "hanging-connection" | "liveness-probe-failing" | "sentinel-reset" | "slow-endpoint-switch" | "stale-announced-address" | "stale-reads" | "stale-sentinel-replicas" | "unrelated-disruption" | "worker-pod-idle" | "workload-restarted";
+      readonly message: string;
+    }> | undefined;
+    /** What the check left out. Reports list these under `notJudged`, not here. */
+    readonly exemptions?: ReadonlyArray<{
+      readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-unknown" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded";
+      readonly subject: {
+        readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
+        readonly name: string;
+      };
+      readonly reason: string;
+    }> | undefined;
+    readonly id: CheckId;
+    readonly verdict: "fail" | "inconclusive" | "pass";
+    readonly expected: string;
+    readonly observed: string;
+    readonly headline?: string | undefined;
+    readonly evidence: ReadonlyArray<string>;
+    readonly diagnostics?: ReadonlyArray<{
+      readonly kind: "address" | "blocked" | "errors" | "exit" | "sync";
+      readonly summary: string;
+      readonly lines: ReadonlyArray<string>;
+    }> | undefined;
+    readonly faultId?: string | undefined;
+    readonly client?: string | undefined;
+    readonly probe?: string | undefined;
+    readonly subjects?: ReadonlyArray<{
+      readonly kind: "channel" | "group" | "page" | "probe" | "worker" | "workload";
+      readonly name: string;
+    }> | undefined;
+    readonly doubt?: "ambiguous" | "election" | "stall" | "unobserved" | undefined;
+    readonly cause?: undefined | {
+      readonly id: string;
+    };
+    readonly why?: string | undefined;
+    readonly explanation?: string | undefined;
+    readonly fix?: undefined | {
+      readonly summary: string;
+      readonly snippet?: undefined | {
+        readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+        readonly text: string;
+      };
+      readonly place?: undefined | {
+        readonly object: string;
+        readonly file?: string | undefined;
+        readonly line?: number | undefined;
+        readonly template?: string | undefined;
+        readonly value?: string | undefined;
+      };
+      readonly remedy?: undefined | {
+        readonly id: string;
+        readonly servers: ReadonlyArray<{
+          readonly workload: string;
+          readonly container: string;
+        }>;
+      };
+    };
+    readonly note?: string | undefined;
+    readonly adjustments?: ReadonlyArray<{
+      readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "repeat";
+      readonly from: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
+      readonly to: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
+    }> | undefined;
+    readonly contradiction?: "possible" | "sure" | undefined;
+    readonly dataLoss?: "allowed" | "unexplained" | undefined;
+    readonly unanswered?: boolean | undefined;
+    readonly starved?: boolean | undefined;
+    readonly decidedBy?: string | undefined;
+    readonly expectedRed?: boolean | undefined;
+    readonly asPlanned?: boolean | undefined;
+  };
+  /** The ids of the runs' warnings that the base has too. */
+  readonly warningsOfBase: ReadonlyArray<string>;
+  readonly notes: ReadonlyArray<{
+    readonly level: "notice" | "warning";
+    readonly title: string;
+    readonly text: string;
+    readonly file?: string | undefined;
+    readonly isWaiver?: true | undefined;
+    /** Whether a part of the change went untested. */
+    readonly isGap?: true | undefined;
+    /** The text may quote an input with a secret, which a CI system masks in no file. */
+    readonly quotesInput?: true | undefined;
+  }>;
+  readonly waysThrough: ReadonlyArray<{
+    readonly text: string;
+    readonly snippet?: undefined | {
+      readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+      readonly text: string;
+    };
+    readonly place?: undefined | {
+      readonly object: string;
+      readonly file?: string | undefined;
+      readonly line?: number | undefined;
+      readonly template?: string | undefined;
+      readonly value?: string | undefined;
+    };
+  }>;
+};
+
 /** The base class of this tool's errors. A message says what was tried, on what, what was expected, what happened, and the next step. The original error is the `cause`. */
 export declare class ChaosError extends Error {
   constructor(message?: string | undefined, options?: {
@@ -361,6 +1056,11 @@ export type Report = {
       readonly name: string;
       readonly text: string;
     }> | undefined;
+    readonly claimStandIns?: ReadonlyArray<{
+      readonly kind: "claim";
+      readonly name: string;
+      readonly text: string;
+    }> | undefined;
     readonly loweredRequests?: string | undefined;
     readonly redisService?: undefined | {
       readonly name: string;
@@ -413,6 +1113,7 @@ export type Report = {
     };
     readonly zone?: string | undefined;
     readonly mode: "drifted" | "promoted" | "restarted" | "unrecovered" | "wiped";
+    readonly joint?: boolean | undefined;
     readonly handover?: boolean | undefined;
     readonly missed?: boolean | undefined;
     readonly removed?: boolean | undefined;
@@ -810,6 +1511,7 @@ export type Report = {
         readonly pauseMs: number;
         readonly mustFail: ReadonlyArray<CheckId>;
         readonly overlap?: boolean | undefined;
+        readonly when?: "gone" | "promoted" | "returned" | undefined;
       }> | undefined;
       readonly repetitions?: number | undefined;
       readonly minutes?: null | number | undefined;
@@ -824,6 +1526,7 @@ export type Report = {
       readonly toValues?: ReadonlyArray<string> | undefined;
       readonly toSet?: ReadonlyArray<string> | undefined;
       readonly fromBase?: boolean | undefined;
+      readonly skipsOwnRestart?: boolean | undefined;
       readonly toLogin?: undefined | {
         readonly auth?: undefined | {
           readonly kind: "env";
@@ -1353,6 +2056,9 @@ export type Warning = {
 
 /** Judges the evidence in a report folder again, offline. Rejects with a UsageError when the folder holds no report. */
 export declare function check(reportDir: string, options?: AbortOptions): Promise<Report>;
+
+/** The check of a pull request, as `run --base`. Resolves whatever the verdict. It changes the working folder while it reads the base, so no other call may overlap it. */
+export declare function checkChange(options: ChangeOptions): Promise<ChangeResult>;
 
 /** Patches what lint and a run find, verifies the patch and writes it to the report folder. Resolves whatever the verdict, and rejects with a UsageError for bad input. */
 export declare function fix(options: FixOptions): Promise<FixResult>;
