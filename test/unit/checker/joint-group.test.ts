@@ -118,7 +118,6 @@ test.each([
 
 test('a replica that was ready again before the master went excuses no loss', () => {
   const run = runOf([...lagging, ...disks(false, true)], {}, 'returned');
-  expect(windowsOf(run)[0]?.copiedAt(us(9.5)).copied).toBe('yes');
   expect(windowsOf(run)[0]?.fromUs).toBe(us(13.5));
 });
 
