@@ -189,6 +189,7 @@ const plainDirectives = new Map(
 const unusual = [
   'replica-priority 0',
   'replica-read-only no',
+  'min-replicas-to-write 2',
   'cluster-replica-no-failover yes',
   'cluster-preferred-endpoint-type unknown-endpoint',
   'cluster-config-file other.conf',
