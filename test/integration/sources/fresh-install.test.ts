@@ -33,11 +33,15 @@ test(
   options,
   async () => {
     const report = await upgradeOf(fixThatNeverArrives, 'fail');
-    expect(redChecks(report)).toEqual(['settings-applied']);
+    // The stored report also has the base's slow failover, which precedes the upgrade.
+    expect(redChecks(report)).toEqual(['outage-within-budget', 'settings-applied']);
     expect(finding(report, 'settings-applied').observed).toMatch(
       /down-after-milliseconds mymaster is still 30000 .* 2000 .*\/data\/sentinel\.conf/,
     );
-    expect(report.plan.faults.failovers).toBe(1);
+    expect(report.plan.faults.steps?.map(({ fault }) => fault)).toEqual([
+      'master-delete',
+      'upgrade',
+    ]);
   },
 );
 
