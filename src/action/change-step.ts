@@ -1,5 +1,5 @@
 /** The Action with `base`: runs the required check, and publishes its result. */
-import { requireBase } from '../change/base-checkout.ts';
+import { requireBase } from '../change/base/base-checkout.ts';
 import { checkChange } from '../change/check-change.ts';
 import type { Runner } from '../change/context.ts';
 import type { ChangeResult, WayThrough } from '../change/result.ts';

@@ -4,11 +4,11 @@ import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { UsageError } from '../model/errors.ts';
 import { pathKind } from '../platform/files.ts';
 import { planFrom } from '../source/plan-from.ts';
-import { inBase, requireBase } from './base-checkout.ts';
-import { resolveBaseDependencies } from './base-dependencies.ts';
+import { inBase, requireBase } from './base/base-checkout.ts';
+import { resolveBaseDependencies } from './base/base-dependencies.ts';
+import { isRevision, openGitBase } from './base/git-base.ts';
 import { checkChange } from './check-change.ts';
 import type { ChangeRequest, Runner } from './context.ts';
-import { isRevision, openGitBase } from './git-base.ts';
 import type { ChangeResult } from './result.ts';
 
 type RefRequest = Pick<ChangeRequest, 'base' | 'planPath' | 'source' | 'failOn'>;

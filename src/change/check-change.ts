@@ -3,8 +3,10 @@ import { UsageError } from '../model/errors.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import { hasUpgrade } from '../source/upgrade/upgraded-plan.ts';
-import { haveRoutesChanged } from './changed-routes.ts';
-import { type Comparison, compareWithBase } from './compare-with-base.ts';
+import { haveRoutesChanged } from './compare/changed-routes.ts';
+import { type Comparison, compareWithBase } from './compare/compare-with-base.ts';
+import { atChangedValue, differencesOf } from './compare/differences.ts';
+import { secondRedis } from './compare/second-redis.ts';
 import {
   type Block,
   type ChangeContext,
@@ -13,13 +15,11 @@ import {
   type Runner,
   type RunningContext,
 } from './context.ts';
-import { atChangedValue, differencesOf } from './differences.ts';
-import { gateRun } from './gate.ts';
-import { gateLint, type LintedChange, lintChange } from './lint-change.ts';
 import type { ChangeResult } from './result.ts';
-import { routesStep } from './routes-step.ts';
-import { secondRedis } from './second-redis.ts';
-import { upgradeStep } from './upgrade-step.ts';
+import { gateRun } from './steps/gate.ts';
+import { gateLint, type LintedChange, lintChange } from './steps/lint-change.ts';
+import { routesStep } from './steps/routes-step.ts';
+import { upgradeStep } from './steps/upgrade-step.ts';
 
 /**
  * No fault for a change that leaves Redis as it is; otherwise lint, the plan's run, the clients'

@@ -6,7 +6,7 @@ import type { Verdict } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import type { ChangeRun, Note, WayThrough } from './result.ts';
-import type { Ran } from './upgrade-runs.ts';
+import type { Ran } from './steps/upgrade-runs.ts';
 
 export interface ChangeRequest {
   /** The folder that has the base's files. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { withoutDrawn } from '../../../src/change/drawn-values.ts';
+import { withoutDrawn } from '../../../src/change/compare/drawn-values.ts';
 import { ImageGoneError, InfrastructureError } from '../../../src/model/errors.ts';
 import { cronJob, externalSecret, ignoring, secret, server } from '../lint/releases.ts';
 import { base, type Files, pullRequest, redis, workflow } from './pull-request.ts';

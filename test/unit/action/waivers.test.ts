@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { predictedCauses, reviewUpgrade } from '../../../src/change/waivers.ts';
+import { predictedCauses, reviewUpgrade } from '../../../src/change/steps/waivers.ts';
 import { compose } from '../../../src/checker/compose.ts';
 import { releaseRules } from '../../../src/lint/rules/release.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { runUpgrade } from '../../../src/change/upgrade-runs.ts';
+import { runUpgrade } from '../../../src/change/steps/upgrade-runs.ts';
 import { failuresOf } from '../../../src/fix/trial.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { FaultName } from '../../../src/model/fault.ts';

@@ -1,26 +1,26 @@
 /** What a change does to the deployed objects, for a reader. No verdict depends on it. */
 import { Document, stringify } from 'yaml';
-import { ignoreAnnotation } from '../kube/ignore-annotation.ts';
-import { chartOriginOf, objectName, type ValueChanges } from '../kube/manifest-source.ts';
-import { placeOf } from '../kube/place.ts';
-import { isComparison } from '../lint/catalogue.ts';
-import { asMap, asText, fieldAt, isMap } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube/kube-object.ts';
-import { redactionMark } from '../model/text/hidden-values.ts';
-import type { Place } from '../model/verdict/fix.ts';
-import type { YamlPath } from '../model/yaml/document.ts';
-import { alignment } from '../patch/alignment.ts';
-import { showsSecret } from '../patch/diff.ts';
-import { differences } from '../patch/side-effects.ts';
-import { redactor } from '../redact/redact.ts';
-import { secretNodes } from '../redact/secret-lines.ts';
-import { secretsOf } from '../redact/secrets.ts';
-import { leavesOf } from '../source/gitops/values.ts';
-import { isWorkload } from '../source/select/source-index.ts';
-import { isCommonDirective } from '../source/server/directive-names.ts';
-import type { Source } from '../source/source.ts';
-import type { ChangeFinding, Difference } from './result.ts';
-import { wholeOf } from './waivers.ts';
+import { ignoreAnnotation } from '../../kube/ignore-annotation.ts';
+import { chartOriginOf, objectName, type ValueChanges } from '../../kube/manifest-source.ts';
+import { placeOf } from '../../kube/place.ts';
+import { isComparison } from '../../lint/catalogue.ts';
+import { asMap, asText, fieldAt, isMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { redactionMark } from '../../model/text/hidden-values.ts';
+import type { Place } from '../../model/verdict/fix.ts';
+import type { YamlPath } from '../../model/yaml/document.ts';
+import { alignment } from '../../patch/alignment.ts';
+import { showsSecret } from '../../patch/diff.ts';
+import { differences } from '../../patch/side-effects.ts';
+import { redactor } from '../../redact/redact.ts';
+import { secretNodes } from '../../redact/secret-lines.ts';
+import { secretsOf } from '../../redact/secrets.ts';
+import { leavesOf } from '../../source/gitops/values.ts';
+import { isWorkload } from '../../source/select/source-index.ts';
+import { isCommonDirective } from '../../source/server/directive-names.ts';
+import type { Source } from '../../source/source.ts';
+import type { ChangeFinding, Difference } from '../result.ts';
+import { wholeOf } from '../steps/waivers.ts';
 
 type Objects = readonly KubeObject[];
 

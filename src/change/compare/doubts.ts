@@ -1,11 +1,11 @@
 /** Why a pull request may change a run although the plan and the set-up look the same. */
 import { glob, readdir, readFile } from 'node:fs/promises';
 import { isAbsolute, join, normalize } from 'node:path';
-import { filesSet } from '../kube/helm/chart-values.ts';
-import type { Plan } from '../model/plan.ts';
-import { pathKind } from '../platform/files.ts';
-import { commitOf } from './base-checkout.ts';
-import type { ChangeContext } from './context.ts';
+import { filesSet } from '../../kube/helm/chart-values.ts';
+import type { Plan } from '../../model/plan.ts';
+import { pathKind } from '../../platform/files.ts';
+import { commitOf } from '../base/base-checkout.ts';
+import type { ChangeContext } from '../context.ts';
 import { certificateFiles } from './setup-digest.ts';
 
 /** Why the two checkouts cannot be compared at all; null when they can. */

@@ -1,4 +1,4 @@
-import type { AssertPlan } from '../model/plan.ts';
+import type { AssertPlan } from '../../model/plan.ts';
 
 const strictestFirst = ['strict', 'window', 'any'];
 

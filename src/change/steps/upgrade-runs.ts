@@ -8,15 +8,15 @@ import {
   reachedRollout,
   staysBrokenAfterFailover,
   withoutFailover,
-} from '../fix/failover-first.ts';
-import { hasStarted } from '../fix/rollout.ts';
-import { failuresOf, withoutFindings } from '../fix/trial.ts';
-import { UsageError } from '../model/errors.ts';
-import type { Plan } from '../model/plan.ts';
-import type { Report } from '../model/report.ts';
-import { type CheckId, checkTraits } from '../model/verdict/checks.ts';
-import type { Finding } from '../model/verdict/finding.ts';
-import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
+} from '../../fix/failover-first.ts';
+import { hasStarted } from '../../fix/rollout.ts';
+import { failuresOf, withoutFindings } from '../../fix/trial.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { Plan } from '../../model/plan.ts';
+import type { Report } from '../../model/report.ts';
+import { type CheckId, checkTraits } from '../../model/verdict/checks.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { PlannedUpgrade } from '../../run/upgrade-from-base.ts';
 
 export interface Ran {
   readonly report: Report;

@@ -1,8 +1,8 @@
 import { readdir, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { UsageError } from '../model/errors.ts';
-import { pathKind } from '../platform/files.ts';
-import { runProcess } from '../platform/process.ts';
+import { UsageError } from '../../model/errors.ts';
+import { pathKind } from '../../platform/files.ts';
+import { runProcess } from '../../platform/process.ts';
 
 /** @throws UsageError for a folder that cannot be a checkout of the base branch */
 export async function requireBase(label: string, base: string): Promise<void> {

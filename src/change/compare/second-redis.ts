@@ -1,9 +1,9 @@
-import { objectName } from '../kube/manifest-source.ts';
-import type { KubeObject } from '../model/kube/kube-object.ts';
-import { separateSetups } from '../source/parts/declared-setups.ts';
-import { serverWorkloads } from '../source/parts/workloads.ts';
-import { indexWhole } from '../source/select/left-out.ts';
-import type { Source } from '../source/source.ts';
+import { objectName } from '../../kube/manifest-source.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { separateSetups } from '../../source/parts/declared-setups.ts';
+import { serverWorkloads } from '../../source/parts/workloads.ts';
+import { indexWhole } from '../../source/select/left-out.ts';
+import type { Source } from '../../source/source.ts';
 
 export interface SecondRedis {
   /** Selects the servers that the base has too. */

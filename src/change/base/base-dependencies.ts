@@ -8,18 +8,18 @@ import {
   type Dependency,
   dependenciesIn,
   fetchChart,
-} from '../kube/helm/chart-source.ts';
-import { chartView } from '../kube/helm/chart-view.ts';
-import type { Helm } from '../kube/helm/helm-program.ts';
-import { describeError, UsageError } from '../model/errors.ts';
-import { isReleaseFile } from '../model/release-file.ts';
-import { confinedPath } from '../platform/confined-path.ts';
-import { listFolder, pathKind } from '../platform/files.ts';
-import { findOnPath } from '../platform/find-on-path.ts';
-import { privateFolder } from '../platform/private-folder.ts';
-import { releasesIn } from '../source/gitops/find-releases.ts';
-import { checkoutsAround, Repository } from '../source/gitops/repository.ts';
-import { outsideReference } from '../source/render/outside-references.ts';
+} from '../../kube/helm/chart-source.ts';
+import { chartView } from '../../kube/helm/chart-view.ts';
+import type { Helm } from '../../kube/helm/helm-program.ts';
+import { describeError, UsageError } from '../../model/errors.ts';
+import { isReleaseFile } from '../../model/release-file.ts';
+import { confinedPath } from '../../platform/confined-path.ts';
+import { listFolder, pathKind } from '../../platform/files.ts';
+import { findOnPath } from '../../platform/find-on-path.ts';
+import { privateFolder } from '../../platform/private-folder.ts';
+import { releasesIn } from '../../source/gitops/find-releases.ts';
+import { checkoutsAround, Repository } from '../../source/gitops/repository.ts';
+import { outsideReference } from '../../source/render/outside-references.ts';
 
 interface Subchart {
   readonly name: string;

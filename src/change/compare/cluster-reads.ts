@@ -1,14 +1,14 @@
 /** What a chart may render only in an upgrade or on a cluster, so that no comparison of objects shows it. */
 import { basename } from 'node:path';
-import type { FileTexts } from '../kube/helm/chart-files.ts';
-import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { FileTexts } from '../../kube/helm/chart-files.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import {
   inputsOf,
   readsCluster,
   readTemplates,
   templateOf,
-} from '../source/render/template-inputs.ts';
-import { destructiveCommands } from '../source/select/left-out.ts';
+} from '../../source/render/template-inputs.ts';
+import { destructiveCommands } from '../../source/select/left-out.ts';
 
 /**
  * The texts and the values of each template that reads the cluster and may bear on Redis.

@@ -1,9 +1,9 @@
 /** Whether a run blocks the change, and what to do then where no waiver applies. */
-import { describeError, UsageError } from '../model/errors.ts';
-import type { Verdict } from '../model/verdict/verdict.ts';
-import { isInterrupted } from '../run/run.ts';
-import type { Block, ChangeContext } from './context.ts';
-import type { ChangeRun } from './result.ts';
+import { describeError, UsageError } from '../../model/errors.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
+import { isInterrupted } from '../../run/run.ts';
+import type { Block, ChangeContext } from '../context.ts';
+import type { ChangeRun } from '../result.ts';
 
 const wayAfter: Readonly<Record<Verdict, string>> = {
   fail: 'Apply the fix, because a waiver covers only the upgrade. Or state in the plan what you accept for good, as with assert.outageBudget, assert.mustFail or, for a cache, assert.loss.',

@@ -1,21 +1,21 @@
 /** Compares the clients' routes on fresh installs of both sides of a pull request. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { routeResults, routeText, triedClients } from '../checker/applications/routes.ts';
-import { compareRoutes, needsBaseRoutes } from '../checker/compare-routes.ts';
-import { brokenRoutes, mixedRoutes, needlessPasswords } from '../checker/warnings/routes.ts';
-import { ignoreLine, reasonPlaceholder } from '../kube/ignore-annotation.ts';
-import { stateOf } from '../model/application/routes.ts';
-import { ImageGoneError, UsageError } from '../model/errors.ts';
-import type { RunEvent } from '../model/event.ts';
-import type { Plan } from '../model/plan.ts';
-import { yaml } from '../model/verdict/fix.ts';
-import { emptySource, type PlanSource } from '../plan/plan-source.ts';
-import { routeLines } from '../report/tables/route-table.ts';
-import { planFrom } from '../source/plan-from.ts';
-import { openReportFolder } from '../stored/report-folder.ts';
-import { inBase } from './base-checkout.ts';
-import type { Block, Runner, RunningContext } from './context.ts';
+import { routeResults, routeText, triedClients } from '../../checker/applications/routes.ts';
+import { compareRoutes, needsBaseRoutes } from '../../checker/compare-routes.ts';
+import { brokenRoutes, mixedRoutes, needlessPasswords } from '../../checker/warnings/routes.ts';
+import { ignoreLine, reasonPlaceholder } from '../../kube/ignore-annotation.ts';
+import { stateOf } from '../../model/application/routes.ts';
+import { ImageGoneError, UsageError } from '../../model/errors.ts';
+import type { RunEvent } from '../../model/event.ts';
+import type { Plan } from '../../model/plan.ts';
+import { yaml } from '../../model/verdict/fix.ts';
+import { emptySource, type PlanSource } from '../../plan/plan-source.ts';
+import { routeLines } from '../../report/tables/route-table.ts';
+import { planFrom } from '../../source/plan-from.ts';
+import { openReportFolder } from '../../stored/report-folder.ts';
+import { inBase } from '../base/base-checkout.ts';
+import type { Block, Runner, RunningContext } from '../context.ts';
 import { blockAfter, isBlocking } from './gate.ts';
 
 const stage = 'comparison of routes';

@@ -7,19 +7,19 @@ import {
   ignoreAnnotation,
   ignoreLine,
   reasonPlaceholder,
-} from '../kube/ignore-annotation.ts';
-import { type ChartOrigin, chartOriginOf, objectName } from '../kube/manifest-source.ts';
-import { placeOf } from '../kube/place.ts';
-import { podTemplatePath } from '../kube/pod-template.ts';
-import { isCustomResource } from '../kube/scope.ts';
-import { serverRules } from '../lint/catalogue.ts';
-import type { LintFinding, LintResult } from '../lint/result.ts';
-import { asMap, valueAt } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube/kube-object.ts';
-import { type Place, yaml } from '../model/verdict/fix.ts';
-import { owningChart } from '../patch/writers/values/names.ts';
-import { placeText } from '../report/text/fix-text.ts';
-import type { WayThrough } from './result.ts';
+} from '../../kube/ignore-annotation.ts';
+import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { placeOf } from '../../kube/place.ts';
+import { podTemplatePath } from '../../kube/pod-template.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { serverRules } from '../../lint/catalogue.ts';
+import type { LintFinding, LintResult } from '../../lint/result.ts';
+import { asMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { type Place, yaml } from '../../model/verdict/fix.ts';
+import { owningChart } from '../../patch/writers/values/names.ts';
+import { placeText } from '../../report/text/fix-text.ts';
+import type { WayThrough } from '../result.ts';
 
 const opening = 'Fix the change. If you have prepared for it or accept its effect,';
 

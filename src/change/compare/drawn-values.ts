@@ -1,4 +1,4 @@
-import { asList, asMap, isMap } from '../model/json-value.ts';
+import { asList, asMap, isMap } from '../../model/json-value.ts';
 
 /** Splits a text into lines, and then a line into words. Base64 stays one word. */
 const separators = [/\n/, /([^\w+/=]+)/];

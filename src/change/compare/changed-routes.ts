@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { SetupPlan } from '../model/plan.ts';
-import { secretEntries } from '../source/login/secret.ts';
-import { serverWorkloads } from '../source/parts/workloads.ts';
-import { type Client, counterpartOf, defectOf, type Login } from '../source/routes/route.ts';
-import { routingAround } from '../source/routes/routing.ts';
-import type { Source } from '../source/source.ts';
+import type { SetupPlan } from '../../model/plan.ts';
+import { secretEntries } from '../../source/login/secret.ts';
+import { serverWorkloads } from '../../source/parts/workloads.ts';
+import { type Client, counterpartOf, defectOf, type Login } from '../../source/routes/route.ts';
+import { routingAround } from '../../source/routes/routing.ts';
+import type { Source } from '../../source/source.ts';
 
 /** Whether a client that can be tried would send something else than in the base, or elsewhere. */
 export function haveRoutesChanged(head: Source, base: Source, setup: SetupPlan): boolean {

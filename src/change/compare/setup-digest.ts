@@ -1,25 +1,30 @@
 import { resolve } from 'node:path';
-import { chartFiles, type FileContext, filesDigest, pathDigest } from '../kube/helm/chart-files.ts';
-import { filesSet } from '../kube/helm/chart-values.ts';
-import type { Release } from '../kube/helm/release.ts';
-import { objectName } from '../kube/manifest-source.ts';
-import { blockedRoutes } from '../lint/rules/lost-access.ts';
-import { subjectsOf } from '../lint/subject.ts';
-import { asMap } from '../model/json-value.ts';
-import type { KubeObject } from '../model/kube/kube-object.ts';
-import type { Plan, SetupStep } from '../model/plan.ts';
-import { isShipped } from '../model/plan.ts';
-import { allowingHelmfile, isReleaseFile } from '../model/release-file.ts';
-import { remarksOfKind } from '../model/remark.ts';
-import { sourceFieldIds } from '../plan/source-fields.ts';
-import { pathKind } from '../platform/files.ts';
-import { releasesIn } from '../source/gitops/find-releases.ts';
-import { Repository } from '../source/gitops/repository.ts';
-import { planFrom } from '../source/plan-from.ts';
-import { destructiveWorkloads, relatedLeftOut } from '../source/select/left-out.ts';
-import { textsIn } from '../source/select/source-index.ts';
-import { objectsOf, type Where } from '../source/source.ts';
-import { isEncryptedSecret } from '../source/stand-ins/declared-secrets.ts';
+import {
+  chartFiles,
+  type FileContext,
+  filesDigest,
+  pathDigest,
+} from '../../kube/helm/chart-files.ts';
+import { filesSet } from '../../kube/helm/chart-values.ts';
+import type { Release } from '../../kube/helm/release.ts';
+import { objectName } from '../../kube/manifest-source.ts';
+import { blockedRoutes } from '../../lint/rules/lost-access.ts';
+import { subjectsOf } from '../../lint/subject.ts';
+import { asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Plan, SetupStep } from '../../model/plan.ts';
+import { isShipped } from '../../model/plan.ts';
+import { allowingHelmfile, isReleaseFile } from '../../model/release-file.ts';
+import { remarksOfKind } from '../../model/remark.ts';
+import { sourceFieldIds } from '../../plan/source-fields.ts';
+import { pathKind } from '../../platform/files.ts';
+import { releasesIn } from '../../source/gitops/find-releases.ts';
+import { Repository } from '../../source/gitops/repository.ts';
+import { planFrom } from '../../source/plan-from.ts';
+import { destructiveWorkloads, relatedLeftOut } from '../../source/select/left-out.ts';
+import { textsIn } from '../../source/select/source-index.ts';
+import { objectsOf, type Where } from '../../source/source.ts';
+import { isEncryptedSecret } from '../../source/stand-ins/declared-secrets.ts';
 import { clusterReads } from './cluster-reads.ts';
 
 export interface DigestContext extends FileContext {

@@ -1,13 +1,17 @@
 /** Which failures of the upgrade a pull request accepts. A waiver ends when the base has it too. */
-import type { CauseId } from '../checker/causes/catalogue.ts';
-import { mayClear, reasonOf } from '../checker/excuses.ts';
-import { type IgnoreEntry, ignoreEntries, reasonPlaceholder } from '../kube/ignore-annotation.ts';
-import type { KubeObject } from '../model/kube/kube-object.ts';
-import type { Report } from '../model/report.ts';
-import { type CheckId, checkIds, checkTraits } from '../model/verdict/checks.ts';
-import type { Finding } from '../model/verdict/finding.ts';
-import type { Verdict } from '../model/verdict/verdict.ts';
-import type { Source } from '../source/source.ts';
+import type { CauseId } from '../../checker/causes/catalogue.ts';
+import { mayClear, reasonOf } from '../../checker/excuses.ts';
+import {
+  type IgnoreEntry,
+  ignoreEntries,
+  reasonPlaceholder,
+} from '../../kube/ignore-annotation.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Report } from '../../model/report.ts';
+import { type CheckId, checkIds, checkTraits } from '../../model/verdict/checks.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
+import type { Source } from '../../source/source.ts';
 
 const startsEmpty: readonly CauseId[] = [
   'empty-after-upgrade',
