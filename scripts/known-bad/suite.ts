@@ -7,10 +7,10 @@
  */
 import { mkdirSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { entries } from './known-bad/entries.ts';
-import { type SuiteOptions, startSuite } from './known-bad/run.ts';
-import { rowTable } from './known-bad/table.ts';
-import { openLabRuns, placeIn } from './measure/lab-runs.ts';
+import { openLabRuns, placeIn } from '../measure/lab-runs.ts';
+import { entries } from './entries.ts';
+import { type SuiteOptions, startSuite } from './run.ts';
+import { rowTable } from './table.ts';
 
 const own = process.argv.slice(2);
 const separator = own.indexOf('--');

@@ -1,7 +1,7 @@
 /** `npm run known-bad`: generates manifests/known-bad from the shipped manifests and the table of edits. */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { knownBadFiles, knownBadFolder } from './known-bad/manifests.ts';
+import { knownBadFiles, knownBadFolder } from './manifests.ts';
 
 const files = knownBadFiles();
 mkdirSync(knownBadFolder, { recursive: true });
