@@ -7,6 +7,7 @@ import { ofKind, type RunIndex } from '../run-index.ts';
 const ofLostData = [
   'master-without-persistence',
   'only-copy-not-persisted',
+  'no-copy-persisted',
   'master-restarted-empty',
   'empty-replica-promoted',
   'all-copies-stopped',

@@ -20,7 +20,7 @@ import { findWhatStops, ofServers, without } from '../declared.ts';
 import { withoutSurge } from '../lifecycle/surge.ts';
 import { differenceText } from '../topology/promoted-replica.ts';
 import { lostBeforeMasterEnded } from './loss-timing.ts';
-import { missingPersistence } from './persistence.ts';
+import { missingPersistence, stopsAllCopies } from './persistence.ts';
 
 export const writeChecks = ['counter-continuity', 'linearizable', 'jobs-processed'] as const;
 const checks = [...writeChecks, 'data-kept'] as const;
@@ -232,6 +232,16 @@ export const dataLossCauses = [
     evidence: 'A shard of one server came back empty',
     explanation: 'The server came back empty, and there is no other copy',
     matches: (_, context) => context.wiped && isOnlyCopy(context),
+    fix: persist,
+    narrow: missingPersistence,
+  },
+  {
+    id: 'no-copy-persisted',
+    checks,
+    evidence: 'The fault stopped all servers of a shard, and its master had no claim',
+    explanation: 'All copies stopped at once, and the data was on no volume that outlives a pod',
+    matches: (_, { fault, wiped, persistence }) =>
+      wiped && fault !== null && stopsAllCopies(fault) && persistence?.hasClaim === false,
     fix: persist,
     narrow: missingPersistence,
   },

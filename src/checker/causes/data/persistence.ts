@@ -71,11 +71,15 @@ export function racedLastSave(run: RunIndex, account: FaultAccount): boolean {
   });
 }
 
+export function stopsAllCopies({ name }: IndexedFault): boolean {
+  return ['shard', 'all'].includes(traitsOf(name).class);
+}
+
 /** Whether every master that the fault hit was followed by a server that had loaded its files. */
 export function restartedFromDisk(account: FaultAccount): boolean {
-  const { ends, class: faultClass } = traitsOf(account.fault.name);
-  // A replica that is promoted after these has restarted too.
-  const allStopped = faultClass === 'shard' || faultClass === 'all';
+  const { ends } = traitsOf(account.fault.name);
+  // A replica that is promoted after such a fault has restarted too.
+  const allStopped = stopsAllCopies(account.fault);
   const masters = masterVictims(account);
   return (
     ends !== 'never' &&

@@ -217,6 +217,20 @@ describe('the evidence decides the cause', () => {
       },
       'all-copies-stopped',
     ],
+    ...[
+      { name: 'all-delete', cause: 'no-copy-persisted' },
+      { name: 'master-delete', cause: 'empty-replica-promoted' },
+    ].map(({ name, cause }) => [
+      `empty after ${name}, without a claim`,
+      failed('data-kept'),
+      {
+        wiped: true,
+        promoted: true,
+        fault: indexedFault({ name }),
+        persistence: { hasClaim: false },
+      },
+      cause,
+    ]),
     [
       'written to the old master, which came back as one',
       failed('counter-continuity', { kind: 'inconsistent-values', atUs: 21e6 }),
