@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { routeResults, routeText, triedClients } from '../../checker/applications/routes.ts';
 import { compareRoutes, needsBaseRoutes } from '../../checker/compare-routes.ts';
+import { shortened } from '../../checker/evidence.ts';
 import { brokenRoutes, mixedRoutes, needlessPasswords } from '../../checker/warnings/routes.ts';
 import { ignoreLine, reasonPlaceholder } from '../../kube/ignore-annotation.ts';
-import { stateOf } from '../../model/application/routes.ts';
+import { loginDoubt, stateOf } from '../../model/application/routes.ts';
 import { ImageGoneError, UsageError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -71,12 +72,20 @@ async function installHead({ plan, runner, state }: RunningContext): Promise<rea
   const clients = triedClients(events);
   if (!clients) state.skipped(stage, `the set-up did not become healthy; see ${reportDir}`);
   for (const line of routeLines(routeResults(events))) runner.say(line);
-  for (const { workload, routes } of clients ?? []) {
-    for (const route of routes.filter(({ counts }) => counts)) {
-      if (stateOf(route) === 'unknown') runner.say(`not judged: ${routeText(workload, route)}`);
-      else if (route.login === 'assumed') runner.say(`not judged: the login of ${workload}`);
-    }
-  }
+  const unjudged = (clients ?? []).flatMap(({ workload, routes }) =>
+    routes.flatMap((route) => {
+      if (!route.counts) return [];
+      if (stateOf(route) === 'unknown') return routeText(workload, route);
+      const doubt = loginDoubt(route);
+      return doubt ? `${workload}: ${doubt}` : [];
+    }),
+  );
+  if (unjudged.length > 0)
+    state.notes.push({
+      level: 'notice',
+      title: 'not judged',
+      text: shortened(unjudged).join('; '),
+    });
   return events;
 }
 

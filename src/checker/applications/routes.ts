@@ -1,5 +1,6 @@
 /** `routes-kept`: a client fails if it loses what its routes could do before the first fault. */
 import {
+  loginDoubt,
   type RouteResult,
   rankOf,
   stateOf,
@@ -100,9 +101,8 @@ function exemptionOf({
     const why = route.counts ? route.text : 'the app may not use it';
     return { type: 'route-unknown', reason: `${route.name}: ${why}` };
   }
-  return result === 'kept' && route.login === 'assumed'
-    ? { type: 'route-login', reason: 'only its login, which the manifests do not show' }
-    : null;
+  const doubt = result === 'kept' && loginDoubt(route);
+  return doubt ? { type: 'route-login', reason: `only ${doubt}` } : null;
 }
 
 export function routeText(workload: string, { name, text }: TriedRoute): string {

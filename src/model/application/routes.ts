@@ -22,8 +22,11 @@ export interface RouteTry {
   readonly outcome: keyof typeof stateOfOutcome;
   /** A clause without any value of a setting. */
   readonly text: string;
-  /** `assumed`: the run's own login stood in. `needless`: the server has no password. */
-  readonly login?: 'assumed' | 'needless';
+  /**
+   * `assumed`: the run's own login stood in. `needless`: the server has no password. `limited`: the
+   * ACL user may not run the try's write, which says nothing about the app's own commands.
+   */
+  readonly login?: 'assumed' | 'needless' | 'limited';
 }
 
 export interface TriedRoute extends RouteTry {
@@ -64,6 +67,12 @@ export interface RouteSymptom extends Pick<TriedRoute, 'outcome' | 'place'> {
 
 export function stateOf({ outcome }: Pick<RouteTry, 'outcome'>): RouteState {
   return stateOfOutcome[outcome];
+}
+
+/** What a working route leaves open about its login; null when the try has decided that too. */
+export function loginDoubt({ login }: RouteTry): string | null {
+  if (login === 'assumed') return 'its login, which the manifests do not show';
+  return login === 'limited' ? 'whether its ACL user may write, since Redis denies it DEL' : null;
 }
 
 export function rankOf(route: RouteTry): number {

@@ -44,6 +44,8 @@ export interface DialContext {
 /** A proxy may take its servers in turn, so one write shows too little. */
 const proxyConnections = 5;
 const timeoutMs = 2000;
+/** Redis checks the command before the key, so a denied key shows that the user may write. */
+const deniedCommand = /^NOPERM .* to run the /;
 
 /** @throws InfrastructureError when the observer does not answer */
 export async function tryDial(context: DialContext, dial: Dial): Promise<RouteTry> {
@@ -179,6 +181,7 @@ async function send(
     if (!isServerWord(word))
       return { outcome: 'unreachable', text: `Service ${dial.service} gives no answer (${word})` };
     if (needlessPassword.test(message)) login ??= 'needless';
+    else if (name === 'DEL' && deniedCommand.test(message)) login ??= 'limited';
     else if (message.startsWith('ERR max number')) return { outcome: 'server-error', text };
     else if (name === 'AUTH' || word === 'NOAUTH')
       return { outcome: isAssumed || words.length === 0 ? 'unread' : 'refused', text };

@@ -13,6 +13,7 @@ import { RedisProcess } from '../support/redis-process.ts';
 const password = 'right-Zq81';
 const argsOf = {
   closed: ['--requirepass', password, '--user', 'app', 'on', '>own-Zq81', '~app:*', '+@all'],
+  limited: ['--user', 'reader', 'on', '>own-Zq81', '~*', '+@read'],
   open: [],
   fenced: ['--min-replicas-to-write', '1'],
   withoutAuth: ['--rename-command', 'AUTH', ''],
@@ -83,6 +84,7 @@ test.each<[string, Options, RegExp]>([
   ['redis://:wrong-Zq81@kv', {}, /^refused .*WRONGPASS/],
   ['redis://:wrong-Zq81@kv', { madeUp: [password] }, /^master assumed/],
   ['redis://app:own-Zq81@kv', {}, /^master own/],
+  ['redis://reader:own-Zq81@kv', { server: 'limited' }, /^master limited/],
   ['rediss://kv', {}, /^refused .*without TLS/],
   ['redis://kv', { role: 'slave' }, /^replica assumed/],
   ['redis://kv', { endpoints: [] }, /^unreachable .*no ready endpoint/],
