@@ -76,6 +76,7 @@ function unrestartedClients(old: KubeObject, now: Routing, before: Routing): Rel
           ) &&
           route.before.unknown === null &&
           route.before.setting.value !== route.setting.value &&
+          defectOf(route)?.object !== old &&
           !mayOnlyWait(route),
       );
       const both = { now: now.index, before: before.index };

@@ -1,4 +1,5 @@
 /** A container's variables, flags and mounted files, as one list of settings. */
+import { isHeadless, portsOf } from '../../kube/service-ports.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { cachedByText } from '../../model/text/text-cache.ts';
@@ -105,6 +106,8 @@ function variableSettings(index: SourceIndex, container: Container): ReadonlyMap
     const value = written?.replaceAll(/\$\$|\$\((\w+)\)/g, (whole, used?: string) => {
       const isExpanded = entry?.value != null;
       if (used === undefined) return isExpanded ? '$' : whole;
+      const linked = isExpanded && !variables.has(used) && serviceLink(index, container, used);
+      if (linked && (linked.exists || !hasHiddenSource)) return linked.value;
       const mayBeInherited = hasHiddenSource || variables.get(used)?.isInEnvFrom === true;
       const isDefined = isExpanded && (settings.has(used) || mayBeInherited);
       if (!isDefined && variables.has(used)) unexpanded = used;
@@ -124,6 +127,21 @@ function variableSettings(index: SourceIndex, container: Container): ReadonlyMap
     });
   }
   return settings;
+}
+
+/** The kubelet gives a pod NAME_SERVICE_HOST and NAME_SERVICE_PORT for each Service of its namespace. */
+function serviceLink(
+  index: SourceIndex,
+  { origin, pod }: Container,
+  variable: string,
+): { readonly value: string; readonly exists: boolean } | null {
+  const [, prefix, part] = /^([A-Z\d_]+)_SERVICE_(HOST|PORT)$/.exec(variable) ?? [];
+  if (!prefix || pod.enableServiceLinks === false) return null;
+  const name = prefix.toLowerCase().replaceAll('_', '-');
+  const service = index.named(origin.object, 'Service', name).at(-1);
+  if (service && isHeadless(service)) return null;
+  const value = part === 'HOST' ? name : service && portsOf(service)[0]?.port;
+  return value ? { value: String(value), exists: service !== undefined } : null;
 }
 
 /** An optional key that a ConfigMap of the source lacks sets no variable. */

@@ -270,6 +270,14 @@ test.each<{ change: string; head: App; id: string }>([
   expect(changeOf(sourceOf(head), sourceOf(head))).toEqual([`warning ${id}`]);
 });
 
+test("the kubelet's variables of a Service are an address", () => {
+  const app = { env: { URL: 'redis://:sesame@$(SESSIONS_SERVICE_HOST):$(SESSIONS_SERVICE_PORT)' } };
+  expect(routesOf(app)).toMatchObject([{ addresses: [{ port: 6379, defect: null }] }]);
+  expect(changeOf(sourceOf(app), sourceOf(app, { name: 'main' }))).toEqual([
+    'error service-removed',
+  ]);
+});
+
 test('a percent-encoded password is valid', () => {
   const [route] = routesOf({ env: { URL: 'redis://:a%2Fb@sessions' } });
   expect([defectOf(route), route.login.password?.value]).toEqual([null, 'a/b']);
