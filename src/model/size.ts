@@ -26,3 +26,8 @@ export function formatBytes(bytes: number): string {
   const found = Object.entries(units).findLast(([, factor]) => bytes >= factor);
   return found ? `${Number((bytes / found[1]).toFixed(1))} ${found[0]}B` : `${bytes} B`;
 }
+
+/** For a manifest, rounded up to whole mebibytes. */
+export function kubeQuantity(bytes: number): string {
+  return sizeArgument(Math.ceil(bytes / units.Mi) * units.Mi);
+}

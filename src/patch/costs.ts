@@ -1,4 +1,6 @@
 /** What a change takes from the cluster: pods, storage and limits. */
+
+import { kubeQuantity } from '../model/size.ts';
 import type { Goal } from '../remedy/goal.ts';
 import type { Correction } from '../remedy/remedy.ts';
 import { claimBytes, type ServerChange, type Side } from './migration/servers.ts';
@@ -21,15 +23,10 @@ export function costQuestion({ goals = [] }: Correction): string | undefined {
   return cost && `Do your cluster and your budget allow ${cost}?`;
 }
 
-function sizeText(bytes: number): string {
-  const mib = Math.ceil(bytes / 2 ** 20);
-  return mib % 1024 === 0 ? `${mib / 1024}Gi` : `${mib}Mi`;
-}
-
 /** One line for each thing that grows. The rendered objects decide, so a chart's defaults count. */
 export function costsOf(servers: readonly ServerChange[]): readonly string[] {
   const lines = servers.flatMap(({ name, before, after }) => {
-    const growth = (what: string, of: (side: Side) => number, text = sizeText): string[] =>
+    const growth = (what: string, of: (side: Side) => number, text = kubeQuantity): string[] =>
       of(after) > of(before)
         ? [
             `${name} gets ${text(of(after))} ${what} in place of ${of(before) ? text(of(before)) : 'none'}`,

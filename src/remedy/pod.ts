@@ -1,5 +1,6 @@
 /** Remedies for the resources and the placement of a server's pods. */
 import type { ServerFacts } from '../model/server-facts.ts';
+import { kubeQuantity } from '../model/size.ts';
 import { yaml } from '../model/verdict/fix.ts';
 import { exampleLines, type Field, fields, yamlLines } from './fields.ts';
 import { inContainer, inPodSpec } from './forms.ts';
@@ -27,11 +28,6 @@ export function raisedLimit(
   };
 }
 
-function memoryQuantity(bytes: number): string {
-  const mib = Math.ceil(bytes / 2 ** 20);
-  return mib % 1024 === 0 ? `${mib / 1024}Gi` : `${mib}Mi`;
-}
-
 export const memoryForFork = remedy(
   { id: 'memory-for-fork', title: 'Raise the memory limit to twice maxmemory' },
   inContainer(
@@ -43,7 +39,7 @@ export const memoryForFork = remedy(
     const bytes = limitPerMaxmemory * (maxmemoryBytes ?? 0);
     // Without maxmemory, any size of ours could be below the set-up's own.
     if (memoryLimitBytes === null || bytes <= memoryLimitBytes) return nothingToChange;
-    return raisedLimit(server, 'memory', memoryQuantity(memoryLimitBytes), memoryQuantity(bytes));
+    return raisedLimit(server, 'memory', kubeQuantity(memoryLimitBytes), kubeQuantity(bytes));
   },
 );
 

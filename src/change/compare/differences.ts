@@ -16,11 +16,11 @@ import { redactor } from '../../redact/redact.ts';
 import { secretNodes } from '../../redact/secret-lines.ts';
 import { secretsOf } from '../../redact/secrets.ts';
 import { leavesOf } from '../../source/gitops/values.ts';
+import { allObjects } from '../../source/select/left-out.ts';
 import { isWorkload } from '../../source/select/source-index.ts';
 import { isCommonDirective } from '../../source/server/directive-names.ts';
 import type { Source } from '../../source/source.ts';
 import type { ChangeFinding, Difference } from '../result.ts';
-import { wholeOf } from '../steps/waivers.ts';
 
 type Objects = readonly KubeObject[];
 
@@ -157,7 +157,7 @@ function textOf(value: unknown, row: Row): string {
 /** A value is secret by the rules that keep a line out of a patch. */
 function secretTest(sides: readonly Source[]): (row: Row) => boolean {
   const passwords = sides.flatMap(({ chart }) => chart?.release.passwords ?? []);
-  const redact = redactor(secretsOf(sides.flatMap(wholeOf), passwords));
+  const redact = redactor(secretsOf(sides.flatMap(allObjects), passwords));
   const linesIn = (value: unknown): readonly string[] =>
     leavesOf(value ?? []).flatMap(([, leaf]) => String(leaf).split('\n').filter(Boolean));
   const others = sides.flatMap(({ objects }) => objects).filter(({ kind }) => kind !== 'Secret');

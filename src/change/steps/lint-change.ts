@@ -9,6 +9,7 @@ import type { LintFinding, LintResult } from '../../lint/result.ts';
 import { UsageError } from '../../model/errors.ts';
 import { allowingHelmfile, isReleaseFile } from '../../model/release-file.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
+import { allObjects } from '../../source/select/left-out.ts';
 import { isWorkload } from '../../source/select/source-index.ts';
 import type { Source } from '../../source/source.ts';
 import { inBase } from '../base/base-checkout.ts';
@@ -17,7 +18,7 @@ import { unselectedChanges } from '../compare/second-redis.ts';
 import type { Block, ChangeContext, ChangeState } from '../context.ts';
 import type { ChangeLint } from '../result.ts';
 import { waiverLines } from './waiver-line.ts';
-import { entryOfRule, newWaivers, wholeOf } from './waivers.ts';
+import { entryOfRule, newWaivers } from './waivers.ts';
 
 export interface LintedChange {
   readonly result: ChangeLint;
@@ -109,17 +110,17 @@ function withoutExpired(
   state: ChangeState,
 ): LintResult {
   const stale = result.suppressed.filter(isComparison).filter((finding) => {
-    const holders = wholeOf(head).filter(
+    const holders = allObjects(head).filter(
       (one) => !isOfRelease(finding) || objectName(one) === finding.fix.place.object,
     );
-    return !newWaivers(holders, wholeOf(base), [finding.id]).some(({ id }) => id === finding.id);
+    return !newWaivers(holders, allObjects(base), [finding.id]).some(({ id }) => id === finding.id);
   });
   const expired = stale.filter((one) => !isOfClient(one));
   for (const id of new Set(expired.map((one) => one.id)))
     state.warn('old waiver', `the base already has ${id}, so that entry no longer counts`);
   const renewed = newWaivers(
-    wholeOf(head),
-    wholeOf(base),
+    allObjects(head),
+    allObjects(base),
     stale.map(({ id }) => id),
   );
   for (const { id, message } of stale.filter(isOfClient).filter(isHarm)) {
@@ -144,7 +145,7 @@ function announceWaivers(
 ): readonly IgnoreEntry[] {
   const compared = suppressed.filter(isComparison);
   const rules = compared.map(({ id }) => id);
-  const waivers = newWaivers(wholeOf(head), wholeOf(base), rules);
+  const waivers = newWaivers(allObjects(head), allObjects(base), rules);
   for (const { id, reason } of waivers) {
     const found = compared.filter((one) => one.id === id).map(({ message }) => message);
     const entry = reason === null ? id : `${id} (${reason})`;
@@ -186,12 +187,12 @@ export async function gateLint(
   if (findings.length === 0) return null;
   state.judged('fail');
   const entries = findings.map((one) =>
-    entryOfRule(one.id, sides.base && isComparison(one) ? wholeOf(sides.base) : []),
+    entryOfRule(one.id, sides.base && isComparison(one) ? allObjects(sides.base) : []),
   );
   return {
     reason: findings.some(isHarm)
       ? 'lint finds that this change harms the running set-up'
       : `fail-on is ${failOn}, and lint has ${failOn === 'error' ? 'errors' : 'findings'}`,
-    waysThrough: await waiverLines(entries, wholeOf(sides.head), { ...result, findings }),
+    waysThrough: await waiverLines(entries, allObjects(sides.head), { ...result, findings }),
   };
 }

@@ -10,6 +10,7 @@ import { isRunRule } from '../../model/setting-rules.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { upgradeFromBase } from '../../run/upgrade-from-base.ts';
+import { allObjects } from '../../source/select/left-out.ts';
 import { readEvidence } from '../../stored/stored-evidence.ts';
 import { type BaseSetup, planFile, settingsOf } from '../compare/compare-with-base.ts';
 import { unreadSettings } from '../compare/unread-settings.ts';
@@ -19,7 +20,7 @@ import { gateRun } from './gate.ts';
 import { type LintedChange, predictingRules } from './lint-change.ts';
 import { type Ran, runUpgrade } from './upgrade-runs.ts';
 import { waiverLines } from './waiver-line.ts';
-import { entriesFor, type Review, reviewUpgrade, wholeOf } from './waivers.ts';
+import { entriesFor, type Review, reviewUpgrade } from './waivers.ts';
 
 /** Runs the upgrade from the base, and judges it with the pull request's waivers. */
 export async function upgradeStep(
@@ -189,8 +190,8 @@ async function waysAfter(
     ];
   const { result, sides } = linted;
   const rules = predictingRules([...result.findings, ...result.suppressed], sides.head);
-  const entries = entriesFor(unwaived, rules, wholeOf(linted.sides.base));
-  return waiverLines(entries, wholeOf(sides.head), result);
+  const entries = entriesFor(unwaived, rules, allObjects(linted.sides.base));
+  return waiverLines(entries, allObjects(sides.head), result);
 }
 
 function idsOf(findings: readonly Finding[]): string {

@@ -11,7 +11,6 @@ import type { Report } from '../../model/report.ts';
 import { type CheckId, checkIds, checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
-import type { Source } from '../../source/source.ts';
 
 const startsEmpty: readonly CauseId[] = [
   'empty-after-upgrade',
@@ -41,10 +40,6 @@ export const predictedCauses: Readonly<Record<string, readonly CauseId[]>> = {
   'replacement-has-less-memory': [],
   'values-of-removed-subchart': [],
 };
-
-export function wholeOf({ objects, leftOut = [] }: Source): readonly KubeObject[] {
-  return [...objects, ...leftOut];
-}
 
 /**
  * The entries that the base lacks: checks with a reason, and rules that found something. An entry

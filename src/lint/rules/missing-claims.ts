@@ -5,6 +5,7 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { allObjects } from '../../source/select/left-out.ts';
 import { isWorkload, podSpecOf } from '../../source/select/source-index.ts';
 import { claimsOf, mountedClaims, namespaceMatcher } from '../predecessors.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
@@ -43,13 +44,9 @@ export function missingClaims(release: LintedRelease, previous: LintedRelease): 
     namespaceMatcher(release, release),
     namespaceMatcher(release, previous),
   ];
-  const wholeOf = ({ objects, leftOut = [] }: LintedRelease): KubeObject[] => [
-    ...objects,
-    ...leftOut,
-  ];
   const lackOf = (workload: KubeObject, claim: string): string | null => {
-    const now = wholeOf(release).filter((one) => isNow(workload, one));
-    const before = wholeOf(previous).filter((one) => wasBefore(workload, one));
+    const now = allObjects(release).filter((one) => isNow(workload, one));
+    const before = allObjects(previous).filter((one) => wasBefore(workload, one));
     const creator = before.find((one) => creates(one, claim));
     if (creator) {
       const next = now.find((one) => objectName(one) === objectName(creator));

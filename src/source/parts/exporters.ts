@@ -1,10 +1,7 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { exporterImage } from '../server/signs.ts';
-
-/** The default port of redis_exporter (Prometheus, "Default port allocations"). */
-const exporterPort = 9121;
+import { exporterImage, exporterPort } from '../server/signs.ts';
 
 /** The ports of Redis exporters, recognised by image or port; keyed by `WORKLOAD/CONTAINER`. */
 export function exporterPorts(objects: readonly KubeObject[]): ReadonlyMap<string, number> {

@@ -6,7 +6,7 @@ import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { redisWord } from '../select/source-index.ts';
 import type { Container } from '../server/pod.ts';
 import type { Server } from '../server/server.ts';
-import { redisPort, sentinelPort } from '../server/signs.ts';
+import { exporterPort, redisPort, sentinelPort } from '../server/signs.ts';
 import {
   connectionOf,
   isOfSentinel,
@@ -44,7 +44,6 @@ const hiddenAddress: WrittenAddress = {
   userInfo: '',
   options: '',
 };
-const exporterPort = 9121;
 
 export function containerRoutes<S extends Server>(
   reading: Reading<S>,

@@ -16,8 +16,12 @@ export interface SplitSource {
   readonly leftOut?: readonly KubeObject[] | undefined;
 }
 
-export function indexWhole({ objects, leftOut = [] }: SplitSource): SourceIndex {
-  return indexSource([...objects, ...leftOut], ({ metadata }) => metadata.namespace || null);
+export function allObjects({ objects, leftOut = [] }: SplitSource): readonly KubeObject[] {
+  return [...objects, ...leftOut];
+}
+
+export function indexWhole(source: SplitSource): SourceIndex {
+  return indexSource(allObjects(source), ({ metadata }) => metadata.namespace || null);
 }
 
 /** The resources from which a controller or a driver makes this Secret. */

@@ -12,6 +12,8 @@ import { withVariables } from './texts.ts';
 export const redisPort = 6379;
 /** Sentinel's port when the manifests name no other (sentinel.c: REDIS_SENTINEL_PORT). */
 export const sentinelPort = 26_379;
+/** The default port of redis_exporter (Prometheus, "Default port allocations"). */
+export const exporterPort = 9121;
 
 export interface ContainerSpec {
   readonly name?: unknown;

@@ -21,6 +21,7 @@ import { UsageError } from '../../model/errors.ts';
 import { changesReplicaCount, type HiddenChanges, type Resize } from '../../model/event/fault.ts';
 import { asMap, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { declaredPodNames } from '../parts/declared-pods.ts';
 import { partLabel } from '../parts/part.ts';
 import { sentinelContainer } from '../parts/server-container.ts';
 import { contentOf } from '../select/pod-texts.ts';
@@ -288,7 +289,7 @@ function resizeOf(old: ReadonlyMap<string, KubeObject>, workloads: readonly Kube
         `fault upgrade follows the replica count of StatefulSets only, and that of ${nameOf(workload)} changes`,
       );
     }
-    const [from, to] = [was ? podNames(was) : [], podNames(workload)];
+    const [from, to] = [was ? declaredPodNames(was) : [], declaredPodNames(workload)];
     const added = to.filter((name) => !from.includes(name));
     const hasSentinel = sentinelContainer(asMap(workload.spec).template as KubeObject) !== null;
     return {
@@ -302,12 +303,4 @@ function resizeOf(old: ReadonlyMap<string, KubeObject>, workloads: readonly Kube
     addedSentinels: resized.flatMap(({ addedSentinels }) => addedSentinels),
     removed: resized.flatMap(({ removed }) => removed),
   };
-}
-
-function podNames(workload: KubeObject): readonly string[] {
-  const start = Number(valueAt(workload, ['spec', 'ordinals', 'start']) ?? 0);
-  return Array.from(
-    { length: replicasOf(workload) },
-    (_, index) => `${workload.metadata.name}-${start + index}`,
-  );
 }
