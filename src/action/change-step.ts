@@ -28,7 +28,7 @@ export async function changeStep(
 ): Promise<'success' | 'failure'> {
   await requireBase('input base', base);
   maskPassword(plan);
-  // These stay if the step is killed.
+  // These outputs stay if the step is killed.
   setOutputs({ verdict: 'error', changed: 'true', 'upgrade-verdict': 'skipped' });
   let ofBaseline = '';
   const runner: Runner = {

@@ -210,8 +210,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
 }
 
 /**
- * The worst finding of one fault, or of those that it overlaps. Findings about the whole run are not
- * included.
+ * The worst verdict of a fault and any overlapping faults, without findings about the whole run.
  */
 function verdictOf(plan: FaultPlan, id: string, findings: readonly Finding[]): CheckVerdict {
   const verdict = compose(

@@ -10,8 +10,8 @@ import { crashed } from './structure/pod-trouble.ts';
 import { violationHeadline, type WasAddressOf } from './violation-headline.ts';
 
 /**
- * Gives a failure its headline: its cause's, the check's own, the words for its first symptom, or
- * else its entry's. A finding that is no failure any more loses it.
+ * Takes a failure's headline from the first that has one: the cause, the finding, the symptoms, the
+ * check's traits. Removes the headline of a finding that no longer fails.
  */
 export function withHeadline(run: RunIndex, { headline, ...finding }: Finding): Finding {
   if (finding.verdict !== 'fail') return finding;
@@ -134,7 +134,7 @@ function addressesBefore({ faults }: RunIndex, faultId: string | undefined): Was
   };
 }
 
-/** One container may crash for want of another, so naming only the first could blame the wrong one. */
+/** A container may crash because another is down, so naming only the first could mislead. */
 function severalCrashesHeadline(run: RunIndex): string | null {
   const crashes = diagnose(run, null).exits.filter(
     (exit) => exit.exitCode !== 0 && isLastingExit(exit),

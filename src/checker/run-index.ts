@@ -36,11 +36,10 @@ export interface Evidence {
 /** What one client library left in its own folder. */
 export interface ClientEvidence extends Pick<Evidence, 'events' | 'operations' | 'ledgers'> {
   readonly client: ClientLibraryEvent;
-  /** Why its files could not be read; it then has no events and no operations. */
+  /** Why the client's files could not be read; it then has no events and no operations. */
   readonly unreadable?: string;
 }
 
-/** The events of one kind. */
 export type EventOf<K extends EventBody['kind']> = Extract<RunEvent, { readonly kind: K }>;
 
 /** One fault according to its events; times are µs since run start. */
@@ -82,7 +81,7 @@ export interface IndexedFault extends Pick<EventOf<'fault'>, 'dose' | 'traits'> 
 /** A master that was replaced while it ran, although no fault aimed at it. */
 export interface Takeover {
   readonly pod: string;
-  /** The id with which it acknowledged writes. */
+  /** The node id under which the old master acknowledged writes. */
   readonly node: string;
   /** When the new master said that it is one, µs since run start. */
   readonly fromUs: number;
@@ -94,16 +93,16 @@ export interface Takeover {
 /** What the evidence says about one generator pod. Times are µs since run start. */
 export interface Generator {
   readonly index: number;
-  /** Its lines in the history, and how many of them it never reported. */
+  /** The generator's lines in the history; `unreported` counts the lines that it never reported. */
   readonly slots: number;
   readonly unreported: number;
-  /** When its first and its last line were due; null when it has none. */
+  /** When the generator's first and last lines were due; null without lines. */
   readonly schedule: { readonly firstUs: number; readonly lastUs: number } | null;
   /** Every slot that was due before this moment was reported. */
   readonly reportedUntilUs: number;
-  /** Why the run gave it up; null when it did not. */
+  /** Why the run gave up on the generator; null if it did not. */
   readonly lost: string | null;
-  /** Its lines end well before the load did. */
+  /** The generator's lines end well before the load did. */
   readonly endsEarly: boolean;
   readonly keys: ReadonlySet<string>;
 }
@@ -113,7 +112,7 @@ export interface Generators {
   readonly pods: readonly Generator[];
   /** The largest error of any request's times. */
   readonly clockErrorUs: number;
-  /** They may overlap, and are no stalls of the host. */
+  /** Stalls of generator pods, not of the host. The periods may overlap. */
   readonly stalls: readonly GeneratorStall[];
 }
 
@@ -179,7 +178,7 @@ export interface RunIndex {
   readonly takeovers: readonly Takeover[];
 }
 
-/** A fault with those that were in force together with it. */
+/** The given fault, followed by the faults that overlapped it. */
 export function concurrentFaults(
   { plan, faults }: Pick<RunIndex, 'plan' | 'faults'>,
   fault: IndexedFault,
@@ -191,7 +190,7 @@ export function concurrentFaults(
   ];
 }
 
-/** Whether no fault that it overlaps began before it. */
+/** Whether no overlapping fault began before this fault. */
 export function isFirstOfGroup(
   run: Pick<RunIndex, 'plan' | 'faults'>,
   fault: IndexedFault,

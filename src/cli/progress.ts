@@ -13,7 +13,7 @@ interface ProgressOptions {
 }
 
 interface DisplayOptions extends ProgressOptions {
-  /** The time column. It counts as the findings do, and is blank outside a run. */
+  /** The time column, on the same clock as the findings; blank outside a run. */
   readonly timeText: () => string;
   /** Whether a phase gets a line of its own. */
   readonly isListed: (name?: PhaseName) => boolean;

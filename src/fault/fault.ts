@@ -152,8 +152,8 @@ export interface Hold {
   /** For people: `pod redis-cluster-0`. */
   readonly what: string;
   /**
-   * Lets it come back. Idempotent.
-   * @returns what was not as expected at that moment, or null
+   * Ends the hold. Idempotent.
+   * @returns what was unexpected at that moment, or null
    */
   release(signal: AbortSignal): Promise<string | null>;
   /** Resolves when the fault has ended by itself, which cuts its duration short. */
@@ -190,7 +190,7 @@ export interface StepsBefore {
 
 /** What the run can do for a fault that has hit. */
 export interface StepsWhileHeld {
-  /** Whether it may outlast its duration: the plan neither sets one nor overlaps it with another fault. */
+  /** Whether the fault may be prolonged: the plan gives it no duration and no overlapping fault. */
   readonly isOpenEnded: boolean;
   /** Waits until the fault's duration is over. */
   awaitDuration(): Promise<void>;
@@ -204,7 +204,7 @@ export interface StepsWhileHeld {
 
 /** What the run can do for a fault that is healed. */
 export interface StepsAfterRelease {
-  /** Sees the server through its next start, to show that its files load. */
+  /** Waits for the server's next start, to show that its files load. */
   awaitNextStart(): Promise<void>;
   /** Records whether the masters' disks dropped unsynced bytes. */
   recordDroppedBytes(): Promise<void>;
@@ -213,7 +213,7 @@ export interface StepsAfterRelease {
 /** What the checker has to know about a fault. Pure. */
 export interface FaultTraits extends DoseTraits {
   readonly name: FaultName;
-  /** What happened to its victims, as the end of a sentence: `deleted`. */
+  /** What happened to the victims, as the end of a sentence: `deleted`. */
   readonly victimWas: string;
   /** How much the fault takes away at once; a plan's `claims` name these classes. */
   readonly class: FaultClass;
@@ -226,9 +226,9 @@ export interface FaultTraits extends DoseTraits {
   readonly byDesign?: readonly CheckId[];
   /** The victim's volume is deleted too. */
   readonly takesClaim?: true;
-  /** It changes the set-up for good, so neither it nor a fault before it is ever repeated. */
+  /** The fault changes the set-up permanently, so neither it nor an earlier fault is repeated. */
   readonly irreversible?: true;
-  /** It takes down every node of a zone, so there must be several zones. */
+  /** The fault takes down every node of a zone, so there must be several zones. */
   readonly takesZone?: true;
   /** A control run: nothing is injected. */
   readonly harmless?: true;
@@ -237,13 +237,16 @@ export interface FaultTraits extends DoseTraits {
    * that a lost machine would never answer, so the hold outlasts the outage budget.
    */
   readonly silencesPod?: true;
-  /** It is over as soon as the victim's container is started again, whoever does that. */
+  /** The fault ends as soon as the victim's container restarts, for whatever reason. */
   readonly endsWithRestart?: true;
-  /** The run cannot prolong it for clients to follow a takeover, so budgets count from its end. */
+  /**
+   * The run cannot prolong the fault until clients follow a takeover, so budgets count from the
+   * fault's end.
+   */
   readonly endsByItself?: true;
   /** Slots change their owner although no replica is promoted. */
   readonly movesSlots?: true;
-  /** It fills the master's memory, so an eviction policy removes keys. */
+  /** The fault fills the master's memory, so an eviction policy removes keys. */
   readonly fillsMemory?: true;
   /** The victim goes on answering, with this error, so no client's timeout helps. */
   readonly answersWith?: 'MISCONF' | 'BUSY';
@@ -251,7 +254,7 @@ export interface FaultTraits extends DoseTraits {
   readonly delaysPackets?: true;
   /** Lookups time out in every server's and Sentinel's pod, which may hold up any failover. */
   readonly silencesDns?: true;
-  /** It evicts pods, which a disruption budget may refuse. */
+  /** The fault evicts pods, which a disruption budget may refuse. */
   readonly evictsPods?: true;
   /** The servers refuse their clients but not the observer, and the clients get a new pod. */
   readonly refusesClients?: true;
@@ -288,21 +291,20 @@ export interface Fault extends FaultTraits {
     | 'its-proof';
   /** The roles that a plan may aim it at; left out: masters only. */
   readonly aims?: Aims;
-  /** The provider capabilities that it needs, by hold mode. */
+  /** The provider capabilities that the fault needs, by hold mode. */
   needs(hold: HoldMode): readonly Capability[];
   /**
-   * Whether it may overlap another fault. `held`: it is active until its release, so another may
-   * come and go meanwhile. `brief`: it ends at once, so it can only be the later one. Absent:
-   * never.
+   * Whether this fault may overlap another. `held`: active until released, so another fault may
+   * come and go meanwhile. `brief`: ends at once, so it can only be the later fault. Absent: never.
    */
   readonly overlaps?: 'held' | 'brief';
-  /** It changes the workloads that create the servers' pods. */
+  /** The fault changes the workloads that create the servers' pods. */
   readonly changesWorkloads?: true;
-  /** It rolls the servers' pods and leaves their template changed: in what, besides an annotation. */
+  /** The fault rolls the servers' pods. Says what changes in the template besides an annotation. */
   readonly rollsTo?: 'same-images' | 'to-images' | 'to-setup';
-  /** It keeps a core busy, which would starve runs beside it. */
+  /** The fault keeps a core busy, which would starve parallel runs. */
   readonly takesCore?: true;
-  /** It takes down a whole node, so there must be several. */
+  /** The fault takes down a whole node, so the cluster needs several nodes. */
   readonly takesNode?: true;
   /**
    * What the set-up must have for this fault: Redis Cluster, a proxy in front of the servers,

@@ -1,4 +1,4 @@
-/** What shows that each change does its job. */
+/** Reviews the evidence that each change works. */
 import type { Finding } from '../model/verdict/finding.ts';
 import { answersCause } from '../patch/build.ts';
 import { changedWorkloads } from '../patch/migration/risks.ts';
@@ -19,7 +19,7 @@ export interface ChangeEvidence {
   readonly earlier: readonly Trial[];
   /** The run with the whole patch. */
   readonly last: Trial | null;
-  /** That run passed, and answers the earlier ones. */
+  /** The `last` run passed, and resolves the failures of the `earlier` runs. */
   readonly hasPassed: boolean;
 }
 

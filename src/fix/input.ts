@@ -24,7 +24,7 @@ export interface FixInput extends Pick<FixRequest, 'only'> {
   /** The plan file with the flags on top. */
   readonly settings: PlanSource;
   readonly source: LintSource;
-  /** With --lint-only, it has only the set-up and the report folder. */
+  /** With --lint-only, the plan has only the set-up and the report folder. */
   readonly plan: Plan;
 }
 

@@ -22,7 +22,7 @@ import { changedMeanwhile } from './user-files.ts';
 /** What a run asks of the patch. */
 export interface RunFindings {
   readonly propose: Proposer;
-  /** Of its failed checks. */
+  /** The causes of the run's failed checks. */
   readonly causes: readonly string[];
 }
 

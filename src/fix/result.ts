@@ -20,12 +20,14 @@ export interface ChangedSetting {
 export interface FixChange {
   readonly title: string;
   readonly workload: string;
-  /** It answers a failed check or an error of lint, or such a change needs it. Otherwise it is hardening. */
+  /**
+   * The change fixes a failed check or a lint error, or such a fix needs it. False for hardening.
+   */
   readonly isCure: boolean;
-  /** Its reasons. */
+  /** The findings that led to the change. */
   readonly findings: readonly FixFinding[];
   readonly places: readonly Place[];
-  /** What else it changes in the servers' pods, and which other pods it restarts. */
+  /** Other effects on the servers' pods, and the other pods that the change restarts. */
   readonly sideEffects: readonly string[];
   /** What had the finding without the patch, and does not have it with the patch. */
   readonly provedBy: 'run' | 'lint' | 'nothing';
@@ -43,7 +45,7 @@ export interface FixProcedure {
   /** Of migration.md. */
   readonly path: string;
   readonly summary: string;
-  /** Otherwise its steps only take a copy. */
+  /** False if no tested procedure fits; the steps then only take a backup. */
   readonly isTested: boolean;
 }
 
@@ -52,7 +54,7 @@ export interface FixCure {
   readonly path: string;
   readonly files: readonly string[];
   readonly diff: string;
-  /** It ran without any hardening, and that patch is verified. */
+  /** The cure was run and verified without any hardening. */
   readonly isVerified: boolean;
   readonly needsMigration: boolean;
   /** The pods, storage and memory that it adds, one line each. */
@@ -63,7 +65,7 @@ export interface LeftFinding extends FixFinding {
   readonly severity: Severity;
   /** The owner's question, or why there is no change. */
   readonly whyLeft?: string;
-  /** Its lines are those of the patched files. */
+  /** Line numbers refer to the patched files. */
   readonly fix?: Fix;
 }
 
@@ -72,21 +74,21 @@ export interface FixRun {
   readonly name: string;
   readonly reportDir: string;
   readonly verdict: Verdict;
-  /** As the run's own result words them. Its report has the numbers. */
+  /** Worded as in the run's result. The run's report has the numbers. */
   readonly rto: string;
   readonly rpo: string;
 }
 
 export interface FixPatch {
   readonly path: string;
-  /** Where `git apply` takes it. */
+  /** The folder in which to run `git apply`. */
   readonly root: string;
   /** From that root. */
   readonly files: readonly string[];
   readonly diff: string;
   /** With migrations, this holds for a fresh install only. */
   readonly isVerified: boolean;
-  /** It was seen to break something that works without it. */
+  /** The patch was seen to break something that works without it. */
   readonly isHarmful: boolean;
   readonly isWritten: boolean;
   /** Why `--write` changed no file. */
@@ -103,7 +105,7 @@ export interface FixResult {
   readonly cure: FixCure | null;
   /** What the owner should answer before reading the patch. */
   readonly questions: readonly string[];
-  /** What `--only` named; null without it. */
+  /** What `--only` named; null without that flag. */
   readonly only: readonly string[] | null;
   readonly migrations: readonly FixMigration[];
   readonly procedure: FixProcedure | null;

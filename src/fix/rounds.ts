@@ -26,7 +26,7 @@ export interface Rounds {
   readonly earlier: readonly Trial[];
   /** The run of the files as the patch leaves them; null when there was none. */
   readonly last: Trial | null;
-  /** They have no objection if the patched files pass on a fresh install. */
+  /** The reviews have no objection if the patched files pass on a fresh install. */
   readonly reviews: readonly Review[];
 }
 

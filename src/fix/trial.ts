@@ -57,7 +57,7 @@ export function failuresOf({ report }: Reported): readonly Finding[] {
   return report.checks.filter(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
 }
 
-/** A failed run as its other findings judge it; the same object if nothing is taken out. */
+/** Judges a failed run again without `findings`. Returns `trial` itself if nothing is removed. */
 export function withoutFindings<T extends Reported>(trial: T, findings: readonly Finding[]): T {
   const { report } = trial;
   if (report.verdict !== 'fail' || findings.length === 0) return trial;

@@ -25,7 +25,7 @@ export interface Choice
   /** The values files for all sites that its plan does not use. */
   readonly commonValues: readonly string[];
   readonly isArchived: boolean;
-  /** What its plan gets besides the source, unless the flags name manifests. */
+  /** What this choice's plan gets besides the source, unless the flags name manifests. */
   readonly beside: Pick<PlanValues, 'manifests'>;
 }
 
@@ -65,7 +65,7 @@ export function choicesOf(
   );
 }
 
-/** A release's name picks one of those in a file; for a chart it is a setting. */
+/** A release name selects among a file's releases; for a chart it is only a setting. */
 function agrees(source: PlanValues, given: PlanValues): boolean {
   return choosingFields.every(
     (id) => source[id] === undefined || given[id] === undefined || source[id] === given[id],
@@ -130,7 +130,7 @@ function usesDefaults({ chart, values = [] }: PlanValues): boolean {
   return chart !== undefined && !isReleaseFile(chart) && values.length === 0;
 }
 
-/** One choice for each of the set-ups that a rendering showed; null when one has no selector. */
+/** One choice for each rendered set-up; null if any set-up has no selector. */
 export function splitChoice(choice: Choice, setups: readonly DeclaredSetup[]): Choice[] | null {
   const parts = setups.flatMap(({ selector, workloads }) => {
     if (selector === null) return [];

@@ -1,7 +1,7 @@
 import { asMap, isMap, type JsonMap } from '../model/json-value.ts';
 import { apiType, typeOfKind } from './api-schema.ts';
 
-/** Their keys are the user's own, and one without a value is an empty text. */
+/** Maps with user-defined keys, in which a key without a value means an empty string. */
 const textMaps: ReadonlySet<string> = new Set([
   'labels',
   'annotations',
@@ -27,7 +27,7 @@ export function withoutNullFields(object: JsonMap): JsonMap {
   };
 }
 
-/** Other keys stay: they are the user's own, or mistakes to report. */
+/** Drops null API fields. Other keys stay: they are user-defined, or mistakes to report. */
 function withoutEmpty(map: JsonMap, type: string | null): JsonMap {
   const fields = type === null ? null : apiType(type);
   return Object.fromEntries(

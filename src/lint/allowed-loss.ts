@@ -1,7 +1,7 @@
 import { lossRuleIds } from '../model/setting-rules.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
-/** These only ask that data be kept. */
+/** These rules only ask that data be kept. */
 export const onlyForKeptData: readonly string[] = [
   ...lossRuleIds,
   'claim-beside-data',
@@ -9,7 +9,9 @@ export const onlyForKeptData: readonly string[] = [
   'replacement-less-durable',
 ];
 
-/** These predict that a change empties the servers, which is worth a warning for a cache too. */
+/**
+ * These rules predict that a change empties the servers, which is worth a warning for a cache too.
+ */
 const lowered = [
   'claims-left-behind',
   'data-folder-changed',

@@ -63,7 +63,7 @@ export function isOfClient({ id }: LintFinding): boolean {
   return clientRules.some((rule) => rule.id === id);
 }
 
-/** Whether its rule needs a whole release, with the objects that a run leaves out. */
+/** Whether the finding's rule needs a whole release, with the objects that a run leaves out. */
 export function isOfRelease({ id }: LintFinding): boolean {
   return [...clientRules, ...releaseRules].some((rule) => rule.id === id);
 }

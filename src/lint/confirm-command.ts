@@ -64,7 +64,7 @@ export function confirmCommand(input: LintInput, ruleFlags: string): string {
   return first.length === 0 ? command : `${command} # ${first.join(', ')}`;
 }
 
-/** These suit any fault, or the rule's flags replace them. */
+/** Plan fields that suit any fault, or that the rule's flags replace. */
 const suitsAnyFault: readonly PlanFieldId[] = [
   'attempts',
   'claims',

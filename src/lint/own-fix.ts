@@ -8,7 +8,7 @@ import { type LintRule, type Problem, wordsOf } from './rule.ts';
 import type { Subject } from './subject.ts';
 
 export interface OwnFix {
-  /** Its snippet is still the example, unless the problem has its own. */
+  /** The snippet is still the example, unless the problem has its own. */
   readonly fix: Fix;
   readonly proposal: Proposal | null;
 }

@@ -42,7 +42,7 @@ export function findingKeys(
     ),
     ...servers.flatMap(({ settingsHidden }) => (settingsHidden ? 'hidden settings' : [])),
   ];
-  // They are counted, because a patch may move a finding or rename its object.
+  // Findings are keyed by count, because a patch may move a finding or rename its object.
   return new Set(
     [...Map.groupBy(ids, (id) => id).values()].flatMap((same) =>
       same.map((id, index) => (index === 0 ? id : `${id} (${index + 1})`)),

@@ -85,7 +85,9 @@ function reportsOf(server: Subject, reports: readonly ReportedSettings[]): Repor
   );
 }
 
-/** Of one workload's pods: a master, or the Sentinel that is the first to notice a failure. */
+/**
+ * Picks a workload's deciding report: from a master, or the Sentinel that notices a failure first.
+ */
 function decisive(reports: readonly ReportedSettings[]): ReportedSettings | undefined {
   const downAfterMs = ({ settings }: ReportedSettings) =>
     Number(settings['sentinel down-after-milliseconds']?.[1] ?? 0);

@@ -11,7 +11,7 @@ import type { Subject } from './subject.ts';
 
 export interface Problem {
   readonly origin: Origin;
-  /** What is wrong here. It quotes no value that could be a secret. */
+  /** What is wrong. Never quotes a value that could be a secret. */
   readonly message: string;
   /** Replaces the rule's `confirm`, where the flags depend on the server. */
   readonly confirm?: string;
@@ -27,12 +27,12 @@ export interface LintRule {
   readonly id: string;
   /** `error` only where the set-up surely cannot start or fails a default run. */
   readonly severity: Severity | ConditionalSeverity;
-  /** What it finds, in one line. */
+  /** What the rule finds, in one line. */
   readonly description: string;
   readonly fix: GeneralFix;
   /** The flags of the `run` that would show the effect; with `--only`, those of a `suite`. */
   readonly confirm: string;
-  /** Which servers it applies to. */
+  /** Which servers the rule applies to. */
   readonly of: Server['kind'] | 'both';
   /**
    * Null when nothing is wrong, and also when the manifests do not decide it. `previous` is its
@@ -44,7 +44,7 @@ export interface LintRule {
 /** A release with what `--only-redis` left out of it. */
 export interface LintedRelease extends SplitSource {
   readonly servers: readonly Subject[];
-  /** Where its objects go if they name no namespace. */
+  /** The default namespace of the release's objects. */
   readonly namespace?: string | undefined;
 }
 
@@ -54,7 +54,7 @@ export interface ReleaseProblem extends Pick<Problem, 'origin' | 'message'> {
   readonly file?: Pick<Place, 'file' | 'line'> | null;
 }
 
-/** For each server that has one, the server of the release before that it continues. */
+/** Maps a server to its counterpart in the previous release, if it has one. */
 export type Predecessors = ReadonlyMap<Subject, Subject>;
 
 /** A rule that compares a whole release with the one before. */

@@ -19,11 +19,11 @@ export interface Subject extends Server {
 /** What a namespace has, each computed once. */
 export interface Namespace {
   readonly objects: readonly KubeObject[];
-  /** Its servers and Sentinels. */
+  /** The namespace's servers and Sentinels. */
   readonly servers: readonly Subject[];
   /** How many workloads run servers in cluster mode, or may do so. */
   readonly clusterWorkloads: number;
-  /** The workload of its only data server; null if there may be a second pod. */
+  /** The workload of the namespace's only data server; null if there may be a second pod. */
   readonly onlyServer: KubeObject | null;
   /** The pods of all Sentinels that may watch a master of this name; null when not known. */
   sentinelPods(master: string | null): number | null;
@@ -191,14 +191,19 @@ function linkSelectors(subjects: readonly Subject[], objects: readonly KubeObjec
   }
 }
 
-/** Whether its pods are replicas of each other or of another workload's, at least at times. */
+/**
+ * Whether the server's pods are replicas of each other or of another workload's, at least at times.
+ */
 export function isReplicated(server: Subject): boolean {
   const replicaOf = server.setting('replicaof');
   const follows = replicaOf.state !== 'default' && replicaOf.origin !== null;
   return follows || server.sentinels.length > 0 || (server.isCluster && hasSeveralPods(server));
 }
 
-/** Whether its pods are always replicas: they follow a fixed master, and no Sentinel promotes them. */
+/**
+ * Whether the server's pods are always replicas: they follow a fixed master, and no Sentinel
+ * promotes them.
+ */
 export function isOnlyReplica(server: Subject): boolean {
   return server.setting('replicaof').state === 'set' && server.sentinels.length === 0;
 }

@@ -32,7 +32,7 @@ export async function lintWithFixes(
     const task = tasks.get(finding);
     if (!task) return finding;
     const fix = written?.[due.indexOf(task)] ?? renderedFix(task, objects, redact);
-    // Findings are told apart by their objects, so those stay.
+    // Keep the original object, because findings are told apart by it.
     const place = { ...fix.place, object: finding.fix.place.object };
     return { ...finding, fix: { ...fix, place } };
   };

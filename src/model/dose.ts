@@ -43,7 +43,7 @@ export interface DoseTraits {
    * from its end.
    */
   readonly refusesWrites: boolean;
-  /** It is too weak to justify a failover, so one fails `promotion`. */
+  /** The dose is too weak to justify a failover, so a failover fails `promotion`. */
   readonly tolerated?: true;
   /** A victim may be restarted, but not for an impairment as short as this, ms. */
   readonly survivesMs?: number;
@@ -52,8 +52,10 @@ export interface DoseTraits {
    * from a takeover before that.
    */
   readonly budgetsFromHealing?: true;
-  /** It may block the Sentinels in its victims' pods, so their TILT is not the host's doing. */
+  /**
+   * The fault may block the Sentinels in its victims' pods, so their TILT is not the host's doing.
+   */
   readonly blocksSentinels?: true;
-  /** It belongs to a joint group (fault/together.ts), whose class is `majority`. */
+  /** The fault belongs to a joint group (fault/together.ts), whose class is `majority`. */
   readonly joint?: true;
 }

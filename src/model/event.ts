@@ -27,7 +27,7 @@ import type { SettingsEvent } from './event/settings.ts';
 export type RunEvent = {
   readonly atUs: number;
   /**
-   * Its number, counted from 1 without gaps in the order in which events were recorded. Old
+   * The event's number, counted from 1 without gaps in the order in which events were recorded. Old
    * versions left it out.
    */
   readonly seq?: number;

@@ -97,7 +97,7 @@ export function numberOf(id: string): number | null {
   return number === undefined ? null : Number(number);
 }
 
-/** Splits faults into those that are in force together. `when: returned` ends the ones before it. */
+/** Groups the faults that are active together. `when: returned` starts a new group. */
 export function wavesOf<T>(
   faults: readonly T[],
   stepOf: (fault: T) => FaultStep | null,

@@ -12,7 +12,7 @@ export interface ServerFacts {
   };
   /** Null for a DaemonSet. */
   readonly replicas: number | null;
-  /** Those that select its pods. */
+  /** The labels that select the server's pods. */
   readonly labels: Readonly<Record<string, string>>;
   /** The `serviceName` of a StatefulSet, and whether a headless Service has that name. */
   readonly podDomain: {
@@ -20,15 +20,15 @@ export interface ServerFacts {
     readonly isHeadless: boolean;
     readonly publishesUnready: boolean;
   } | null;
-  /** A Service that leads to its port. */
+  /** A Service that leads to the server's port. */
   readonly service: string | null;
   readonly container: string;
   /** The fields that exist, such as `container.env` and `pod.securityContext`. */
   readonly fields: readonly string[];
   readonly port: number;
-  /** The client that its image has, with the options for TLS. */
+  /** The command-line client in the server's image, with the options for TLS. */
   readonly cli: string;
-  /** Null when it asks for none. */
+  /** Null if the server requires no password. */
   readonly password: PasswordFacts | null;
   /** The variable with status.podIP. */
   readonly podIpVariable: string | null;
@@ -39,7 +39,7 @@ export interface ServerFacts {
   readonly configPath: string | null;
   /** The mounted file to add a directive to: `redis.conf of ConfigMap redis`. */
   readonly configFile: string | null;
-  /** Those of `recordedSettings` that do not have their default. */
+  /** The `recordedSettings` that differ from their defaults. */
   readonly settings: Readonly<Record<string, SettingFacts>>;
   /** The name by which a Sentinel knows its master. */
   readonly masterName: string | null;
@@ -50,15 +50,15 @@ export interface ServerFacts {
     readonly isRewritten: boolean;
   } | null;
   readonly memoryLimitBytes: number | null;
-  /** Null when it is not set or not known. */
+  /** Null when `maxmemory` is not set or not known. */
   readonly maxmemoryBytes: number | null;
   readonly runAs: { readonly user: number | null; readonly group: number | null };
-  /** The topology keys of its spread constraints and anti-affinity terms. */
+  /** The topology keys of the pod's spread constraints and anti-affinity terms. */
   readonly spreadKeys: readonly string[];
   readonly gracePeriodSeconds: number;
-  /** Of its dnsConfig. */
+  /** The pod's dnsConfig sets `ndots`. */
   readonly setsNdots: boolean;
-  /** It has a required anti-affinity term. */
+  /** The pod has a required anti-affinity term. */
   readonly mustBeApart: boolean;
   readonly probes: {
     readonly readinessWaitsForSync: boolean;
@@ -67,34 +67,34 @@ export interface ServerFacts {
     readonly startupSeconds: number;
     /** Whether each probe also looks at a file or runs another program, by its field. */
     readonly checksMore?: Readonly<Record<string, boolean>>;
-    /** One of them sends a write. */
+    /** At least one probe sends a write. */
     readonly writes?: boolean;
     /** The numbers of each probe, by the probe's field. */
     readonly timing?: Readonly<Record<string, Readonly<Record<string, number>>>>;
   };
-  /** Its image does not rule out Redis 6.0 or older. */
+  /** The image does not rule out Redis 6.0 or older. */
   readonly mayPredate62?: boolean;
-  /** It has no argument, and with any it may lose its default snapshots. */
+  /** The server has no arguments, and adding any may turn off its default snapshots. */
   readonly needsSaveFlags?: boolean;
   /** An ACL or a hidden configuration may ask for a login that `password` does not show. */
   readonly mayHideLogin?: boolean;
-  /** Its probes name a user or a socket, which `cli` lacks. */
+  /** The server's probes name a user or a socket, which `cli` lacks. */
   readonly hasOwnLogin?: boolean;
-  /** Neither its image nor its commands show a shell. */
+  /** Neither the image nor the commands show that the container has a shell. */
   readonly mayLackShell?: boolean;
   /** PING or INFO has another name, or none. */
   readonly renamesChecks?: boolean;
-  /** It does not listen on the loopback address. */
+  /** The server does not listen on the loopback address. */
   readonly needsHost?: boolean;
-  /** Some of its configuration comes from where the manifests do not show it. */
+  /** Some of the configuration is not visible in the manifests. */
   readonly hidesSettings?: boolean;
-  /** It may evict any key, and takes no snapshots. */
+  /** The server may evict any key, and takes no snapshots. */
   readonly isCache?: boolean;
-  /** Its pods have a claim, on which the data may be where `data` is null. */
+  /** The pods have a claim, which may hold the data even if `data` is null. */
   readonly hasClaim?: boolean;
   /** The manifests have a LimitRange or a ResourceQuota. */
   readonly hasResourceCaps?: boolean;
-  /** Its StatefulSet creates a pod only when those before it are ready. */
+  /** The StatefulSet creates a pod only when the preceding pods are ready. */
   readonly startsInOrder?: boolean;
   readonly script?: ScriptFacts;
   readonly exporter: {
@@ -108,22 +108,22 @@ export interface ServerFacts {
 export interface ScriptFacts {
   /** A client runs before the server starts. */
   readonly asksPeers: boolean;
-  /** Something in its pod sends CLUSTER MEET. */
+  /** Something in the server's pod sends CLUSTER MEET. */
   readonly meetsPeers: boolean;
   readonly isConfigReadOnly: boolean;
   readonly isInBackground: boolean;
-  /** HOSTNAME is the name of its pod. */
+  /** HOSTNAME is the name of the server's pod. */
   readonly hasPodHostName: boolean;
-  /** As a replica, it gives its master an IP address, as far as its scripts show. */
+  /** As a replica, the server gives its master an IP address, as far as its scripts show. */
   readonly isKnownByIp: boolean;
   /** The words of a Sentinel's only monitor line. A computed one is null, and one may be `$NAME`. */
   readonly monitor: readonly (string | null)[] | null;
 }
 
 export interface PasswordFacts {
-  /** The container's variable that has it. */
+  /** The environment variable that holds the password. */
   readonly variable: string | null;
-  /** Where none has it, the variable with the path of the file that has it. */
+  /** Without `variable`: the variable that holds the path of the password file. */
   readonly fileVariable?: string;
   readonly secret: { readonly name: string; readonly key: string } | null;
 }
@@ -166,7 +166,7 @@ export interface DataFacts {
 /** Redis's default snapshots. Before 6.2 any argument ends them, and a line takes only one. */
 export const defaultSaveLines = ['save 3600 1', 'save 300 100', 'save 60 10000'];
 
-/** Only whether these are set is recorded. */
+/** Settings whose presence is recorded, but never their value. */
 export const secretSettings: readonly string[] = [
   'requirepass',
   'masterauth',

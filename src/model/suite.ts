@@ -13,7 +13,7 @@ export interface BatteryEntry {
   readonly id: string;
   readonly fault: FaultName;
   readonly hold: HoldMode;
-  /** The usual length of its run, relative to a held delete. */
+  /** The usual length of the row's run, relative to a held delete. */
   readonly cost: number;
   /** Injected as many times in a row as the topology needs, as in a default run. */
   readonly repeated?: true;
@@ -23,16 +23,16 @@ export interface BatteryEntry {
   readonly optInWhenExisting?: true;
   /** Shows nothing where no replica can take over. */
   readonly needsFailover?: true;
-  /** Tests only clients, so without one of the user's it runs only by name. */
+  /** The row tests only clients, so without a client of the user's it runs only when named. */
   readonly needsClient?: true;
   /**
    * Comes after a failover where the set-up has one. On a fresh install the first pod is the master,
    * which hides every start script that assumes so.
    */
   readonly afterFailover?: true;
-  /** What it does, for a row that is not named after its fault. */
+  /** A description, for a row that is not named after its fault. */
   readonly summary?: string;
-  /** Its steps, for a joint group on a Sentinel set-up with this many replicas. */
+  /** The row's steps, for a joint group on a Sentinel set-up with this many replicas. */
   readonly group?: (replicas: number) => readonly Pick<FaultStep, 'fault' | 'overlap' | 'when'>[];
 }
 
@@ -106,7 +106,7 @@ export interface SuiteSelection {
   /** Null for the whole battery. */
   readonly only: readonly string[] | null;
   readonly budgetMs: number | null;
-  /** Null leaves it to the provider and the machine. */
+  /** Null leaves the number of parallel runs to the provider and the machine. */
   readonly jobs: number | null;
 }
 
@@ -149,13 +149,13 @@ export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
   /** Whether the plan claims to survive this fault. Such a row decides the verdict if it ran. */
   readonly claimed: boolean;
   /**
-   * It decides although it is not claimed or did not run: no claim excuses its result, or the suite
-   * says too little without it.
+   * The row affects the verdict although it is unclaimed or did not run: no claim excuses its
+   * result, or the suite says too little without it.
    */
   readonly decides?: true;
   /** `fail` also where the run passed only because the claims excuse its failures. */
   readonly outcome: RowOutcome;
-  /** Why it did not pass or did not run; after a pass, how the set-up recovered. */
+  /** Why the row did not pass or did not run; after a pass, how the set-up recovered. */
   readonly detail: string;
   /** The headline of a run that failed or was inconclusive; earlier releases left it out. */
   readonly headline?: string;
@@ -163,11 +163,11 @@ export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
   readonly report: string | null;
   /** Null when no fault was injected. */
   readonly figures: RowFigures | null;
-  /** What its run did not judge; left out when there is nothing. */
+  /** What the row's run did not judge; left out when there is nothing. */
   readonly notJudged?: readonly NotJudged[];
-  /** What its run could not remove; left out when there is nothing. */
+  /** What the row's run could not remove; left out when there is nothing. */
   readonly leftovers?: readonly string[];
-  /** Set when a stall left it undecided beside other rows, and it ran again alone. */
+  /** Set if a stall made the row inconclusive in a parallel run, and it ran again alone. */
   readonly ranAgain?: RanAgain;
 }
 
@@ -230,6 +230,6 @@ export interface SuiteReport {
   /** With the verdict `error`: the reasons that belong to no row, such as a failed clean-up. */
   readonly errors?: readonly string[];
   readonly rows: readonly SuiteRow[];
-  /** Those of the rows that decide, each id once. */
+  /** The warnings of the rows that affect the verdict, each id once. */
   readonly warnings: readonly Warning[];
 }

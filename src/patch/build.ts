@@ -38,7 +38,7 @@ export function answersCause({ source, id }: Proposal, cause: string): boolean {
 /** Writes corrections for the objects as they are by now. */
 export type Proposer = (objects: readonly KubeObject[]) => readonly Proposal[];
 
-/** In `only`, it stands for all that answers a failed check or an error of lint. */
+/** In `only`, this id selects every change that fixes a failed check or a lint error. */
 export const cureId = 'cure';
 
 export interface BuildInput extends Omit<PatchInput, 'proposals' | 'earlier' | 'followUps'> {
@@ -55,7 +55,7 @@ export interface BuiltPatch extends PatchResult {
   readonly cure: PatchResult | null;
 }
 
-/** One correction can make room for another. The limit stops two from undoing each other for ever. */
+/** A correction can enable another. The limit stops two corrections undoing each other for ever. */
 const maxPasses = 5;
 
 /** Begins with the user's own files each time, so that every change fits the final number of pods. */
@@ -126,7 +126,7 @@ function changesKind({ correction: { goals = [] } }: Proposal): boolean {
   return goals.some(({ kind }) => kind === 'stateful-set');
 }
 
-/** What one correction leaves is what the next one starts from. */
+/** Caches `read`, because each correction starts from the previous correction's rendering. */
 function oncePerRendering<T>(read: (objects: readonly KubeObject[]) => T): typeof read {
   const results = new WeakMap<readonly KubeObject[], T>();
   return (objects) => {

@@ -84,9 +84,9 @@ async function copied<T extends Part>(
   };
 }
 
-/** A patch is for one repository: the one that the user is in, if the plan reads from it. */
+/** The repository to patch. Prefers the current repository, if the plan reads from it. */
 function rootOf({ setup }: Plan): string {
-  // As it is spelled, so that a link does not make another repository the user's.
+  // Search from the path as spelled, so that a symlink cannot select another repository.
   const around = (path: string) =>
     checkoutsAround(resolve(path))
       .map(realPathOf)
@@ -232,7 +232,7 @@ class FolderDraft implements Draft {
       : objectsOf(plan, where, { signal });
   }
 
-  /** By their real paths, because git does not patch through a symbolic link. */
+  /** Keys the texts by real path, because git does not patch through a symbolic link. */
   #checked(texts: readonly (readonly [string, string])[]): Texts | null {
     const real = [...new Map(texts.map(([path, text]) => [realPathOf(resolve(path)), text]))];
     if (real.some(([path]) => this.#original(path).whyReadOnly)) return null;

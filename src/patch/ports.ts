@@ -1,4 +1,4 @@
-/** What the engine, its writers and its callers know of each other. */
+/** The interfaces between the patch engine, its writers and its callers. */
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Place, Snippet } from '../model/verdict/fix.ts';
@@ -36,9 +36,9 @@ export interface Draft {
     trial?: Texts,
     setup?: Partial<Plan['setup'] & { namespace: string }>,
   ): Promise<Source | null>;
-  /** Makes exactly these the changed files, so that an earlier `texts` undoes what came after it. */
+  /** Replaces the set of changed files, so passing an earlier `texts` undoes later edits. */
   keep(texts: Texts): void;
-  /** What is kept, with `trial` on top, against the user's files as they were copied. */
+  /** Compares the kept edits, plus `trial`, with the user's files as they were copied. */
   changes(trial?: Texts): readonly FileChange[];
   /** The real path of the user's own file for a path of the copy. */
   originalOf(path: string): string;
@@ -56,12 +56,12 @@ export interface WriterTask {
 
 /** One way in which the files might meet a goal. */
 export interface Candidate {
-  /** Only the files that it changes. */
+  /** Only the files that the candidate changes. */
   readonly texts: Texts;
   readonly place: Place;
-  /** What to paste at that place, where the remedy's own snippet does not fit it. */
+  /** What to paste at `place`, if the remedy's own snippet does not fit there. */
   readonly snippet?: Snippet;
-  /** What the owner should know of it that the rendered objects do not show. */
+  /** Effects that the user should know of and that the rendered objects do not show. */
   readonly sideEffects?: readonly string[];
 }
 
@@ -75,7 +75,7 @@ export interface PatchInput {
   readonly earlier: readonly MadeChange[];
   /** A key for each thing that lint objects to or cannot read. A change may add none. */
   findings(objects: readonly KubeObject[]): ReadonlySet<string>;
-  /** Lint's proposals. Those for the findings that a change brings are made together with it. */
+  /** Lint's proposals. If a change causes new findings, their proposals are applied with it. */
   followUps(objects: readonly KubeObject[]): readonly Proposal[];
   readonly redact: Redact;
   /** Called before each of `proposals` is attempted, also one that then needs no edit. */
@@ -83,13 +83,16 @@ export interface PatchInput {
 }
 
 export interface MadeChange {
-  /** The one that it was made for, and then those that it settles too. */
+  /** The proposal behind this change, then any other proposals that the change resolves. */
   readonly proposals: readonly [Proposal, ...Proposal[]];
-  /** That of the first proposal, or one of its `otherwise`. */
+  /** The first proposal's correction, or a fallback from its `otherwise`. */
   readonly correction: Correction;
   /** In the user's own files. */
   readonly written: readonly Omit<Candidate, 'texts' | 'sideEffects'>[];
-  /** What else it changes in the servers' workloads, which other pods it restarts and which overlays it misses, one line each. */
+  /**
+   * One line each for other changes to the servers' workloads, other pods that restart, and
+   * overlays that the change misses.
+   */
   readonly sideEffects: readonly string[];
 }
 
@@ -100,7 +103,7 @@ export interface LeftProposal {
 }
 
 export interface PatchResult {
-  /** Those of this call. The draft has kept them. */
+  /** The changes that this call applied to the draft. */
   readonly changes: readonly MadeChange[];
   readonly left: readonly LeftProposal[];
   /** What the draft renders now. */

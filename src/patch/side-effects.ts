@@ -43,9 +43,9 @@ export function fieldOf({ object, path }: Origin): string {
     : [idOf(object), ...path.filter((step) => typeof step === 'string')].join();
 }
 
-/** One line for each change that the goal does not need. They have no values, which may be secret. */
+/** One line for each change that the goal does not need, without values, which may be secret. */
 export interface SideEffects {
-  /** Those within the servers' workloads that lose nothing. */
+  /** Changes within the servers' workloads that lose nothing. */
   readonly accepted: readonly string[];
   readonly refused: readonly string[];
 }

@@ -9,9 +9,12 @@ import { blockYaml, lineBreakOf, rewritten } from './yaml-splices.ts';
 export interface YamlEdit {
   /** Counts the documents that are not empty, from 0. The one after the last is added. */
   readonly document: number;
-  /** Its steps may be new keys, or the index after a list's last item. Empty: the whole document. */
+  /**
+   * The path's steps may be new keys, or the index after a list's last item. Empty: the whole
+   * document.
+   */
   readonly path: YamlPath;
-  /** Undefined removes it. Of a map or list, only what differs is written anew. */
+  /** Undefined removes the value. In a map or list, only the parts that differ are rewritten. */
   readonly value: unknown;
 }
 
@@ -32,7 +35,7 @@ export function rootsOf(text: string): readonly Node[] {
   );
 }
 
-/** One of those trees. Blanks stand in for the documents before it, so that its offsets hold. */
+/** One document's syntax tree. Earlier documents are replaced by blanks to preserve offsets. */
 function rootAt(text: string, document: number): Node | undefined {
   let [offset, rest] = [0, document];
   for (const part of documentTexts(text)) {

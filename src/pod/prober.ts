@@ -67,7 +67,7 @@ export function startProber(env: Environment, host?: string): Promise<HttpServic
   );
 }
 
-/** One try. It has a new connection, and follows no redirect. */
+/** Sends one request on a new connection, without following redirects. */
 function sendRequest(probe: ProbeRequest): Promise<RequestResult> {
   const { host, port, path, method, body, timeoutMs } = probe;
   const length = body === null ? {} : { 'content-length': Buffer.byteLength(body) };
@@ -105,7 +105,9 @@ function sendRequest(probe: ProbeRequest): Promise<RequestResult> {
   });
 }
 
-/** These say nothing about the Service. ENOTFOUND does: a headless one has no ready pod. */
+/**
+ * Errors that say nothing about the Service. ENOTFOUND does: a headless Service has no ready pod.
+ */
 const ourErrors: readonly unknown[] = ['EAI_AGAIN', 'EMFILE', 'ENFILE', 'EADDRNOTAVAIL', 'ENOMEM'];
 
 function resultOfError(error: NodeJS.ErrnoException): RequestResult {

@@ -103,7 +103,7 @@ export interface WithoutLoadBalancer {
 /** The bounded file system that each claim gets in a run with a disk fault. */
 export interface DiskOptions {
   readonly sizeBytes: number;
-  /** It must be able to drop unsynced bytes, which takes a block device. */
+  /** The disk must be able to drop unsynced bytes, which takes a block device. */
   readonly losesPower: boolean;
 }
 
@@ -158,8 +158,8 @@ export interface Provider extends LogReader {
   /** `kind` as in YAML: `Pod`, `Service`, `StatefulSet`, `EndpointSlice`, `Event`, `Node`, `Job`… */
   list(kind: string, selector: string | null, signal: AbortSignal): Promise<readonly KubeObject[]>;
   /**
-   * Every pod in the namespace, also those that `list` hides because they belong to others. Left out
-   * where it hides none.
+   * Every pod in the namespace, including the foreign pods that `list` hides. Absent if `list`
+   * hides none.
    */
   allPods?(signal: AbortSignal): Promise<readonly KubeObject[]>;
   /**
@@ -233,9 +233,8 @@ export interface Provider extends LogReader {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Disturbs the pod from its node. First the undo is recorded, then a timer on the node is set
-   * that heals it after `healAfterMs` whatever happens to us, and then it begins. Needs
-   * `node-access`.
+   * Disturbs the pod from its node. Before that, records the undo and sets a timer on the node,
+   * which heals the pod after `healAfterMs` even if this process dies. Needs `node-access`.
    */
   disturb?(
     pod: PodRef,

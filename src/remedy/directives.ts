@@ -9,7 +9,7 @@ export function directiveName(line: string): string {
   return line.split(' ', line.startsWith('sentinel ') ? 2 : 1).join(' ');
 }
 
-/** Null when it is not known. */
+/** The setting's value, or its default if unset; null if unknown. */
 export function ownValue({ settings }: ServerFacts, name: string): string | null {
   return name in settings ? (settings[name]?.value ?? null) : (recordedSettings[name] ?? null);
 }

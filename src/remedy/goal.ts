@@ -17,7 +17,9 @@ export type Goal =
   | ScriptGoal;
 
 interface OfServer {
-  /** As it was when the remedy was asked. The names of its workload and container find it again. */
+  /**
+   * The facts when the remedy was written. The workload and container names identify the server.
+   */
   readonly server: ServerFacts;
 }
 
@@ -36,7 +38,7 @@ export interface SettingGoal extends OfServer {
   readonly kind: 'setting';
   /** `appendonly`, `sentinel down-after-milliseconds` */
   readonly name: string;
-  /** The rest of its line: `yes`, `mymaster 5000`. */
+  /** The rest of the directive's line: `yes`, `mymaster 5000`. */
   readonly value: string;
   readonly variable?: Variable;
 }

@@ -50,8 +50,8 @@ const preferredTerms = [
 ];
 
 /**
- * It binds nothing, so that a cluster with few nodes still runs every pod. A spread constraint would
- * replace the scheduler's default ones, and be ignored on nodes without a zone.
+ * Only a preference, so that a cluster with few nodes still runs every pod. A spread constraint
+ * would replace the scheduler's defaults, and be ignored on nodes without a zone.
  */
 export const preferApart = (topologyKey: string, matchLabels: ServerFacts['labels']): Field => ({
   kind: 'entry',

@@ -83,7 +83,7 @@ export const patientLiveness = probeRemedy(
   },
 );
 
-/** Leaves the command as it is, so it needs no login, and most charts have values for it. */
+/** Changes only the timing, which needs no login and which most charts expose as values. */
 export const slowerLiveness = remedy(
   { id: 'slower-liveness', title: 'Let the liveness probe wait 30 s for a stalled server' },
   inContainer(

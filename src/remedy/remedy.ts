@@ -7,7 +7,7 @@ import type { Goal } from './goal.ts';
 export interface OwnSetup {
   /** The server or Sentinel that has the defect. */
   readonly server: ServerFacts;
-  /** All servers and Sentinels of its set-up. */
+  /** All servers and Sentinels of the set-up. */
   readonly servers: readonly ServerFacts[];
   /** The workloads of the fault's victims. */
   readonly victimWorkloads: readonly string[];
@@ -54,13 +54,13 @@ export interface Correction {
 }
 
 export interface RemedyName {
-  /** Kebab-case. Reports store it, so it never changes. */
+  /** Kebab-case. Reports store the id, so it never changes. */
   readonly id: string;
-  /** What it changes: one imperative sentence without a final period. */
+  /** What the remedy changes: one imperative sentence without a final period. */
   readonly title: string;
 }
 
-/** The one correction of a mistake. It has no goals for a server without that mistake. */
+/** How to correct a mistake. Yields no goals for a server without that mistake. */
 export interface Remedy extends RemedyName {
   /** For `explain`, and for a set-up whose manifests show too little. */
   readonly example: Snippet;
@@ -87,7 +87,7 @@ export interface Proposal {
   readonly reason: string;
   /** The name of the server's workload. */
   readonly workload: string;
-  /** What it changes, unless the correction has a title of its own. */
+  /** What the proposal changes, unless the correction has a title of its own. */
   readonly title: string;
   readonly correction: Correction;
 }

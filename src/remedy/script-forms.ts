@@ -3,7 +3,7 @@ import { defaultSaveLines, type ServerFacts } from '../model/server-facts.ts';
 import type { Correction } from './remedy.ts';
 import type { StartChange } from './script-goal.ts';
 
-/** They follow a command that starts the server in the background. */
+/** These lines follow a command that starts the server in the background. */
 export const passSignalLines = [
   'server_pid=$!',
   `trap 'kill "$server_pid"; wait "$server_pid"; exit' TERM`,

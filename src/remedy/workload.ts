@@ -58,7 +58,7 @@ export function beforeRecreate(deployment: string, namespace?: string | null): s
 export const recreate = remedy(
   { id: 'recreate', title: 'Stop the old pod first, with the strategy Recreate' },
   inSpecOf('Deployment', ...exampleLines(recreateStrategy)),
-  // It would stop several pods all at once.
+  // With several replicas, Recreate would stop all pods at once.
   ({ server }) =>
     server.workload.kind === 'Deployment' && server.replicas === 1
       ? {

@@ -53,7 +53,7 @@ export function caveatsOfRuns(reports: readonly Report[]): readonly string[] {
 export interface CommentedRun {
   readonly name: string;
   readonly report: Report;
-  /** Whether it counts for the verdict of the whole. */
+  /** Whether the run counts towards the overall verdict. */
   readonly decides: boolean;
 }
 

@@ -115,7 +115,7 @@ export function caveats(report: Report): readonly string[] {
   return [
     ...(versions === '' ? [] : [`${versions}${advice}`]),
     ...(hasChosenPath(report) ? loadPathLines(report) : []),
-    // Given the verdict, it would name the versions again, at length.
+    // Given the verdict, `beyondTheRun` would name the versions again, at length.
     ...beyondTheRun(anyVerdict).map(({ title, lines }) => `${title}: ${lines.join('; ')}`),
     ...(verdict === 'pass' && workloads && !probes && !eventLines ? [workloadsNote] : []),
     ...(notApplicable.length > 0

@@ -8,12 +8,12 @@ export interface PendingProbe {
   readonly pod: string;
   readonly container: string;
   /**
-   * `delayed`: it has not run yet (`initialDelaySeconds`). `failing`: its last attempt failed, so
-   * it will either pass again or have the container killed. `unreported`: it may be failing, but
-   * its Events may be missing.
+   * `delayed`: the probe has not run yet (`initialDelaySeconds`). `failing`: its last attempt
+   * failed, so it will either pass again or have the container killed. `unreported`: it may be
+   * failing, but its Events may be missing.
    */
   readonly state: 'delayed' | 'failing' | 'unreported';
-  /** By when it will have a result, Unix ms. */
+  /** By when the probe will have a result, Unix ms. */
   readonly untilMs: number;
   /** For `unreported`: whose counters tell its result, and from when on an attempt counts, Unix ms. */
   readonly counted?: { readonly node: string; readonly uid: string; readonly fromMs: number };
@@ -22,7 +22,7 @@ export interface PendingProbe {
 /** What the readings of a probe's counters have shown. The times are Unix ms. */
 export interface ProbeTally extends Pick<LivenessCount, 'passed' | 'other'> {
   readonly askedMs: number;
-  /** Its latest attempt passed, and ended after this. Null when that is not known. */
+  /** The probe's latest attempt passed, and ended after this time; null if unknown. */
   readonly passedAfterMs: number | null;
 }
 
@@ -269,7 +269,7 @@ function probedContainers(
 interface Failure {
   /** Unix ms. */
   readonly atMs: number;
-  /** It reached the failure threshold, so the container is being stopped. */
+  /** The probe reached the failure threshold, so the container is being stopped. */
   readonly kills: boolean;
 }
 

@@ -26,7 +26,7 @@ export interface ClientChange {
   /** The route that shows the result. */
   readonly route: TriedRoute;
   readonly excuse?: string;
-  /** Its routes that are worse than before, whatever the result. */
+  /** The client's routes that are worse than before, whatever the result. */
   readonly fallen: readonly TriedRoute[];
 }
 

@@ -91,7 +91,7 @@ interface RunState {
   };
   /** The patterns of sampled keys that went without a fault. */
   transientKeys?: ReadonlySet<string>;
-  /** What the servers ran with between the steps of an upgrade. It may be secret too. */
+  /** The servers' settings between the steps of an upgrade. The values may be secret. */
   valuesBeforeRestart?: readonly ServerValues[];
 }
 
@@ -112,9 +112,11 @@ export interface KeyRemoval {
   readonly hadOwnApp: boolean;
 }
 
-/** Sees to it that the run's keys are deleted, or that the report says that they remain. */
+/** Ensures that the run's keys are either deleted or reported as left behind. */
 export interface KeyCleanup {
-  /** Records how to delete them from servers that outlive the run, before the first is written. */
+  /**
+   * Records how to delete the keys from servers that outlive the run, before the first is written.
+   */
   arm(undo: Undo): Promise<void>;
   report(removal: KeyRemoval): void;
   /**
@@ -152,7 +154,7 @@ export class SetupBroken extends Error {
   override readonly name = 'SetupBroken';
   /** The last violations seen; empty when the set-up never got far enough to have any. */
   readonly violations: readonly Violation[];
-  /** Unless it is given, `deadline` when the cause is a DeadlineError. */
+  /** Defaults to `deadline` if the cause is a DeadlineError. */
   readonly kind: SetupFailure['kind'];
   readonly symptoms: SetupFailure['symptoms'];
   readonly subjects: readonly ErrorSubject[];
@@ -174,7 +176,7 @@ export class SetupBroken extends Error {
 /** No further fault can be injected: it has no target, or too few servers would remain. */
 export class NoFaultTarget extends Error {
   override readonly name = 'NothingToBreak';
-  /** How many faults were in force when it was refused; it would have overlapped them. */
+  /** How many overlapping faults were already active when this fault was refused. */
   readonly done: number;
 
   constructor(message: string, { done = 0, ...options }: ErrorOptions & { done?: number } = {}) {

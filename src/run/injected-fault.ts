@@ -9,7 +9,7 @@ import type { TopologyContext } from './context.ts';
 /** A fault with its chosen targets. */
 export interface AimedFault extends Pick<FaultEvent, 'dose' | 'traits'> {
   readonly id: string;
-  /** It has the traits of its dose. */
+  /** Includes the traits that follow from the dose. */
   readonly fault: Fault;
   readonly step: FaultStep;
   readonly targets: readonly FaultTarget[];
@@ -18,7 +18,7 @@ export interface AimedFault extends Pick<FaultEvent, 'dose' | 'traits'> {
 
 /** A fault that was injected, with the holds that must be released. */
 export interface InjectedFault extends AimedFault {
-  /** The state in which its targets were chosen. */
+  /** The state in which the fault's targets were chosen. */
   readonly before: WorldState;
   readonly holds: readonly Hold[];
   /** Whether the victims are kept down until their holds are released. */

@@ -246,7 +246,7 @@ async function failover(
         awaitApplications(context, applications, faults[0], healed),
         beginProbeCounting(context),
       ]);
-      // Their time counts from the injection, so it has run during the waits above.
+      // These deadlines count from the injection, so the waits above have used part of them.
       await Promise.all([clients.afterFault(healed), applications.afterFault(healed)]);
       if (results[0]) await during.retryRoutes?.(healed);
       return results;

@@ -35,7 +35,7 @@ export interface UpgradeSides {
 
 export interface PlannedUpgrade {
   readonly plan: Plan;
-  /** The changes that its run cannot make as production would. */
+  /** The changes that the upgrade's run cannot make as production would. */
   readonly hidden: HiddenChanges | undefined;
   /** A plain restart of the base under the same load, which shows what fails without the change. */
   readonly restart: Plan;
@@ -47,7 +47,7 @@ export interface PlannedUpgrade {
   readonly note?: string;
 }
 
-/** An upgrade has one value of each of these for both of its set-ups. */
+/** Plan fields that the old and new set-ups of an upgrade share. */
 const sharedIds = [
   'repo',
   'setString',

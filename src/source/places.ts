@@ -90,7 +90,7 @@ function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
     ...servers.flatMap((server) =>
       named(server.workload, [
         ...settings(server),
-        // Redis may refuse any of them at its start.
+        // Redis may refuse any directive at start-up.
         ...server.settings.directives.map(
           (one): Found => [`directive ${one.name}`, spelledOut(one, server)],
         ),

@@ -45,7 +45,7 @@ export interface Setup {
   readonly before?: readonly KubeObject[];
   /** The operators that the steps installed in other namespaces. */
   readonly operators?: readonly KubeObject[];
-  /** The chart that its objects are from; left out without one, and when steps precede it. */
+  /** The chart that rendered the objects; absent without a chart, or if steps precede it. */
   readonly chart?: SetupChart;
   /** With steps: their charts and the set-up's own, in order. */
   readonly releases?: readonly Release[];
@@ -89,7 +89,7 @@ export interface Setup {
   /** What the fault `upgrade` rolls out, with its passwords; left out without that fault. */
   readonly upgrade?: DescribedRollout &
     Pick<Setup, 'user' | 'password' | 'sentinelPassword' | 'clientSource'> & {
-      /** Where its parts are in the user's files. */
+      /** Where the set-up's parts are in the user's files. */
       readonly places: readonly AnchoredPlace[];
       readonly servers: readonly ServerFacts[];
       readonly declared: DeclaredFacts;
@@ -112,7 +112,7 @@ export interface Setup {
   };
   /** `REDIS_MODE` in the pods of image probes; left out when the plan has none. */
   readonly probeRedisMode?: string | undefined;
-  /** What `--only-redis` dropped; left out without it. */
+  /** What `--only-redis` dropped; absent without that flag. */
   readonly leftOut?: readonly KubeObject[];
   /** Left out where no routes are tried: for the shipped set-ups, and with `--existing`. */
   readonly clientSource?: ClientSource;
@@ -135,7 +135,10 @@ export function releasesOf({ releases = [], chart }: Setup): readonly Release[] 
 export interface Access {
   /** For the hit-counter, client apps, generators and the prober. It may cross a LoadBalancer. */
   readonly token: string;
-  /** Whoever has it can send the servers' password anywhere, so only the observer's pod gets it. */
+  /**
+   * Whoever has this token can send the servers' password anywhere, so only the observer's pod gets
+   * it.
+   */
   readonly observerToken: string;
   readonly runId: string;
   /** Who may request `GET /`. It is `none` where the key `hits` may be the user's. */

@@ -103,8 +103,8 @@ function faultsOf(run: RunIndex, indices: readonly OpIndex[]): ReadonlySet<strin
 }
 
 /**
- * Writes that outlived their own fault went with the next one that rolled the data back. A fault with
- * a loss window keeps its own, since it can lose them without a rollback.
+ * Blames a write that survived its own fault on the next fault that rolled data back. A fault with
+ * a loss window keeps the blame, since it can lose writes without a rollback.
  */
 function faultsThatLost(
   run: RunIndex,

@@ -5,13 +5,13 @@ import type { CauseContext } from './context.ts';
 
 /** One entry of the catalogue. Texts have no final period. */
 export interface Cause {
-  /** Kebab-case. Reports store it, so it never changes. */
+  /** Kebab-case. Reports store the id, so it never changes. */
   readonly id: string;
-  /** The checks whose failure it can explain. */
+  /** The checks whose failure this cause can explain. */
   readonly checks: readonly CheckId[];
   /** The evidence that `matches` requires, in words, for the docs. */
   readonly evidence: string;
-  /** What went wrong. It claims no more than the evidence shows. */
+  /** What went wrong, claiming no more than the evidence shows. */
   readonly explanation: string;
   /** Replaces the failed check's headline, where that would name only a consequence. */
   readonly headline?: string;

@@ -31,7 +31,8 @@ export function indexClient(run: RunIndex, evidence: ClientEvidence): RunIndex {
   ]);
   const plan = { ...run.plan, load: { ...run.plan.load, rate: client.rate } };
   const own = indexLoad({ plan, events, operations, ...(ledgers && { ledgers }) }, run.topology);
-  // Time after its last request is no outage, even if the reference client's load went on.
+  // Time after this client's last request is no outage, even if the reference client's load went
+  // on.
   const lastUs = own.history.startUs.at(-1) ?? 0;
   const load = own.load && { ...own.load, toUs: Math.min(own.load.toUs, lastUs) };
   const indexed = { ...run, ...own, plan, events, load };

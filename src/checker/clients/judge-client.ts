@@ -47,7 +47,7 @@ export interface Reference {
   readonly perFault: readonly FaultAccount[];
   readonly windows: readonly LossWindow[];
   readonly dataKept: Finding | null;
-  /** Its findings about the data. */
+  /** The reference client's findings about the data. */
   readonly findings: readonly Finding[];
 }
 

@@ -60,7 +60,7 @@ function termsWithin({ events }: Run, span: Span): readonly Term[] {
   });
 }
 
-/** Offsets compare only within one replication id, because a stale master counts up to them again. */
+/** Offsets are comparable only within a replication id, because a stale master reuses them. */
 function copiesOf(
   run: Run,
   first: IndexedFault,

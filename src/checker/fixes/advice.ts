@@ -33,7 +33,7 @@ export interface Advice extends GeneralFix, Readonly<Partial<Record<Variant, Adv
   readonly inVictim?: true;
   /** The workload that the evidence points at. No other one's place is named. */
   readonly workload?: string | undefined;
-  /** It points to tuned options, which a run fills in for the client library in use. */
+  /** The advice points to tuned options, which a run fills in for the client library in use. */
   readonly tunes?: true;
   /** The summary for a run that already had the flag which the usual one suggests. */
   readonly ifGiven?: { readonly flag: SuggestedFlag; readonly summary: string };

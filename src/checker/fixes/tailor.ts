@@ -100,7 +100,7 @@ function ownNames(setup: OwnSetup): readonly Replacement[] {
   ];
 }
 
-/** What one replacement has matched is not seen by the next. */
+/** Later replacements skip the text that an earlier replacement matched. */
 function replaceEach(text: string, [first, ...rest]: readonly Replacement[]): string {
   if (first === undefined) return text;
   const [example, own] = first;

@@ -22,7 +22,7 @@ export function timeoutAdvice(client: string, more?: string): Advice {
   return { summary: more ? `${summary}; ${more}` : summary, at: [], tunes: true };
 }
 
-/** Puts the library and its options into a `timeoutAdvice`, where its workloads all use the same. */
+/** Adds the client library and its options to a `timeoutAdvice` whose workloads share a library. */
 export function forLibraryInUse(
   advice: Advice,
   users: readonly LibraryUser[],

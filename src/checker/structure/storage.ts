@@ -32,7 +32,7 @@ export function storageOf(run: RunIndex): Storage {
   const faults = run.faults.filter(({ injectedUs }) => injectedUs !== null);
   // There may be very many losses, so each shard's answer is computed only once.
   const survivals = new Map<Shard, Survived>();
-  // Only a loss asks for it.
+  // Computed lazily, because only a lost write needs this map.
   let kept: ReadonlyMap<string, number> | null = null;
   const oldestUs = (key: string) => {
     kept ??= oldestOf(run);

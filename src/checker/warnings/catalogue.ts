@@ -147,7 +147,7 @@ const entries = {
     fix: {
       summary:
         "Correct the command that failed; if it needs the Sentinel in its own pod, which stops meanwhile, ask another pod's Sentinel, or give that container a preStop hook that waits for the handover",
-      // It may be the hook of any container of the pod.
+      // The hook may belong to any container of the pod.
       at: inWorkload,
     },
   },

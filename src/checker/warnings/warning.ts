@@ -3,7 +3,7 @@ import type { Place } from '../../model/verdict/fix.ts';
 import type { Advice } from '../fixes/advice.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 
-/** One time that the run saw a risk. */
+/** A single observation of a risk. */
 export interface Occurrence {
   readonly message: string;
   readonly evidence: readonly string[];

@@ -14,7 +14,7 @@ import { podSpecOf, type SourceIndex } from '../../source/select/source-index.ts
 export interface LeftOutClient {
   /** `Deployment/web` */
   readonly workload: string;
-  /** As a plan file has it; null where the manifests show none. */
+  /** The probe in plan-file form; null if the manifests suggest none. */
   readonly probe: JsonMap | null;
 }
 

@@ -38,7 +38,7 @@ export interface CompletedPlan {
   readonly comments: Comments;
   /** What `plan` says: `unchecked` where a program or the network is missing. */
   readonly status: 'accepted' | 'refused' | 'unchecked';
-  /** What to supply, or why it could not be checked. */
+  /** What the user must supply, or why the plan could not be checked. */
   readonly problem: string | null;
   /** What was chosen and left out, and warnings; one line each. */
   readonly notes: readonly string[];
@@ -46,7 +46,7 @@ export interface CompletedPlan {
   readonly needsOtherSource?: boolean;
   /** Whether the embedded provider is known not to run it. */
   readonly needsKind?: boolean;
-  /** The plan file has them as comments. */
+  /** The plan file has these clients as comments. */
   readonly clients?: readonly LeftOutClient[];
   /** Where the source has several set-ups and the plan selects none. */
   readonly setups?: readonly DeclaredSetup[];
@@ -83,7 +83,7 @@ export async function completePlan(
     },
     notes: (source.set ?? []).map((one) => `Redis is off by default, so the plan sets ${one}`),
   };
-  // The workflow runs it on kind.
+  // The workflow runs the plan on kind.
   const planOf = (values: PlanValues) =>
     planFrom(null, { values: located(root, values), origins: {} }, 'kind', signal);
   const read = async (more: PlanValues = {}): Promise<Source | UsageError> => {

@@ -120,7 +120,7 @@ export async function findCandidates(
   };
 }
 
-/** One for each set-up, with all of its files. */
+/** One candidate for each set-up, with all of that set-up's files. */
 function setupsOf(
   repository: Repository,
   found: readonly Found[],

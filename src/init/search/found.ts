@@ -18,31 +18,31 @@ export interface Found {
   readonly site?: string;
   /** The values files beside a chart that it does not use, and that production may. */
   readonly unusedValues?: readonly string[];
-  /** Those of them that, by their names, every site uses below its own. */
+  /** The `unusedValues` whose names suggest that all environments share them. */
   readonly commonValues?: readonly string[];
   /** What production applies to a release and a run does not. */
   readonly warnings?: readonly string[];
   /** The manifests with the claims and Secrets that a release uses and its chart does not make. */
   readonly besideFiles?: readonly string[];
-  /** The Redis in it, in words. */
+  /** A description of the candidate's Redis. */
   readonly description: string;
   /** The files and folders that it is made from. */
   readonly inputs: readonly string[];
   /** What the user has to see to before it can run. */
   readonly advice?: string;
-  /** What it deploys, where that is known exactly. */
+  /** What the candidate deploys, where that is known exactly. */
   readonly objects?: readonly KubeObject[];
-  /** The number of its data servers, where its objects have other set-ups too. */
+  /** The number of this set-up's data servers, if `objects` includes other set-ups. */
   readonly serverCount?: number;
   /** Equal for two that deploy the same, where their objects are not known. */
   readonly fingerprint?: string;
-  /** Whether its text leaves a doubt that rendering it here can remove. */
+  /** Whether the candidate's text leaves a doubt that rendering can resolve. */
   readonly needsRendering?: boolean;
   /** Whether Redis is a part of an application's release. */
   readonly isBundled?: boolean;
   /** Names that may say what it is for, where its path does not. */
   readonly stageHints?: readonly string[];
-  /** Another candidate builds on it, as an overlay does on its base. */
+  /** Another candidate builds on this candidate, as an overlay does on its base. */
   readonly isPart?: boolean;
 }
 
@@ -56,11 +56,11 @@ export interface Refused {
 export interface Unsupported {
   readonly file: string;
   readonly product: 'Dragonfly' | 'KeyDB';
-  /** Its workload, release or chart, in words. */
+  /** A description of the unsupported workload, release or chart. */
   readonly what: string;
 }
 
-/** The folders around its first path, the nearest first. */
+/** The folders around the candidate's first path, the nearest first. */
 export function foldersAround(repository: Repository, { paths: [path = '.'] }: Found): string[] {
   return repository.has(path) || path === '.' ? foldersAbove(path) : [path, ...foldersAbove(path)];
 }

@@ -22,7 +22,9 @@ const commonNames =
 const renderedPath = /\b(releases?|dist|rendered|generated|install|bundle)\b/i;
 const maxNameLength = 40;
 
-/** By its path, or else by its site, values files, release name and namespace. */
+/**
+ * Infers the stage from the path, or else from the site, values files, release name and namespace.
+ */
 export function stageOfFound(repository: Repository, found: Found): Stage {
   const { paths, site = '', stageHints = [] } = found;
   const own = stageOf(repository, paths[0] ?? '.');

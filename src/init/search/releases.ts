@@ -111,7 +111,7 @@ function besideFilesOf(
       .filter((object) => suppliedNames(object).some((name) => named.has(name)))
       .map(({ kind, metadata }) => ({ file, id: `${kind}/${metadata.name}` }));
   });
-  // Where overlays have one each, the user has to choose.
+  // If several overlays supply the same object, the user has to choose.
   const unique = [...Map.groupBy(offers, ({ id }) => id).values()].filter(
     (same) => same.length === 1,
   );

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { Repository } from './repository.ts';
 import { wordsIn } from './signs.ts';
 
-/** What a path says about its use, in the order of the list. */
+/** The deployment stages that a path can suggest, in ranking order. */
 export const stages = [
   'production',
   'unmarked',
@@ -79,7 +79,10 @@ export function stageRank(stage: Stage): number {
   return stages.indexOf(stage);
 }
 
-/** Whether one stage counts for another: no example replaces its base, and no site a higher one. */
+/**
+ * Whether `stage` can represent `other`. An example cannot replace its base, nor a lower stage a
+ * higher stage.
+ */
 export function countsFor(stage: Stage, other: Stage): boolean {
   const lowest = other === 'unmarked' ? 'development' : other;
   return stage === 'unmarked' || stageRank(stage) <= stageRank(lowest);

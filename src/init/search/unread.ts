@@ -55,7 +55,7 @@ export function findUnread(repository: Repository, charts: Charts): Refused[] {
   });
 }
 
-/** Its generators may get the chart's name from anywhere, so any mention counts. */
+/** An ApplicationSet's generators may get the chart's name from anywhere, so any mention counts. */
 function hasRedisApplicationSet(file: string, text: string): boolean {
   return text
     .split(/^---/m)

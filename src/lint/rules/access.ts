@@ -50,7 +50,7 @@ function followsItsOwnKind(server: Subject): boolean {
   );
 }
 
-/** Whether its fixed master is among the manifests, and has a password. */
+/** Whether the replica's fixed master is among the manifests, and has a password. */
 function followsPassword(server: Subject): boolean {
   const host = wordsOf(server, 'replicaof')[0]?.split('.') ?? [];
   const [first] = host;

@@ -60,7 +60,7 @@ function clusterCopies(namespace: Namespace): readonly Copies[] {
   return [{ servers, shardPods }];
 }
 
-/** Each master's workload with those that follow it, or that its Sentinels watch. */
+/** Groups each master's workload with the workloads that replicate it or share its Sentinels. */
 function replicationCopies({ servers: all }: Namespace): readonly Copies[] {
   const servers = all.filter(({ kind, isCluster }) => kind === 'data' && !isCluster);
   const byName = Map.groupBy(
@@ -123,7 +123,7 @@ function budgetsOf({ selectedBy, labels }: Subject): readonly KubeObject[] {
   );
 }
 
-/** How many of its healthy pods a budget lets go. Both percentages are rounded up. */
+/** How many healthy pods a budget allows to be evicted. Both percentages are rounded up. */
 function allowedBy({ spec }: KubeObject, pods: number): number {
   const { maxUnavailable, minAvailable } = asMap(spec);
   const count = (value: unknown) =>

@@ -45,7 +45,7 @@ function filledTo(bytes: number, server: Subject): string {
   return `${dataFlag(wantedMib, server)} --data-churn 5000`;
 }
 
-/** Whether its pods stand in for each other, so that losing several at once matters. */
+/** Whether the server's pods stand in for each other, so that losing several at once matters. */
 function isRedundant(server: Subject): boolean {
   return hasSeveralPods(server) && (server.kind === 'sentinel' || isReplicated(server));
 }

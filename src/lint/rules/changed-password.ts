@@ -28,7 +28,7 @@ interface Rotation {
   readonly values: { readonly from: string; readonly to: string } | null;
 }
 
-/** With these, a script may bring the other side up to date. */
+/** Commands with which a script may pass a new password to the other side. */
 const updatesByScript = /\b(config\W+set|acl\W+(setuser|load)|rollout\W+restart)\b/i;
 
 export function oneSidedPasswords(

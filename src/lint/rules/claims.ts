@@ -225,7 +225,10 @@ export const claimRules: readonly LintRule[] = [
 /** Helm's and Kubernetes' standard labels whose values have a version. */
 const versionLabels: readonly string[] = ['helm.sh/chart', 'app.kubernetes.io/version'];
 
-/** It has no remedy, because removing the labels is itself an update that the API server refuses. */
+/**
+ * This rule has no remedy, because removing the labels is itself an update that the API server
+ * refuses.
+ */
 export const versionLabelRule: LintRule = {
   id: 'version-in-claim-template',
   description: "a claim template's labels have the version of the chart or of the app",

@@ -27,7 +27,7 @@ interface Declaration {
   readonly source: KubeObject;
   /** A value that the release does not show is null. */
   readonly entries: ReadonlyMap<string, unknown>;
-  /** Whether it may have further keys. */
+  /** Whether the declared object may have further keys. */
   readonly isOpen: boolean;
 }
 
@@ -87,7 +87,7 @@ function possibleSuppliers(
     (one) =>
       isCustomResource(one) &&
       one.kind.includes(kind) &&
-      // These only read Secrets.
+      // These kinds only read Secrets.
       !/Store$|Push/.test(one.kind) &&
       index.areNear(one, reader) &&
       declaredSecrets([one]).length === 0 &&
@@ -160,7 +160,7 @@ export function lacksKey(index: SourceIndex, reference: Reference, key: string):
   const declared = declarationsOf(index, reference);
   return (
     declared.length > 0 &&
-    // One without any key is there to be filled.
+    // An object declared without keys is meant to be filled later.
     declared.every(({ isOpen, entries }) => !isOpen && entries.size > 0 && !entries.has(key)) &&
     possibleSuppliers(index, reference).length === 0
   );

@@ -20,7 +20,7 @@ function onlyMaster({ servers }: LintedRelease): Subject | undefined {
   return another ? undefined : only;
 }
 
-/** Makes a rule's check from one that compares a new server with the one whose job it inherits. */
+/** Builds a rule's check from a comparison of a new server with the server that it replaces. */
 function ofReplacements(
   compare: (server: Subject, old: Subject) => Omit<ReleaseProblem, 'severity'> | null,
 ): ReleaseRule['check'] {

@@ -101,7 +101,7 @@ export const startRules: readonly LintRule[] = [
       return {
         origin: found.origin,
         correction: (setup) => passedAsFlags(server, setup.server),
-        // Only here is it known what an undefined variable stands for.
+        // Only for cluster-announce-ip is the intended value of an undefined variable known.
         ...(found.name !== 'cluster-announce-ip' && { remedy: null }),
         message: `${found.name} gets the variable's name as its value: Redis expands none, and Kubernetes only a defined $(NAME) in command and args`,
       };

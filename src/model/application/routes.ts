@@ -48,7 +48,7 @@ export interface TriedClient {
   readonly workload: string;
   readonly isDeployed: boolean;
   readonly isTool: boolean;
-  /** The reason in its annotation for `routes-kept`. */
+  /** The reason in the workload's annotation for `routes-kept`. */
   readonly reason?: string;
   readonly routes: readonly TriedRoute[];
 }

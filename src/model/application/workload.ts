@@ -20,13 +20,21 @@ export type WorkloadEvent =
 export interface DeclaredWorkload {
   /** `KIND/NAME`, as `workloadNameOf` gives it. */
   readonly name: string;
-  /** Where its route leads, as `Service redis`; null without one. Old versions also named a Secret. */
+  /**
+   * Where the workload's route leads, as `Service redis`; null without one. Old versions also named
+   * a Secret.
+   */
   readonly names: string | null;
-  /** It is a part of the set-up: a proxy, an operator, an exporter, or a Job that forms or repairs Redis. */
+  /**
+   * The workload is a part of the set-up: a proxy, an operator, an exporter, or a Job that forms or
+   * repairs Redis.
+   */
   readonly supportsRedis?: true;
   /** The plan's upgrade replaces or removes its pods. */
   readonly upgraded?: true;
-  /** The plan's upgrade adds it or replaces its pods, and the run waits for the new ones. */
+  /**
+   * The plan's upgrade adds the workload or replaces its pods, and the run waits for the new ones.
+   */
   readonly deployedByUpgrade?: true;
   readonly place?: Place;
 }
@@ -46,11 +54,14 @@ export interface JobEvent {
   readonly name: string;
   /** `running` includes the back-off between two of its pods. */
   readonly state: 'running' | 'suspended' | 'complete' | 'failed';
-  /** Why it failed, such as `BackoffLimitExceeded`; otherwise null. */
+  /** Why the Job failed, such as `BackoffLimitExceeded`; otherwise null. */
   readonly reason: string | null;
-  /** The CronJob that created it. */
+  /** The CronJob that created the Job. */
   readonly cronJob?: string;
-  /** It was deleted before its end was seen. It stays `running` unless an Event gave its result. */
+  /**
+   * The Job was deleted before its end was seen. It stays `running` unless an Event gave its
+   * result.
+   */
   readonly deleted?: true;
 }
 
@@ -58,13 +69,13 @@ export interface JobEvent {
 export interface WorkloadsWatchedEvent {
   readonly kind: 'workloads-watched';
   readonly faultId: string;
-  /** By when they had to be ready again, µs since run start. */
+  /** By when the workloads had to be ready again, µs since run start. */
   readonly deadlineUs: number;
   /** Why the Jobs could not be listed at this moment; left out when they were. */
   readonly failure?: string;
   /** The workloads that were shown to work. Releases that did not wait for that proof left it out. */
   readonly working?: readonly string[];
-  /** It was the last wait of the run. */
+  /** This was the last wait of the run. */
   readonly final?: true;
 }
 
@@ -105,8 +116,9 @@ interface UnwatchedEvent extends Omit<CheckExemption, 'type'> {
 export interface WorkloadSymptom {
   readonly kind: 'workload-down';
   /**
-   * `back-off`: it has not been started again since Redis recovered. `crashing`: it has exited since
-   * then too. `not-ready`: it runs and is not ready. `refused`: Redis still refuses its commands.
+   * `back-off`: the workload has not been started again since Redis recovered. `crashing`: it has
+   * exited since then too. `not-ready`: it runs and is not ready. `refused`: Redis still refuses
+   * its commands.
    */
   readonly how: 'job-failed' | 'back-off' | 'crashing' | 'not-ready' | 'refused';
   /** With `refused`: the reply's code, such as `NOAUTH`. */

@@ -52,7 +52,7 @@ export interface FaultEvent {
 /** A step of the plan had no target, was refused, or waited in vain for its trigger. */
 interface NotInjectedEvent {
   readonly kind: 'not-injected';
-  /** Its place in the run, from 1. */
+  /** The fault's position in the run, from 1. */
   readonly number: number;
   readonly reason: string;
 }
@@ -70,7 +70,7 @@ interface RepeatEvent {
   readonly kind: 'repeat';
   /** The id of the new attempt. */
   readonly faultId: string;
-  /** The id of the attempt before it. */
+  /** The id of the previous attempt. */
   readonly repeats: string;
 }
 
@@ -128,7 +128,7 @@ export interface UpgradeEvent {
   readonly changes: readonly string[];
   /** The workloads that the run restarted although their pod template is the same. */
   readonly restarted: readonly string[];
-  /** The run made those restarts in a second step. Old versions made them at once. */
+  /** The `restarted` workloads were restarted in a second step. Old versions used one step. */
   readonly inTwoSteps?: true;
   /** The workloads that kept their old configuration, because they never roll by themselves. */
   readonly notRestarted?: readonly string[];
@@ -138,11 +138,11 @@ export interface UpgradeEvent {
   readonly hidden?: HiddenChanges;
 }
 
-/** Those of an upgrade's changes that stand-ins or replaced images keep the run from showing. */
+/** The changes of an upgrade that the run cannot test, because of stand-ins or replaced images. */
 export interface HiddenChanges {
   /** Changes that the run cannot make, each with what would decide. */
   readonly undecided: readonly string[];
-  /** What the run takes for granted; a pass names it. */
+  /** The run's assumptions, which a passing result lists. */
   readonly assumed: readonly string[];
 }
 
@@ -195,8 +195,8 @@ export interface LoginEvent {
 }
 
 /**
- * What answered at a port of a Service that both set-ups of an upgrade declare. Before it, ports at
- * which no Redis answers are left out. Old versions recorded none.
+ * What answered at a port of a Service that both set-ups of an upgrade declare. Before the upgrade,
+ * ports at which no Redis answers are left out. Old versions recorded none.
  */
 export interface ServiceEvent {
   readonly kind: 'service';
@@ -227,7 +227,7 @@ export interface WorkloadRolloutEvent {
   /** As `Deployment proxy`. */
   readonly workload: string;
   readonly pods: readonly PodState[];
-  /** Whether as many of them as it asks for were ready and stayed so. */
+  /** Whether the desired number of pods became ready and stayed ready. */
   readonly ready: boolean;
   /** A server was not ready either, so the workload may not be to blame. */
   readonly serversUnready?: true;
@@ -253,18 +253,22 @@ export interface SnapshotEvent {
    */
   readonly persists?: boolean | null;
   /**
-   * Whether a plain delete may bring it back as itself without all of its data, by its settings and
-   * manifests; null when unknown. Old versions left it out.
+   * Whether the server may return from a plain delete with its identity but not all its data,
+   * judging by settings and manifests; null when unknown. Absent in old versions.
    */
   readonly mayForget?: boolean | null;
-  /** Its data is known to end with its pod. Recorded only for the base of a pull request. */
+  /**
+   * The server's data is known to end with its pod. Recorded only for the base of a pull request.
+   */
   readonly endsWithPod?: true;
   /**
    * How long after losing its replicas the server stops taking writes (`min-replicas-max-lag`), ms;
    * null when it never does. Left out when this was not asked or answered.
    */
   readonly fencedAfterMs?: number | null;
-  /** It is a replica that takes writes. Left out for any other server, and by old versions. */
+  /**
+   * The server is a replica that takes writes. Left out for any other server, and by old versions.
+   */
   readonly writableReplica?: true;
   readonly error: string | null;
 }
@@ -273,7 +277,7 @@ export interface SnapshotEvent {
 export interface RefusalEvent {
   readonly kind: 'refusal';
   readonly pod: string;
-  /** The uid of its pod. Old versions left out this field and `faultId`. */
+  /** The uid of the pod. Old versions left out this field and `faultId`. */
   readonly uid?: string;
   /** Null when there is no fault. */
   readonly faultId?: string | null;
@@ -291,7 +295,7 @@ export interface RefusalEvent {
 export interface MetricsEvent {
   readonly kind: 'metrics';
   readonly pod: string;
-  /** The uid of its pod. */
+  /** The uid of the pod. */
   readonly uid: string;
   readonly container: string;
   readonly faultId: string;

@@ -24,9 +24,7 @@ export interface PodEvent {
    * `observer`: ours, or the user's app.
    */
   readonly part: 'redis' | 'sentinel' | 'app' | 'observer' | 'other';
-  /**
-   * The number of this event among those of its pod, from 1 without gaps. Old versions left it out.
-   */
+  /** The sequence number among the pod's events, from 1 without gaps. Absent in old versions. */
   readonly turn?: number;
 }
 
@@ -80,7 +78,7 @@ interface HookFailedEvent {
   readonly pod: string;
   /** Null when Kubernetes does not tell. */
   readonly container: string | null;
-  /** The end of its output, without secrets; empty when that is not available. */
+  /** The end of the hook's output, without secrets; empty when that is not available. */
   readonly lines: readonly string[];
 }
 
@@ -106,11 +104,11 @@ interface UnprobedEvent {
     readonly pod: string;
     readonly container: string;
     /**
-     * `delayed`: it had not begun. `failing`: it had neither passed again nor killed. `unreported`:
-     * its Events may have been missing.
+     * `delayed`: the probe had not begun. `failing`: it had neither passed again nor killed.
+     * `unreported`: its Events may have been missing.
      */
     readonly state: 'delayed' | 'failing' | 'unreported';
-    /** When it would have answered, ms after this event. */
+    /** When the probe would have answered, ms after this event. */
     readonly inMs: number;
   }[];
 }

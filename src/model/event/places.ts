@@ -37,7 +37,7 @@ export type Anchor =
 
 export interface AnchoredPlace {
   readonly anchor: Anchor;
-  /** The workload whose pods it applies to; for a Service, its own name. */
+  /** The workload whose pods the place applies to; for a Service, its own name. */
   readonly workload: string;
   readonly place: Place;
 }
@@ -53,7 +53,7 @@ export interface PlacesEvent {
   readonly places: readonly AnchoredPlace[];
   /** What snippets are written from. Old versions did not record it. */
   readonly servers?: readonly ServerFacts[];
-  /** Old versions did not record it. */
+  /** Absent in old versions. */
   readonly declared?: DeclaredFacts;
 }
 

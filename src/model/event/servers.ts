@@ -22,10 +22,7 @@ interface SettingFindingEvent {
 interface ViewEvent {
   readonly kind: 'view';
   readonly view: NodeView;
-  /**
-   * The number of this view among those of its server, from 1 without gaps. Old versions left it
-   * out.
-   */
+  /** The sequence number among the server's views, from 1 without gaps. Absent in old versions. */
   readonly turn?: number;
 }
 

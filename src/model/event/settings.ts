@@ -24,9 +24,12 @@ export interface ServerSettings {
   readonly pod: string;
   readonly workload: string;
   readonly role: 'master' | 'replica' | 'sentinel';
-  /** The configuration file that it started from; null without one. */
+  /** The configuration file that the server started from; null without one. */
   readonly configFile: string | null;
-  /** A mounted configuration that it did not load, with the names of the settings that differ. */
+  /**
+   * A mounted configuration that the server did not load, with the names of the settings that
+   * differ.
+   */
   readonly unloaded?: {
     readonly path: string;
     readonly names: readonly string[];

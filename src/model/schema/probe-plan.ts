@@ -10,7 +10,7 @@ export interface UrlTarget {
   readonly service: string;
   /** Null: 80, or the Service's only port. */
   readonly port: number | null;
-  /** With its query. */
+  /** Includes the query string. */
   readonly path: string;
   readonly method: string;
   /** The values and the body may be secrets. */

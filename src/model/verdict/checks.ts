@@ -22,13 +22,16 @@ export interface CheckTraits {
   /** The headline of a failure that has no more exact words; true of every way to fail. */
   readonly failure: string;
   /**
-   * What its failure says is broken. A headline names one failure of the set-up, a `precondition` of
-   * recovery before its `structure`, and one that users notice, `data` before `service`.
+   * What the check's failure says is broken. A headline names one failure of the set-up, a
+   * `precondition` of recovery before its `structure`, and one that users notice, `data` before
+   * `service`.
    */
   readonly breaks: 'precondition' | 'structure' | 'data' | 'service';
-  /** For the manual; null when it applies to every set-up, or to the topologies that list it. */
+  /**
+   * For the manual; null when the check applies to every set-up, or to the topologies that list it.
+   */
   readonly appliesTo: string | null;
-  /** Without it, a pass becomes inconclusive. */
+  /** Without this observation, a pass becomes inconclusive. */
   readonly passNeeds: Observation;
   /** False for a guard, which is inconclusive at worst. */
   readonly canFail: boolean;
@@ -37,22 +40,24 @@ export interface CheckTraits {
    * back: whether it fails for data that is missing, or for data that is wrong.
    */
   readonly aboutData: 'missing' | 'wrong' | null;
-  /** Whether it fails for clients that are not served; Redis's error counts are then shown. */
+  /**
+   * Whether the check fails for clients that are not served; Redis's error counts are then shown.
+   */
   readonly aboutService: boolean;
   /**
    * The classes of fault after which its deadline is not asked for, whatever the plan claims: no
    * replica can be promoted, so the outage lasts as long as the hold. The check asks `applies`.
    */
   readonly suspendedBy: readonly (typeof faultClasses)[number][];
-  /** Whether it fails in a set-up that an earlier fault left broken, whatever is broken. */
+  /** Whether the check fails in a set-up that an earlier fault left broken, whatever is broken. */
   readonly followsDamage: boolean;
-  /** Whether its failure decides nothing after a fault that the plan does not claim to survive. */
+  /** Whether a failure is excused after a fault that the plan does not claim to survive. */
   readonly excusedByClaims: boolean;
-  /** Whether its failure decides nothing once the checks of `--must-fail` have failed. */
+  /** Whether a failure is excused once the checks of `--must-fail` have failed. */
   readonly excusedByPlan: boolean;
   /**
-   * Whether it asks how soon something happened after one fault, so that another attempt at that
-   * fault may decide it. Never for a check of the data.
+   * Whether the check times a single fault, so that repeating the fault may decide it. Never true
+   * for a data check.
    */
   readonly decidedByRepeat: boolean;
 }

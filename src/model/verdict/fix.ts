@@ -40,7 +40,7 @@ function snippetIn(language: Snippet['language']) {
   return (...lines: readonly string[]): Snippet => ({ language, text: lines.join('\n') });
 }
 
-/** Snippets from their lines. */
+/** Each function builds a snippet from lines in its language. */
 export const yaml = snippetIn('yaml');
 export const redisConf = snippetIn('redis.conf');
 export const sentinelConf = snippetIn('sentinel.conf');

@@ -29,6 +29,6 @@ export interface FinalState
   readonly subject: Subject;
   /** `works` and `fails` both need evidence. Without any, the state is `unknown`. */
   readonly state: 'works' | 'fails' | 'unknown';
-  /** What was seen. It follows the subject's name in a sentence. */
+  /** What was seen, worded to follow the subject's name in a sentence. */
   readonly text: string;
 }

@@ -45,7 +45,7 @@ type KeySymptom =
    * fault that server belonged to another shard.
    */
   | { readonly kind: 'key-missing'; readonly owner: string | null; readonly moved?: true }
-  /** A master evicted keys that the one before it had room for. */
+  /** A master evicted keys that the previous master had room for. */
   | { readonly kind: 'evicted' }
   /** Sampled keys without a TTL are missing, and no client removed them. */
   | { readonly kind: 'sample-missing' }
@@ -109,7 +109,7 @@ export interface ExporterSymptom {
   readonly up: boolean | null;
 }
 
-/** What plain clients of an address met; `stays`: one that stayed connected, else new ones. */
+/** A symptom of an address's plain clients. `stays`: on a kept connection, not on new ones. */
 export interface ClientSymptom {
   /**
    * `wrote-to-old-master`: a replaced master acknowledged their writes. `routed-to-non-master`: they reach a

@@ -135,7 +135,9 @@ function beside(
   ];
 }
 
-/** A master's settings must follow its monitor line, and those of the Sentinel precede it. */
+/**
+ * A master's settings must follow its monitor line; the Sentinel's own settings precede that line.
+ */
 function besideMonitor(goal: SettingGoal, server: Server): Way {
   const monitors = goal.name.startsWith('sentinel ') ? likelyLines(server, 'sentinel monitor') : [];
   return goal.value.includes(' ')

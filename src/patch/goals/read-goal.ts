@@ -76,7 +76,7 @@ export function objectFor(ref: ObjectRef, objects: readonly KubeObject[]): KubeO
 /** Every earlier goal is read against each candidate, and a server has many goals. */
 const serversRead = new WeakMap<readonly KubeObject[], Map<string, Server | null>>();
 
-/** The server that these facts were taken from, as the objects have it now. */
+/** Finds the server that `facts` describes in the current `objects`. */
 export function serverFor(facts: ServerFacts, objects: readonly KubeObject[]): Server | null {
   const servers = serversRead.get(objects) ?? new Map<string, Server | null>();
   const { kind, name, namespace } = facts.workload;

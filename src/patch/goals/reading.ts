@@ -12,7 +12,7 @@ export interface Reading {
    * Take those of the readings before and after a change, so that new objects are among them.
    */
   readonly mayChange: readonly Origin[];
-  /** What a chart may change or remove along with it. The owner is told of these. */
+  /** What a chart may change or remove as a side effect of the goal. The user is told. */
   readonly mayFollow?: readonly Origin[];
 }
 

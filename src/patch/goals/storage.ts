@@ -44,7 +44,7 @@ export function readClaim(
       ...containers.map(({ origin }) => below(origin, 'volumeMounts')),
       ...claims.map((object) => ({ object, path: [] })),
     ],
-    // These say how a claim is handed over and kept. A policy for other claims must stay.
+    // These fields say how a claim is handed over and kept. A policy for other claims must stay.
     mayFollow: [
       inSpec(server, 'strategy'),
       ...(hasClaimTemplates ? [] : [inSpec(server, 'persistentVolumeClaimRetentionPolicy')]),

@@ -98,7 +98,7 @@ export function migrationFor(input: MigrationInput): Migration | null {
   };
 }
 
-/** The tested procedures avoid these. */
+/** Pitfalls that the tested procedures avoid. */
 const generalTraps: Readonly<Partial<Record<Hazard['kind'], string>>> = {
   'files-left-behind':
     'A master that starts empty empties its replicas. A new claim stays Pending without its storage class. MIGRATE and DBSIZE act on one database and leave functions behind, so compare every database in INFO keyspace',

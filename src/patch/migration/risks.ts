@@ -21,7 +21,7 @@ export interface Comparison {
   readonly object: string;
 }
 
-/** These say where a server looks for its files. */
+/** These settings say where a server looks for its files. */
 const fileSettings = [
   'dir',
   'dbfilename',

@@ -22,7 +22,7 @@ export interface ServerChange {
   readonly name: string;
   readonly before: Side;
   readonly after: Side;
-  /** One pod on both sides, with no sign of a replica, a Sentinel or a cluster. */
+  /** A single pod before and after, with no sign of a replica, a Sentinel or a cluster. */
   readonly isAlone: boolean;
 }
 
@@ -65,7 +65,7 @@ function sideOf(server: Server | null, objects: readonly KubeObject[]): Side | n
   return { server, facts, claims: new Map([...templates, ...named]) };
 }
 
-/** What the claims of all its pods request. */
+/** The total storage that the claims of the server's pods request. */
 export function claimBytes({ claims, facts }: Side): number {
   const sizes = [...claims.values()].map(
     (spec) => quantityOf(valueAt(spec, ['resources', 'requests', 'storage'])) ?? 0n,

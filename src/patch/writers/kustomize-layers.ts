@@ -12,9 +12,9 @@ export interface Layer {
   readonly file: string;
   readonly fields: JsonMap;
   readonly resources: readonly string[];
-  /** The one that wins comes first. */
+  /** The patch with the highest precedence comes first. */
   readonly patches: readonly string[];
-  /** The files of its generated ConfigMaps. */
+  /** The files of the layer's generated ConfigMaps. */
   readonly generated: readonly string[];
 }
 

@@ -30,7 +30,7 @@ interface Written {
   readonly snippet?: Snippet;
 }
 
-/** Makes all edits of one object, and returns where the first went; null if it cannot. */
+/** Applies an object's edits and returns the place of the first edit; null on failure. */
 type Way = (work: Work, object: KubeObject, edits: readonly ObjectEdit[]) => Written | null;
 
 /** Edits the file that holds a field, or patches the tested overlay where that file is not its own. */

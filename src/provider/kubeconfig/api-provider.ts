@@ -28,10 +28,7 @@ import { createScaling } from './scaling.ts';
 
 /** A provider that uses a real API server. */
 export interface ApiProvider extends Provider {
-  /**
-   * The kubeconfig that it uses; null for the default one. For people who look at a set-up that was
-   * kept.
-   */
+  /** The kubeconfig in use, for inspecting a kept set-up; null for the default. */
   readonly kubeconfig: string | null;
 }
 

@@ -13,7 +13,7 @@ const kindNames = {
   'not-ready': 'time not ready of',
 } as const;
 
-/** What measured it, then the name of the probe or workload. */
+/** The kind of measurement, then the name of the probe or workload. */
 export type AppFigureId = `${keyof typeof kindNames}:${string}`;
 
 /** How long one part of the user's application was out in its worst fault. */
@@ -25,7 +25,7 @@ export interface AppOutage {
   /** The part of `ms` that may be no outage: the time between tries, or without work to do. */
   readonly uncertainMs: number;
   readonly verdict: CheckVerdict;
-  /** Whether it was shown to depend on Redis. Only then is it the app's outage. */
+  /** Whether this part was shown to depend on Redis. Only then is its outage the app's outage. */
   readonly usesRedis: boolean;
   /** See `probeConditions`. */
   readonly target?: string | undefined;

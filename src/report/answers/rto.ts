@@ -8,11 +8,11 @@ export interface Rto {
   readonly ms: number;
   /** Why `ms` is only a lower bound; null when it is exact. */
   readonly atLeast: 'never-ended' | 'unplaced-losses' | null;
-  /** The writes to its key that were acknowledged during it and then lost. */
+  /** The writes to the gap's key that were acknowledged during the gap and then lost. */
   readonly lost: number;
   /** For how much of it the run itself kept the fault in force; null when no release ended it. */
   readonly heldMs: number | null;
-  /** Set when it is from a marked attempt. */
+  /** Set when the figure is from a marked attempt. */
   readonly mark?: Mark | undefined;
 }
 

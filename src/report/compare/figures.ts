@@ -13,7 +13,7 @@ export type FigureId = 'outage' | 'promotion' | 'redundancy' | 'latency' | 'lost
 export interface Figure {
   readonly id: FigureId | AppFigureId;
   readonly unit: 'ms' | 'count';
-  /** Null when it did not happen or was not measured. */
+  /** Null when the event did not happen or was not measured. */
   readonly value: number | null;
   /** By how much two healthy runs of the same set-up differ without any change. */
   readonly spread: number;

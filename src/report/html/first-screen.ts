@@ -76,7 +76,7 @@ function causes(report: Report): Markup {
   const reasons = withDiagnostics(withFixes(causesOf(report)));
   if (reasons.length === 0) return nothing;
   const all = reasons.filter(({ leftover }) => !leftover);
-  // The reader has to remove these, so they are never folded away.
+  // The reader has to remove leftovers, so they are never folded away.
   const left = reasons.flatMap(({ leftover, text }) => (leftover ? html`<li>${text}</li>` : []));
   const firstFix = all.find(({ fix }) => fix)?.fix;
   const linkTo = linksToChecks(report.checks);

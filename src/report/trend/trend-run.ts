@@ -28,7 +28,7 @@ export type TrendFigureId = 'promotion' | 'outage' | 'lost' | `client:${string}`
 /** One measurement: a time of one fault, or the losses of one run. */
 export interface Sample {
   readonly id: TrendFigureId;
-  /** Only faults of one kind have one distribution. */
+  /** Samples share a distribution only if their faults are of the same kind. */
   readonly kind: string;
   readonly value: number;
   readonly atLeast: boolean;
@@ -48,9 +48,9 @@ export interface TrendRun {
   readonly warnings: readonly Warning[];
   /** False when the set-up does not claim to survive the fault. */
   readonly claimed: boolean;
-  /** Whether its verdict counts: the fault is claimed, or no claim excuses its failure. */
+  /** Whether the run's verdict counts: the fault is claimed, or no claim excuses its failure. */
   readonly decides: boolean;
-  /** Why its figures do not describe the set-up; null when they do. */
+  /** Why the run's figures do not describe the set-up; null when they do. */
   readonly leftOut: string | null;
   readonly samples: readonly Sample[];
   readonly path: LoadPath;
@@ -141,7 +141,7 @@ function samplesOf(report: Report, figures: readonly Figure[]): readonly Sample[
         );
   return [
     ...faults.flatMap(({ kind, victims }) => {
-      // Without its checks, so that a night that is left out still shows its time.
+      // Omit the checks, so that an excluded night still shows its promotion time.
       const ofFault = figuresOf({ ...report, faults: victims, checks: [] });
       return sample('promotion', kind, ofFault.find(({ id }) => id === 'promotion')?.value);
     }),

@@ -54,7 +54,7 @@ const lastingReplies = Object.entries({
   NOSCRIPT: /\bNOSCRIPT\b(?!>)|NoScriptError|No matching script/,
 });
 const needlessPassword = /called without any password configured|but no password is set/;
-/** Any client may get these during a failover. */
+/** Any client may get these replies during a failover. */
 const failoverReply = /\b(?:CLUSTERDOWN|MASTERDOWN|NOREPLICAS|NOGROUP|MOVED(?= \d+))\b/;
 
 /** The code of the lasting error reply that a text quotes; null when there is none. */

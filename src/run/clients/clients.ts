@@ -10,11 +10,16 @@ import type { LibraryClient } from './library-client.ts';
  * out with a note, and the checker finds its evidence incomplete; the others go on.
  */
 export interface Clients extends AsyncDisposable {
-  /** Starts their load. It waits for those that count, so that their start disturbs no measurement. */
+  /**
+   * Starts the clients' load. First waits for the clients that affect the verdict, so that their
+   * start disturbs no measurement.
+   */
   startLoad(): Promise<void>;
   /** The acknowledged requests by key, of each client that counts. */
   acknowledged(): readonly ReadonlyMap<string, number>[];
-  /** Restarts those that did not recover from the last fault, and waits until all are served. */
+  /**
+   * Restarts the clients that did not recover from the last fault, and waits until all are served.
+   */
   beforeFault(): Promise<void>;
   /** Waits until each is served again. The times are on the run's clock. */
   afterFault(fault: { readonly injectedUs: number; readonly healedUs: number }): Promise<void>;
@@ -37,7 +42,7 @@ interface Member {
   readonly client: LibraryClient;
   /** Aborted when the client drops out. */
   readonly out: AbortController;
-  /** Its latest step; never rejects. */
+  /** The client's latest step; never rejects. */
   step: Promise<void>;
   /** When the last fault was healed, if the client did not recover from it. */
   stuckSinceUs: number | null;

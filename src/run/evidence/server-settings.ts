@@ -19,7 +19,7 @@ const masterSettings = [
   'notification-script',
   'client-reconfig-script',
 ];
-/** It also covers the settings of modules and forks, whose names are not known. */
+/** A pattern also covers the settings of modules and forks, whose names are not known. */
 const secretName = /^(sentinel )?\S*(pass|secret|token|credential|auth$|key$)/i;
 /** These errors mean that a command is renamed, denied or too new for the server. */
 const refusals = ['ERR', 'NOPERM', 'NOAUTH', 'WRONGPASS'];

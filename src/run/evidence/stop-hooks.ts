@@ -41,7 +41,7 @@ export async function recordFailedHooks(context: HookContext, faultId: string): 
     const target = targets.find(({ uid }) => uid === event.uid);
     if (event.reason !== 'FailedPreStopHook' || !target) continue;
     const container = /\{(.+)\}$/.exec(event.fieldPath)?.[1] ?? null;
-    // Redacted before it is cut, because half a secret would not be recognised.
+    // Redact before truncating, because half a secret would not be recognised.
     const lines = redact(await outputOf(context, event, container))
       .split(/[\r\n]+/)
       .filter((line) => line.trim() !== '')

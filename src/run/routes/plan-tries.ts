@@ -12,7 +12,7 @@ import type { Setup } from '../../source/setup.ts';
 import type { Dial, DialLogin } from './dial.ts';
 
 interface PlannedRoute extends Omit<TriedRoute, keyof RouteTry> {
-  /** For each address, its dial or the result that needs none. */
+  /** For each address: what to dial, or the result if no connection is needed. */
   readonly tries: readonly (Dial | RouteTry)[];
 }
 

@@ -36,7 +36,7 @@ export interface Execution {
   provider: Provider | null;
   /** The provider that was chosen; null when even the choice failed. */
   chosen: ProviderName | null;
-  /** The error that ended it; null when it ran to its end or ended with a result. */
+  /** The error that ended the run; null when it ran to its end or ended with a result. */
   failure: unknown;
 }
 

@@ -23,10 +23,10 @@ const failoverCost = 0.6;
 
 export interface PlannedRow extends BatteryEntry {
   readonly claimed: boolean;
-  /** Whether `--only` names it. */
+  /** Whether `--only` names the row. */
   readonly named: boolean;
   readonly plan: Plan;
-  /** Why it cannot run here; null when it can. */
+  /** Why the row cannot run here; null when it can. */
   readonly obstacle: string | null;
 }
 
@@ -197,7 +197,7 @@ export function overBudget(cost: number, timed: readonly Timed[], leftMs: number
     : `it needs about ${formatMs(neededMs)}, and ${formatMs(Math.max(0, leftMs))} of the budget was left`;
 }
 
-/** Why no row may follow these; null when one may. */
+/** Why the suite must stop after these results; null if it may continue. */
 export function reasonToStop(
   results: readonly RowResult[],
   { isExisting, hasReachedFault }: Readonly<Record<'isExisting' | 'hasReachedFault', boolean>>,

@@ -122,7 +122,7 @@ class Schedule {
     return ended;
   }
 
-  /** Records why, if it is not. */
+  /** Whether the row should run. If not, records why. */
   #isDue(row: PlannedRow): boolean {
     const { budgetMs, elapsedMs, signal } = this.#context;
     if (this.#refusal) return false;

@@ -64,8 +64,8 @@ export function faultDeadlineMs(
 }
 
 /**
- * The waits and deadlines for these targets (or for all servers), from their own settings as they
- * reported them, or else from those in the manifests.
+ * The waits and deadlines for `targets`, or for all servers. Uses the reported settings, or else
+ * the manifests' settings.
  */
 export function timingOf(
   { topology, recorder, plan }: TopologyContext,

@@ -26,7 +26,9 @@ export interface ReleaseOptions {
   readonly helmfileEnvironment?: string | undefined;
   /** Whether the release's own namespace takes the place of the given one. */
   readonly isNamespaceFree?: boolean;
-  /** Whether it is the set-up to upgrade to, which has other flags and keeps the release's name. */
+  /**
+   * Whether this is the set-up to upgrade to, which has other flags and keeps the release's name.
+   */
   readonly isNext?: boolean;
   /** With `--only-redis`: what is deployed of the chart's objects and the manifests beside it. */
   readonly keep?: ((objects: readonly KubeObject[]) => readonly KubeObject[]) | undefined;
@@ -34,7 +36,7 @@ export interface ReleaseOptions {
   readonly mayMakePassword?: boolean;
 }
 
-/** One for all renderings, because both sides of an upgrade must agree. */
+/** Shared by all renderings, because both sides of an upgrade must agree. */
 const standInPassword = randomBytes(16).toString('hex');
 const maxListed = 10;
 

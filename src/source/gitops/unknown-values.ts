@@ -12,7 +12,7 @@ import { keyOfPath, leavesOf, mapTexts, parseValues, pathOfKey } from './values.
 
 /** A value with a part that is not known. */
 export interface Gap {
-  /** As `--set` takes it. For a gap in a key, that of its map. */
+  /** In `--set` syntax. If the unknown part is in a key, this names the enclosing map. */
   readonly key: string;
   readonly path: YamlPath;
   readonly isInKey: boolean;

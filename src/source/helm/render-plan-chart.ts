@@ -12,7 +12,7 @@ import { selectRedis } from '../select/select-redis.ts';
 interface ChartUse {
   /** The set-up's manifests; null among a plan's steps, which choose the namespace. */
   readonly beside: readonly KubeObject[] | null;
-  /** Whether it is the set-up to upgrade to. */
+  /** Whether this is the set-up to upgrade to. */
   readonly isNext: boolean;
 }
 

@@ -26,7 +26,9 @@ export function redisService(
   return found && { name: found.name, port: found.port };
 }
 
-/** The first of these that leads to a server once an operator or a sidecar has labelled its pod. */
+/**
+ * The first candidate Service that reaches a server once an operator or a sidecar labels the pod.
+ */
 function byRole(
   candidates: readonly KubeObject[],
   redis: readonly KubeObject[],

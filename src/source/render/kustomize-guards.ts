@@ -194,7 +194,7 @@ export async function kustomizeGuards(
   const folder = await writeScripts(tmpdir(), scripts).catch(() =>
     writeScripts(cacheDir(env), scripts),
   );
-  // Links can pass on any name, which a list in a variable cannot.
+  // Pass the roots as symlinks, because a path may contain any separator.
   for (const [index, root] of roots.entries()) await symlink(root, join(folder, `root-${index}`));
   return {
     args: helm === null ? [] : ['--enable-helm', '--helm-command', join(folder, 'helm')],

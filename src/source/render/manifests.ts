@@ -102,7 +102,7 @@ async function filesMatching(pattern: string): Promise<readonly string[]> {
   const files = await manifestFiles(matches.sort());
   if (files.length === 0) throw pathError(pattern, 'matches no *.yaml, *.yml or *.json file');
   const kustomization = files.find((file) => kustomizationNames.includes(basename(file)));
-  // Its resources would be applied twice: as they are, and as it changes them.
+  // The kustomization's resources would be applied twice: both raw and transformed.
   if (kustomization !== undefined && files.length > 1) {
     throw pathError(
       pattern,
@@ -128,7 +128,7 @@ async function loadFile(file: string, { signal, parsing }: Loading): Promise<Kub
   );
 }
 
-/** One after the other, so that the first error is always the same. */
+/** Loads sequentially, so that the first error is always the same. */
 async function loadEach(
   paths: readonly string[],
   load: (path: string) => Promise<KubeObject[]>,

@@ -23,7 +23,7 @@ export function selectorOf(object: KubeObject): unknown {
   if (!isCustomResource(object)) {
     return object.kind === 'NetworkPolicy' ? (spec.podSelector ?? {}) : null;
   }
-  // Those of Cilium, Antrea, Istio and Linkerd. Calico's expressions count as selecting all.
+  // The policies of Cilium, Antrea, Istio and Linkerd. Calico's expressions count as selecting all.
   if (!/(Network|Authorization)Policy$|^PeerAuthentication$/.test(object.kind)) return null;
   return asMap(spec.endpointSelector ?? spec.podSelector ?? spec.selector);
 }

@@ -12,11 +12,11 @@ interface Connection {
   readonly port: number | string;
   /** TCP when left out. */
   readonly protocol?: 'UDP';
-  /** Of the namespace that both ends are in, beside its name; when left out, it may have any. */
+  /** The labels of both ends' namespace, apart from its name. If absent, any label may match. */
   readonly namespaceLabels?: JsonMap;
 }
 
-/** A policy that isolates one end of the connection, if none allows it at that end. */
+/** A policy that isolates an end of the connection, unless a policy allows the connection there. */
 export function blockingPolicy(index: SourceIndex, connection: Connection): KubeObject | undefined {
   return blockingAt(index, connection, 'Ingress') ?? blockingAt(index, connection, 'Egress');
 }

@@ -75,7 +75,7 @@ function selectsAny(index: SourceIndex, object: KubeObject, kept: readonly KubeO
 
 export interface DestructiveWorkload {
   readonly workload: KubeObject;
-  /** What it sends and when. It holds no arguments, which may be secret. */
+  /** What the workload sends and when, without arguments, which may be secret. */
   readonly effect: {
     readonly commands: readonly string[];
     readonly schedule: unknown;
@@ -84,7 +84,7 @@ export interface DestructiveWorkload {
 
 /** A configuration that renames a command does not send it. */
 const flush = /(?<!rename-command\s+)\b(flushall|flushdb|swapdb)\b/gi;
-/** These are common words, so they count only as arguments of a client. */
+/** These commands are common words, so they count only as arguments of a client. */
 const destructiveArgument =
   /(?<=[\s"'])(shutdown|del|unlink|client\s+(kill|pause)|debug\s+(sleep|segfault|reload|restart)|(script|function)\s+flush|acl\s+deluser)(?=[\s"')]|$)/gi;
 

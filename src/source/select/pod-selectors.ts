@@ -10,7 +10,7 @@ import {
 import { podLabelsOf, type SourceIndex } from './source-index.ts';
 
 const podNameLabel = 'statefulset.kubernetes.io/pod-name';
-/** Kubernetes adds these to a workload's pods. */
+/** Kubernetes adds these labels to a workload's pods. */
 const builtInLabel =
   /^(apps\.kubernetes\.io\/pod-index|controller-revision-hash|pod-template-hash|(batch\.kubernetes\.io\/)?job-name)$/;
 const roleWord = /role|master|primary|leader|replica|slave/i;

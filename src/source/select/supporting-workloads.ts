@@ -157,7 +157,9 @@ function withoutMountedNames(index: SourceIndex, job: KubeObject, script: string
     .reduce((text, key) => text.replaceAll(key, ''), script);
 }
 
-/** Whether it is the operator of one of these resources: its rights name their API group. */
+/**
+ * Whether the workload is the operator of any of `servers`: its RBAC rules name their API group.
+ */
 function operates(
   index: SourceIndex,
   workload: KubeObject,

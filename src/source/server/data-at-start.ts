@@ -31,7 +31,7 @@ export function mayClearData(server: Server, folder: string): boolean {
 const bringsNoData =
   /^(\[\[?|test|ls|find|mkdir|chown|chmod|rm|echo|printf|export|set|\w+\+?=.*|)$/;
 
-/** Their operands show what they write. */
+/** Programs whose operands show which files they write. */
 const worksOnOperands = /^(sh|bash|cd|cp|mv|cat|sed|touch|sleep|sysctl|id|true|exit)$/;
 
 /** No run can decide this, because only production has the backup. */

@@ -122,7 +122,7 @@ export function memoryLimitBytes({ spec }: Container): number {
   return Number((quantityOf(valueAt(spec, ['resources', 'limits', 'memory'])) ?? 0n) / oneUnit);
 }
 
-/** Null when it is not known. */
+/** Null when the limit is not known. */
 export function maxmemoryBytes(server: Server): number | null {
   return configBytes(settingValue(server, 'maxmemory', '0') ?? '');
 }

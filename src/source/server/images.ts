@@ -7,7 +7,7 @@ export const plainImage =
   /^((docker\.io\/|mirror\.gcr\.io\/)?redis|(.*\/)?(library\/redis|valkey(-io)?\/valkey))(:|@|$)/;
 
 const bitnamiServer = /(?:^|\/)bitnami(?:legacy|secure)?\/(redis|valkey)(?::|@|$)/;
-/** These only define functions. */
+/** These scripts only define functions. */
 export const bitnamiLibrary = /^\/opt\/bitnami\/scripts\/lib(os|log|validations|file)\.sh$/;
 
 const systemFolder =
@@ -17,7 +17,7 @@ const systemFolder =
 export function imageLacks({ spec }: Container, path: string): boolean {
   return (
     plainImage.test(String(spec.image)) &&
-    // One is a link to the other, so a mount may be under either name.
+    // /var/run links to /run, so a mount may be under either name.
     !/^(\/var)?\/run\//.test(path) &&
     (!systemFolder.test(path) || /(redis|valkey|sentinel).*\.(conf|acl)$/.test(path))
   );
@@ -31,7 +31,7 @@ interface Written {
 export interface BitnamiStart {
   /** The lines that the entry point writes into the configuration. */
   readonly lines: readonly Written[];
-  /** Flags, which override those lines. */
+  /** Command-line flags, which override `lines`. */
   readonly flags: readonly Written[];
   /** The directives that depend on the image's version, or on variables that are not followed. */
   readonly undecided: readonly string[];

@@ -107,7 +107,7 @@ function declaredKind(
   pod: readonly Container[],
 ): ServerKind | null {
   const { spec } = start.container;
-  // The image starts it, unless a command takes its place: that may be any script or client.
+  // The image starts the server, unless overridden by a command, which may be any script or client.
   const isImagesOwn = !start.trace.isComplete && asList(spec.command).length === 0;
   if (namesServer(spec)) {
     if (!isImagesOwn && listensAsServer(spec, ports) === null) return null;

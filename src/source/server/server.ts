@@ -22,15 +22,15 @@ import { type Step, type Trace, traceHandler } from './trace.ts';
 export interface Server {
   readonly kind: ServerKind;
   readonly workload: KubeObject;
-  /** The number of its pods; null for a DaemonSet. */
+  /** The number of pods; null for a DaemonSet. */
   readonly replicas: number | null;
   readonly labels: Readonly<Record<string, unknown>>;
   readonly container: Container;
-  /** All containers of its pod. */
+  /** All containers of the server's pod. */
   readonly containers: readonly Container[];
-  /** What its container runs. */
+  /** What the server's container runs. */
   readonly start: Trace;
-  /** What the init containers and its own container run. */
+  /** What the init containers and the server's own container run. */
   readonly beforeStart: Trace;
   /** What the pod's containers and their hooks run. */
   readonly inPod: Trace;
@@ -140,12 +140,12 @@ function knownIn(workload: KubeObject, starts: readonly Start[], { name, kind }:
   return modelsOf(workload, starts, found);
 }
 
-/** The one command whose arguments give the server's settings; null when there is no such one. */
+/** The command whose arguments give the server's settings; null unless there is exactly one. */
 function launchOf({ kind, trace }: Recognised): Step | null {
   const [only, ...more] = launchesIn(trace);
   // `redis-stack-server` is a script that adds settings of its own.
   if (only === undefined || more.length > 0 || only.program === 'redis-stack-server') return null;
-  // What the trace shows may be the start of the other kind, beside one that it cannot see.
+  // The trace may show a Sentinel's launch and miss the data server's, or the reverse.
   return startsSentinel(only) === (kind === 'sentinel') ? only : null;
 }
 

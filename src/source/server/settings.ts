@@ -11,9 +11,11 @@ export interface Directive {
   /** Null for a word that is only known at run time. */
   readonly words: readonly (string | null)[];
   readonly origin: Origin;
-  /** The server gets it as the manifests have it: no shell and no script is in between. */
+  /**
+   * The server gets the directive as the manifests have it: no shell and no script is in between.
+   */
   readonly isVerbatim: boolean;
-  /** Its value is the pod's own IP address. */
+  /** The value is the pod's own IP address. */
   readonly isPodAddress: boolean;
 }
 
@@ -27,13 +29,16 @@ export type Setting =
 export interface Settings {
   /** The directives that the server surely gets, in order. */
   readonly directives: readonly Directive[];
-  /** The path of its configuration file. */
+  /** The path of the server's configuration file. */
   readonly file: string | null;
   /** The first mounted file that the configuration comes from: where to add a setting. */
   readonly fileOrigin: Origin | null;
   /** Some of the configuration comes from where the manifests do not show it. */
   readonly isOpaque: boolean;
-  /** Some of it follows from an entry point or from a script's logic, and is not plainly written. */
+  /**
+   * Some of the configuration follows from an entry point or from a script's logic, and is not
+   * plainly written.
+   */
   readonly isInferred: boolean;
   get(name: string): Setting;
 }

@@ -25,15 +25,15 @@ export interface ShellCommand {
   readonly line: number;
   /** In a branch, a loop or a function, or after `&&` or `||`. */
   readonly isConditional: boolean;
-  /** Its conditions, apart from the call of its function. */
+  /** The conditions under which the command runs, apart from its function being called. */
   readonly guards: readonly Guard[];
   /** The operator that ends it: `|`, `&`, `&&`, `||`, `;`. */
   readonly end: string;
-  /** The function that it is part of. */
+  /** The enclosing function. */
   readonly within: string | null;
-  /** The file that its output, or that of its group, goes to. */
+  /** The file to which the command, or its group, redirects output. */
   readonly output: string | null;
-  /** Its here-document, which starts on the next line. */
+  /** The command's here-document, which starts on the next line. */
   readonly input: string | null;
 }
 
@@ -41,12 +41,12 @@ type Draft = { -readonly [Field in keyof ShellCommand]: ShellCommand[Field] };
 
 interface Block {
   readonly kind: 'group' | 'branch' | 'case';
-  /** The index of its first command. */
+  /** The index of the block's first command. */
   readonly first: number;
   readonly within: string | null;
   /** The conditions around the block. */
   readonly outer: readonly Guard[];
-  /** Those of the present branch. */
+  /** The conditions of the current branch. */
   own: readonly Guard[];
 }
 

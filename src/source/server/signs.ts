@@ -39,7 +39,7 @@ const serverCommand =
 const packaging =
   /^(server|cluster|stack|bundle|oss|hardened|fips|distroless|minimal|slim|photon|alpine|debian|ubuntu|bitnami|iamguarded|library|mirrored|dhi|(ubi|rhel|centos|el)\d*|c\d+s|v?\d+|amd64|arm64)$/;
 
-/** What is found next to a server, may have its name or its port, and is none. */
+/** Programs that are not servers, but run beside one and may share its name or port. */
 const otherPrograms =
   /^(\w*proxy(v2)?|envoy|nutcracker|predixy|codis|camellia|twem|nginx|traefik|stunnel|ghostunnel|socat|gateway|\w*exporter|metrics|\w*insight|\w*commander|phpredisadmin|webdis|ui|gui|webui|dashboard|operator|controller|cli|client|tools|benchmark|backup|shake|dragonfly(db)?)$/;
 
@@ -101,7 +101,9 @@ function runsClient(container: ContainerSpec): boolean {
 
 export const exporterImage = /(^|\/)(redis|valkey)[-_]exporter(:|@|$)/;
 
-/** Whether its image, program or name shows a client, exporter, UI, proxy or operator. */
+/**
+ * Whether the container's image, program or name shows a client, exporter, UI, proxy or operator.
+ */
 export function runsOtherProgram(container: ContainerSpec): boolean {
   const program = String(asList(container.command)[0] ?? '').replace(/.*\/|-cli$/gs, '');
   // A chart's name may come first in a container's: `oauth2-proxy-redis`.
@@ -140,7 +142,7 @@ function ownPorts(container: ContainerSpec): readonly number[] {
   ];
 }
 
-/** Those of its Services count for a container that shows no port itself. */
+/** Falls back to the Services' ports if the container shows none. */
 function portsOf(container: ContainerSpec, servicePorts: readonly number[]): readonly number[] {
   const own = ownPorts(container);
   return own.length > 0 ? own : servicePorts;

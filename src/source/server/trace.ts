@@ -23,9 +23,9 @@ export interface Step extends Omit<ShellCommand, 'line' | 'guards'> {
   readonly wordOrigins?: readonly Origin[];
   /** The shell surely stays as its parent. */
   readonly isChild: boolean;
-  /** It is in a function that is always called, and has no condition there. */
+  /** The step is in a function that is always called, and has no condition there. */
   readonly isAlwaysCalled?: boolean;
-  /** It is a test for a file, which the mounts decide. */
+  /** The step tests for a file, and the mounts determine the result. */
   readonly isDecided?: boolean;
   /** `set -e` is in force. */
   readonly stopsOnError: boolean;
@@ -65,7 +65,7 @@ export function environmentOf({ spec }: Container): Map<string, string> {
   return values;
 }
 
-/** The kubelet defines these for each Service of the namespace, and expands them too. */
+/** The kubelet defines these variables for each Service of the namespace, and expands them too. */
 const serviceVariable = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;
 /** `$(NAME)`, which the kubelet replaces in a container's command. */
 const reference = /(?<!\$)\$\(([A-Za-z_]\w*)\)/g;

@@ -31,7 +31,7 @@ interface Password {
   readonly secret: string;
   readonly key: string;
   readonly container: string | undefined;
-  /** Whether the reader's name for it says that it is for Redis. */
+  /** Whether the name under which the workload reads the password refers to Redis. */
   readonly isForRedis: boolean;
   readonly isMadeUp: boolean;
   /** Equal for two keys that surely have one value. */
@@ -64,7 +64,7 @@ export function assumedLogins(source: Source): readonly AssumedLogin[] {
       accepted.some((one) => isDeepStrictEqual(one.origin, origin)),
     );
     if (madeUp === undefined || isShared) return [];
-    // It may have a password that the user gave in another form, such as a URL.
+    // The workload may have a password that the user gave in another form, such as a URL.
     if (named.length === 0 && !source.password().isRandom) return [];
     const name = `${workload.kind}/${workload.metadata.name}`;
     // A plain value cannot be the made-up password, so only stand-ins let it log in.

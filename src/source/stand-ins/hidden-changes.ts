@@ -38,7 +38,7 @@ export function hiddenChanges(plan: Plan, first: Completed, next: Completed): Hi
 interface ReadKey {
   /** For messages: `key password of Secret redis`. */
   readonly called: string;
-  /** Its value in the run. */
+  /** The key's value in the run. */
   readonly value: string;
   readonly isMadeUp: boolean;
   /** Where production gets the value. */

@@ -5,7 +5,7 @@ import { valuesByPattern } from '../../model/text/secret-patterns.ts';
 import type { DeclaredSecret } from './declared-secrets.ts';
 
 interface PasswordTemplate {
-  /** The fetched keys that it prints. */
+  /** The fetched keys that the template prints. */
   readonly fields: readonly string[];
   fill(password: string): string;
 }

@@ -73,7 +73,7 @@ export function secretStandIns(input: SecretsInput): readonly SecretStandIn[] {
     if (mayBeMade && sources.length === 0) return [];
     throw found;
   });
-  // The old pods need theirs until the rollout has replaced them.
+  // The old pods need their stand-ins until the rollout has replaced them.
   const inherited = previous.standIns.filter(
     ({ name }) => !present.has(name) && !made.some((one) => one.name === name),
   );

@@ -200,7 +200,7 @@ export function allSay(
   return servers.every((one) => saying.some(({ workload }) => workload === one));
 }
 
-/** Only its replies tell for sure what a second container runs. */
+/** A second container may be a Sentinel: only its replies would tell for sure. */
 function mayHoldSentinel(objects: readonly KubeObject[], workload: KubeObject): boolean {
   return containersIn(workload).length > 1 || declaredSentinel(objects, workload) !== null;
 }

@@ -114,7 +114,10 @@ export async function upgradeRefusal(
   return error === null || cannotRender.test(error) ? null : error;
 }
 
-/** Without its lookup, such a chart would get a new password that production never sees. */
+/**
+ * Whether the chart generates random Secrets. Without `lookup`, such a chart would get a new
+ * password that production never sees.
+ */
 async function drawsSecrets(objects: readonly KubeObject[], origin: ChartOrigin): Promise<boolean> {
   const secrets = (all: readonly KubeObject[]) =>
     all.filter(({ kind }) => kind === 'Secret').map(contentOf);

@@ -30,11 +30,11 @@ import { asksForReload } from './reloader.ts';
 
 /** A rollout with what the report says about it. */
 export interface DescribedRollout extends Rollout {
-  /** What differs, one line each. They name objects and never values, which may be secret. */
+  /** What differs, one line each. The lines name objects and never values, which may be secret. */
   readonly changes: readonly string[];
   /** The workloads that the run restarts although production would not. */
   readonly restarted: readonly string[];
-  /** Those workloads, if they wait for a second step because one of them reads a changed object. */
+  /** The `restarted` workloads, if put off to a second step because any reads a changed object. */
   readonly deferred?: readonly KubeObject[];
   /** The workloads that keep their old configuration, because they never roll by themselves. */
   readonly notRestarted?: readonly string[];
@@ -198,7 +198,9 @@ export function firstStepOf(rollout: DescribedRollout): Rollout {
   return { ...rollout, rolled: rolled.filter(isDue), rolledOthers: rolledOthers.filter(isDue) };
 }
 
-/** The objects after a rollout. Those that it drops stay, unless Helm deletes them. */
+/**
+ * The objects after a rollout. Objects that the new set-up omits stay, unless Helm deletes them.
+ */
 export function objectsAfter(
   before: readonly KubeObject[],
   { objects, deleted = [] }: Pick<DescribedRollout, 'objects' | 'deleted'>,

@@ -24,7 +24,7 @@ export interface Reconnection {
   readonly reachedUs: number | null;
   /** The last moment before that at which they were not. */
   readonly absentUs: number | null;
-  /** It reached the new master only after the silent one was released. */
+  /** The workload reached the new master only after the silent one was released. */
   readonly afterRelease?: boolean;
 }
 

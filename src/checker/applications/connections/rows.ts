@@ -44,7 +44,7 @@ export function missingConnections(run: ConnectionEvidence): readonly Occurrence
   if (run.plan.setup.existing) return [];
   const supporting = supportingWorkloads(run);
   return run.faults.flatMap((fault) => {
-    // One that logs refusals is not idle, and `app-survives` reports it.
+    // A workload that logs refusals is not idle, and `app-survives` reports it.
     const missing = reconnectionsOf(run, fault).filter(
       ({ state, workload }) =>
         state === 'missing' && !supporting.has(workload) && !ofRefusal(run, workload, fault.id),

@@ -13,7 +13,7 @@ export interface LineEvidence {
   readonly run: RunIndex;
   /** The faults that were injected. */
   readonly perFault: readonly FaultAccount[];
-  /** One for each of them. */
+  /** Redis's outage in each fault of `perFault`. */
   readonly outages: readonly RedisOutage[];
   /** When Redis first took writes after a fault. Lines from before that test nothing. */
   readonly firstBackUs: number;

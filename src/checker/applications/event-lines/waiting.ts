@@ -18,7 +18,7 @@ export interface Waiting {
   readonly isUndone?: true;
   /** Another workload does jobs of the same producer, and an undone job may be meant for that one. */
   readonly isShared?: true;
-  /** The hold that kept its lock from it longest. */
+  /** The index of the lock hold that blocked this workload until `sinceUs`. */
   readonly hold?: number;
   /** Why the lines do not tell whether it could have worked. */
   readonly unknown?: string;

@@ -17,7 +17,7 @@ import { flawsHiding, isFlawDuring, notReadToTheEnd, workloadOfLine } from './li
 import { type Activity, type ProgressGap, progressGaps, progressOf } from './progress-gaps.ts';
 import type { Waiting } from './waiting.ts';
 
-/** One fault as the workloads are judged in it. */
+/** The periods and the budget by which workloads are judged in a fault. */
 export interface FaultWindow {
   readonly account: FaultAccount;
   readonly redis: RedisOutage;

@@ -62,7 +62,7 @@ export interface Measured extends Scope {
 /** One probe in one fault. */
 export interface ProbeMeasures {
   readonly whole: Measured | Unmeasured;
-  /** Each pod that was one of several, since the others' successes hide its outage. */
+  /** Each pod's own measurement if there are several, since healthy pods hide another's outage. */
   readonly pods: readonly (Measured | Unmeasured)[];
 }
 
@@ -70,7 +70,7 @@ export function isMeasured(one: Measured | Unmeasured): one is Measured {
   return !('because' in one);
 }
 
-/** The injected faults. Those that overlap are measured once, from the first on. */
+/** The injected faults. Overlapping faults are measured once, from the start of the first. */
 function measuredFaults({ run, perFault }: ProbeEvidence): readonly FaultAccount[] {
   return perFault.filter(
     ({ fault }) =>

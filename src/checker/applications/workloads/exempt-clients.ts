@@ -27,7 +27,7 @@ import {
 } from './timeline.ts';
 
 export interface ExemptClient extends ScopedWorkload {
-  /** The fault that took its pods while they worked; null when none did. */
+  /** The fault that displaced the client's working pods; null if none did. */
   readonly displacedBy: string | null;
 }
 
@@ -57,7 +57,7 @@ export function exemptClients(
       if (exemption?.type === 'upgraded' || !(exemption || isDisplaced || isShort)) {
         found.delete(name);
       } else if (!earlier) {
-        // The timeline of one that was in trouble begins with its last exit, which it must outlive.
+        // An already failing workload's timeline starts at its last exit, which it must outlive.
         const fromUs = workload.wasWorking ? faultUs : (exitBefore?.atUs ?? faultUs);
         const toEnd = timelinesOf(events, { fromUs, toUs: Infinity });
         const whole = toEnd.find((one) => one.name === name) ?? timeline;
@@ -70,7 +70,7 @@ export function exemptClients(
   return [...found.values()];
 }
 
-/** Whether its connections or its own log show that a workload is a client, whatever its manifest names. */
+/** Whether connections or logs show that a workload uses Redis, whatever its manifest says. */
 export function showsUseOfRedis(events: readonly RunEvent[], name: string): boolean {
   if (wasEverConnected(events, name) || refusalsOf(events, name).length > 0) return true;
   const failed = ofKind(events, 'workload-log').filter(({ lines }) => lines.some(isRedisError));
@@ -92,8 +92,8 @@ function withoutTimeAway(
 }
 
 /**
- * It fails only where a refusal or the fault is shown to be the cause. Null for one that may have been
- * starting when an earlier release, which did not wait for it, ended the run.
+ * An exempt client fails only if a refusal or the fault is shown to be the cause. Null if the
+ * client may still have been starting when an old version, which did not wait, ended the run.
  */
 export function exemptState(
   run: RunIndex,

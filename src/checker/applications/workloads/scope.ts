@@ -13,11 +13,11 @@ import { isJob, serves, timelinesOf, type WorkloadTimeline } from './timeline.ts
 export interface ScopedWorkload {
   readonly timeline: WorkloadTimeline;
   readonly declared: DeclaredWorkload | undefined;
-  /** Why it is not judged in this fault; null when it is. */
+  /** Why the workload is not judged in this fault; null when it is. */
   readonly exemption: Exempt | null;
   /** The fault itself takes or replaces its pods, or some of them. */
   readonly isDisplaced: boolean;
-  /** It served at the fault, and was not exiting. */
+  /** The workload was serving, and not exiting, when the fault began. */
   readonly wasWorking: boolean;
 }
 

@@ -231,8 +231,8 @@ function unmeasuredBecause(
 const oftenMs = 500;
 
 /**
- * The time from one request of a key to the next, or from any to the next, ms. Generators take
- * turns, so each lost one may leave out one more.
+ * The interval between requests for the gap's key, or for any key if it has none, ms. Generators
+ * take turns, so each lost generator may skip one more request.
  */
 function everyMs(run: RunIndex, { key }: Gap): number {
   const slots = (key === null ? 1 : run.keys.length) * (1 + lostGenerators(run).length);

@@ -149,7 +149,7 @@ export const crashCauses = [
     fix: {
       summary: 'Raise the memory limit, or set maxmemory well below it',
       remedy: remedies.memoryForFork,
-      // It may be any container of the pod.
+      // The killed container may be any container of the pod.
       at: inWorkload,
     },
     narrow: inExitingWorkload,

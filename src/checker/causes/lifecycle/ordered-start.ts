@@ -30,7 +30,7 @@ function heldBack({ fault, world, violations, startsInOrder, isUpgrade }: CauseC
   return null;
 }
 
-/** It comes after the crashes, and before the broken links that follow from the missing pods. */
+/** These causes rank after crashes, and before the broken links that missing pods lead to. */
 export const orderedStartCauses = [
   {
     id: 'ordered-start-deadlock',

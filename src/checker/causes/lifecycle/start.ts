@@ -19,7 +19,7 @@ import { crashCauses } from './crashes.ts';
 
 const checks = ['topology-formed'] as const;
 
-/** These errors meet every client that writes, so what one check saw explains the others too. */
+/** These errors hit every writing client, so one check's symptom explains other checks too. */
 function writesRefused(error: WritesRefusedEvent['error']): Cause['matches'] {
   return (symptoms, context) =>
     symptomsOfKind(symptoms, 'writes-refused')[0]?.error === error ||

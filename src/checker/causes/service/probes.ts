@@ -14,7 +14,7 @@ function recovered(how: ProbeSymptom['recovered']): Cause['matches'] {
   };
 }
 
-/** It has no place: the workload that a probe reaches may only be waiting for another one. */
+/** Advice without a place, because the probed workload may only be waiting for another workload. */
 function advice(summary: string): Advice {
   return { summary, at: [] };
 }

@@ -8,7 +8,7 @@ const checkDiscovery = 'check that it discovers the master';
 const whatDecides =
   'a --probe for each workload, or event lines from the workers, would show which one stood still';
 
-/** It asks for a probe only where a workload has neither one nor event lines. */
+/** Suggests a probe only if a workload has neither a probe nor event lines. */
 function nextStep({
   libraryUsers = [],
   probedWorkloads = [],
@@ -44,7 +44,7 @@ export function undecidedText(context: CauseContext): string | null {
     : null;
 }
 
-/** Of several workloads that use Redis, the one that stood still need not be the one in front. */
+/** When several workloads use Redis, the stalled workload need not be the front end. */
 export const standStillCauses = [
   {
     id: 'workload-reconnected-late',

@@ -7,7 +7,7 @@ function wentDown(how: WorkloadSymptom['how']): Cause['matches'] {
   return (symptoms) => symptomsOfKind(symptoms, 'workload-down')[0]?.how === how;
 }
 
-/** Its place is the workload that the symptom names. */
+/** Advice that is placed at the workload named by the symptom. */
 function inThatWorkload(summary: string): Advice {
   return { summary, at: [] };
 }

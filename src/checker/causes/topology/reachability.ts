@@ -27,7 +27,10 @@ function decidingWorld({ check, fault, world }: CauseContext): WorldState {
   return check === 'promotion' && fault ? fault.before : world;
 }
 
-/** What the policies forbid, if the servers lack one of those links. Not every cluster enforces them. */
+/**
+ * The links that policies forbid, provided that such a link is really down: not every cluster
+ * enforces policies.
+ */
 function enforcedBlocks(context: CauseContext): readonly BlockedLink[] {
   const { declared, diagnosis, fault, isUpgrade, topologyVariant } = context;
   const world = decidingWorld(context);

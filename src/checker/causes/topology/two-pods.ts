@@ -69,7 +69,7 @@ function unsyncedMasters({ before, events = [] }: CauseContext): readonly Unsync
   return found;
 }
 
-/** It may be in a terminating pod, as during a handover. */
+/** The master's pod, which may be terminating, as during a handover. */
 function runningMaster({ views }: WorldState): string | undefined {
   return [...views.values()].find(({ server }) => server?.replication.role === 'master')?.pod;
 }

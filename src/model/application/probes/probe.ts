@@ -32,7 +32,7 @@ function commandText(command: ProbeCommand): string {
   return typeof command === 'string' ? command : command.join(' ');
 }
 
-/** What a probe tries, for people. It leaves out headers and the body. */
+/** Describes a probe's target for display, without headers or body. */
 export function probeTargetText(target: ProbeTarget): string {
   if (target.kind === 'url') return `${target.method} ${hideUrlSecrets(probeUrl(target))}`;
   if (target.kind === 'image') return `${target.image}: ${commandText(target.command)}`;

@@ -14,7 +14,7 @@ export interface Layout {
   readonly chart: FetchedChart;
   /** The object's document in the template. */
   readonly lines: readonly TemplateLine[];
-  /** The same as Helm wrote it. */
+  /** The same document as Helm rendered it. */
   readonly output: readonly string[];
   /** For each line of the output, its index in `lines`; -1 where a helper or a value wrote it. */
   readonly sources: readonly number[];
@@ -98,7 +98,7 @@ export function writtenDepth(line: TemplateLine): number | null {
   return indent === undefined ? depthOf(line.text) : Number(indent);
 }
 
-/** The lines below one, whether these values render them or not. */
+/** The template lines nested under line `at`, whether or not the current values render them. */
 export function linesUnder(lines: readonly TemplateLine[], at: number): readonly TemplateLine[] {
   const depth = depthOf(lines[at]?.text ?? '') ?? Infinity;
   const rest = lines.slice(at + 1);

@@ -28,7 +28,7 @@ export function statefulSetGuesses(names: ChartNames): readonly Guess[] {
   });
 }
 
-/** A budget may have only one of its two numbers, and some templates can write only one. */
+/** A budget allows only one of minAvailable and maxUnavailable; some templates support only one. */
 export function budgetGuesses(names: ChartNames, replicas: number | null): readonly Guess[] {
   return named(names, /^(pdb|(pod)?disruptionbudget)$/).flatMap(({ path, value }) => {
     if (value === false) return [leaves(path, true)];

@@ -3,7 +3,7 @@ import { asList, isMap } from '../../../model/json-value.ts';
 import type { SettingGoal } from '../../../remedy/goal.ts';
 import { type ChartNames, type Guess, type Known, plain, typedLike } from './names.ts';
 
-/** What charts call a directive, beside its own name. */
+/** Other names that charts use for a directive. */
 const synonyms: Readonly<Record<string, string>> = {
   appendonly: 'aof(persistence)?',
   monitor: 'quorum',

@@ -122,7 +122,7 @@ async function* guessesFor(
   yield* editGuesses(names, edits);
 }
 
-/** Its selector has only the labels that the pods have under any release name. */
+/** A guess's selector has only the labels that the pods have under any release name. */
 async function* spreadGuesses(
   task: WriterTask,
   goal: SpreadGoal,
@@ -185,7 +185,7 @@ async function namesRelease(
 const variablesIn = (value: unknown): readonly string[] =>
   JSON.stringify(value)?.match(/\$\{[^}]*\}/g) ?? [];
 
-/** What overrides the chart's defaults. A text with Flux's variables is as written, so that it keeps them. */
+/** The values that override the chart's defaults. Flux's variables are left unsubstituted. */
 async function givenValues(
   { values }: ChartOrigin['release'],
   layers: readonly Layer[],

@@ -35,9 +35,9 @@ const unsafeStartLength = 4096;
 const maxLeftBehind = 3;
 
 /**
- * Runs its arguments, and passes on their exit code and the end of their output, so that a flood stays
- * in the container. It never replaces itself by the command, because it is found by its arguments when
- * its process group has to be killed.
+ * A script that runs its arguments and passes on only the exit code and the end of the output, so
+ * that a flood stays in the container. It does not `exec` the command, because the script's
+ * arguments identify the process group to kill.
  */
 const wrapper = `command -v tail >/dev/null || { "$@" 2>&1; exit $?; }
 exec 3>&1
@@ -94,7 +94,7 @@ export function commandTries(
           Buffer.byteLength(text) < outputBytes ? text : text.slice(unsafeStartLength),
         )
         .join('\n');
-      // Some runtimes report it as the command's own result.
+      // Some runtimes report a failed exec as the command's own result.
       if (output.startsWith('OCI runtime exec failed')) throw new Error(output);
       return { outcome: 'failed', reason: `exit code ${exitCode}`, output };
     } catch (error) {

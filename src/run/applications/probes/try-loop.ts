@@ -17,7 +17,7 @@ export interface TryResult extends Pick<ProbeTry, 'outcome' | 'status' | 'locati
   readonly output?: string;
   /** When the try began, if finding a pod came first. */
   readonly startUs?: number;
-  /** It was not tried because our pod is still starting. */
+  /** The probe was not tried because our pod is still starting. */
   readonly isStarting?: boolean;
 }
 
@@ -68,7 +68,7 @@ interface Lane {
   readonly pod: string | undefined;
   readonly tries: ProbeTry[];
   isBusy: boolean;
-  /** When its latest try began. */
+  /** When the lane's latest try began. */
   beganUs: number;
   /** The timeout of that try. */
   timeoutMs: number;
@@ -243,7 +243,7 @@ function failingRedirect(result: TryResult): TryResult {
   return { ...result, outcome: 'failed', reason };
 }
 
-/** It is redacted before it is cut, or a part of a secret could remain. */
+/** Redacts the output before truncating it, or part of a secret could remain. */
 function detailOf(
   { redact }: LoopContext,
   { name, target }: ProbePlan,

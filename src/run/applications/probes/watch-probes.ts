@@ -109,7 +109,7 @@ export interface WatchContext extends LoopContext {
 interface Watched {
   readonly probe: ProbePlan;
   readonly loop: TryLoop;
-  /** Whether it worked right before the latest fault; null before the first. */
+  /** Whether the probe worked right before the latest fault; null before the first. */
   worked: boolean | null;
 }
 

@@ -23,7 +23,9 @@ export interface Deployed extends Pick<Setup, 'objects' | 'before'> {
 export interface Declaration {
   readonly object: KubeObject;
   readonly workload: DeclaredWorkload;
-  /** Only its script or its rights suggest that it manages Redis, so the result names it. */
+  /**
+   * Only the workload's script or its rights suggest that it manages Redis, so the result names it.
+   */
   readonly isPresumedPart?: boolean;
 }
 

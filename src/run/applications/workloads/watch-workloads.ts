@@ -61,7 +61,7 @@ interface Scope {
   readonly judged: readonly ScopedWorkload[];
   /** The clients that only the last wait is for. */
   readonly exempt: readonly ScopedWorkload[];
-  /** Only their logs are read, which may show that they are clients after all. */
+  /** Workloads of which only the logs are read, in case these show a Redis client after all. */
   readonly unrelated: readonly ScopedWorkload[];
 }
 

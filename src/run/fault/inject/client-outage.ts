@@ -43,7 +43,7 @@ export async function findClients(
       // A NetworkPolicy may keep any other pod from this server.
       const own = byServer.get(target.uid) ?? [];
       const client = connected.find((pod) => isAmong(pod, own)) ?? first;
-      // The oldest of its workload, because a repeated fault replaces the newest.
+      // Take the workload's oldest pod, because a repeated fault replaces the newest.
       const { name, uid } =
         pods.find((pod) => workloadNameOf(pod) === workloadNameOf(client)) ?? client;
       return { name, uid };
@@ -80,7 +80,9 @@ async function connectedAddresses(context: TopologyContext): Promise<Map<string,
   return new Map(await Promise.all(entries));
 }
 
-/** Those who would take a refusal for a dead server: its peers, operators and the kubelet. */
+/**
+ * The addresses of peers, operators and the kubelet, which would take a refusal for a dead server.
+ */
 async function sparedAddresses(
   context: TopologyContext,
   operators: Injection['operators'],

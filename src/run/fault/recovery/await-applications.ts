@@ -16,7 +16,7 @@ type WaitContext = Pick<RunContext, 'plan' | 'recorder' | 'clock' | 'signal' | '
 
 type Watched = Pick<Applications, 'pending' | 'isWatching'>;
 
-/** What has used up its budget already gets at most this long to show when it recovers, ms. */
+/** How long to wait for the recovery of an application that is already over budget, ms. */
 const overdueWaitMs = 10_000;
 
 function budgetOf(
@@ -50,7 +50,7 @@ export interface ConsumersInFault {
   isWatching(): boolean;
   /** Starts to poll. Call it when the fault has hit and the promotions, if any, were seen. */
   whileHeld(injected: InjectedFault): ApplicationHold;
-  /** Waits for them before a restart of the run's own, which would revive them. */
+  /** Waits for the consumers before the run itself causes a restart, which would revive them. */
   beforeRestart(injected: InjectedFault): Promise<void>;
   afterRecovery(targets: InjectedFault['targets'], timeoutMs: number): Promise<void>;
 }
@@ -136,7 +136,7 @@ function overdueSince(
   { id: faultId, fault, injectedUs, doneUs, progress, held, targets }: InjectedFault,
   budgetMs: number,
 ): ReadonlySet<string> {
-  // Where Redis could not serve it meanwhile, its budget has not begun.
+  // An application's budget does not start while Redis cannot serve it.
   const wasDue =
     held || fault.budgetsFromHealing
       ? mustRecoverWhileHeld({ name: fault.name, traits: fault, held, targets }, progress.promoted)

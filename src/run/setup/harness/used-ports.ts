@@ -39,7 +39,7 @@ export function openingsOf(
     const { name } = service.metadata;
     const selected = workloads.filter((workload) => selects(service, workload));
     return (
-      // It may select the servers by a role or a pod's name, which no template has.
+      // The Service may select the servers by a role or a pod's name, which no template has.
       selected.length === 0 ||
       selected.some((workload) => servers.includes(workload)) ||
       named.includes(name) ||

@@ -184,7 +184,7 @@ function withoutHarness({ setup, harness }: PreparedSetup): readonly KubeObject[
   return without(setup.applied, harness);
 }
 
-/** Those of `objects` that do not have the kind and name of one of `others`. */
+/** The `objects` whose kind and name are not among `others`. */
 function without(objects: readonly KubeObject[], others: readonly KubeObject[]): KubeObject[] {
   const names = new Set(others.map(nameOf));
   return objects.filter((object) => !names.has(nameOf(object)));

@@ -50,7 +50,7 @@ export function anyProxyOf(objects: readonly KubeObject[]): ServicePort | null {
   return proxyService(objects, markedIn(objects));
 }
 
-/** As `anyProxyOf`, if it has pods of its own, which a fault can hit without a server. */
+/** Like `anyProxyOf`, but only a proxy in its own pods, which a fault can hit without a server. */
 export function proxyOf(objects: readonly KubeObject[]): ServicePort | null {
   const proxy = anyProxyOf(objects);
   const isSidecar = behind(objects, proxy).some((one) => markedPart(one) !== null);

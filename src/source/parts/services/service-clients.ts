@@ -16,7 +16,7 @@ export interface ClientSource {
 interface NamedService extends ServiceClient {
   /** The workload takes whichever server the Service gives it: it names no Sentinel and no pod. */
   readonly isPlain: boolean;
-  /** Its selector fits no pod of the source, also not with a label that is added later. */
+  /** The Service's selector matches no pod of the source, even with labels that are added later. */
   readonly fitsNoPod: boolean;
 }
 

@@ -17,7 +17,7 @@ import { expand } from './expansion.ts';
 /** One running instance of a container, with what an exec into it needs. */
 export interface Instance {
   readonly process: RunningContainer;
-  /** The signal that asks it to stop. */
+  /** The signal that asks the process to stop. */
   readonly stopSignal: NodeJS.Signals;
   readonly exec: ExecTarget;
 }

@@ -16,11 +16,11 @@ export interface Match {
   readonly program: string | null;
   /** The version in the tag, `8.0` for `redis:8.0-alpine`; null for `latest` and similar ones. */
   readonly version: string | null;
-  /** Its tools are busybox's: the image is that, or made of Alpine. */
+  /** The image has busybox's tools: it is busybox, or is based on Alpine. */
   readonly busybox: boolean;
-  /** Its C library is musl, as Alpine's is. */
+  /** The image's C library is musl, as Alpine's is. */
   readonly musl?: boolean;
-  /** It is laid out as Bitnami's images are, and not as the official ones. */
+  /** The image has Bitnami's layout instead of the official layout. */
   readonly bitnami?: true;
 }
 
@@ -49,7 +49,7 @@ export const publicNames: Readonly<Record<string, Family>> = {
   bash: 'shell',
   'bitnami/os-shell': 'shell',
   'bitnami/bitnami-shell': 'shell',
-  // With these, sidecars label the master's pod.
+  // Sidecars use these images to label the master's pod.
   'bitnami/kubectl': 'kubectl',
   'rancher/kubectl': 'kubectl',
   'registry.k8s.io/kubectl': 'kubectl',

@@ -119,7 +119,7 @@ function toolProgram(name: 'kubectl' | 'curl', file: string): Programs {
   return { ...shellPrograms, version: name, files: { [name]: { file } }, entrypoint, command: [] };
 }
 
-/** An image that is one program of the user's; the arguments are for it. */
+/** An image that consists of one user program, which receives the container's arguments. */
 function ownProgram(file: string): Programs {
   const name = basename(file);
   const entrypoint = onlyProgram(`/usr/local/bin/${name}`);

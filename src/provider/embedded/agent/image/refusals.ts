@@ -23,7 +23,7 @@ export interface Refusal {
 interface Release extends Partial<Record<Refusal['kind'], string>> {
   readonly redis?: string;
   readonly valkey?: string;
-  /** The release has these, but an earlier one may have them too. */
+  /** The listed names exist in this release, but may have been added earlier. */
   readonly orEarlier?: true;
 }
 

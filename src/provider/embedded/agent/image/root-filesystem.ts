@@ -134,7 +134,7 @@ function linkAsOnHost(root: string, name: string): void {
   try {
     symlinkSync(readlinkSync(join('/', name)), join(root, name));
   } catch {
-    // On this host it is no link into /usr, or does not exist.
+    // On this host the path is not a link into /usr, or does not exist.
   }
 }
 
