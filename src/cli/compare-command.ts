@@ -29,7 +29,7 @@ export function compareCommand(invocation: Invocation): number {
   const { json, markdown } = invocation;
   const compared = compareSetups(invocation);
   process.stdout.write(
-    json ? printableJson(jsonOf(compared)) : printable(textOf(compared, markdown)),
+    json ? printableJson(jsonOf(compared)) : printable(formatComparison(compared, markdown)),
   );
   return exitCodeOf([compared]);
 }
@@ -42,7 +42,7 @@ function compareRows(invocation: Invocation): number {
     markdown ? `- ${id}: ${escapedCell(why)}\n` : `  ${id}: ${why}\n`,
   );
   const texts = [
-    ...rows.map((row) => `${title(row.id)}\n${textOf(row, markdown)}`),
+    ...rows.map((row) => `${title(row.id)}\n${formatComparison(row, markdown)}`),
     ...(notes.length > 0 ? [`${title('Not compared')}\n${notes.join('')}`] : []),
   ];
   const result = {
@@ -59,7 +59,7 @@ function jsonOf({ comparison, sides }: Compared): object {
   return { ...comparison, ...(sides && { sideBySide: sides }) };
 }
 
-function textOf({ comparison, sides }: Compared, markdown: boolean): string {
+function formatComparison({ comparison, sides }: Compared, markdown: boolean): string {
   return [
     ...(sides ? [(markdown ? sideBySideMarkdown : sideBySideText)(sides)] : []),
     ...(comparison ? [(markdown ? comparisonMarkdown : comparisonText)(comparison)] : []),

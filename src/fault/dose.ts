@@ -30,7 +30,7 @@ export function usualHoldMs(step: FaultStep, { promotion, silenceMs }: Timing): 
 }
 
 /** A step's dose with its defaults filled in, and the traits that follow; empty without `dosing`. */
-export function dosed(
+export function resolveDose(
   fault: Fault,
   step: FaultStep,
   timing: Timing,

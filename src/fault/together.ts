@@ -4,7 +4,7 @@ import { quantity } from '../model/text/quantity.ts';
 import { livePods, podUidOf, type WorldState } from '../topology/state.ts';
 import type { Timing, Topology } from '../topology/topology.ts';
 import { findFault } from './catalogue.ts';
-import { dosed } from './dose.ts';
+import { resolveDose } from './dose.ts';
 import type { FaultTraits } from './fault.ts';
 import { majorityRefusal } from './majority.ts';
 
@@ -49,7 +49,7 @@ export function isJoint(steps: readonly FaultStep[], world: WorldState, timing: 
   const areBeside = livePods(world).every(({ uid }) => sentinels.includes(uid));
   const hits = steps.filter((step) => {
     const fault = findFault(step.fault);
-    const { takeover } = dosed(fault, step, timing).traits ?? fault;
+    const { takeover } = resolveDose(fault, step, timing).traits ?? fault;
     return (
       takeover !== 'none' &&
       fault.aims !== 'itself' &&

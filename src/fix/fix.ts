@@ -15,7 +15,7 @@ import { disposableQuestions, newClaimQuestions } from './questions.ts';
 import type { FixResult } from './result.ts';
 import { restartNotes, reviewComparisons, strategyNotes } from './rollout-notes.ts';
 import type { FixContext } from './runs.ts';
-import { objecting } from './trial.ts';
+import { reviewWithObjection } from './trial.ts';
 import { generatedNotes, writeChanges } from './user-files.ts';
 import type { Verification } from './verify.ts';
 
@@ -115,18 +115,23 @@ async function fixDraft(
     },
   });
   context.signal.throwIfAborted();
-  const result = withOwnPathsIn(write ? written(concluded, draft) : concluded);
+  const result = withOwnPathsIn(write ? writeIfAllowed(concluded, draft) : concluded);
   folder.write('fix.json', `${JSON.stringify(result, null, 2)}\n`);
   return result;
 }
 
 async function patchOnly(patching: Patching): Promise<Verification> {
-  const reviews = (await patching.extend()) ? [objecting('pass', '--lint-only runs nothing')] : [];
+  const reviews = (await patching.extend())
+    ? [reviewWithObjection('pass', '--lint-only runs nothing')]
+    : [];
   return { earlier: [], last: null, hasPassed: false, trials: [], reviews };
 }
 
 /** Edits the user's files if the result allows it. */
-export function written(result: FixResult, draft: Pick<Draft, 'root' | 'changes'>): FixResult {
+export function writeIfAllowed(
+  result: FixResult,
+  draft: Pick<Draft, 'root' | 'changes'>,
+): FixResult {
   const { patch, migrations } = result;
   if (patch === null) return result;
   const refused = (whyNotWritten: string): FixResult => ({

@@ -16,7 +16,7 @@ import { secretsOf } from '../redact/secrets.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { Source } from '../source/source.ts';
 import type { FixInput } from './input.ts';
-import { objecting, type Review } from './trial.ts';
+import { type Review, reviewWithObjection } from './trial.ts';
 import { changedMeanwhile } from './user-files.ts';
 
 /** What a run asks of the patch. */
@@ -130,7 +130,7 @@ export class Patching {
     const { draft } = this;
     const changed = changedMeanwhile(draft.root, draft.changes());
     if (changed.length > 0)
-      return objecting('inconclusive', `${changed.join(', ')} changed while fix ran`);
+      return reviewWithObjection('inconclusive', `${changed.join(', ')} changed while fix ran`);
     const { settings, source } = this.#input;
     const now = await readSource(null, settings, signal, 'auto').catch(nullIfRefused);
     const { texts } = draft;
@@ -138,7 +138,7 @@ export class Patching {
     const copy = await draft.render(new Map(), draft.plan.setup).finally(() => draft.keep(texts));
     const random = randomFields(source.read, copy ?? source.read);
     const isSame = now && [...randomFields(source.read, now.read)].every((one) => random.has(one));
-    return isSame ? {} : objecting('inconclusive', 'the set-up changed while fix ran');
+    return isSame ? {} : reviewWithObjection('inconclusive', 'the set-up changed while fix ran');
   }
 
   #lintProposals(objects: readonly KubeObject[]): readonly Proposal[] {

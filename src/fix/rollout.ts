@@ -14,12 +14,12 @@ import {
 import {
   failuresOf,
   harm,
-  objecting,
   type Reported,
   type Review,
   type RunHead,
   type RunPlan,
   requirePass,
+  reviewWithObjection,
   type Trial,
 } from './trial.ts';
 
@@ -66,7 +66,7 @@ export async function reviewRollout(
   if (endedWithFailover(whole) && whole.report.verdict === 'fail')
     return fromFreshInstall('upgrade-fresh');
   if (endedWithFailover(whole))
-    return objecting(
+    return reviewWithObjection(
       'inconclusive',
       'the run upgrade ended after its failover, before the rollout',
     );
@@ -82,7 +82,7 @@ export async function reviewRollout(
 async function reviewUpgrade(upgrade: Trial, plans: RolloutPlans, run: RunPlan): Promise<Review> {
   const { verdict, checks, notJudged = [] } = upgrade.report;
   if (!hasStarted(upgrade))
-    return objecting(
+    return reviewWithObjection(
       'inconclusive',
       'your files started in the first run, but not for the upgrade',
     );
@@ -90,7 +90,7 @@ async function reviewUpgrade(upgrade: Trial, plans: RolloutPlans, run: RunPlan):
   if (verdict !== 'pass') return requirePass(upgrade);
   const excused = checks.find((one) => one.verdict === 'fail');
   if (excused)
-    return objecting(
+    return reviewWithObjection(
       'pass',
       `the upgrade fails ${excused.id}, and only the plan's claims excuse that`,
     );

@@ -12,10 +12,10 @@ import { compareRuns, missedFaults } from './same-faults.ts';
 import {
   failuresOf,
   harm,
-  objecting,
   type Review,
   type RunPlan,
   requirePass,
+  reviewWithObjection,
   type Trial,
 } from './trial.ts';
 
@@ -64,7 +64,7 @@ export async function runRounds(
       return {
         earlier,
         last: null,
-        reviews: [objecting('fail', `a run refuses the patched files: ${error.message}`)],
+        reviews: [reviewWithObjection('fail', `a run refuses the patched files: ${error.message}`)],
       };
     }
   }
@@ -140,7 +140,7 @@ async function ruleOutChance(
     (trial) => !failuresOf(trial).some(({ id }) => recurring.includes(id)),
   );
   return once
-    ? objecting(
+    ? reviewWithObjection(
         'inconclusive',
         `the failure of the run ${once.name} may have gone by chance: no change was made for its cause, and ${again.name} does not have it; raise --failovers`,
       )

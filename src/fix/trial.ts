@@ -47,7 +47,7 @@ export interface Review {
   readonly notes?: readonly string[];
 }
 
-export function objecting(verdict: Verdict, reason: string): Review {
+export function reviewWithObjection(verdict: Verdict, reason: string): Review {
   return { objections: [{ verdict, reason }] };
 }
 
@@ -74,7 +74,7 @@ const endings = { fail: 'failed', inconclusive: 'did not decide', error: 'ended 
 
 export function requirePass({ name, report: { verdict, reasons } }: Trial): Review {
   if (verdict === 'pass') return {};
-  return objecting(
+  return reviewWithObjection(
     verdict,
     [`the run ${name} ${endings[verdict]}`, ...reasons.slice(0, 1)].join(': '),
   );

@@ -14,7 +14,7 @@ import { hasStarted, reviewRollout, startsAfterFailover, upgradeHead } from './r
 import { type Plans, type Rounds, runRounds } from './rounds.ts';
 import { type FixContext, type NextRun, openRuns } from './runs.ts';
 import { reviewOtherSettings } from './settings.ts';
-import { objecting, type Review, type RunPlan, type Trial } from './trial.ts';
+import { type Review, type RunPlan, reviewWithObjection, type Trial } from './trial.ts';
 
 export interface Verification extends Rounds {
   /** The last round passed, and answers the earlier ones. */
@@ -74,7 +74,7 @@ export async function patchAndVerify(
       );
     }
   } finally {
-    for (const error of await close()) reviews.push(objecting('error', error));
+    for (const error of await close()) reviews.push(reviewWithObjection('error', error));
   }
   return { ...rounds, hasPassed, trials, reviews: [...rounds.reviews, ...reviews, { notes }] };
 }
@@ -99,7 +99,7 @@ async function tryRollout(
   signal: AbortSignal,
 ): Promise<Review> {
   const untested = (why: string): Review =>
-    objecting('pass', `the upgrade cannot be tested: ${why}`);
+    reviewWithObjection('pass', `the upgrade cannot be tested: ${why}`);
   const upgrade = await planUpgrade(
     input,
     { original, patched: { ...patched, reportDir: freshRun } },
@@ -121,7 +121,10 @@ async function tryRollout(
     };
   } catch (error) {
     if (error instanceof UsageError)
-      return objecting('inconclusive', `the test of the upgrade was refused: ${error.message}`);
+      return reviewWithObjection(
+        'inconclusive',
+        `the test of the upgrade was refused: ${error.message}`,
+      );
     throw error;
   }
 }

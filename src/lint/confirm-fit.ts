@@ -4,7 +4,7 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import { planField, planFieldIds } from '../plan/fields.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
-import { marked } from '../source/parts/part.ts';
+import { withPartLabel } from '../source/parts/part.ts';
 import { serversIn } from '../source/parts/redis-service.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { nodesNeeded } from '../source/scheduling/unschedulable.ts';
@@ -27,7 +27,7 @@ export function confirmWriter(
   const { partIn } = serverWorkloads(declared, plan.setup.selector);
   const objects = declared.flatMap((object) => {
     const part = partIn(object);
-    return part === null ? object : marked([object], part);
+    return part === null ? object : withPartLabel([object], part);
   });
   const facts = { provider: 'kind', objects, servers: serversIn(objects) } as const;
   const { nodes: fewest = 1, zones } = nodesNeeded(declared) ?? {};

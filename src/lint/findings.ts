@@ -41,7 +41,7 @@ export interface LintContext {
 }
 
 /** The context in which `source` is compared with the release before. */
-export function comparing(source: Source, previous: Source): LintContext {
+export function comparisonContext(source: Source, previous: Source): LintContext {
   const restOf = ({ leftOut, chart }: Source) => ({ leftOut, namespace: chart?.release.namespace });
   return { previous: previous.objects, rest: restOf(source), previousRest: restOf(previous) };
 }

@@ -31,7 +31,7 @@ import { capabilitiesFor } from './capabilities.ts';
 import { isComparison, isOfRelease } from './catalogue.ts';
 import type { LintInput } from './confirm-command.ts';
 import { confirmWriter } from './confirm-fit.ts';
-import { comparing, type LintContext } from './findings.ts';
+import { comparisonContext, type LintContext } from './findings.ts';
 import { targetValues, withNextRelease } from './next-release.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import { lintWithFixes } from './with-fixes.ts';
@@ -113,7 +113,10 @@ export async function lintSource(
     locate: locatorOf(plan),
     selector: setup.selector,
     rest: { leftOut, namespace: read.chart?.release.namespace },
-    ...(base && { ...comparing(read, base.read), previousSelector: base.plan.setup.selector }),
+    ...(base && {
+      ...comparisonContext(read, base.read),
+      previousSelector: base.plan.setup.selector,
+    }),
   };
   const linted = await lintWithFixes({ ...read, objects }, context, files);
   const commandFor = confirmWriter(input, plan, objects);

@@ -15,7 +15,7 @@ import { objectsOf, type Source, type Where } from '../source/source.ts';
 import { objectsAfter } from '../source/upgrade/rollout.ts';
 import { hasUpgrade, upgradedPlan } from '../source/upgrade/upgraded-plan.ts';
 import { isComparison, isOfRelease } from './catalogue.ts';
-import { comparing, type LintContext, lintObjects } from './findings.ts';
+import { comparisonContext, type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import { quotaRule } from './rules/quota.ts';
 import { lintWithFixes } from './with-fixes.ts';
@@ -57,7 +57,7 @@ export async function withNextRelease(
   const next = await readNext(first, signal);
   if (next === null) return result;
   const context = {
-    ...comparing(next, source),
+    ...comparisonContext(next, source),
     selector: plan.setup.selector,
     locate: locatorOf(next.plan),
   };

@@ -1,4 +1,4 @@
-import { tailored } from '../checker/fixes/tailor.ts';
+import { tailorFix } from '../checker/fixes/tailor.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import type { Fix } from '../model/verdict/fix.ts';
 import { withCautions } from '../remedy/cautions.ts';
@@ -27,7 +27,7 @@ export function fixWriter(
         : problem.correction;
     const correction = own ?? (setup && remedy?.write(setup)) ?? null;
     const [workload, title] = [subject.workload.metadata.name, remedy?.title ?? general.summary];
-    const fix = tailored({ ...general, remedy }, setup, correction);
+    const fix = tailorFix({ ...general, remedy }, setup, correction);
     const ownText = snippet && { snippet: withCautions(snippet, correction ? [correction] : []) };
     return {
       fix: snippet === undefined ? fix : { summary: fix.summary, ...ownText },

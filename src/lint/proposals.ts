@@ -5,7 +5,7 @@ import type { Comparison } from '../patch/migration/risks.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { Source } from '../source/source.ts';
 import { isComparison } from './catalogue.ts';
-import { comparing, type LintContext, lintObjects } from './findings.ts';
+import { comparisonContext, type LintContext, lintObjects } from './findings.ts';
 import { lintSettings } from './reported.ts';
 
 /** The corrections of lint's findings, in the order of the servers and the rules. */
@@ -58,7 +58,7 @@ export function comparisons(
 ): readonly Comparison[] {
   const { findings, suppressed } = lintObjects(after.objects, {
     selector,
-    ...comparing(after, before),
+    ...comparisonContext(after, before),
   });
   return [...findings, ...suppressed]
     .filter(isComparison)

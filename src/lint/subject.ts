@@ -47,7 +47,7 @@ export function subjectsOf(
   const clusterWide = new Set(bindings.flatMap(accountsOf));
   return [...servers].flatMap(([name, own]) => {
     const others = members.get(name) ?? [];
-    const text = textOf(others);
+    const text = searchableText(others);
     const subjects: Subject[] = [];
     const namespace = { ...namespaceWith(own, others, text, clusterWide), servers: subjects };
     // A Job or another workload may change a setting of any server in its namespace.
@@ -77,7 +77,7 @@ export function subjectsOf(
 const runtimeChange = /\b(?:config|sentinel)\W{1,3}set\b(?:\W{1,5}[\w-]+){1,2}/gi;
 
 /** What the ConfigMaps and the workloads say, without the comments of the ConfigMaps. */
-function textOf(objects: readonly KubeObject[]): string {
+function searchableText(objects: readonly KubeObject[]): string {
   return objects
     .flatMap(({ data, spec }) => [...Object.values(asMap(data)), JSON.stringify(spec)])
     .join('\n')

@@ -48,9 +48,9 @@ export function firstOfOverlap(faults: FaultPlan, number: number): number {
 }
 
 /** The numbers of the faults that begin while the nth one is active. */
-export function overlapping(faults: FaultPlan, number: number): readonly number[] {
+export function overlappingNumbers(faults: FaultPlan, number: number): readonly number[] {
   const next = number + 1;
-  return stepOfNumber(faults, next).overlap ? [next, ...overlapping(faults, next)] : [];
+  return stepOfNumber(faults, next).overlap ? [next, ...overlappingNumbers(faults, next)] : [];
 }
 
 /** Whether two faults, by their ids, overlapped. An effect cannot then be attributed to either. */

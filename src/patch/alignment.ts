@@ -1,7 +1,7 @@
 import { diffArrays } from 'diff';
 
 /** A run of items that two lists do not share. Indexes are from 0. */
-export interface Gap {
+export interface DifferingRange {
   readonly start: number;
   readonly removed: number;
   readonly newStart: number;
@@ -12,10 +12,13 @@ export interface Gap {
 const maxEditLength = 2000;
 
 /** The fewest removals and insertions that turn one list into another. */
-export function alignment(before: readonly string[], after: readonly string[]): readonly Gap[] {
+export function alignment(
+  before: readonly string[],
+  after: readonly string[],
+): readonly DifferingRange[] {
   const parts = diffArrays([...before], [...after], { maxEditLength });
   if (!parts) return [{ start: 0, removed: before.length, newStart: 0, added: after.length }];
-  const gaps: Gap[] = [];
+  const gaps: DifferingRange[] = [];
   let gap = { start: 0, removed: 0, newStart: 0, added: 0 };
   for (const { added, removed, count } of parts) {
     if (added || removed) gap[added ? 'added' : 'removed'] += count;

@@ -48,19 +48,19 @@ export function causesOf(report: Report): readonly Cause[] {
 
 /** Findings have one cause if they have one text, or are equal but for their subjects. */
 function grouped(findings: readonly Finding[]): readonly Cause[] {
-  const byText = Map.groupBy(findings, textOf);
+  const byText = Map.groupBy(findings, explanationOf);
   const equal = Map.groupBy(byText, ([text, [first]]) => (first && equalityKey(first)) ?? text);
   return [...equal.values()].flatMap((groups) => {
     const all = groups.flatMap(([, checks]) => checks);
     const [first, ...others] = all;
     if (first === undefined) return [];
     const further = groups.length > 1 ? furtherSubjects(all) : [];
-    if (further.length === 0) return { text: textOf(first), checks: all };
+    if (further.length === 0) return { text: explanationOf(first), checks: all };
     // The list comes first, because a long text may be cut.
     const names = [...(first.subjects ?? []), ...further].map(subjectText).join(', ');
     const listed = (text: string): string => `For each of ${names}: ${text}`;
     const explained = first.explanation && { explanation: listed(first.explanation) };
-    return { text: listed(textOf(first)), checks: [{ ...first, ...explained }, ...others] };
+    return { text: listed(explanationOf(first)), checks: [{ ...first, ...explained }, ...others] };
   });
 }
 
@@ -86,7 +86,7 @@ function notes({ checks, faults }: Report): readonly Cause[] {
 const busy =
   'The host was overloaded: its processes had to wait for CPU. Run again with more CPU, a longer --node-timeout or a lower --rate';
 
-function textOf(finding: Finding): string {
+function explanationOf(finding: Finding): string {
   if (finding.why === unknownCause) return `${finding.observed}. ${unknownCause}`;
   return finding.why ?? (finding.starved ? busy : finding.observed);
 }

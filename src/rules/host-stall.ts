@@ -53,7 +53,10 @@ export function hostStalls(
   const stalls = measuredStalls(events);
   if (scope === 'processes') return stalls;
   const hostCaused = classifyTilts(events, stalls).filter(({ origin }) => origin === 'host');
-  return merged([...stalls, ...hostCaused.map(({ fromUs, toUs }) => ({ fromUs, toUs, share: 1 }))]);
+  return mergeStalls([
+    ...stalls,
+    ...hostCaused.map(({ fromUs, toUs }) => ({ fromUs, toUs, share: 1 })),
+  ]);
 }
 
 /** The TILT periods of one origin. */
@@ -88,7 +91,7 @@ function measuredStalls(events: readonly RunEvent[]): readonly HostStall[] {
     else if (event.kind === 'looks') observers.push(event);
   }
   const underPressure = sustainedPressure(hosts);
-  return merged([
+  return mergeStalls([
     ...spans(hosts, (host, index) => shareOfHost(host, underPressure[index] ?? false)),
     ...lagStalls(generators),
     ...spans(observers, ({ runDelay }) => runDelayShare(runDelay)),
@@ -192,7 +195,7 @@ function spans<T extends { readonly atUs: number }>(
 }
 
 /** Sorted and without overlap; where several periods overlap, the worst share counts. */
-export function merged(spans: readonly HostStall[]): readonly HostStall[] {
+export function mergeStalls(spans: readonly HostStall[]): readonly HostStall[] {
   const cuts = [...new Set(spans.flatMap(({ fromUs, toUs }) => [fromUs, toUs]))].sort(
     (a, b) => a - b,
   );

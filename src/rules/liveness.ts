@@ -27,7 +27,7 @@ export interface ProbeTally extends Pick<LivenessCount, 'passed' | 'other'> {
 }
 
 /** Counters do not tell the order of two attempts, so only a reading with nothing but passes proves one. */
-export function tallied(
+export function updateTally(
   before: ProbeTally | undefined,
   { passed, other }: LivenessCount,
   askedMs: number,

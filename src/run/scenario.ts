@@ -1,6 +1,6 @@
 import { attemptId } from '../model/event/fault.ts';
 import type { PhaseName } from '../model/event/lifecycle.ts';
-import { overlapping } from '../model/fault-step.ts';
+import { overlappingNumbers } from '../model/fault-step.ts';
 import type { Expectation } from '../topology/topology.ts';
 import type { Applications } from './applications/side-by-side.ts';
 import { watchApplications } from './applications/watch-applications.ts';
@@ -215,7 +215,7 @@ async function failover(
   await Promise.all([clients.beforeFault(), applications.beforeFault(faultId)]);
   await awaitLivenessProbes(context, faultId);
   if (faultId === 'f1') await awaitSteadyPods(context); // a probe may have had a server killed meanwhile
-  const numbers = [number, ...overlapping(context.plan.faults, number)];
+  const numbers = [number, ...overlappingNumbers(context.plan.faults, number)];
   await consumers.beforeFault(faultId);
   using logs = await keepLogsBeforeFault(context, faultId);
   await record('before', numbers);

@@ -3,7 +3,7 @@ import type { FirstStepEvent } from '../../model/event/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { applicationGraceMs } from '../../rules/application-budget.ts';
 import { recoveredWithinMs } from '../../rules/green-within.ts';
-import { merged, stalledUs } from '../../rules/host-stall.ts';
+import { mergeStalls, stalledUs } from '../../rules/host-stall.ts';
 import { transferMs } from '../../rules/transfer.ts';
 import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
@@ -65,7 +65,7 @@ function judge(
   const { fromUs, toUs, budgetMs = 0 } = downtime;
   // A pod may have become ready while the pods could not be listed.
   const unlisted = (coverage?.pods ?? []).map((gap) => ({ ...gap, share: 1 }));
-  const lost = merged([...stalls, ...(generators?.stalls ?? []), ...unlisted]);
+  const lost = mergeStalls([...stalls, ...(generators?.stalls ?? []), ...unlisted]);
   const lostUs = stalledUs(lost, fromUs, toUs);
   const syncMs = plan.assert.greenWithinMs == null ? transferMs(events, fromUs, toUs) : 0;
   const overMs = lengthMs(downtime) - Math.max(withinMs, budgetMs) - syncMs - applicationGraceMs;

@@ -1,7 +1,7 @@
 import type { FaultTarget } from '../../model/fault.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
-import { ofCheck, type ViolationSpan } from '../structure/violation-spans.ts';
+import { type ViolationSpan, violationsOfCheck } from '../structure/violation-spans.ts';
 
 /** When no Service that had the victim's address listed it any more. */
 export function endpointFollows(
@@ -49,7 +49,8 @@ export function redundant(
   parts: readonly ViolationSpan[],
   stoppedUs: number | null,
 ): number | null {
-  const isShort = (part: ViolationSpan) => ofCheck(part, 'replication-restored').length > 0;
+  const isShort = (part: ViolationSpan) =>
+    violationsOfCheck(part, 'replication-restored').length > 0;
   // While a pod cannot be seen, the replicas cannot be counted.
   const isWhole = (part: ViolationSpan) =>
     !isShort(part) &&

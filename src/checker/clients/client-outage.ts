@@ -6,11 +6,11 @@ import { firstFrom } from '../ascending.ts';
 import { type FaultAccount, faultOutage } from '../availability/fault-account.ts';
 import { rescuedByHealing } from '../availability/full-disk.ts';
 import { budgetOf } from '../availability/outage/budget.ts';
-import { type Gap, longestGaps } from '../availability/outage/longest-gaps.ts';
+import { longestGaps, type WriteGap } from '../availability/outage/longest-gaps.ts';
 import { openGaps } from '../availability/outage/open-end.ts';
 import { victimKeys } from '../availability/outage/victim-downtime.ts';
 import { unloadedKeys } from '../generators.ts';
-import { weighed } from '../guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../guards/evidence-steps.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import { concurrentFaults, during, isOwnApp, ofKind, type RunIndex } from '../run-index.ts';
@@ -26,7 +26,7 @@ export interface ClientOutage {
   readonly finding: Finding;
   readonly figures: Figures;
   /** Its longest time without an acknowledged write; null when it was not measured. */
-  readonly gap: Gap | null;
+  readonly gap: WriteGap | null;
 }
 
 /** Each key needs this many acknowledged requests right before a fault. */
@@ -70,7 +70,7 @@ export function clientOutage(
   const rescue = rescuedByHealing(run, fault, moments, gap);
   const doubt = unprovenBecause(client, account, figures.recovered) ?? rescue;
   const seen = found.verdict === 'pass' && doubt ? finding('inconclusive', doubt) : found;
-  const judged = withoutRedisOutage(run, account, figures, weighed(run, seen));
+  const judged = withoutRedisOutage(run, account, figures, applyEvidenceSteps(run, seen));
   return { account, finding: requireCoverage(run, judged), figures, gap };
 }
 
@@ -148,21 +148,21 @@ function redisOutage(reference: RunIndex, { fault, victims }: FaultAccount, span
     return { worstMs, healthyMs: worstMs };
   }
   const gaps = longestGaps({ ...reference, load: span }, span.fromUs, span.toUs);
-  const longestMs = (some: readonly Gap[]) => Math.max(0, ...some.map(roundedMs));
+  const longestMs = (some: readonly WriteGap[]) => Math.max(0, ...some.map(roundedMs));
   return {
     worstMs: longestMs(gaps),
     healthyMs: longestMs(ofHealthyShards(gaps, victimKeys(reference, fault))),
   };
 }
 
-function ofHealthyShards(gaps: readonly Gap[], hit: readonly string[]): readonly Gap[] {
+function ofHealthyShards(gaps: readonly WriteGap[], hit: readonly string[]): readonly WriteGap[] {
   return gaps.filter(({ key }) => key !== null && !hit.includes(key));
 }
 
 function healthyShardsStalled(
   run: RunIndex,
   { fault }: FaultAccount,
-  gaps: readonly Gap[],
+  gaps: readonly WriteGap[],
   redisMs: number,
 ): boolean | null {
   const hit = victimKeys(run, fault);

@@ -13,7 +13,7 @@ import { allowsAnyLoss, anyLossOf } from '../data/allowed-loss.ts';
 import { acknowledgedBy, type LossWindow } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { withClaims } from '../expectations.ts';
-import { weighed } from '../guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../guards/evidence-steps.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import { type OpIndex, outcomeCodes } from '../history.ts';
 import { loadCheckerOf } from '../loads/catalogue.ts';
@@ -70,7 +70,9 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   const unwatched = outages.filter(({ gap }) => gap === null).map(({ finding }) => finding.faultId);
   const data = checked.findings
     .filter(({ faultId }) => !unwatched.includes(faultId))
-    .map((finding) => withoutRedisLoss(reference, requireCoverage(run, weighed(run, finding))));
+    .map((finding) =>
+      withoutRedisLoss(reference, requireCoverage(run, applyEvidenceSteps(run, finding))),
+    );
   const writes = writesOf(run, checked.lost);
   const faults = outages.map((outage): ClientFaultResult => {
     const { fault } = outage.account;
@@ -96,7 +98,7 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   ];
   const guards = reference.perFault
     .flatMap(({ findings }) => findings)
-    .map((finding) => requireCoverage(reference.run, weighed(reference.run, finding)));
+    .map((finding) => requireCoverage(reference.run, applyEvidenceSteps(reference.run, finding)));
   const hasEnded = ({ id, faultId }: Finding): boolean =>
     id === 'outage-within-budget' &&
     outages.some(({ finding, figures }) => finding.faultId === faultId && figures.recovered);

@@ -14,7 +14,7 @@ export function exampleFix({ summary, remedy, snippet }: GeneralFix): Fix {
 }
 
 /** The summary with the correction's caveat, and the example with the set-up's names. */
-export function tailored(
+export function tailorFix(
   general: GeneralFix,
   setup: OwnSetup | null,
   correction: Correction | null,
@@ -35,7 +35,7 @@ export interface RecordedSetup extends Partial<Omit<OwnSetup, 'server'>> {
 /** The same for a run, which does not know which of several servers has the defect. */
 export function tailoredAdvice(advice: Advice, recorded: RecordedSetup): Omit<Fix, 'place'> {
   const fixes = setupsFor(advice, recorded).map((setup) =>
-    tailored(advice, setup, advice.remedy?.write(setup) ?? null),
+    tailorFix(advice, setup, advice.remedy?.write(setup) ?? null),
   );
   // A fix that is right for one server only could be pasted into another.
   const isAgreed = new Set(fixes.map((fix) => JSON.stringify(fix))).size === 1;

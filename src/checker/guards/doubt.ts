@@ -1,6 +1,6 @@
 import type { Span } from '../../model/duration.ts';
 import type { Doubt } from '../../model/verdict/finding.ts';
-import { merged } from '../../rules/host-stall.ts';
+import { mergeStalls } from '../../rules/host-stall.ts';
 import type { RunIndex } from '../run-index.ts';
 import { spansWithin } from './coverage.ts';
 import { isUnderCpuPressure, stalledDuring, stalledMs } from './host-stalls.ts';
@@ -28,7 +28,7 @@ export function doubtOfMissing(run: RunIndex, period: Span): Doubt {
 
 /** Why requests failed throughout a period. A short stall does not explain that. */
 export function doubtOfFailing(run: RunIndex, period: Span): Doubt {
-  const stalls = merged([...run.stalls, ...(run.generators?.stalls ?? [])]);
+  const stalls = mergeStalls([...run.stalls, ...(run.generators?.stalls ?? [])]);
   const isStarved =
     stalledDuring({ stalls }, period.fromUs, period.toUs) || isUnderCpuPressure(run, period);
   return isStarved ? 'stall' : 'ambiguous';

@@ -29,7 +29,7 @@ export function withMissingEvidence(finding: Finding): Finding {
 }
 
 /** The finding after both steps, for a check that has to choose between two observations. */
-export function weighed(run: HostEvidence, finding: Finding): Finding {
+export function applyEvidenceSteps(run: HostEvidence, finding: Finding): Finding {
   return withMissingEvidence(withHostStall(run, finding));
 }
 
@@ -40,7 +40,7 @@ export function doubtOfCheck(
   check: CheckId,
 ): Doubt {
   const finding = findings.find(({ id }) => id === check);
-  const { doubt, starved } = finding ? weighed(run, finding) : {};
+  const { doubt, starved } = finding ? applyEvidenceSteps(run, finding) : {};
   return doubt ?? (starved ? 'stall' : 'unobserved');
 }
 

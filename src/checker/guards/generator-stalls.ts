@@ -1,8 +1,8 @@
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { merged, stalledUs } from '../../rules/host-stall.ts';
+import { mergeStalls, stalledUs } from '../../rules/host-stall.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
-import { weighed } from './evidence-steps.ts';
+import { applyEvidenceSteps } from './evidence-steps.ts';
 
 /**
  * Runs a check that rests on the load. Its failure lacks evidence if it would not stand had the host
@@ -16,12 +16,16 @@ export function withGeneratorStalls<F extends Finding | null>(
 ): F {
   const finding = check(run);
   const stalls = run.generators?.stalls ?? [];
-  if (finding === null || stalls.length === 0 || weighed(run, finding).verdict !== 'fail') {
+  if (
+    finding === null ||
+    stalls.length === 0 ||
+    applyEvidenceSteps(run, finding).verdict !== 'fail'
+  ) {
     return finding;
   }
-  const stalled = { ...run, stalls: merged([...run.stalls, ...stalls]) };
+  const stalled = { ...run, stalls: mergeStalls([...run.stalls, ...stalls]) };
   const lenient = check(stalled);
-  if (lenient !== null && weighed(stalled, lenient).verdict === 'fail') return finding;
+  if (lenient !== null && applyEvidenceSteps(stalled, lenient).verdict === 'fail') return finding;
   const span = { fromUs: run.faults[0] === fault ? 0 : fault.beginUs, toUs: fault.endUs };
   const [text = 'a generator had stalled before'] = generatorStallTexts(run, span);
   return { ...finding, missingEvidence: text, doubt: 'stall' };
@@ -34,7 +38,7 @@ export function generatorStallTexts(
 ): readonly string[] {
   const groups = Map.groupBy(generators?.stalls ?? [], (one) => `${one.generator} ${one.cause}`);
   return [...groups.values()]
-    .map((stalls) => ({ ...stalls[0], ms: stalledUs(merged(stalls), fromUs, toUs) / 1000 }))
+    .map((stalls) => ({ ...stalls[0], ms: stalledUs(mergeStalls(stalls), fromUs, toUs) / 1000 }))
     .filter(({ ms }) => ms > 0)
     .sort((a, b) => b.ms - a.ms)
     .slice(0, 1)

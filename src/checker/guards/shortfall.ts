@@ -3,7 +3,7 @@ import { concurrentFaults, isOwnApp, type RunIndex, worldAt } from '../run-index
 import { convergenceFindings, recoveryOf, stabilityWindowMs } from '../structure/convergence.ts';
 import { connectionShortfall } from '../structure/plain-clients.ts';
 import { objectionToStart } from '../structure/start/formed.ts';
-import { weighed } from './evidence-steps.ts';
+import { applyEvidenceSteps } from './evidence-steps.ts';
 import { loadNeeds } from './load.ts';
 import { unpolledBefore } from './unpolled.ts';
 
@@ -16,7 +16,9 @@ import { unpolledBefore } from './unpolled.ts';
 export function baselineShortfall(run: RunIndex): string | null {
   const objection = run.faults.length === 0 ? objectionToStart(run) : null;
   if (objection) {
-    return weighed(run, objection).verdict === 'inconclusive' ? objection.observed : null;
+    return applyEvidenceSteps(run, objection).verdict === 'inconclusive'
+      ? objection.observed
+      : null;
   }
   const before = worldAt(run.events, run.endUs);
   const unpolled = unpolledBefore(run, { before, beginUs: run.endUs });

@@ -10,7 +10,7 @@ import { latestProfiles, type ProjectedRun, type Projection, project } from './p
 type Rule = (projection: Projection, server: ServerProfileEvent) => string | null;
 
 /** Makes a warning's detector of a rule. Servers with the same limits share one occurrence. */
-export function projected(rule: Rule) {
+export function projectionDetector(rule: Rule) {
   return (run: ProjectedRun) => {
     const projection = project(run);
     if (projection === null) return [];

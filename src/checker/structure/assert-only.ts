@@ -6,7 +6,7 @@ import { phaseUs } from '../phases.ts';
 import { isExisting, type RunIndex, worldAt } from '../run-index.ts';
 import type { Judgement } from './judgement.ts';
 import { judgeStructure, withCoverage } from './structure.ts';
-import { ofCheck, violationSpans } from './violation-spans.ts';
+import { violationSpans, violationsOfCheck } from './violation-spans.ts';
 
 /** The findings in assert-only mode, where no fault is injected. */
 export function assertOnlyFindings(run: RunIndex): readonly Finding[] {
@@ -22,7 +22,7 @@ export function assertOnlyFindings(run: RunIndex): readonly Finding[] {
   const { checks, assertOnlyChecks: assertOnlyIds } = run.topology;
   return checks.flatMap((check) => {
     const { id } = check;
-    const violated = spans.some((span) => ofCheck(span, id).length > 0);
+    const violated = spans.some((span) => violationsOfCheck(span, id).length > 0);
     if (!assertOnlyIds.includes(id) || (check.applies?.(expectation) === false && !violated))
       return [];
     const judged = judgeStructure(id, spans, {

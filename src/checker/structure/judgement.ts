@@ -2,7 +2,7 @@ import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import type { CheckViolation } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import { type StallEvidence, stallText } from '../guards/host-stalls.ts';
-import { ofCheck, type ViolationSpan } from './violation-spans.ts';
+import { type ViolationSpan, violationsOfCheck } from './violation-spans.ts';
 
 export type Judgement = Pick<
   Finding,
@@ -102,7 +102,9 @@ function isCutOff({ violation }: CheckViolation): boolean {
 
 /** The violations that are certain, without those that only mean a lack of observation. */
 export function definiteViolations(span: ViolationSpan, id: CheckId): readonly CheckViolation[] {
-  return ofCheck(span, id).filter(({ code }) => code !== 'no-answer' && code !== 'unobserved');
+  return violationsOfCheck(span, id).filter(
+    ({ code }) => code !== 'no-answer' && code !== 'unobserved',
+  );
 }
 
 /** Shorter stalls explain nothing, ms. */

@@ -1,5 +1,5 @@
 import { withClaims } from '../expectations.ts';
-import { weighed } from '../guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../guards/evidence-steps.ts';
 import type { RunIndex } from '../run-index.ts';
 import { afterLastTarget, convergenceFindings, deadlinesOf, recoveryOf } from './convergence.ts';
 import { deadlineState } from './structure.ts';
@@ -16,7 +16,7 @@ export function hasMissedDeadline(run: RunIndex): boolean {
   const spans = afterLastTarget(run, fault, recovery.parts, recovery.baseUs);
   const deadlines = deadlinesOf(run, fault, recovery.baseUs);
   const checks = convergenceFindings(run, fault, recovery).map((finding) => ({
-    ...withClaims(weighed(run, finding), fault, run.plan.faults.claims),
+    ...withClaims(applyEvidenceSteps(run, finding), fault, run.plan.faults.claims),
     state: deadlineState(finding.id, spans, deadlines),
   }));
   return (

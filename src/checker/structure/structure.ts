@@ -15,7 +15,7 @@ import {
   permanentCodes,
 } from './judgement.ts';
 import { judgeAfterStable } from './relapse.ts';
-import { ofCheck, runsOf, type ViolationSpan } from './violation-spans.ts';
+import { runsOf, type ViolationSpan, violationsOfCheck } from './violation-spans.ts';
 
 /** A second master, a stale Sentinel entry or a stale Service must not outlast the recovery. */
 const leftoverKinds: ReadonlySet<CheckViolation['violation']['kind']> = new Set([
@@ -48,7 +48,9 @@ function endsInSplitBrain(
   spans: readonly ViolationSpan[],
   { relapseUs }: Deadlines,
 ): boolean {
-  const last = spans.findLastIndex((span) => !ofCheck(span, id).some((v) => v.contradiction));
+  const last = spans.findLastIndex(
+    (span) => !violationsOfCheck(span, id).some((v) => v.contradiction),
+  );
   const tail = spans.slice(last + 1);
   return (tail.at(-1)?.toUs ?? 0) - (tail[0]?.fromUs ?? 0) >= relapseUs;
 }

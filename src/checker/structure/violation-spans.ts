@@ -127,7 +127,7 @@ export function runsOf<T>(
   return runs;
 }
 
-export function ofCheck(part: ViolationSpan, check: CheckId): readonly CheckViolation[] {
+export function violationsOfCheck(part: ViolationSpan, check: CheckId): readonly CheckViolation[] {
   return part.violations.filter((violation) => violation.check === check);
 }
 

@@ -9,7 +9,11 @@ import type { FaultAccount } from '../availability/fault-account.ts';
 import { withEarlierDamage } from '../earlier-damage.ts';
 import { isByDesign, withClaims, withoutIdleExcuses } from '../expectations.ts';
 import { withExpectedFailure } from '../expected-failure.ts';
-import { weighed, withHostStall, withMissingEvidence } from '../guards/evidence-steps.ts';
+import {
+  applyEvidenceSteps,
+  withHostStall,
+  withMissingEvidence,
+} from '../guards/evidence-steps.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import type { RunIndex } from '../run-index.ts';
 import { withDoubts } from './doubts.ts';
@@ -66,7 +70,7 @@ export function decide(observed: readonly Finding[], context: StepContext): Afte
   const { run, finalStates } = context;
   const after = applyVerdictSteps(observed, context);
   const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
-  const weigh = (finding: Finding) => weighed(run, finding);
+  const weigh = (finding: Finding) => applyEvidenceSteps(run, finding);
   const unproven = unprovenFindings(finalStates, after.repeat, injected, weigh).filter(
     ({ id }) => !run.notApplicable.includes(id),
   );

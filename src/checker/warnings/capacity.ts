@@ -1,7 +1,11 @@
 import * as remedies from '../../remedy/remedies.ts';
 import { type Advice, atSetting, inWorkload } from '../fixes/advice.ts';
 import { growingConnections, unevictableKeys } from '../profile/growth.ts';
-import { dataAgainstClaims, filesAgainstClaim, projected } from '../profile/projected-limits.ts';
+import {
+  dataAgainstClaims,
+  filesAgainstClaim,
+  projectionDetector,
+} from '../profile/projected-limits.ts';
 import type { WarningEntry } from './warning.ts';
 
 const enlargeClaim: Advice = {
@@ -39,7 +43,7 @@ export const capacityWarnings = {
   },
   'projected-claim-size': {
     summary: "projection: a server's files and their rewrite need more space than its claim has",
-    detect: projected(filesAgainstClaim),
+    detect: projectionDetector(filesAgainstClaim),
     fix: enlargeClaim,
   },
 } satisfies Record<string, WarningEntry>;

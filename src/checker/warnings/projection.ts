@@ -7,7 +7,7 @@ import {
   loadAgainstProbes,
   memoryAgainstLimit,
   nothingProjected,
-  projected,
+  projectionDetector,
   restartAgainstBacklog,
   saveAgainstGrace,
   syncAgainstOutputBuffer,
@@ -31,12 +31,12 @@ export const projectionWarnings = {
   },
   'projected-load-time': {
     summary: 'projection: loading takes longer than the startup or liveness probe allows',
-    detect: projected(loadAgainstProbes),
+    detect: projectionDetector(loadAgainstProbes),
     fix: patientProbes,
   },
   'projected-save-time': {
     summary: 'projection: the save at shutdown takes longer than the grace period',
-    detect: projected(saveAgainstGrace),
+    detect: projectionDetector(saveAgainstGrace),
     fix: {
       summary: 'Raise terminationGracePeriodSeconds above the projected time of the save',
       remedy: remedies.graceForSave,
@@ -53,7 +53,7 @@ export const projectionWarnings = {
   },
   'projected-backlog': {
     summary: 'projection: a restarting replica misses more than repl-backlog-size holds',
-    detect: projected(restartAgainstBacklog),
+    detect: projectionDetector(restartAgainstBacklog),
     fix: {
       summary: "Raise repl-backlog-size above the writes during a replica's restart",
       remedy: remedies.largerBacklog,
@@ -62,7 +62,7 @@ export const projectionWarnings = {
   },
   'projected-output-buffer': {
     summary: "projection: the writes during a full sync exceed the replica's output buffer limit",
-    detect: projected(syncAgainstOutputBuffer),
+    detect: projectionDetector(syncAgainstOutputBuffer),
     fix: {
       summary: 'Raise the output buffer limit for replicas above the writes during a full sync',
       snippet: redisConf('client-output-buffer-limit replica 1gb 512mb 120'),
@@ -72,12 +72,12 @@ export const projectionWarnings = {
   },
   'projected-memory': {
     summary: "projection: resident size and copy-on-write exceed the container's memory limit",
-    detect: projected(memoryAgainstLimit),
+    detect: projectionDetector(memoryAgainstLimit),
     fix: raiseMemoryLimit,
   },
   'projected-maxmemory': {
     summary: "projection: a shard's data exceeds maxmemory",
-    detect: projected(dataAgainstMaxmemory),
+    detect: projectionDetector(dataAgainstMaxmemory),
     fix: raiseMaxmemory,
   },
 } satisfies Record<string, WarningEntry>;

@@ -2,7 +2,12 @@ import type { FaultTarget } from '../../model/fault.ts';
 import type { DisturbanceProof } from '../../provider/disturbance.ts';
 import { untilHealed } from '../dose.ts';
 import type { Fault, Injection } from '../fault.ts';
-import { missingClaim, persistenceInfo, refusalOf, unanswered } from '../server/persistence.ts';
+import {
+  missingClaim,
+  nullIfUnanswered,
+  persistenceInfo,
+  refusalOf,
+} from '../server/persistence.ts';
 import { aimedMaster } from '../targets.ts';
 import { disturbAll, halfTimeoutMs } from './disturb.ts';
 
@@ -73,7 +78,7 @@ function exitsOf({ servers }: Injection, { uid, container }: FaultTarget): numbe
 
 /** The load makes a server write its append-only file. One without it is asked for a snapshot. */
 async function failedWrite(injection: Injection, target: FaultTarget): Promise<DisturbanceProof> {
-  const info = await persistenceInfo(injection, target).catch(unanswered);
+  const info = await persistenceInfo(injection, target).catch(nullIfUnanswered);
   if (info === null) return { hit: false, detail: 'the server does not answer INFO' };
   const failed = ['aof_last_write_status', 'rdb_last_bgsave_status'].find(
     (field) => info.get(field) === 'err',

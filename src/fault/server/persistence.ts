@@ -39,7 +39,7 @@ export function isSaving(info: Info): boolean {
 /** @throws InfrastructureError when the server does not answer INFO */
 export async function readDurability(asker: Asker, target: FaultTarget): Promise<Durability> {
   const setting = async (name: string): Promise<string | null> => {
-    const reply = await asker.ask(target, ['CONFIG', 'GET', name]).catch(unanswered);
+    const reply = await asker.ask(target, ['CONFIG', 'GET', name]).catch(nullIfUnanswered);
     return Array.isArray(reply) && typeof reply[1] === 'string' ? reply[1] : null;
   };
   const [info, appendfsync, save, suspends] = await Promise.all([
@@ -61,7 +61,7 @@ export function refusalOf(
 ): Promise<string | null> {
   return ask(target, argv).then(
     () => null,
-    (error: unknown) => unanswered(error) ?? describeError(error),
+    (error: unknown) => nullIfUnanswered(error) ?? describeError(error),
   );
 }
 
@@ -71,7 +71,7 @@ export function isForbidden(refusal: string): boolean {
 }
 
 /** Turns a refusal or a missing answer into null, and throws any other error. */
-export function unanswered(error: unknown): null {
+export function nullIfUnanswered(error: unknown): null {
   if (error instanceof InfrastructureError) return null;
   throw error;
 }

@@ -8,7 +8,7 @@ import { type Found, type Refused, withAdvice } from './found.ts';
 import { joinServers } from './join-servers.ts';
 import { Kustomizations } from './kustomizations.ts';
 import { findManifests, isPlainTemplate, withoutRefusedFiles } from './manifests.ts';
-import { namesOf, ranked, stageOfFound, withCopies } from './ranking.ts';
+import { namesOf, rankCandidates, stageOfFound, withCopies } from './ranking.ts';
 import { followReferences } from './references.ts';
 import { findRedisReleases } from './releases.ts';
 import { Renderer } from './renderer.ts';
@@ -87,14 +87,14 @@ export async function findCandidates(
   const isListed = (one: Found) => !one.isPart && stageOfFound(repository, one) !== 'test-data';
   const refused: Refused[] = [];
   const usable: Found[] = [];
-  for (const one of ranked(repository, all.filter(isListed))) {
+  for (const one of rankCandidates(repository, all.filter(isListed))) {
     // A release's reader confines its own references.
     const outside =
       one.kind === 'release' ? null : await outsideReference(root, sourceOf(repository, one));
     if (outside !== null) refused.push({ file: one.paths[0] ?? '.', description: outside });
     else usable.push(...(one.needsRendering ? await renderedChart(one, renderer) : [one]));
   }
-  const whole = ranked(repository, setupsOf(repository, usable, manifests));
+  const whole = rankCandidates(repository, setupsOf(repository, usable, manifests));
   const listed = withCopies(repository, whole);
   const others = [
     ...whole.filter((one) => !listed.has(one)),

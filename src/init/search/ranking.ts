@@ -33,7 +33,7 @@ export function stageOfFound(repository: Repository, found: Found): Stage {
   return hinted.find((one) => ['production', 'staging', 'development'].includes(one)) ?? own;
 }
 
-export function ranked(repository: Repository, found: readonly Found[]): Found[] {
+export function rankCandidates(repository: Repository, found: readonly Found[]): Found[] {
   const keyed = found.map((one) => ({
     one,
     key: [

@@ -21,19 +21,19 @@ export function readChartArchive(archive: Buffer): ChartArchive {
   while (rest.some((byte) => byte !== 0)) {
     const bytes = Number(`0o${/^ *([0-7]+)[ \0]*$/.exec(rest.toString('latin1', 124, 136))?.[1]}`);
     if (Number.isNaN(bytes)) throw new Error("the chart's archive has a damaged entry");
-    const field = (from: number, to: number) => textOf(rest.subarray(from, to));
+    const field = (from: number, to: number) => readTarString(rest.subarray(from, to));
     const [type, content] = [field(156, 157), rest.subarray(blockBytes, blockBytes + bytes)];
     const name = [field(345, 500), field(0, 100)].filter(Boolean).join('/');
     if (type === '0' || type === '') files.push([longName ?? name, content]);
     isPlain &&= type === '0' || (type === '5' && bytes === 0);
     // PAX and GNU tar put a long name into an entry before its file.
     if (type === 'x') longName = /^\d+ path=(.*)/m.exec(content.toString())?.[1];
-    else longName = type === 'L' ? textOf(content) : undefined;
+    else longName = type === 'L' ? readTarString(content) : undefined;
     rest = rest.subarray(blockBytes * (1 + Math.ceil(bytes / blockBytes)));
   }
   return { files, isPlain };
 }
 
-function textOf(field: Buffer): string {
+function readTarString(field: Buffer): string {
   return field.toString().replace(/\0.*/s, '');
 }

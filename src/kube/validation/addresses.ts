@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { type NameRule, portName } from './names.ts';
-import { checkRange, type Part, type Problem, problem, textOf } from './part.ts';
+import { checkRange, type Part, type Problem, problem, stringValue } from './part.ts';
 
 export const ipAddress: NameRule = (text) =>
   isIP(text) ? null : 'must be an IP address such as 10.9.8.7';
@@ -18,6 +18,6 @@ export const addressRange: NameRule = (text) => {
 export function* checkPort(part: Part): Iterable<Problem> {
   yield* checkRange(part, 1, 65_535);
   if (typeof part.value !== 'string') return;
-  const wrong = portName(textOf(part));
+  const wrong = portName(stringValue(part));
   if (wrong !== null) yield problem(part, wrong);
 }

@@ -9,7 +9,7 @@ import {
   type Problem,
   problem,
   requireText,
-  textOf,
+  stringValue,
 } from './part.ts';
 import { quantityOf } from './quantity.ts';
 
@@ -42,17 +42,17 @@ export function* checkAutoscaler(object: Part): Iterable<Problem> {
 
 function* checkMetric(metric: Part): Iterable<Problem> {
   const type = field(metric, 'type');
-  const name = sourceOf[textOf(type)];
+  const name = sourceOf[stringValue(type)];
   if (name === undefined) {
     yield problem(
       type,
-      `is ${textOf(type) || 'missing'}, must be one of ${Object.keys(sourceOf).join(', ')}`,
+      `is ${stringValue(type) || 'missing'}, must be one of ${Object.keys(sourceOf).join(', ')}`,
     );
     return;
   }
   const source = field(metric, name);
   if (!isGiven(source)) {
-    yield problem(source, `is missing for the type ${textOf(type)}`);
+    yield problem(source, `is missing for the type ${stringValue(type)}`);
     return;
   }
   if (name !== 'resource' && name !== 'containerResource') return;
@@ -80,8 +80,8 @@ function* checkBehaviour(rules: Part): Iterable<Problem> {
     yield problem(policies, 'needs one at least');
   for (const policy of items(policies)) {
     const type = field(policy, 'type');
-    if (!['Pods', 'Percent'].includes(textOf(type))) {
-      yield problem(type, `is ${textOf(type) || 'missing'}, must be Pods or Percent`);
+    if (!['Pods', 'Percent'].includes(stringValue(type))) {
+      yield problem(type, `is ${stringValue(type) || 'missing'}, must be Pods or Percent`);
     }
     yield* checkRange(field(policy, 'value'), 1);
     yield* checkRange(field(policy, 'periodSeconds'), 1, halfHour);

@@ -1,6 +1,6 @@
 import { asMap } from '../../model/json-value.ts';
 import { configKey } from './names.ts';
-import { entries, field, isGiven, type Part, type Problem, problem, textOf } from './part.ts';
+import { entries, field, isGiven, type Part, type Problem, problem, stringValue } from './part.ts';
 
 /** The API allows 1 MiB for all values together; etcd's own limit is 1.5 MiB. */
 const bytesMost = 1024 * 1024;
@@ -11,11 +11,12 @@ export function* checkConfigMap(object: Part): Iterable<Problem> {
   let size = 0;
   for (const [key, part] of [...entries(data), ...entries(binary)]) {
     yield* checkKey(key, part);
-    size += Buffer.byteLength(textOf(part));
+    size += Buffer.byteLength(stringValue(part));
   }
   for (const [key, part] of entries(binary)) {
     if (key in asMap(data.value)) yield problem(part, 'is in data too', `data[${key}]`);
-    if (!isBase64(textOf(part))) yield problem(part, 'is not base64; plain text goes into data');
+    if (!isBase64(stringValue(part)))
+      yield problem(part, 'is not base64; plain text goes into data');
   }
   if (size > bytesMost) yield problem(data, `has ${size} bytes, must be ${bytesMost} at most`);
 }
@@ -36,12 +37,12 @@ export function* checkSecret(object: Part): Iterable<Problem> {
   const plain = field(object, 'stringData');
   for (const [key, part] of [...entries(data), ...entries(plain)]) yield* checkKey(key, part);
   for (const [key, part] of entries(data)) {
-    if (!isBase64(textOf(part))) {
+    if (!isBase64(stringValue(part))) {
       yield problem(part, 'is not base64; for plain text use stringData', `data.${key}`);
     }
   }
   const has = (key: string) => isGiven(field(data, key)) || isGiven(field(plain, key));
-  const type = textOf(field(object, 'type'));
+  const type = stringValue(field(object, 'type'));
   const { all = [], one = [] } = requiredKeys[type] ?? {};
   for (const key of all) {
     if (!has(key)) yield problem(data, `is missing in a Secret of type ${type}`, `data[${key}]`);
@@ -56,12 +57,12 @@ export function* checkSecret(object: Part): Iterable<Problem> {
   for (const key of ['.dockerconfigjson', '.dockercfg']) {
     if (!all.includes(key) || !has(key)) continue;
     const text = isGiven(field(plain, key))
-      ? textOf(field(plain, key))
-      : Buffer.from(textOf(field(data, key)), 'base64').toString('utf8');
+      ? stringValue(field(plain, key))
+      : Buffer.from(stringValue(field(data, key)), 'base64').toString('utf8');
     if (!isJson(text)) yield problem(field(data, key), 'is not JSON', `data[${key}]`);
   }
   const account = field(object, 'metadata', 'annotations', 'kubernetes.io/service-account.name');
-  if (type === 'kubernetes.io/service-account-token' && textOf(account) === '') {
+  if (type === 'kubernetes.io/service-account-token' && stringValue(account) === '') {
     yield problem(
       account,
       `is missing in a Secret of type ${type}`,

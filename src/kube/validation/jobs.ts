@@ -11,7 +11,7 @@ import {
   type Problem,
   problem,
   requireText,
-  textOf,
+  stringValue,
 } from './part.ts';
 import { checkOwnSelector } from './selectors.ts';
 import { checkTemplate } from './workloads.ts';
@@ -20,7 +20,7 @@ export function* checkJob(object: Part): Iterable<Problem> {
   const spec = field(object, 'spec');
   yield* checkJobSpec(spec);
   const name = field(object, 'metadata', 'name');
-  if (textOf(name).length > 63) {
+  if (stringValue(name).length > 63) {
     yield problem(
       name,
       'must be 63 characters at most: it is a label of its pods',
@@ -64,14 +64,17 @@ function* checkJobSpec(spec: Part): Iterable<Problem> {
   );
   yield* checkTemplate(spec, []);
   const policy = field(spec, 'template', 'spec', 'restartPolicy');
-  if (!['OnFailure', 'Never'].includes(textOf(policy))) {
-    yield problem(policy, `is ${textOf(policy) || 'missing'}, must be OnFailure or Never in a Job`);
+  if (!['OnFailure', 'Never'].includes(stringValue(policy))) {
+    yield problem(
+      policy,
+      `is ${stringValue(policy) || 'missing'}, must be OnFailure or Never in a Job`,
+    );
   }
   const failures = field(spec, 'podFailurePolicy');
-  if (isGiven(failures) && textOf(policy) === 'OnFailure') {
+  if (isGiven(failures) && stringValue(policy) === 'OnFailure') {
     yield problem(policy, `must be Never with ${formatPath(failures.path)}`);
   }
-  const isIndexed = textOf(field(spec, 'completionMode')) === 'Indexed';
+  const isIndexed = stringValue(field(spec, 'completionMode')) === 'Indexed';
   const completions = field(spec, 'completions');
   if (isIndexed && isGiven(field(spec, 'parallelism')) && !isGiven(completions)) {
     yield problem(completions, 'is missing for the completionMode Indexed');

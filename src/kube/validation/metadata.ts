@@ -18,7 +18,7 @@ import {
   type Problem,
   problem,
   requireText,
-  textOf,
+  stringValue,
 } from './part.ts';
 
 const nameRules: Readonly<Record<string, NameRule>> = {
@@ -61,7 +61,7 @@ export function* checkLabels(labels: Part, name?: string): Iterable<Problem> {
     const wrong = qualifiedName(key);
     if (wrong !== null)
       yield problem(value, `has the key ${key}, which ${wrong}`, fieldName(labels, name));
-    const wrongValue = labelValue(textOf(value));
+    const wrongValue = labelValue(stringValue(value));
     if (wrongValue !== null) {
       yield problem(value, `has a value for ${key} that ${wrongValue}`, fieldName(labels, name));
     }
@@ -76,7 +76,7 @@ export function* checkAnnotations(annotations: Part): Iterable<Problem> {
     const wrong = annotationKey(key);
     if (wrong !== null)
       yield problem(value, `has the key ${key}, which ${wrong}`, fieldName(annotations));
-    size += Buffer.byteLength(key) + Buffer.byteLength(textOf(value));
+    size += Buffer.byteLength(key) + Buffer.byteLength(stringValue(value));
   }
   if (size > annotationsMost) {
     yield problem(annotations, `has ${size} bytes, must be ${annotationsMost} at most`);

@@ -13,7 +13,7 @@ import {
   type Problem,
   problem,
   requireText,
-  textOf,
+  stringValue,
 } from './part.ts';
 import { checkLabelSelector } from './selectors.ts';
 
@@ -80,14 +80,14 @@ export function* checkIngress(object: Part): Iterable<Problem> {
 }
 
 function* checkPath(path: Part): Iterable<Problem> {
-  const type = textOf(field(path, 'pathType'));
+  const type = stringValue(field(path, 'pathType'));
   const text = field(path, 'path');
   if (type === 'Exact' || type === 'Prefix') {
-    if (!textOf(text).startsWith('/')) yield problem(text, 'must be an absolute path');
-    else if (/\/\/|\/\.\.?(\/|$)|%2[fF]/.test(textOf(text))) {
+    if (!stringValue(text).startsWith('/')) yield problem(text, 'must be an absolute path');
+    else if (/\/\/|\/\.\.?(\/|$)|%2[fF]/.test(stringValue(text))) {
       yield problem(text, "must not contain '//', '/./', '/../' or '%2f'");
     }
-  } else if (textOf(text) !== '' && !textOf(text).startsWith('/')) {
+  } else if (stringValue(text) !== '' && !stringValue(text).startsWith('/')) {
     yield problem(text, 'must be an absolute path');
   }
   yield* checkBackend(field(path, 'backend'));
@@ -105,7 +105,7 @@ function* checkBackend(backend: Part): Iterable<Problem> {
   const port = field(service, 'port');
   const number = numberOf(field(port, 'number'));
   yield* checkText(field(port, 'name'), portName);
-  const hasName = textOf(field(port, 'name')) !== '';
+  const hasName = stringValue(field(port, 'name')) !== '';
   if (!number && !hasName) yield problem(backend, 'needs a port by name or number');
   if (number && hasName) yield problem(backend, 'may not name its port twice, by name and number');
   if (number) yield* checkRange(field(port, 'number'), 1, 65_535);

@@ -49,7 +49,7 @@ export function isGiven(part: Part): boolean {
  * The text, or `''`, because the API does not distinguish absent from empty texts unless they are
  * pointers.
  */
-export function textOf(part: Part): string {
+export function stringValue(part: Part): string {
   return typeof part.value === 'string' ? part.value : '';
 }
 
@@ -63,7 +63,7 @@ export function* checkText(
   rule: (text: string) => string | null,
   name?: string,
 ): Iterable<Problem> {
-  const text = textOf(part);
+  const text = stringValue(part);
   const wrong = text === '' ? null : rule(text);
   if (wrong !== null) yield problem(part, wrong, name);
 }
@@ -74,7 +74,7 @@ export function* requireText(
   rule: (text: string) => string | null = () => null,
   name?: string,
 ): Iterable<Problem> {
-  if (textOf(part) === '') yield problem(part, 'is missing', name);
+  if (stringValue(part) === '') yield problem(part, 'is missing', name);
   yield* checkText(part, rule, name);
 }
 

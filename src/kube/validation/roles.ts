@@ -7,7 +7,7 @@ import {
   type Problem,
   problem,
   requireText,
-  textOf,
+  stringValue,
 } from './part.ts';
 import { checkLabelSelector } from './selectors.ts';
 
@@ -61,11 +61,11 @@ function* checkBinding(
 ): Iterable<Problem> {
   const kind = field(object, 'roleRef', 'kind');
   const apiGroup = field(object, 'roleRef', 'apiGroup');
-  if (!roles.includes(textOf(kind))) {
-    yield problem(kind, `is ${textOf(kind) || 'missing'}, must be ${roles.join(' or ')}`);
+  if (!roles.includes(stringValue(kind))) {
+    yield problem(kind, `is ${stringValue(kind) || 'missing'}, must be ${roles.join(' or ')}`);
   }
-  if (!['', group].includes(textOf(apiGroup))) {
-    yield problem(apiGroup, `is ${textOf(apiGroup)}, must be ${group}`);
+  if (!['', group].includes(stringValue(apiGroup))) {
+    yield problem(apiGroup, `is ${stringValue(apiGroup)}, must be ${group}`);
   }
   yield* requireText(field(object, 'roleRef', 'name'), pathSegment);
   for (const subject of items(field(object, 'subjects')))
@@ -75,18 +75,21 @@ function* checkBinding(
 function* checkSubject(subject: Part, hasNamespace: boolean): Iterable<Problem> {
   const kind = field(subject, 'kind');
   const apiGroup = field(subject, 'apiGroup');
-  const isAccount = textOf(kind) === 'ServiceAccount';
-  if (!['ServiceAccount', 'User', 'Group'].includes(textOf(kind))) {
-    yield problem(kind, `is ${textOf(kind) || 'missing'}, must be ServiceAccount, User or Group`);
+  const isAccount = stringValue(kind) === 'ServiceAccount';
+  if (!['ServiceAccount', 'User', 'Group'].includes(stringValue(kind))) {
+    yield problem(
+      kind,
+      `is ${stringValue(kind) || 'missing'}, must be ServiceAccount, User or Group`,
+    );
     return;
   }
   yield* requireText(field(subject, 'name'), isAccount ? dnsSubdomain : () => null);
   const namespace = field(subject, 'namespace');
-  if (isAccount && !hasNamespace && textOf(namespace) === '') {
+  if (isAccount && !hasNamespace && stringValue(namespace) === '') {
     yield problem(namespace, 'is missing: a ServiceAccount has a namespace');
   }
   const wanted = isAccount ? '' : group;
-  const given = textOf(apiGroup) || wanted;
+  const given = stringValue(apiGroup) || wanted;
   if (given !== wanted)
-    yield problem(apiGroup, `must be ${wanted || 'empty'} for a ${textOf(kind)}`);
+    yield problem(apiGroup, `must be ${wanted || 'empty'} for a ${stringValue(kind)}`);
 }

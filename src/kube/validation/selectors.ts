@@ -11,7 +11,7 @@ import {
   type Problem,
   problem,
   requireText,
-  textOf,
+  stringValue,
 } from './part.ts';
 
 const labelOperators = ['In', 'NotIn', 'Exists', 'DoesNotExist'];
@@ -27,7 +27,7 @@ export function* checkLabelSelector(selector: Part): Iterable<Problem> {
 /** One requirement of a label selector or node selector. */
 export function* checkRequirement(part: Part, operators: readonly string[]): Iterable<Problem> {
   yield* requireText(field(part, 'key'), qualifiedName);
-  const operator = textOf(field(part, 'operator'));
+  const operator = stringValue(field(part, 'operator'));
   const values = field(part, 'values');
   const count = items(values).length;
   for (const value of items(values)) yield* checkText(value, labelValue);
@@ -57,10 +57,10 @@ export function* checkOwnSelector(spec: Part): Iterable<Problem> {
   const labels = field(spec, 'template', 'metadata', 'labels');
   const has = asMap(labels.value);
   for (const [key, wanted] of entries(field(selector, 'matchLabels'))) {
-    if (textOf(wanted) === has[key]) continue;
+    if (stringValue(wanted) === has[key]) continue;
     yield problem(
       field(labels, key),
-      `does not match spec.selector: it wants ${key}=${textOf(wanted)}, they have ${key in has ? `${key}=${String(has[key])}` : 'no such label'}`,
+      `does not match spec.selector: it wants ${key}=${stringValue(wanted)}, they have ${key in has ? `${key}=${String(has[key])}` : 'no such label'}`,
       'spec.template.metadata.labels',
     );
   }

@@ -13,7 +13,7 @@ import {
   problem,
   refuseTwice,
   requireText,
-  textOf,
+  stringValue,
 } from './part.ts';
 
 const dayOfSeconds = 86_400;
@@ -24,21 +24,21 @@ const dayOfSeconds = 86_400;
  */
 export function* checkService(object: Part): Iterable<Problem> {
   const spec = field(object, 'spec');
-  const type = textOf(field(spec, 'type')) || 'ClusterIP';
+  const type = stringValue(field(spec, 'type')) || 'ClusterIP';
   yield* checkClusterIp(spec, type);
   yield* checkClusterIps(spec);
   yield* checkPorts(spec, type);
   yield* checkLabels(field(spec, 'selector'));
   yield* checkOutside(spec, type);
   const seconds = field(spec, 'sessionAffinityConfig', 'clientIP', 'timeoutSeconds');
-  if (textOf(field(spec, 'sessionAffinity')) === 'ClientIP') {
+  if (stringValue(field(spec, 'sessionAffinity')) === 'ClientIP') {
     yield* checkRange(seconds, 1, dayOfSeconds);
   }
 }
 
 function* checkClusterIp(spec: Part, type: string): Iterable<Problem> {
   const ip = field(spec, 'clusterIP');
-  const text = textOf(ip);
+  const text = stringValue(ip);
   const list = 'spec.clusterIPs[0]';
   if (type === 'ExternalName') {
     const name = (host: string) => dnsSubdomain(host.replace(/\.$/, ''));
@@ -58,17 +58,17 @@ function* checkClusterIp(spec: Part, type: string): Iterable<Problem> {
 function* checkClusterIps(spec: Part): Iterable<Problem> {
   const list = field(spec, 'clusterIPs');
   const [first] = items(list);
-  const ip = textOf(field(spec, 'clusterIP'));
+  const ip = stringValue(field(spec, 'clusterIP'));
   if (first === undefined) return;
   if (ip === '') yield problem(list, 'may not be given without clusterIP');
-  else if (textOf(first) !== ip)
-    yield problem(first, `is ${textOf(first)}, must be clusterIP (${ip})`);
+  else if (stringValue(first) !== ip)
+    yield problem(first, `is ${stringValue(first)}, must be clusterIP (${ip})`);
 }
 
 function* checkPorts(spec: Part, type: string): Iterable<Problem> {
   const list = field(spec, 'ports');
   const ports = items(list);
-  const isHeadless = textOf(field(spec, 'clusterIP')) === 'None';
+  const isHeadless = stringValue(field(spec, 'clusterIP')) === 'None';
   if (ports.length === 0 && type !== 'ExternalName' && !isHeadless)
     yield problem(list, 'is missing');
   const hasNodePorts = type === 'NodePort' || type === 'LoadBalancer';
@@ -91,7 +91,7 @@ function* checkPorts(spec: Part, type: string): Iterable<Problem> {
   }
   yield* refuseTwice(
     ports,
-    (port) => textOf(field(port, 'name')) || null,
+    (port) => stringValue(field(port, 'name')) || null,
     (port) => field(port, 'name'),
   );
   yield* refuseTwice(
@@ -109,7 +109,7 @@ function* checkPorts(spec: Part, type: string): Iterable<Problem> {
 /** `TCP 6379`; null when the port is 0 or absent. */
 function numbered(port: Part, name: string): string | null {
   const number = numberOf(field(port, name));
-  return number ? `${textOf(field(port, 'protocol')) || 'TCP'} ${name} ${number}` : null;
+  return number ? `${stringValue(field(port, 'protocol')) || 'TCP'} ${name} ${number}` : null;
 }
 
 /** The fields for access from outside the cluster. */
@@ -118,7 +118,7 @@ function* checkOutside(spec: Part, type: string): Iterable<Problem> {
   const policy = field(spec, 'externalTrafficPolicy');
   const isOutside =
     type === 'NodePort' || type === 'LoadBalancer' || items(field(spec, 'externalIPs')).length > 0;
-  if (textOf(policy) !== '' && !isOutside) {
+  if (stringValue(policy) !== '' && !isOutside) {
     yield problem(policy, `may not be given for a Service of type ${type}`);
   }
   const ranges = field(spec, 'loadBalancerSourceRanges');
@@ -142,7 +142,7 @@ function* checkOutside(spec: Part, type: string): Iterable<Problem> {
   }
   const health = field(spec, 'healthCheckNodePort');
   yield* checkRange(health, 0, 65_535);
-  if (numberOf(health) && !(type === 'LoadBalancer' && textOf(policy) === 'Local')) {
+  if (numberOf(health) && !(type === 'LoadBalancer' && stringValue(policy) === 'Local')) {
     yield problem(health, 'may be given for a LoadBalancer with externalTrafficPolicy Local only');
   }
 }

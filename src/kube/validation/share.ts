@@ -1,4 +1,4 @@
-import { field, numberOf, type Part, type Problem, problem, textOf } from './part.ts';
+import { field, numberOf, type Part, type Problem, problem, stringValue } from './part.ts';
 
 /**
  * A number of pods or a percentage (IntOrString): `1`, `25%`.
@@ -6,7 +6,7 @@ import { field, numberOf, type Part, type Problem, problem, textOf } from './par
  */
 export function* checkShare(part: Part, most = Number.POSITIVE_INFINITY): Iterable<Problem> {
   const number = numberOf(part);
-  const text = textOf(part);
+  const text = stringValue(part);
   if (number !== null && number < 0) yield problem(part, `is ${number}, must be 0 or more`);
   if (typeof part.value !== 'string') return;
   if (!/^[0-9]+%$/.test(text)) {

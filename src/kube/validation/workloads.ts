@@ -12,7 +12,7 @@ import {
   type Part,
   type Problem,
   problem,
-  textOf,
+  stringValue,
 } from './part.ts';
 import { checkPodSpec } from './pod/pod.ts';
 import { checkOwnSelector } from './selectors.ts';
@@ -25,7 +25,7 @@ const defaultProgressSeconds = 600;
 export function* checkStatefulSet(object: Part): Iterable<Problem> {
   const spec = field(object, 'spec');
   const claims = items(field(spec, 'volumeClaimTemplates'));
-  const names = claims.map((claim) => textOf(field(claim, 'metadata', 'name')));
+  const names = claims.map((claim) => stringValue(field(claim, 'metadata', 'name')));
   yield* checkClaimNames(spec, claims);
   yield* checkText(field(spec, 'serviceName'), dnsLabel);
   yield* checkController(spec, names);
@@ -34,7 +34,7 @@ export function* checkStatefulSet(object: Part): Iterable<Problem> {
   const strategy = field(spec, 'updateStrategy');
   const update = field(strategy, 'rollingUpdate');
   yield* checkNotNegative(update, 'partition');
-  if (textOf(field(strategy, 'type')) === 'OnDelete' && isGiven(update)) {
+  if (stringValue(field(strategy, 'type')) === 'OnDelete' && isGiven(update)) {
     yield problem(update, 'may be given for the type RollingUpdate only');
   }
 }
@@ -44,7 +44,7 @@ function* checkClaimNames(spec: Part, claims: readonly Part[]): Iterable<Problem
   for (const [index, claim] of claims.entries()) {
     const name = field(claim, 'metadata', 'name');
     const called = formatPath([...spec.path, 'template', 'spec', 'volumes', index, 'name']);
-    if (/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(textOf(name))) continue;
+    if (/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(stringValue(name))) continue;
     yield problem(
       name,
       'must be lower-case letters, digits and dashes: a claim is a volume of the pods',
@@ -59,7 +59,7 @@ export function* checkDeployment(object: Part): Iterable<Problem> {
   yield* checkController(spec, []);
   const strategy = field(spec, 'strategy');
   const update = field(strategy, 'rollingUpdate');
-  if (textOf(field(strategy, 'type')) === 'Recreate' && isGiven(update)) {
+  if (stringValue(field(strategy, 'type')) === 'Recreate' && isGiven(update)) {
     yield problem(update, 'may not be given for the type Recreate');
   }
   const { surge, unavailable } = rolling(strategy);
@@ -104,10 +104,10 @@ function* checkController(spec: Part, claims: readonly string[]): Iterable<Probl
   yield* checkTemplate(spec, claims);
   const pod = field(spec, 'template', 'spec');
   const policy = field(pod, 'restartPolicy');
-  if (!['', 'Always'].includes(textOf(policy))) {
+  if (!['', 'Always'].includes(stringValue(policy))) {
     yield problem(
       policy,
-      `is ${textOf(policy)}, must be Always: this workload keeps its pods running`,
+      `is ${stringValue(policy)}, must be Always: this workload keeps its pods running`,
     );
   }
   const deadline = field(pod, 'activeDeadlineSeconds');

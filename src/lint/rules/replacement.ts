@@ -21,7 +21,7 @@ function onlyMaster({ servers }: LintedRelease): Subject | undefined {
 }
 
 /** Builds a rule's check from a comparison of a new server with the server that it replaces. */
-function ofReplacements(
+function replacementCheck(
   compare: (server: Subject, old: Subject) => Omit<ReleaseProblem, 'severity'> | null,
 ): ReleaseRule['check'] {
   return (release, previous, predecessors) => {
@@ -56,7 +56,7 @@ function durabilityOf(server: Subject, hidden: 'weakest' | 'strongest'): number 
   return has('appendfsync', 'always') ? 3 : 2;
 }
 
-export const lowerDurability = ofReplacements((server, old) => {
+export const lowerDurability = replacementCheck((server, old) => {
   const [from, to] = [durabilityOf(old, 'weakest'), durabilityOf(server, 'strongest')];
   if (to >= from) return null;
   return {
@@ -65,7 +65,7 @@ export const lowerDurability = ofReplacements((server, old) => {
   };
 });
 
-export const lowerMemoryLimit = ofReplacements(({ container }, old) => {
+export const lowerMemoryLimit = replacementCheck(({ container }, old) => {
   const [from, to] = [memoryLimitBytes(old.container), memoryLimitBytes(container)];
   if (to === 0 || (from !== 0 && to >= from)) return null;
   const path = ['resources', 'limits', 'memory'];

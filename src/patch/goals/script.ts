@@ -5,7 +5,7 @@ import { plainImage } from '../../source/server/images.ts';
 import { soleSedRewrite } from '../../source/server/mistakes.ts';
 import { below } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
-import { printed } from '../../source/server/settings.ts';
+import { printedText } from '../../source/server/settings.ts';
 import { parseShell } from '../../source/server/shell.ts';
 import { childOfShell, hasShell, startFacts } from '../../source/server/start-facts.ts';
 import { needsSaveFlags } from '../../source/server/version.ts';
@@ -100,7 +100,7 @@ function withoutOverridden({ overrides }: StartGoal, server: Server): readonly E
   );
   const from = step && lineAt(step.origin);
   if (!from || step.program !== 'echo' || from.trim() !== step.text.trim()) return [];
-  return from.includes('>>') && !printed(step).includes('\n')
+  return from.includes('>>') && !printedText(step).includes('\n')
     ? [{ kind: 'line', origin: step.origin, from, to: [] }]
     : [];
 }

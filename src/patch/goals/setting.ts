@@ -4,7 +4,7 @@ import { type Line, likelyLines, linesIn } from '../../source/server/likely.ts';
 import { nodesConfOf } from '../../source/server/mistakes.ts';
 import { below, type Origin } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
-import { printed } from '../../source/server/settings.ts';
+import { printedText } from '../../source/server/settings.ts';
 import { computed, podAddress } from '../../source/server/shell.ts';
 import { environmentOf } from '../../source/server/trace.ts';
 import type { Edit } from '../edits.ts';
@@ -16,7 +16,7 @@ function printedLines({ inPod }: Server, name: string): readonly Line[] {
   return inPod.steps
     .filter(({ program, output }) => ['echo', 'printf'].includes(program) && output !== null)
     .flatMap((step) =>
-      linesIn({ text: printed(step), origin: step.origin }, name).map(({ words }) => ({
+      linesIn({ text: printedText(step), origin: step.origin }, name).map(({ words }) => ({
         name,
         words: words.map((word) => (word?.includes(computed) ? null : word)),
         origin: step.origin,

@@ -107,7 +107,7 @@ function missedOverlays(work: Work, object: KubeObject): readonly string[] {
     : [];
 }
 
-function textOf({ texts }: Work, file: string): string {
+function currentText({ texts }: Work, file: string): string {
   return texts.get(file) ?? plainText(file) ?? '';
 }
 
@@ -130,7 +130,7 @@ function holdersIn(
   const names = new Set([withoutHash(metadata.name)]);
   for (const layer of work.all) for (const name of [...names]) names.add(nameWithin(layer, name));
   return files.flatMap((file) => {
-    const text = textOf(work, file);
+    const text = currentText(work, file);
     return ([...names].some((name) => text.includes(name)) ? declaredIn(text) : [])
       .filter(({ value }) => value.kind === kind && names.has(value.metadata.name))
       .map((declared) => ({ ...declared, file }));
@@ -185,7 +185,11 @@ const inHolders: Way = (work, object, edits) => {
         resource.value.metadata.namespace,
       ) as KubeObject;
       const at = placeIn(work, resource, []);
-      return write(work, resource.file, withObject(textOf(work, resource.file), resource, created))
+      return write(
+        work,
+        resource.file,
+        withObject(currentText(work, resource.file), resource, created),
+      )
         ? at
         : null;
     }
@@ -206,7 +210,7 @@ const inHolders: Way = (work, object, edits) => {
     if (!holders[0]) return null;
     const { holder, path } = holders[0];
     const at = placeIn(work, holder, path, edit.origin.line);
-    const text = withEdit(textOf(work, holder.file), holder, {
+    const text = withEdit(currentText(work, holder.file), holder, {
       ...edit,
       origin: { ...edit.origin, path },
     });
@@ -234,7 +238,7 @@ function placeIn(
   below: YamlPath,
   textLine?: number,
 ): Written {
-  const position = parseYaml(textOf(work, file), file, 'kubernetes')[document]?.positionOf(
+  const position = parseYaml(currentText(work, file), file, 'kubernetes')[document]?.positionOf(
     [...path, ...below],
     textLine,
   );
@@ -245,7 +249,7 @@ function inGeneratorFile(work: Work, object: KubeObject, edit: Edit): Written | 
   const { path, line = 0 } = edit.origin;
   const alike = work.all
     .flatMap(({ generated }) => generated)
-    .filter((file) => textOf(work, file) === fieldAt(object, path));
+    .filter((file) => currentText(work, file) === fieldAt(object, path));
   const file = alike.find((one) => basename(one) === path.at(-1)) ?? alike[0];
   const [edited] = applyEdits([object], [{ ...edit, origin: { ...edit.origin, object } }]);
   return file && write(work, file, asText(fieldAt(edited, path)) ?? null)
@@ -259,7 +263,7 @@ function inReplicas(work: Work, name: string, edit: Edit): Written | null {
   const index = asList(fields.replicas).findIndex((one) => asMap(one).name === name);
   if (edit.kind !== 'set' || edit.origin.path.join() !== 'spec,replicas' || index < 0) return null;
   const at = { file, document: 0, path: ['replicas', index, 'count'] };
-  return write(work, file, editYaml(textOf(work, file), { ...at, value: edit.value }))
+  return write(work, file, editYaml(currentText(work, file), { ...at, value: edit.value }))
     ? placeIn(work, at, [])
     : null;
 }
@@ -281,7 +285,7 @@ function inOverlay(extendsPatch: boolean): Way {
       const { file } = holder;
       const at = { ...placeIn(work, holder, []), ...snippetOf(`# in ${basename(file)}`, value) };
       written.push(
-        write(work, file, editYaml(textOf(work, file), { ...holder, value })) ? at : null,
+        write(work, file, editYaml(currentText(work, file), { ...holder, value })) ? at : null,
       );
     } else if (created.length < edits.length) {
       const options = now.kind !== kind && { options: { allowKindChange: true } };
@@ -309,7 +313,7 @@ function addFile(work: Work, value: KubeObject, patch?: object): Written | null 
   const isTaken = (path: string) => existsSync(path) || existsSync(work.draft.originalOf(path));
   let name = `${stem}.yaml`;
   for (let count = 2; isTaken(join(dirname(file), name)); count++) name = `${stem}-${count}.yaml`;
-  const text = textOf(work, file);
+  const text = currentText(work, file);
   const field = patch ? 'patches' : 'resources';
   const path = [field, asList(fieldAt(documentsOf(text), [0, field])).length];
   const at = placeIn(work, { file, document: 0, path: [field] }, []);

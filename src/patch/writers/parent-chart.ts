@@ -7,7 +7,7 @@ import { mapTexts } from '../../source/gitops/values.ts';
 import { isWorkload, podLabelsOf } from '../../source/select/source-index.ts';
 import type { Candidate, WriterTask } from '../ports.ts';
 import { blockYaml } from '../yaml-splices.ts';
-import { otherRelease, renamed } from './values/values.ts';
+import { otherRelease, renderAsOtherRelease } from './values/values.ts';
 
 const releaseName = '{{ .Release.Name }}';
 
@@ -22,7 +22,7 @@ export async function* parentChartWriter(task: WriterTask): AsyncIterable<Candid
   const chartFile = join(release.given, 'Chart.yaml');
   const file = join(release.given, 'templates', `${name}-${kind.toLowerCase()}.yaml`);
   if (!isFile(chartFile) || task.draft.read(chartFile) === null || isFile(file)) return;
-  const pods = (await renamed(task))
+  const pods = (await renderAsOtherRelease(task))
     .filter((one) => isWorkload(one) && chartOriginOf(one)?.template.startsWith(subchart))
     .map(podLabelsOf);
   let followsRelease = true;

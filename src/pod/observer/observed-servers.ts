@@ -110,10 +110,10 @@ export class ObservedServers {
 
   /** Replaces the plain clients. Those that stay go on without a break. */
   write(requests: readonly ClientRequest[]): void {
-    const textOf = (request: ClientRequest) =>
+    const requestKey = (request: ClientRequest) =>
       JSON.stringify([request.address, request.key, request.stays]);
-    const there = new Map(this.#clients.map((client) => [textOf(client.request), client]));
-    const wanted = new Map(requests.map((request) => [textOf(request), request]));
+    const there = new Map(this.#clients.map((client) => [requestKey(client.request), client]));
+    const wanted = new Map(requests.map((request) => [requestKey(request), request]));
     for (const [text, client] of there) if (!wanted.has(text)) client.stop();
     this.#clients = [...wanted].map(
       ([text, request]) =>

@@ -61,7 +61,7 @@ export class SentinelVotes {
     if (this.#stopped) return;
     this.#votes[index] = vote;
     const named = majorityOf(this.#votes);
-    if (textOf(named) === textOf(this.#named)) return;
+    if (addressText(named) === addressText(this.#named)) return;
     this.#named = named;
     this.#onChange(named);
   }
@@ -74,11 +74,12 @@ export class SentinelVotes {
 export function majorityOf(votes: readonly (Address | null)[]): Address | null {
   const given = votes.filter((vote) => vote !== null);
   const found = given.find(
-    (one) => given.filter((other) => textOf(other) === textOf(one)).length * 2 > votes.length,
+    (one) =>
+      given.filter((other) => addressText(other) === addressText(one)).length * 2 > votes.length,
   );
   return found ?? null;
 }
 
-function textOf(address: Address | null): string {
+function addressText(address: Address | null): string {
   return address === null ? '' : formatAddress(address);
 }

@@ -1,12 +1,12 @@
 import {
-  type Gap,
   longestGaps,
   outageSpan,
+  type WriteGap,
 } from '../../checker/availability/outage/longest-gaps.ts';
 import type { RunIndex } from '../../checker/run-index.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 
-export type ShownOutage = Gap & { readonly hasLostWrites?: true };
+export type ShownOutage = WriteGap & { readonly hasLostWrites?: true };
 
 /** An outage that is shorter than this is not worth a mark in a chart, µs. */
 const minOutageUs = 500_000;
@@ -23,7 +23,7 @@ export function longestOutage(run: RunIndex, record: FaultRecord): ShownOutage |
   const fault = run.faults.find(({ id }) => id === record.id);
   const span = fault === undefined ? null : outageSpan(run, fault);
   if (span === null) return null;
-  const lengthUs = ({ fromUs, toUs }: Gap) => toUs - fromUs;
+  const lengthUs = ({ fromUs, toUs }: WriteGap) => toUs - fromUs;
   const [longest] = longestGaps(run, span.fromUs, span.toUs).toSorted(
     (a, b) => lengthUs(b) - lengthUs(a),
   );

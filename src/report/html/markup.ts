@@ -11,7 +11,8 @@ type Hole = string | number | null | Markup | readonly Markup[];
 /** Markup from a template. Inserted values are escaped unless they are markup themselves. */
 export function html(parts: TemplateStringsArray, ...holes: readonly Hole[]): Markup {
   let markup = parts[0] ?? '';
-  for (const [index, hole] of holes.entries()) markup += textOf(hole) + (parts[index + 1] ?? '');
+  for (const [index, hole] of holes.entries())
+    markup += renderHole(hole) + (parts[index + 1] ?? '');
   return { markup };
 }
 
@@ -22,7 +23,7 @@ export function trusted(markup: string): Markup {
 
 export const nothing: Markup = { markup: '' };
 
-function textOf(hole: Hole): string {
+function renderHole(hole: Hole): string {
   if (hole === null) return '–';
   if (typeof hole === 'number') return String(hole);
   if (typeof hole === 'string') return escaped(hole);

@@ -12,7 +12,13 @@ import {
   clientFolder,
   type PackageContext,
 } from './client-package.ts';
-import { appFiles, cachedFolder, checkVersion, fetchTimeoutMs, fitting } from './script-files.ts';
+import {
+  appFiles,
+  cachedFolder,
+  checkVersion,
+  fetchTimeoutMs,
+  requireConfigMapFit,
+} from './script-files.ts';
 
 /** dist/ has no bundler, so npm fetches this one with the library. */
 export const bundlerVersion = '0.28.2';
@@ -30,7 +36,7 @@ export async function packageNodeClient(
 ): Promise<ClientPackage> {
   const npmName = name === 'node-redis' ? 'redis' : name;
   const library = await packLibrary(npmName, version ?? clientLibraries[name].version, context);
-  return fitting(name, {
+  return requireConfigMapFit(name, {
     version: library.version,
     image: 'node:24-slim',
     command: ['node', `${clientFolder}/server.cjs`],

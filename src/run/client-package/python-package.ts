@@ -13,7 +13,13 @@ import {
   clientFolder,
   type PackageContext,
 } from './client-package.ts';
-import { appFiles, cachedFolder, checkVersion, fetchTimeoutMs, fitting } from './script-files.ts';
+import {
+  appFiles,
+  cachedFolder,
+  checkVersion,
+  fetchTimeoutMs,
+  requireConfigMapFit,
+} from './script-files.ts';
 
 const imagePython = '3.13';
 
@@ -35,7 +41,7 @@ export async function packagePythonClient(
   if (!packed) throw new InfrastructureError(`${folder} has no wheel of redis; delete the folder`);
   const binaryFiles: Record<string, string> = {};
   for (const wheel of wheels) binaryFiles[wheel] = await readFile(join(folder, wheel), 'base64');
-  return fitting(name, {
+  return requireConfigMapFit(name, {
     version: packed,
     image: `python:${imagePython}-slim`,
     command: ['python3', '-B', `${clientFolder}/server.py`],

@@ -33,7 +33,7 @@ export function checkVersion(name: string, version: string): void {
 }
 
 /** @throws UsageError when the files do not fit a ConfigMap */
-export function fitting(name: string, packed: ClientPackage): ClientPackage {
+export function requireConfigMapFit(name: string, packed: ClientPackage): ClientPackage {
   const bytes = [
     ...Object.values(packed.files).map((text) => Buffer.byteLength(text)),
     ...Object.values(packed.binaryFiles).map((text) => Buffer.byteLength(text, 'base64')),

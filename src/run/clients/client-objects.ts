@@ -9,7 +9,7 @@ import type { ClientPlan, Plan, ProviderName } from '../../model/plan.ts';
 import { providerTraits } from '../../model/provider-traits.ts';
 import { withPassword } from '../../source/login/password.ts';
 import { withTls } from '../../source/login/tls-files.ts';
-import { clientLabel, marked } from '../../source/parts/part.ts';
+import { clientLabel, withPartLabel } from '../../source/parts/part.ts';
 import type { Setup } from '../../source/setup.ts';
 import { type ClientPackage, clientFolder } from '../client-package/client-package.ts';
 import { withAccess } from '../setup/harness/access.ts';
@@ -137,7 +137,7 @@ export function clientObjects(
   { plan, runId, provider, setup, access: { access, credentials } }: ClientPlace,
 ): KubeObject[] {
   const placed = awayFromLostNodes(clientWorkload(client, variables, provider), plan);
-  const withToken = withAccess(marked(placed, 'app'), access);
+  const withToken = withAccess(withPartLabel(placed, 'app'), access);
   const ours = withTls(withPassword(withToken, credentials), credentials.tls).map(withoutSidecars);
   const named = setup.existing ? renamedForExisting(ours, null, runId) : ours;
   const { images } = plan.setup;

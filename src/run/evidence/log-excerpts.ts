@@ -53,7 +53,7 @@ export function exitExcerpts(
       if (!world.pods.has(pod.uid) || !isTroubled(world, pod, container)) return [];
       const wasRestarted = container.state === 'running' && container.restarts > 0;
       const text = [wasRestarted, !wasRestarted]
-        .map((previous) => textOf(logs, pod.uid, container.name, previous) ?? '')
+        .map((previous) => containerLogText(logs, pod.uid, container.name, previous) ?? '')
         .find((one) => one.trim() !== '' && !removedInstance.test(one));
       if (text === undefined) return [];
       return excerpt('exit', pod, container.name, exitLines(redact(withoutColours(text))));
@@ -69,9 +69,9 @@ export function syncExcerpts(
 ): readonly DiagnosticEvent[] {
   return [...world.pods.values()].flatMap(({ pod, part }) => {
     const container = part === 'redis' ? serverOf(pod, setup.redisPorts)?.container : undefined;
-    const text = container && textOf(logs, pod.uid, container, false);
+    const text = container && containerLogText(logs, pod.uid, container, false);
     if (!container || !text) return [];
-    const earlier = textOf(before, pod.uid, container, false) ?? '';
+    const earlier = containerLogText(before, pod.uid, container, false) ?? '';
     const since = text.startsWith(earlier) ? text.slice(earlier.length) : text;
     const lines = syncLines(redact(withoutColours(since)));
     return lines.length === 0 ? [] : excerpt('sync', pod, container, lines);
@@ -119,7 +119,7 @@ function excerpt(
   return { kind: 'log-excerpt', about, pod: name, uid, container, lines };
 }
 
-function textOf(
+function containerLogText(
   logs: readonly ContainerLog[],
   uid: string,
   container: string,

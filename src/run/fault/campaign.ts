@@ -6,7 +6,7 @@ import { phaseUs } from '../../checker/phases.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import { formatMs } from '../../model/duration.ts';
-import { overlapping, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
+import { overlappingNumbers, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
 import { wantedFaults } from '../../topology/plain-delete.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
@@ -45,7 +45,7 @@ export async function campaign(
   const startUs = clock.nowUs();
   const minFaults = () => wantedFaults(plan, topology, recorder.events);
   const untilUs = faults.minutes == null ? startUs : startUs + faults.minutes * 60e6;
-  const nextNumber = (number: number) => number + 1 + overlapping(faults, number).length;
+  const nextNumber = (number: number) => number + 1 + overlappingNumbers(faults, number).length;
   const endingViolation = (): string | null => {
     const violation = faults.keepGoing || mayLoseWrites(context) ? null : contradiction();
     return violation !== null && !stallReplacedMaster(context) ? violation : null;

@@ -1,6 +1,6 @@
 import { attemptId } from '../../model/event/fault.ts';
 import type { PhaseName } from '../../model/event/lifecycle.ts';
-import { overlapping } from '../../model/fault-step.ts';
+import { overlappingNumbers } from '../../model/fault-step.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import type { Applications } from '../applications/side-by-side.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
@@ -64,7 +64,7 @@ export async function followFault(
   });
   const later: InjectedFault[] = [];
   let refused: FaultGroup['refused'] = null;
-  const [next] = overlapping(context.plan.faults, number);
+  const [next] = overlappingNumbers(context.plan.faults, number);
   const injectOverlapping = async () => {
     if (next === undefined) return;
     await pause(context, next);

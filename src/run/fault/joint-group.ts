@@ -4,7 +4,7 @@ import { DeadlineError } from '../../model/errors.ts';
 import { attemptId } from '../../model/event/fault.ts';
 import type { PhaseName } from '../../model/event/lifecycle.ts';
 import { masteredShards } from '../../model/fault.ts';
-import { type FaultStep, overlapping, stepOfNumber } from '../../model/fault-step.ts';
+import { type FaultStep, overlappingNumbers, stepOfNumber } from '../../model/fault-step.ts';
 import { asMap } from '../../model/json-value.ts';
 import { unreadyAfterMs } from '../../rules/liveness.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
@@ -31,7 +31,7 @@ import { notHit, notReplaced, notReturned, readySurvivors } from './triggers.ts'
 /** Whether the nth fault begins a joint group. An existing set-up never gets one. */
 export function beginsJointGroup(context: TopologyContext, number: number): boolean {
   const { plan, recorder } = context;
-  const later = overlapping(plan.faults, number);
+  const later = overlappingNumbers(plan.faults, number);
   if (later.length === 0 || plan.setup.existing) return false;
   const steps = [number, ...later].map((one) => stepOfNumber(plan.faults, one));
   return isJoint(steps, recorder.world, timingOf(context));
@@ -82,7 +82,7 @@ export async function followJointGroup(
   const faults: [InjectedFault, ...InjectedFault[]] = [await inject(number)];
   try {
     await step('observe', number, async () => {
-      for (const next of overlapping(plan.faults, number)) {
+      for (const next of overlappingNumbers(plan.faults, number)) {
         const { when, pauseMs } = stepOfNumber(plan.faults, next);
         const earlier = [...active.keys()];
         if (when === 'returned') await release();

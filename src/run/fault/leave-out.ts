@@ -1,6 +1,6 @@
 import { withClaims } from '../../checker/expectations.ts';
 import { wantsFailure } from '../../checker/expected-failure.ts';
-import { weighed } from '../../checker/guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../../checker/guards/evidence-steps.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
 import type { RunIndex } from '../../checker/run-index.ts';
 import { convergenceFindings, recoveryOf } from '../../checker/structure/convergence.ts';
@@ -47,6 +47,6 @@ function hasFailedForGood(run: RunIndex, world: WorldState): boolean {
   // The load is running, so a set-up that is healthy is spared the replay of its fault.
   if (!fault || run.topology.violations(world, fault.expectation).length === 0) return false;
   return convergenceFindings(run, fault, recoveryOf(run, fault))
-    .map((finding) => withClaims(weighed(run, finding), fault, run.plan.faults.claims))
+    .map((finding) => withClaims(applyEvidenceSteps(run, finding), fault, run.plan.faults.claims))
     .some(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
 }

@@ -2,7 +2,7 @@ import { mayBeUndecided, type UndecidedFault, undecidedFaults } from '../../chec
 import { haveSameRoles } from '../../checker/verdict/repeats.ts';
 import { attemptId } from '../../model/event/fault.ts';
 import type { FaultTarget } from '../../model/fault.ts';
-import { faultId, firstOfOverlap, overlapping } from '../../model/fault-step.ts';
+import { faultId, firstOfOverlap, overlappingNumbers } from '../../model/fault-step.ts';
 import { NoFaultTarget, type RunContext } from '../context.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 
@@ -56,7 +56,7 @@ export async function repeatUndecided(context: RepeatContext, repeats: Repeats):
       progress.say(
         `${faultId(open.number)} left ${open.checks.join(', ')} undecided: attempt ${attempt} of ${attempts}`,
       );
-      for (const number of [first, ...overlapping(plan.faults, first)]) {
+      for (const number of [first, ...overlappingNumbers(plan.faults, first)]) {
         const repeated = attemptId(recorder.events, number);
         recorder.record({ kind: 'repeat', faultId: faultId(number, attempt), repeats: repeated });
       }

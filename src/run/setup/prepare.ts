@@ -18,7 +18,7 @@ import {
 import { requireReferences } from '../../source/login/secret-references.ts';
 import { withMountedCa } from '../../source/parts/mounted-tls.ts';
 import { operatorsIn } from '../../source/parts/operators.ts';
-import { marked } from '../../source/parts/part.ts';
+import { withPartLabel } from '../../source/parts/part.ts';
 import { requireAccess } from '../../source/parts/server-access.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { checkProbes, refuseHiddenValues } from '../../source/probe-targets.ts';
@@ -254,7 +254,7 @@ async function prepareOne(
     // From here on labels tell the parts apart, because a replaced image no longer shows what it is.
     const labelled = userObjects.flatMap((object) => {
       const part = partIn(object);
-      return part === null ? object : marked([object], part);
+      return part === null ? object : withPartLabel([object], part);
     });
     const { clients = [] } = plan.load;
     const hasNamedClient = clients.some(({ informational }) => !informational);

@@ -1,7 +1,7 @@
 import { findFault } from '../../fault/catalogue.ts';
-import { dosed } from '../../fault/dose.ts';
+import { resolveDose } from '../../fault/dose.ts';
 import type { FaultTarget } from '../../model/fault.ts';
-import { type FaultStep, overlapping, stepOfNumber } from '../../model/fault-step.ts';
+import { type FaultStep, overlappingNumbers, stepOfNumber } from '../../model/fault-step.ts';
 import type { AssertPlan, Plan } from '../../model/plan.ts';
 import { recoveredWithinMs, withElection } from '../../rules/green-within.ts';
 import { holdAfterPromotionMs } from '../../rules/hold-after-promotion.ts';
@@ -54,9 +54,9 @@ export function faultDeadlineMs(
   forApplicationsMs: number,
 ): number {
   const { faults, assert } = plan;
-  const [next] = overlapping(faults, number);
+  const [next] = overlappingNumbers(faults, number);
   const step = stepOfNumber(faults, number);
-  const doseMs = dosed(findFault(step.fault), step, timing).dose?.durationMs ?? 0;
+  const doseMs = resolveDose(findFault(step.fault), step, timing).dose?.durationMs ?? 0;
   const ownMs = doseMs + longestHoldMs(step, timing, assert) + forApplicationsMs;
   if (next === undefined) return ownMs;
   const nextMs = faultDeadlineMs(plan, next, timing, forApplicationsMs);

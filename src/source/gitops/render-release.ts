@@ -18,7 +18,13 @@ import {
   unknownsIn,
 } from './declared-release.ts';
 import { fetchChartOf, sourceOf, withChartFiles } from './release-chart.ts';
-import { filled, type Gap, gapsIn, overridesOf, tryGaps } from './unknown-values.ts';
+import {
+  fillUnknownValues,
+  gapsIn,
+  overridesOf,
+  tryGaps,
+  type UnknownValue,
+} from './unknown-values.ts';
 import { keyOfPath, mapTexts, pathOfKey } from './values.ts';
 
 export interface ReleaseOptions {
@@ -249,11 +255,11 @@ function showsPassword(objects: readonly KubeObject[]): boolean {
 /** @throws UsageError for the gaps that would change what is deployed */
 async function withoutGaps(
   values: JsonMap,
-  gaps: readonly Gap[],
+  gaps: readonly UnknownValue[],
   render: (values: JsonMap) => Promise<RenderedChart>,
   { keep }: ReleaseOptions,
 ): Promise<JsonMap> {
-  const refuseGaps = (some: readonly Gap[], end: string) =>
+  const refuseGaps = (some: readonly UnknownValue[], end: string) =>
     refuse(
       some.map(({ key, isInKey, unknown: { position, why } }) => ({
         position,
@@ -269,7 +275,7 @@ async function withoutGaps(
       "\nWith --only-redis, a value that does not reach Redis's objects is not needed.",
     );
   }
-  if (keep === undefined || gaps.length === 0) return filled(values);
+  if (keep === undefined || gaps.length === 0) return fillUnknownValues(values);
   const tried = await tryGaps(values, gaps, async (some) =>
     keep((await render(some)).objects),
   ).catch((error: unknown) => {

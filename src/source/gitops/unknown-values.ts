@@ -11,7 +11,7 @@ import { markerPattern, type Unknown, unknownsIn } from './declared-release.ts';
 import { keyOfPath, leavesOf, mapTexts, parseValues, pathOfKey } from './values.ts';
 
 /** A value with a part that is not known. */
-export interface Gap {
+export interface UnknownValue {
   /** In `--set` syntax. If the unknown part is in a key, this names the enclosing map. */
   readonly key: string;
   readonly path: YamlPath;
@@ -43,8 +43,8 @@ export async function overridesOf(chart: ChartValues): Promise<(path: YamlPath) 
     files.some((values) => isReplaced(values, path));
 }
 
-export function gapsIn(values: JsonMap, unknowns: readonly Unknown[]): Gap[] {
-  const gaps: Gap[] = [];
+export function gapsIn(values: JsonMap, unknowns: readonly Unknown[]): UnknownValue[] {
+  const gaps: UnknownValue[] = [];
   mapTexts(values, (text, path, isInKey) => {
     const [unknown] = unknownsIn(text, unknowns);
     const own = isInKey ? path.slice(0, -1) : path;
@@ -56,7 +56,10 @@ export function gapsIn(values: JsonMap, unknowns: readonly Unknown[]): Gap[] {
 }
 
 /** The values without markers. `fillerAt` gets the key of each gap. */
-export function filled(values: JsonMap, fillerAt: (key: string) => Filler = () => placeholder) {
+export function fillUnknownValues(
+  values: JsonMap,
+  fillerAt: (key: string) => Filler = () => placeholder,
+) {
   const isMarker = (text: string) => text !== '' && text.replace(markerPattern, '') === '';
   const result = mapTexts(values, (text, path, isKey) => {
     if (text.search(markerPattern) < 0) return text;
@@ -77,12 +80,12 @@ type Trial = (values: JsonMap) => Promise<readonly KubeObject[]>;
  */
 export async function tryGaps(
   values: JsonMap,
-  gaps: readonly Gap[],
+  gaps: readonly UnknownValue[],
   trial: Trial,
-): Promise<{ readonly reaching: readonly Gap[]; readonly values: JsonMap }> {
+): Promise<{ readonly reaching: readonly UnknownValue[]; readonly values: JsonMap }> {
   let firstError: unknown;
   const attempt = (fillerAt: (key: string) => Filler) =>
-    trial(filled(values, fillerAt)).then(fieldsOf, (error: unknown) => {
+    trial(fillUnknownValues(values, fillerAt)).then(fieldsOf, (error: unknown) => {
       if (!(error instanceof UsageError)) throw error;
       firstError ??= error;
       return null;
@@ -92,7 +95,7 @@ export async function tryGaps(
     if (fields === null) continue;
     // Generated passwords and certificates differ between any two renderings.
     const random = new Set(differences(fields, (await attempt(() => base)) ?? fields));
-    const search = async (some: readonly Gap[]): Promise<readonly Gap[]> => {
+    const search = async (some: readonly UnknownValue[]): Promise<readonly UnknownValue[]> => {
       const keys = new Set(some.map(({ key }) => key));
       let compared = 0;
       let mustSplit = false;
@@ -111,7 +114,7 @@ export async function tryGaps(
       const found = [...(await search(some.slice(0, half))), ...(await search(some.slice(half)))];
       return found.length === 0 && differs ? some : found;
     };
-    return { reaching: await search(gaps), values: filled(values, () => base) };
+    return { reaching: await search(gaps), values: fillUnknownValues(values, () => base) };
   }
   throw firstError;
 }

@@ -3,7 +3,7 @@ import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { surePasswordWord } from '../../model/text/password-names.ts';
 import type { Container } from '../server/pod.ts';
-import { printed } from '../server/settings.ts';
+import { printedText } from '../server/settings.ts';
 import { fileAt, type Step, serverProgram, traceStart } from '../server/trace.ts';
 import { secretEntries } from './secret.ts';
 
@@ -108,6 +108,6 @@ function lacksArgument(step: Step): boolean {
       at >= 0 && /^(--|$)/.test(words[at + 1] ?? '') && !/--requirepass["']?[\s\\]+["']/.test(text)
     );
   }
-  const written = ['echo', 'printf'].includes(program) ? printed(step) : input;
+  const written = ['echo', 'printf'].includes(program) ? printedText(step) : input;
   return output !== null && /^[ \t]*requirepass[ \t]*$/m.test(written ?? '');
 }

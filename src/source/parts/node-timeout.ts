@@ -1,5 +1,5 @@
 import { asMap } from '../../model/json-value.ts';
-import { agreed, flagNumbers, numbersIn } from '../server/likely.ts';
+import { flagNumbers, numbersIn, unanimousNumber } from '../server/likely.ts';
 import { settingValue } from '../server/server.ts';
 import { isScript } from '../server/texts.ts';
 import type { Setup } from '../setup.ts';
@@ -23,9 +23,9 @@ export function nodeTimeoutElsewhere(
     .filter(({ kind }) => kind === 'ConfigMap')
     .flatMap(({ data }) => Object.values(asMap(data)).map(String));
   return (
-    agreed(servers.flatMap((server) => flagNumbers(server, name))) ??
+    unanimousNumber(servers.flatMap((server) => flagNumbers(server, name))) ??
     numbersIn([configFile ?? ''], name).at(-1) ??
-    agreed(servers.flatMap((server) => Number(settingValue(server, name, '')) || [])) ??
-    agreed(texts.flatMap((text) => numbersIn([text], name).slice(isScript(text) ? 0 : -1)))
+    unanimousNumber(servers.flatMap((server) => Number(settingValue(server, name, '')) || [])) ??
+    unanimousNumber(texts.flatMap((text) => numbersIn([text], name).slice(isScript(text) ? 0 : -1)))
   );
 }

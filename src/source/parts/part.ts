@@ -96,7 +96,10 @@ export function parseSelector(text: string): LabelSelector {
 }
 
 /** Labels the pods with their part, so that ours are never taken for the user's. */
-export function marked(objects: readonly KubeObject[], part: PodEvent['part']): KubeObject[] {
+export function withPartLabel(
+  objects: readonly KubeObject[],
+  part: PodEvent['part'],
+): KubeObject[] {
   return objects.map((object) => {
     const path = podTemplatePath(object);
     if (path === null) return object;

@@ -42,11 +42,12 @@ export function requireAccess(
     if (model === null) continue;
     const last = (name: string) => likelyLines(model, name).at(-1);
     const tls = last('tls-port');
-    const tlsOnly = /^[1-9]\d*$/.test(textOf(tls)) && textOf(last('port')) === '0' ? tls : null;
+    const tlsOnly =
+      /^[1-9]\d*$/.test(firstWord(tls)) && firstWord(last('port')) === '0' ? tls : null;
     if (tlsOnly && ca === null && !open?.ca) {
       throw refusal(
         tlsOnly,
-        `the Redis servers only accept TLS (port 0, tls-port ${textOf(tlsOnly)}); pass their CA certificate with ${tlsFlag(objects, server)}`,
+        `the Redis servers only accept TLS (port 0, tls-port ${firstWord(tlsOnly)}); pass their CA certificate with ${tlsFlag(objects, server)}`,
       );
     }
     const clientAuth = last('tls-auth-clients')?.words ?? ['yes'];
@@ -56,7 +57,7 @@ export function requireAccess(
         `the Redis servers ask for a client certificate (tls-auth-clients, by default yes), and the run has none; pass it with ${ca === null ? '--tls and ' : ''}--tls-client secret:NAME or --tls-client file:CERTIFICATE,KEY`,
       );
     }
-    const acl = fileAt(model.container, textOf(last('aclfile')));
+    const acl = fileAt(model.container, firstWord(last('aclfile')));
     const defaultUser = [
       ...likelyLines(model, 'user'),
       ...(acl ? linesIn(acl, 'user') : []),
@@ -93,7 +94,7 @@ function blankText({ secret, key }: BlankKey): string {
   return `the Redis servers do not start, because key ${key} of Secret ${secret.metadata.name} is blank; fill it in, or ${other}`;
 }
 
-function textOf(line: Line | undefined): string {
+function firstWord(line: Line | undefined): string {
   return line?.words[0] ?? '';
 }
 

@@ -73,7 +73,7 @@ export function likelyNumber(server: Server, name: string): number | 'computed' 
     .map(filled);
   // A script that names Sentinel may configure both kinds of server.
   const own = texts.filter((text) => server.kind === 'sentinel' || !/sentinel/i.test(text));
-  const found = flagNumbers(server, name)[0] ?? written ?? agreed(numbersIn(own, name));
+  const found = flagNumbers(server, name)[0] ?? written ?? unanimousNumber(numbersIn(own, name));
   const computed = new RegExp(`${before(name)}\\$`, 'm');
   return found ?? (state === 'set' || texts.some((one) => computed.test(one)) ? 'computed' : null);
 }
@@ -104,7 +104,7 @@ export function numbersIn(texts: readonly string[], name: string): number[] {
 }
 
 /** The number that all are; null for none or several. */
-export function agreed(numbers: readonly number[]): number | null {
+export function unanimousNumber(numbers: readonly number[]): number | null {
   return new Set(numbers).size === 1 ? (numbers[0] ?? null) : null;
 }
 

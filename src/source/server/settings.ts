@@ -162,7 +162,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
           for (const old of directives.slice(firstDirective)) mention(old.name, old.origin);
         }
         if (program === 'echo' || program === 'printf') {
-          addLines(printed(step), () => origin, sure);
+          addLines(printedText(step), () => origin, sure);
           understood.add(step);
         } else if (program === 'cat' && input !== null) {
           const files = words.slice(1).filter((word) => !/^-./.test(word));
@@ -304,7 +304,7 @@ function copiedTo(path: string, operands: readonly string[]): readonly string[] 
 }
 
 /** What `echo` or `printf` prints. */
-export function printed({ program, words }: Step): string {
+export function printedText({ program, words }: Step): string {
   const [format = '', ...values] = words.slice(1);
   const text =
     program === 'echo'

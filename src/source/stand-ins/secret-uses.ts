@@ -70,7 +70,7 @@ export function secretUses(
   if (containers.length === 0) return [];
   const users = ['default', ...aclUsers(objects, reader)];
   return containers.flatMap((container) => {
-    const pod = { objects, reader, container, users, text: textOf(container) };
+    const pod = { objects, reader, container, users, text: containerText(container) };
     const uses = [...variableUses(pod), ...environmentUses(pod), ...fileUses(pod)];
     return uses.map((use) => ({ ...use, container: container.name }));
   });
@@ -86,7 +86,7 @@ interface Reading {
   readonly text: string;
 }
 
-function textOf(container: Container): string {
+function containerText(container: Container): string {
   const { env, lifecycle, readinessProbe, livenessProbe, startupProbe } = container.spec;
   return [
     commandOf(container),

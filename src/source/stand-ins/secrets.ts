@@ -196,9 +196,9 @@ function standInFor(
     sources.every(({ source }) => source.kind !== 'ExternalSecret') &&
     isDeepStrictEqual(originOf(oldSources, key), originOf(sources, key));
   const filled = passwords.filter((key) => !stays(key));
-  const textOf = (key: string) =>
+  const standInValue = (key: string) =>
     password && (templateOf(key)?.fill(password.value) ?? password.value);
-  const values = new Map([...known, ...filled.map((key) => [key, textOf(key)] as const)]);
+  const values = new Map([...known, ...filled.map((key) => [key, standInValue(key)] as const)]);
   const { namespace } = first.reader.metadata;
   const parts = [
     password ? `has ${password.called} in ${keysText(passwords)}` : 'has only its plain values',

@@ -6,7 +6,7 @@ import { withEarlyRestart } from '../../../src/checker/availability/tolerated.ts
 import { lossWindow } from '../../../src/checker/data/loss-window.ts';
 import { landedFinding } from '../../../src/checker/guards/landed.ts';
 import { traitsOf } from '../../../src/fault/catalogue.ts';
-import { dosed } from '../../../src/fault/dose.ts';
+import { resolveDose } from '../../../src/fault/dose.ts';
 import { busyScript } from '../../../src/fault/server/busy-script.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import { stepsOf } from '../../../src/model/fault-step.ts';
@@ -22,7 +22,7 @@ const timing = sentinelTiming({ silenceMs: 5000, known: true });
 const run = { ...runIndexOf([]), timing, timingKnown: true };
 const moments = momentsOf(run, indexedFault({ targets: [] }), []);
 const dosage = (durationMs: number) =>
-  dosed(busyScript, { ...stepsOf(plan.faults)[0], durationMs }, timing);
+  resolveDose(busyScript, { ...stepsOf(plan.faults)[0], durationMs }, timing);
 const weak = indexedFault({ name: 'busy-script', ...dosage(2500) });
 const strong = indexedFault({ name: 'busy-script', ...dosage(15_000) });
 const measured = (reached: boolean) =>

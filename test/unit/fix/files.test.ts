@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type FixOptions, fix } from '../../../src/api.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
-import { written } from '../../../src/fix/fix.ts';
+import { writeIfAllowed } from '../../../src/fix/fix.ts';
 import { readInput } from '../../../src/fix/input.ts';
 import { Patching } from '../../../src/fix/patching.ts';
 import { fixResultLines } from '../../../src/fix/text.ts';
@@ -160,7 +160,7 @@ test.each([
       migrations: migrations.slice(0, count),
     };
     const changes = () => [{ path: 'new', before: null, after: '' }];
-    expect(written(result, { root, changes }).patch?.isWritten).toBe(isWritten);
+    expect(writeIfAllowed(result, { root, changes }).patch?.isWritten).toBe(isWritten);
     expect(readdirSync(root).includes('new')).toBe(isWritten);
   },
 );

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
-import { comparing, lintObjects } from '../../../src/lint/findings.ts';
+import { comparisonContext, lintObjects } from '../../../src/lint/findings.ts';
 import { selectRedis } from '../../../src/source/select/select-redis.ts';
 import { cronJob, externalSecret, ignoring, secret, server, store } from './releases.ts';
 
@@ -16,7 +16,7 @@ function check(id: string) {
   };
   return (...[, before, after, severities]: Case) => {
     const next = read(after);
-    const { findings } = lintObjects(next.objects, comparing(next, read(before)));
+    const { findings } = lintObjects(next.objects, comparisonContext(next, read(before)));
     expect(findings.filter((one) => one.id === id).map((one) => one.severity)).toEqual(severities);
   };
 }

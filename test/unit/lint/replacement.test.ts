@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { isComparison } from '../../../src/lint/catalogue.ts';
-import { comparing, lintObjects } from '../../../src/lint/findings.ts';
+import { comparisonContext, lintObjects } from '../../../src/lint/findings.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { renderChart } from '../../../src/source/render/chart.ts';
 import { mounts, objectsWith, onClaim, type Parts } from './build.ts';
@@ -175,7 +175,7 @@ describe.runIf(await findOnPath('helm', process.env))('values-of-removed-subchar
     ['a map that the parent reads', ['valkey', 'redis', '{{ toYaml .Values.redis }}'], []],
   ])('%s', async (_, after, lines) => {
     const [old, next] = [await shop('redis', 'redis'), await shop(...after)];
-    const { findings } = lintObjects(next.objects, comparing(next, old));
+    const { findings } = lintObjects(next.objects, comparisonContext(next, old));
     expect(findings.filter(isComparison).map(({ fix }) => fix.place)).toMatchObject(
       lines.map((line) => ({ file: expect.stringContaining('prod.yaml'), line })),
     );

@@ -2,7 +2,7 @@ import type { WorkloadResult } from '../../../model/application/workload.ts';
 import { wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { ofKind } from '../../run-index.ts';
 import type { Occurrence } from '../../warnings/warning.ts';
-import { ofRefusal } from '../workloads/refusals.ts';
+import { judgeRefusal } from '../workloads/refusals.ts';
 import { type ConnectionEvidence, reconnectionsOf, supportingWorkloads } from './reconnections.ts';
 
 const worstFirst = ['missing', 'unknown', 'reached', 'not-applicable'] as const;
@@ -47,7 +47,7 @@ export function missingConnections(run: ConnectionEvidence): readonly Occurrence
     // A workload that logs refusals is not idle, and `app-survives` reports it.
     const missing = reconnectionsOf(run, fault).filter(
       ({ state, workload }) =>
-        state === 'missing' && !supporting.has(workload) && !ofRefusal(run, workload, fault.id),
+        state === 'missing' && !supporting.has(workload) && !judgeRefusal(run, workload, fault.id),
     );
     if (missing.length === 0) return [];
     const names = [...new Set(missing.map(({ workload }) => workload))].join(', ');

@@ -6,7 +6,7 @@ import type { WorldState } from '../../../topology/state.ts';
 import { firstFrom } from '../../ascending.ts';
 import { reachableUs } from '../../availability/outage/readiness-delay.ts';
 import { shortened } from '../../evidence.ts';
-import { weighed } from '../../guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../../guards/evidence-steps.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { allowanceOf } from '../probes/redis-outage.ts';
 import type { LineEvidence } from './line-evidence.ts';
@@ -36,7 +36,7 @@ export function workResumes(evidence: LineEvidence): {
       .map((outcome, _, all) => withoutIdlePass(evidence, faultWindow, outcome, all))
       .map((outcome) => {
         const finding = findingOf(evidence, faultWindow, outcome);
-        const standing = weighed(run, finding);
+        const standing = applyEvidenceSteps(run, finding);
         return { outcome, finding, verdict: standing.verdict, order: doubtRank(standing) };
       })
       .sort(

@@ -42,7 +42,7 @@ export function doubtOfTries(run: RunIndex, failures: readonly ProbeTry[]): Doub
     : 'ambiguous';
 }
 
-export function unmeasured(run: RunIndex, one: Unmeasured): Outcome {
+export function judgeUnmeasured(run: RunIndex, one: Unmeasured): Outcome {
   const { failures, account, because } = one;
   const doubt =
     failures.length > 0
@@ -149,7 +149,7 @@ export function hasNoticed(run: RunIndex, measured: Measured): boolean {
 }
 
 /** @param usesRedis whether the probe noticed any of the run's faults */
-export function redirected(measured: Measured, usesRedis: boolean): Outcome | null {
+export function judgeRedirects(measured: Measured, usesRedis: boolean): Outcome | null {
   const { probe, tries, baseline, account, allowance } = measured;
   const dueUs =
     Math.max(account.fault.beginUs, allowance.restart?.toUs ?? allowance.fromUs) +

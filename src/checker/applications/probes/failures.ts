@@ -8,7 +8,7 @@ import { delayOverBudget } from '../../availability/outage/readiness-delay.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { standInDoubt } from '../stand-in-refusal.ts';
 import type { Judged } from './judge-tries.ts';
-import { counted, type Measured, type Unmeasured } from './measure.ts';
+import { type Measured, spanAgainstBudget, type Unmeasured } from './measure.ts';
 import type { ProbeOutage } from './outages.ts';
 import { baselineText, budgetText, nameOf, redisText, relapseText, sideBySide } from './texts.ts';
 import { errorOfTry, isFailure, isRateLimited, tryLessOften, wasRefused } from './tries.ts';
@@ -112,7 +112,10 @@ function endsAtRelease(
 
 function lastsUntilRestart({ allowance }: Measured, { proven, possible }: ProbeOutage): boolean {
   const restartUs = allowance.restart?.fromUs ?? Infinity;
-  return possible.toUs > restartUs && (counted(proven, allowance)?.toUs ?? Infinity) <= restartUs;
+  return (
+    possible.toUs > restartUs &&
+    (spanAgainstBudget(proven, allowance)?.toUs ?? Infinity) <= restartUs
+  );
 }
 
 function recoveryOf(measured: Measured, outage: ProbeOutage): ProbeSymptom['recovered'] {

@@ -252,6 +252,6 @@ function measure(
 }
 
 /** The part of a period that counts against the budget. */
-export function counted(span: Span | null, allowance: Allowance): Span | null {
+export function spanAgainstBudget(span: Span | null, allowance: Allowance): Span | null {
   return span === null || span.toUs <= allowance.fromUs ? null : countedPart(span, allowance);
 }

@@ -2,20 +2,20 @@ import { maxProbedPods } from '../../../model/application/probes/probe.ts';
 import { formatMs, lengthMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { shortened } from '../../evidence.ts';
-import { weighed } from '../../guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../../guards/evidence-steps.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { probeLostPower } from '../powered-off.ts';
 import { wasSlowed } from './affected.ts';
-import { hasNoticed, rateLimited, redirected, unmeasured, unproven } from './doubts.ts';
+import { hasNoticed, judgeRedirects, judgeUnmeasured, rateLimited, unproven } from './doubts.ts';
 import { lastingFailures, type Outcome, overBudget, refusedBeforeFault } from './failures.ts';
 import { judgeTries } from './judge-tries.ts';
 import {
-  counted,
   isMeasured,
   type Measured,
   measureProbe,
   type ProbeEvidence,
   type ProbeMeasures,
+  spanAgainstBudget,
 } from './measure.ts';
 import { newProbeOutcome } from './new-probe.ts';
 import { longest } from './outages.ts';
@@ -47,7 +47,9 @@ function findingOf(run: RunIndex, { whole, pods }: ProbeMeasures, usesRedis: boo
       ...about,
       expected,
       evidence: [],
-      ...(newProbeOutcome(run, whole) ?? refusedBeforeFault(run, whole) ?? unmeasured(run, whole)),
+      ...(newProbeOutcome(run, whole) ??
+        refusedBeforeFault(run, whole) ??
+        judgeUnmeasured(run, whole)),
     };
   }
   const { kind, budgetMs } = whole.allowance;
@@ -75,7 +77,7 @@ function findingOf(run: RunIndex, { whole, pods }: ProbeMeasures, usesRedis: boo
     one ? { ...base, ...one, ...(lostPower !== null && { missingEvidence: lostPower }) } : [],
   );
   // A failure that a stall excuses hides neither another failure nor a doubt that a repeat cannot clear.
-  const standing = failures.find((one) => weighed(run, one).verdict === 'fail');
+  const standing = failures.find((one) => applyEvidenceSteps(run, one).verdict === 'fail');
   if (standing) return standing;
   const [refused] = pods.flatMap((one) =>
     isMeasured(one) ? [] : (refusedBeforeFault(run, one) ?? []),
@@ -83,8 +85,8 @@ function findingOf(run: RunIndex, { whole, pods }: ProbeMeasures, usesRedis: boo
   if (refused) return { ...base, ...refused };
   const doubts = [
     rateLimited(whole),
-    ...pods.map((one) => (isMeasured(one) ? null : unmeasured(run, one))),
-    redirected(whole, usesRedis),
+    ...pods.map((one) => (isMeasured(one) ? null : judgeUnmeasured(run, one))),
+    judgeRedirects(whole, usesRedis),
     ...(failures.length > 0 ? [] : all.flatMap((one) => unproven(run, one))),
   ].flatMap((one) => one ?? []);
   const lasting = doubts.find(({ doubt }) => doubt !== 'stall' && doubt !== 'election');
@@ -101,7 +103,7 @@ function passed(measured: Measured, pods: readonly Measured[], usesRedis: boolea
   const { redis, worst, outages, relapses, baseline, tries, allowance } = measured;
   // The two bounds of the longest outage may come from different ones.
   const { possible } = longest(outages, (one) => one.possible) ?? worst;
-  const isCoarse = lengthMs(counted(possible, allowance)) > allowance.budgetMs;
+  const isCoarse = lengthMs(spanAgainstBudget(possible, allowance)) > allowance.budgetMs;
   const allowing = isCoarse
     ? `, which leaves out the tries before and after an outage; usually one try takes ${formatMs(baseline.usualUs / 1000)}`
     : '';

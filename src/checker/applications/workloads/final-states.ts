@@ -6,7 +6,7 @@ import { unlessUnrelated } from './doubts.ts';
 import { type ExemptClient, exemptClients, exemptState } from './exempt-clients.ts';
 import { stalledIn } from './outcome.ts';
 import { unfinishedText, withoutProof } from './outcomes.ts';
-import { ofRefusal } from './refusals.ts';
+import { judgeRefusal } from './refusals.ts';
 import { type ScopedWorkload, workloadsInRun } from './scope.ts';
 import { symptomOf } from './survives.ts';
 import { awaitsRestart, isDown, isJob, timelinesOf } from './timeline.ts';
@@ -62,7 +62,7 @@ function stateOf(
   const waits = ofKind(run.events, 'workloads-watched');
   const last = waits.findLast((one) => one.faultId === faultId);
   if (last === undefined || spanAt(run.coverage?.pods ?? [], last.atUs)) return unseen;
-  const refusal = ofRefusal(run, timeline.name, last.faultId);
+  const refusal = judgeRefusal(run, timeline.name, last.faultId);
   if (refusal) {
     const { verdict, text, evidence = [] } = refusal;
     const symptoms = symptomOf({ ...workload, ...refusal });

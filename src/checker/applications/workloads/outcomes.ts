@@ -5,7 +5,7 @@ import { isErrorReply } from '../../../rules/workloads/redis-error.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { ownRestart } from '../../availability/full-disk.ts';
 import { spanAt } from '../../guards/coverage.ts';
-import { weighed } from '../../guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../../guards/evidence-steps.ts';
 import { stalledDuring } from '../../guards/host-stalls.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
 import {
@@ -16,8 +16,8 @@ import {
   unseenText,
 } from './doubts.ts';
 import { exempt, type Outcome, type Setting, stalledIn, stalledShare } from './outcome.ts';
-import { ofMissingConnections } from './reconnected.ts';
-import { ofRefusal } from './refusals.ts';
+import { judgeMissingConnections } from './reconnected.ts';
+import { judgeRefusal } from './refusals.ts';
 import { type ScopedWorkload, workloadsInFault } from './scope.ts';
 import {
   crashedAgain,
@@ -46,7 +46,7 @@ export function workloadOutcomes(run: RunIndex, account: FaultAccount): readonly
   const { recoveredUs } = recovery;
   const waits = ofKind(run.events, 'workloads-watched').filter((one) => one.faultId === fault.id);
   const ofRedis = findings.find(({ id }) => id === 'outage-within-budget');
-  const outage = ofRedis && weighed(run, ofRedis);
+  const outage = ofRedis && applyEvidenceSteps(run, ofRedis);
   return scoped.map((workload) => {
     const { timeline, exemption } = workload;
     if (exemption !== null) return { ...workload, ...exemption };
@@ -69,7 +69,7 @@ function afterStalls(run: RunIndex, outcome: Outcome): Outcome {
     observed: text,
     evidence: [],
   } as const;
-  const { starved, observed } = weighed(run, { ...failure, dependsOnHost });
+  const { starved, observed } = applyEvidenceSteps(run, { ...failure, dependsOnHost });
   return starved ? { verdict: 'inconclusive', text: observed, doubt: 'stall' } : outcome;
 }
 
@@ -104,9 +104,9 @@ function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
     toUs: account.fault.endUs,
   });
   if (unproven) return unproven;
-  const refusal = ofRefusal(run, timeline.name, account.fault.id);
+  const refusal = judgeRefusal(run, timeline.name, account.fault.id);
   if (refusal) return refusal;
-  const unconnected = ofMissingConnections(run, account.fault, timeline);
+  const unconnected = judgeMissingConnections(run, account.fault, timeline);
   if (unconnected) return unconnected;
   const rescue = judgeRecoveryAfterRelease(timeline, setting);
   if (rescue) return unlessRedisWasLate(rescue, setting);

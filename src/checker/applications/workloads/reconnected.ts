@@ -14,7 +14,7 @@ import type { WorkloadTimeline } from './timeline.ts';
  * The result of a workload that has fewer connected pods than it should; null for any other. It is
  * no failure, because an idle pool connects only at its next use.
  */
-export function ofMissingConnections(
+export function judgeMissingConnections(
   run: RunIndex,
   fault: IndexedFault,
   { name, podsBefore, pods }: WorkloadTimeline,

@@ -11,7 +11,7 @@ export const howToLeaveOut =
   'to test without it, leave it out of the manifests, or use --only-redis and do not --include it';
 
 /** The result of a workload whose pod still logged refusals at a fault's deadline; null without any. */
-export function ofRefusal(
+export function judgeRefusal(
   run: Pick<RunIndex, 'events' | 'plan'>,
   name: string,
   faultId: string,

@@ -1,6 +1,6 @@
 import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
-import { type HostStall, merged } from '../../../rules/host-stall.ts';
+import { type HostStall, mergeStalls } from '../../../rules/host-stall.ts';
 import { loadedUntilUs } from '../../generators.ts';
 import { isUnderCpuPressure } from '../../guards/host-stalls.ts';
 import { type IndexedFault, isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
@@ -47,7 +47,7 @@ export function withClientStalls(
       return silentUs - 1;
     });
   }
-  const stalls = starved.length === 0 ? run.stalls : merged([...run.stalls, ...starved]);
+  const stalls = starved.length === 0 ? run.stalls : mergeStalls([...run.stalls, ...starved]);
   return (run.responsive ?? []).reduce(without, stalls);
 }
 

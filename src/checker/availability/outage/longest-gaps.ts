@@ -10,7 +10,7 @@ import { eachGap } from './gaps.ts';
 import type { VictimDowntime } from './victim-downtime.ts';
 
 /** A time without an acknowledged write; µs since run start. `key` null: at the LoadBalancer. */
-export interface Gap {
+export interface WriteGap {
   readonly key: string | null;
   readonly fromUs: number;
   readonly toUs: number;
@@ -22,12 +22,12 @@ export function longestGaps(
   fromUs: number,
   toUs: number,
   refused: Refused | null = null,
-): readonly Gap[] {
+): readonly WriteGap[] {
   const { load } = run;
   if (load === null) return [];
   return [...run.keys, null].map((key) => {
     const keys = key === null ? run.keys : [key];
-    let longest: Gap = { key, fromUs, toUs: fromUs };
+    let longest: WriteGap = { key, fromUs, toUs: fromUs };
     const visit = (previousUs: number, endUs: number) => {
       for (const part of counted({ key, fromUs: previousUs, toUs: endUs }, refused)) {
         if (part.toUs - part.fromUs > longest.toUs - longest.fromUs) longest = part;
@@ -46,7 +46,7 @@ export function longestGaps(
 }
 
 /** Shards that refuse writes because the fault makes them, and when. */
-interface Refused extends Pick<Gap, 'fromUs' | 'toUs'> {
+interface Refused extends Pick<WriteGap, 'fromUs' | 'toUs'> {
   /** When the run restarted their server afterwards. */
   readonly restart: Span | null;
   covers(key: string): boolean;
@@ -56,7 +56,7 @@ interface Refused extends Pick<Gap, 'fromUs' | 'toUs'> {
  * The parts of a gap that count as an outage, without the time in which the fault itself makes the
  * server refuse writes.
  */
-function counted(gap: Gap, refused: Refused | null): readonly Gap[] {
+function counted(gap: WriteGap, refused: Refused | null): readonly WriteGap[] {
   if (refused === null) return [gap];
   const { restart } = refused;
   const parts = gap.key === null || refused.covers(gap.key) ? outside(gap, refused) : [gap];
@@ -64,7 +64,7 @@ function counted(gap: Gap, refused: Refused | null): readonly Gap[] {
   return parts.flatMap((part) => (restart ? outside(part, restart) : part));
 }
 
-function outside(gap: Gap, refused: Span): readonly Gap[] {
+function outside(gap: WriteGap, refused: Span): readonly WriteGap[] {
   if (gap.toUs <= refused.fromUs || gap.fromUs >= refused.toUs) return [gap];
   return [
     { ...gap, toUs: Math.max(gap.fromUs, refused.fromUs) },

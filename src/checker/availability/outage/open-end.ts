@@ -4,11 +4,11 @@ import type { Finding } from '../../../model/verdict/finding.ts';
 import { firstFrom } from '../../ascending.ts';
 import { loadedUntilUs, unloadedKeys } from '../../generators.ts';
 import { doubtOfFailing } from '../../guards/doubt.ts';
-import { weighed } from '../../guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../../guards/evidence-steps.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { type Refusal, refusalIn } from './failed-requests.ts';
 import { errorsInGap } from './gap-errors.ts';
-import { type Gap, refusedBy } from './longest-gaps.ts';
+import { refusedBy, type WriteGap } from './longest-gaps.ts';
 
 /** A key without an answer for less than this may only have waited for one, µs. */
 const briefUs = 2_000_000;
@@ -25,7 +25,8 @@ export function withOpenEnd(
   finding: Finding | null,
 ): Finding | null {
   const end = finding && run.faults.at(-1) === fault ? openEnd(run, fault) : null;
-  if (finding === null || end === null || weighed(run, finding).verdict === 'fail') return finding;
+  if (finding === null || end === null || applyEvidenceSteps(run, finding).verdict === 'fail')
+    return finding;
   if (end.refusal) {
     return {
       id: finding.id,
@@ -45,7 +46,7 @@ export function withOpenEnd(
 
 /** An outage that had not ended when the load did. */
 interface OpenEnd {
-  readonly gap: Gap;
+  readonly gap: WriteGap;
   readonly text: string;
   /** The error of Redis that makes it a failure, whatever its length. */
   readonly refusal: Refusal | null;
@@ -69,14 +70,14 @@ export function openEnd(run: RunIndex, fault: IndexedFault): OpenEnd | null {
 }
 
 /** The keys that were not served any more when the load ended, since when; the longest first. */
-export function openGaps(run: RunIndex): readonly Gap[] {
+export function openGaps(run: RunIndex): readonly WriteGap[] {
   const { load, keys, acknowledgedUs } = run;
   if (load === null) return [];
   // Nobody asked for a key whose generators were lost.
   const unloaded = new Set(unloadedKeys(run).map(({ key }) => key));
   const gaps = keys
     .filter((key) => !unloaded.has(key))
-    .map((key): Gap => {
+    .map((key): WriteGap => {
       const toUs = Math.min(load.toUs, loadedUntilUs(run, key));
       const ends = acknowledgedUs(key);
       return { key, fromUs: ends[firstFrom(ends, toUs, true) - 1] ?? load.fromUs, toUs };
@@ -86,7 +87,7 @@ export function openGaps(run: RunIndex): readonly Gap[] {
   return failures >= leastFailures ? gaps.sort((a, b) => a.fromUs - b.fromUs) : [];
 }
 
-function failuresIn({ history }: RunIndex, { key, fromUs }: Gap): number {
+function failuresIn({ history }: RunIndex, { key, fromUs }: WriteGap): number {
   let count = 0;
   for (let index = firstFrom(history.startUs, fromUs); index < history.size; index++) {
     const error = history.errors[history.error[index] ?? 0] ?? null;

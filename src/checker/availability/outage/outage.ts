@@ -14,7 +14,13 @@ import { wholeBudget } from './allowance.ts';
 import { budgetOf } from './budget.ts';
 import { admittedPartOfGap, errorsInGap } from './gap-errors.ts';
 import { judgeOutages, type Outage, type Overrun } from './judge-outages.ts';
-import { type Gap, longestGaps, outageSpan, refusedBy, unaffectedKeys } from './longest-gaps.ts';
+import {
+  longestGaps,
+  outageSpan,
+  refusedBy,
+  unaffectedKeys,
+  type WriteGap,
+} from './longest-gaps.ts';
 import { servedAgain } from './served-again.ts';
 import { outageSymptomOf } from './symptoms.ts';
 import {
@@ -77,8 +83,8 @@ interface LoadOutages extends Budget {
   readonly moments: VictimDowntime;
   readonly span: Span;
   /** Each key's longest gap, the longest first. */
-  readonly gaps: readonly Gap[];
-  readonly worst: Gap;
+  readonly gaps: readonly WriteGap[];
+  readonly worst: WriteGap;
   /** When the victim stayed away although its replica had taken over. */
   readonly away: Span | null;
 }
@@ -174,7 +180,7 @@ function unprovenBecause({ run, fault, away, worst }: LoadOutages): Lack | null 
 }
 
 /** An outage exceeded the budget. That is a failure, unless a failed election explains it. */
-function overBudget(outage: LoadOutages, overrun: Overrun<Gap & Outage>): Finding {
+function overBudget(outage: LoadOutages, overrun: Overrun<WriteGap & Outage>): Finding {
   const { run, fault, moments, budgetMs, gaps, worst } = outage;
   const lines = overrun.outages.map((gap) => gapText(run, gap));
   const answers = errorsInGap(run, worst);
@@ -234,7 +240,7 @@ const oftenMs = 500;
  * The interval between requests for the gap's key, or for any key if it has none, ms. Generators
  * take turns, so each lost generator may skip one more request.
  */
-function everyMs(run: RunIndex, { key }: Gap): number {
+function everyMs(run: RunIndex, { key }: WriteGap): number {
   const slots = (key === null ? 1 : run.keys.length) * (1 + lostGenerators(run).length);
   return (1000 * slots) / run.plan.load.rate;
 }
@@ -243,7 +249,7 @@ function everyMs(run: RunIndex, { key }: Gap): number {
  * How much of a gap may only be the time from the last served request to the first that was refused,
  * and from the end of the outage to the next request, ms.
  */
-function samplingErrorMs(run: RunIndex, gap: Gap): number {
+function samplingErrorMs(run: RunIndex, gap: WriteGap): number {
   const ms = everyMs(run, gap);
   return ms < oftenMs ? 0 : 2 * ms;
 }
@@ -254,11 +260,11 @@ function samplingErrorMs(run: RunIndex, gap: Gap): number {
  */
 const noticedUs = 1_000_000;
 
-function spans({ fromUs, toUs }: Gap, promotedUs: number | null): boolean {
+function spans({ fromUs, toUs }: WriteGap, promotedUs: number | null): boolean {
   return promotedUs !== null && fromUs <= promotedUs && promotedUs <= toUs + noticedUs;
 }
 
-function gapText(run: RunIndex, gap: Gap): string {
+function gapText(run: RunIndex, gap: WriteGap): string {
   const where = gap.key === null ? `at ${loadEntryText(run)}` : `of ${gap.key}`;
   const from = (gap.fromUs / 1e6).toFixed(1);
   return `${formatMs(lengthMs(gap))} ${where} from ${from} s on`;

@@ -3,7 +3,7 @@ import { isTimeout, rateLimited, serviceUnavailable } from '../../../model/opera
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { HostDependency } from '../../../model/verdict/host-dependency.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
-import { weighed } from '../../guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../../guards/evidence-steps.ts';
 import { isUnderCpuPressure, stalledMs } from '../../guards/host-stalls.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import type { Recovery } from '../../structure/convergence.ts';
@@ -34,7 +34,7 @@ export function withPersistentErrors(
   { recoveredUs }: Pick<Recovery, 'recoveredUs'>,
   finding: Finding | null,
 ): Finding | null {
-  const hasFailed = finding !== null && weighed(run, finding).verdict === 'fail';
+  const hasFailed = finding !== null && applyEvidenceSteps(run, finding).verdict === 'fail';
   if (hasFailed || recoveredUs === null || run.load === null) return finding;
   const { history, load } = run;
   const toUs = Math.min(fault.endUs, load.toUs);

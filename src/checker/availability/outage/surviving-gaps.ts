@@ -8,7 +8,7 @@ import { loadedUntilUs } from '../../generators.ts';
 import type { OpIndex } from '../../history.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { ownRestart } from '../full-disk.ts';
-import { type Gap, longestGaps, longestOutageMs, outageSpan } from './longest-gaps.ts';
+import { longestGaps, longestOutageMs, outageSpan, type WriteGap } from './longest-gaps.ts';
 import { openGaps } from './open-end.ts';
 
 /** The gaps between writes, where one that is acknowledged during a fault and lost is no service. */
@@ -90,7 +90,7 @@ function withoutLostWrites(run: RunIndex, lost: readonly (readonly [string, Time
   return { ...run, acknowledgedUs: (key) => served.get(key) ?? run.acknowledgedUs(key) };
 }
 
-const longestFirst = (a: Gap, b: Gap) => b.toUs - b.fromUs - (a.toUs - a.fromUs);
+const longestFirst = (a: WriteGap, b: WriteGap) => b.toUs - b.fromUs - (a.toUs - a.fromUs);
 
 /**
  * A key's acknowledgements without those that were given during a fault and lost by it. What a
@@ -121,7 +121,7 @@ function without(all: Times, removed: Times): Times {
   });
 }
 
-function describeGap(run: RunIndex, surviving: RunIndex, gap: Gap): SurvivingGap {
+function describeGap(run: RunIndex, surviving: RunIndex, gap: WriteGap): SurvivingGap {
   const { key, fromUs, toUs } = gap;
   const within = ({ acknowledgedUs }: RunIndex) =>
     (key === null ? run.keys : [key]).reduce((count, name) => {
@@ -143,7 +143,7 @@ const minHeldMs = 500;
 const afterPromotionMs = 2000;
 
 /** For how much of a gap the run kept a fault in force whose release ended it; null when none did. */
-function heldMsOf(run: RunIndex, records: readonly FaultRecord[], gap: Gap): number | null {
+function heldMsOf(run: RunIndex, records: readonly FaultRecord[], gap: WriteGap): number | null {
   const spans = run.faults.flatMap(({ id, name, traits, held, beginUs, releaseUs }) => {
     // A mild fault keeps nobody from writing, so its outage is not the run's doing.
     if (traits?.tolerated && !traits.refusesWrites) return [];

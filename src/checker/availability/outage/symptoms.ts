@@ -5,7 +5,7 @@ import { stalledMs } from '../../guards/host-stalls.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { isGraceful } from '../stop-modes.ts';
 import { mastersStay } from './budget.ts';
-import type { Gap } from './longest-gaps.ts';
+import type { WriteGap } from './longest-gaps.ts';
 import { delayOverBudget, readinessDelay } from './readiness-delay.ts';
 import { servedAgainMs } from './served-again.ts';
 import { refusesWithoutReplicas, type VictimDowntime } from './victim-downtime.ts';
@@ -16,7 +16,7 @@ interface LongOutage {
   readonly fault: IndexedFault;
   readonly moments: VictimDowntime;
   readonly budgetMs: number;
-  readonly worst: Gap;
+  readonly worst: WriteGap;
   /** When the victim stayed away although its replica had taken over. */
   readonly away: Span | null;
 }
@@ -69,6 +69,10 @@ function isOfHook({
  * Whether a key was not served again until the load ended, although the observer's own writes had
  * worked for long.
  */
-function neverAgain({ load }: RunIndex, { toUs }: Gap, { firstAckUs }: VictimDowntime): boolean {
+function neverAgain(
+  { load }: RunIndex,
+  { toUs }: WriteGap,
+  { firstAckUs }: VictimDowntime,
+): boolean {
   return toUs === load?.toUs && firstAckUs !== null && toUs - firstAckUs >= servedAgainMs * 1000;
 }

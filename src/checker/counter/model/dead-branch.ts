@@ -8,7 +8,7 @@ import { illegal, type Legality, legal } from './legality.ts';
  * Places in a dead branch whose numbers were never acknowledged. Requests that started by `boundUs`
  * must fill them.
  */
-export interface Gap {
+export interface CounterGap {
   readonly boundUs: number;
   readonly count: number;
   /** The acknowledged operation that follows the gap. */
@@ -29,7 +29,7 @@ interface Placed {
 export function checkBranch(
   { history, base, ledger }: CounterHistory,
   { lost, kept }: DeadBranch,
-): { readonly legality: Legality; readonly gaps: readonly Gap[] } {
+): { readonly legality: Legality; readonly gaps: readonly CounterGap[] } {
   const placed = lost
     .map((index) => ({ index, place: (history.value[index] ?? Number.NaN) - base - 1 }))
     .sort((a, b) => a.place - b.place);
@@ -96,9 +96,9 @@ function gapsOf(
   placed: readonly Placed[],
   bounds: readonly number[],
   longest: number,
-): readonly Gap[] {
+): readonly CounterGap[] {
   let next = Math.min(placed[0]?.place ?? 0, longest);
-  const gaps: Gap[] = [];
+  const gaps: CounterGap[] = [];
   for (const [at, { index, place }] of placed.entries()) {
     const boundUs = bounds[at] ?? 0;
     gaps.push({ boundUs, count: place - next, next: index });
@@ -116,7 +116,7 @@ function gapsOf(
 export function checkFillers(
   { history, members, externalIncrements = 0 }: CounterHistory,
   present: Uint8Array,
-  gaps: readonly Gap[],
+  gaps: readonly CounterGap[],
 ): Legality {
   // Sorted by start, because the members are.
   const spare = members.filter(

@@ -1,7 +1,7 @@
 import { free } from '../../columns.ts';
 import { describe, outcomeCodes } from '../../history.ts';
 import type { CounterHistory } from './counter-history.ts';
-import { checkBranch, checkFillers, type Gap } from './dead-branch.ts';
+import { type CounterGap, checkBranch, checkFillers } from './dead-branch.ts';
 import { illegal, type Legality, legal } from './legality.ts';
 
 /**
@@ -22,7 +22,7 @@ export function checkCounter(counter: CounterHistory): Legality {
 function checkParts(counter: CounterHistory, present: Uint8Array): Legality {
   const line = checkLine(counter, present);
   if (!line.legal) return line;
-  const gaps: Gap[] = [];
+  const gaps: CounterGap[] = [];
   for (const dead of counter.deadBranches) {
     const branch = checkBranch(counter, dead);
     if (!branch.legality.legal) return branch.legality;

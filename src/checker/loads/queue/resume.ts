@@ -9,7 +9,7 @@ import {
   type Outage,
   type OutageJudgement,
 } from '../../availability/outage/judge-outages.ts';
-import { type Gap, outageSpan } from '../../availability/outage/longest-gaps.ts';
+import { outageSpan, type WriteGap } from '../../availability/outage/longest-gaps.ts';
 import { servedAgainMs } from '../../availability/outage/served-again.ts';
 import { momentsOf } from '../../availability/timeline.ts';
 import { shortened } from '../../evidence.ts';
@@ -20,7 +20,7 @@ import { recoveryOf } from '../../structure/convergence.ts';
 import type { Deliveries } from './deliveries.ts';
 
 /** A time in which no new job of a key was processed. */
-export interface Pause extends Gap {
+export interface Pause extends WriteGap {
   /** How long the producers added jobs during the pause, ms. */
   readonly fedMs: number;
   /** The pause had not ended by the end of the period. */

@@ -13,7 +13,7 @@ import {
   problem,
   refuseTwice,
   requireText,
-  textOf,
+  stringValue,
 } from '../part.ts';
 import { checkEnvironment } from './environment.ts';
 import { checkHooks, checkProbes } from './probes.ts';
@@ -32,7 +32,7 @@ export function* checkContainer(container: Part, pod: PodFacts): Iterable<Proble
   yield* requireText(field(container, 'name'), dnsLabel);
   const image = field(container, 'image');
   yield* requireText(image);
-  if (textOf(image) !== textOf(image).trim())
+  if (stringValue(image) !== stringValue(image).trim())
     yield problem(image, 'must not begin or end in a space');
   yield* checkPorts(container, pod);
   yield* checkEnvironment(container);
@@ -45,7 +45,7 @@ export function* checkContainer(container: Part, pod: PodFacts): Iterable<Proble
 
 /** An init container runs to its end and must have no probes, unless it is a sidecar. */
 export function* checkInitContainer(container: Part): Iterable<Problem> {
-  if (textOf(field(container, 'restartPolicy')) === 'Always') return;
+  if (stringValue(field(container, 'restartPolicy')) === 'Always') return;
   for (const name of ['livenessProbe', 'readinessProbe', 'startupProbe', 'lifecycle']) {
     const part = field(container, name);
     if (!isGiven(part)) continue;
@@ -65,7 +65,7 @@ function* checkPorts(container: Part, pod: PodFacts): Iterable<Problem> {
       yield problem(host, 'must be containerPort where hostNetwork is true');
     }
   }
-  const nameOf = (port: Part) => textOf(field(port, 'name')) || null;
+  const nameOf = (port: Part) => stringValue(field(port, 'name')) || null;
   yield* refuseTwice(ports, nameOf, (port) => field(port, 'name'));
   yield* refuseTwice(ports, portOf, (port) => field(port, 'containerPort'));
 }
@@ -73,7 +73,7 @@ function* checkPorts(container: Part, pod: PodFacts): Iterable<Problem> {
 /** `6379/TCP`. */
 function portOf(port: Part): string | null {
   const number = numberOf(field(port, 'containerPort'));
-  return number === null ? null : `${number}/${textOf(field(port, 'protocol')) || 'TCP'}`;
+  return number === null ? null : `${number}/${stringValue(field(port, 'protocol')) || 'TCP'}`;
 }
 
 function* checkMounts(container: Part, volumes: readonly string[]): Iterable<Problem> {
@@ -83,21 +83,21 @@ function* checkMounts(container: Part, volumes: readonly string[]): Iterable<Pro
     const name = field(mount, 'name');
     yield* requireText(name);
     yield* requireText(field(mount, 'mountPath'));
-    if (textOf(name) !== '' && !volumes.includes(textOf(name))) {
+    if (stringValue(name) !== '' && !volumes.includes(stringValue(name))) {
       yield problem(
         name,
-        `is ${textOf(name)}, which is no volume of the pod${didYouMean(textOf(name), volumes)} (it has: ${volumes.join(', ') || 'none'})`,
+        `is ${stringValue(name)}, which is no volume of the pod${didYouMean(stringValue(name), volumes)} (it has: ${volumes.join(', ') || 'none'})`,
       );
     }
     const expression = field(mount, 'subPathExpr');
     yield* checkText(field(mount, 'subPath'), pathInside, called('subPath'));
     yield* checkText(expression, pathInside, called('subPathExpr'));
-    if (textOf(field(mount, 'subPath')) !== '' && textOf(expression) !== '') {
+    if (stringValue(field(mount, 'subPath')) !== '' && stringValue(expression) !== '') {
       yield problem(expression, 'may not be given beside subPath');
     }
     const propagation = field(mount, 'mountPropagation');
     const privileged = field(container, 'securityContext', 'privileged').value === true;
-    if (textOf(propagation) === 'Bidirectional' && !privileged) {
+    if (stringValue(propagation) === 'Bidirectional' && !privileged) {
       yield problem(
         propagation,
         'is Bidirectional, which is for privileged containers',
@@ -105,6 +105,6 @@ function* checkMounts(container: Part, volumes: readonly string[]): Iterable<Pro
       );
     }
   }
-  const pathOf = (mount: Part) => textOf(field(mount, 'mountPath')) || null;
+  const pathOf = (mount: Part) => stringValue(field(mount, 'mountPath')) || null;
   yield* refuseTwice(mounts, pathOf, (mount) => field(mount, 'mountPath'));
 }

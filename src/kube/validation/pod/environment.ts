@@ -10,7 +10,7 @@ import {
   type Problem,
   problem,
   requireText,
-  textOf,
+  stringValue,
 } from '../part.ts';
 import { quantityOf } from '../quantity.ts';
 
@@ -61,7 +61,7 @@ function* checkValueFrom(variable: Part): Iterable<Problem> {
     const names = found.map(({ path }) => path.at(-1)).join(' and ');
     yield problem(from, `needs one of ${sources.join(', ')}; it has ${names || 'none'}`);
   }
-  if (textOf(field(variable, 'value')) !== '') {
+  if (stringValue(field(variable, 'value')) !== '') {
     yield problem(from, 'may not be given beside value');
   }
   const fieldRef = field(from, 'fieldRef');
@@ -72,7 +72,7 @@ function* checkValueFrom(variable: Part): Iterable<Problem> {
       resourceForm.test(text) ? null : `is ${text}, must be such as limits.cpu or requests.memory`,
     );
     const divisor = field(from, 'resourceFieldRef', 'divisor');
-    const allowed = textOf(resource).endsWith('.cpu') ? ['1m', '1'] : divisors;
+    const allowed = stringValue(resource).endsWith('.cpu') ? ['1m', '1'] : divisors;
     const size = quantityOf(divisor.value) ?? 0n;
     if (size !== 0n && !allowed.some((one) => quantityOf(one) === size)) {
       yield problem(divisor, `must be one of ${allowed.join(', ')}`);
@@ -95,7 +95,7 @@ export function* checkFieldPath(
   allowed: readonly string[],
   name?: string,
 ): Iterable<Problem> {
-  const path = textOf(part);
+  const path = stringValue(part);
   if (path === '') yield problem(part, 'is missing', name);
   const subscript = /^metadata\.(?:labels|annotations)\['(.*)'\]$/.exec(path)?.[1];
   const good =

@@ -12,7 +12,7 @@ import {
   problem,
   refuseTwice,
   requireText,
-  textOf,
+  stringValue,
 } from '../part.ts';
 import { checkContainer, checkInitContainer, type PodFacts } from './container.ts';
 import { checkScheduling } from './scheduling.ts';
@@ -26,7 +26,7 @@ import { checkVolumes } from './volumes.ts';
  */
 export function* checkPodSpec(spec: Part, claims: readonly string[]): Iterable<Problem> {
   yield* checkVolumes(spec);
-  const volumes = items(field(spec, 'volumes')).map((volume) => textOf(field(volume, 'name')));
+  const volumes = items(field(spec, 'volumes')).map((volume) => stringValue(field(volume, 'name')));
   const pod: PodFacts = {
     volumes: [...volumes, ...claims],
     graceSeconds: numberOf(field(spec, 'terminationGracePeriodSeconds')),
@@ -50,7 +50,7 @@ function* checkContainers(spec: Part, pod: PodFacts): Iterable<Problem> {
   if (containers.length === 0) yield problem(field(spec, 'containers'), 'needs one at least');
   yield* refuseTwice(
     all,
-    (container) => textOf(field(container, 'name')) || null,
+    (container) => stringValue(field(container, 'name')) || null,
     (container) => field(container, 'name'),
   );
   for (const container of all) yield* checkContainer(container, pod);
@@ -65,8 +65,8 @@ function* checkContainers(spec: Part, pod: PodFacts): Iterable<Problem> {
 function hostPortOf(port: Part): string | null {
   const number = numberOf(field(port, 'hostPort'));
   if (!number) return null;
-  const protocol = textOf(field(port, 'protocol')) || 'TCP';
-  return `${protocol}/${textOf(field(port, 'hostIP'))}/${number}`;
+  const protocol = stringValue(field(port, 'protocol')) || 'TCP';
+  return `${protocol}/${stringValue(field(port, 'hostIP'))}/${number}`;
 }
 
 function* checkNaming(spec: Part): Iterable<Problem> {
@@ -88,7 +88,7 @@ const searchesMost = 32;
 function* checkDns(spec: Part): Iterable<Problem> {
   const config = field(spec, 'dnsConfig');
   const servers = field(config, 'nameservers');
-  const isOwn = textOf(field(spec, 'dnsPolicy')) === 'None';
+  const isOwn = stringValue(field(spec, 'dnsPolicy')) === 'None';
   if (isOwn && !isGiven(config)) yield problem(config, 'is missing for the dnsPolicy None');
   if (isOwn && isGiven(config) && items(servers).length === 0) {
     yield problem(servers, 'needs one at least for the dnsPolicy None');
@@ -107,6 +107,6 @@ function* checkDns(spec: Part): Iterable<Problem> {
     );
   }
   for (const option of items(field(config, 'options'))) {
-    if (textOf(field(option, 'name')) === '') yield problem(option, 'needs a name');
+    if (stringValue(field(option, 'name')) === '') yield problem(option, 'needs a name');
   }
 }

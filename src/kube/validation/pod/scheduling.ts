@@ -11,7 +11,7 @@ import {
   type Problem,
   problem,
   requireText,
-  textOf,
+  stringValue,
 } from '../part.ts';
 import { checkLabelSelector, checkRequirement } from '../selectors.ts';
 
@@ -49,7 +49,7 @@ function* checkSpread(spread: Part): Iterable<Problem> {
   }
   const domains = field(spread, 'minDomains');
   yield* checkRange(domains, 1);
-  if (isGiven(domains) && textOf(field(spread, 'whenUnsatisfiable')) !== 'DoNotSchedule') {
+  if (isGiven(domains) && stringValue(field(spread, 'whenUnsatisfiable')) !== 'DoNotSchedule') {
     yield problem(domains, 'is for whenUnsatisfiable DoNotSchedule only');
   }
 }
@@ -57,13 +57,14 @@ function* checkSpread(spread: Part): Iterable<Problem> {
 function* checkToleration(toleration: Part): Iterable<Problem> {
   const key = field(toleration, 'key');
   const operator = field(toleration, 'operator');
-  const isExists = textOf(operator) === 'Exists';
+  const isExists = stringValue(operator) === 'Exists';
   yield* checkText(key, qualifiedName);
-  if (textOf(key) === '' && !isExists) yield problem(operator, 'must be Exists where key is empty');
-  if (isExists && textOf(field(toleration, 'value')) !== '') {
+  if (stringValue(key) === '' && !isExists)
+    yield problem(operator, 'must be Exists where key is empty');
+  if (isExists && stringValue(field(toleration, 'value')) !== '') {
     yield problem(operator, 'may not be Exists beside a value');
   }
-  const wrongValue = isExists ? null : labelValue(textOf(field(toleration, 'value')));
+  const wrongValue = isExists ? null : labelValue(stringValue(field(toleration, 'value')));
   if (wrongValue !== null) {
     yield problem(
       field(toleration, 'value'),
@@ -73,7 +74,7 @@ function* checkToleration(toleration: Part): Iterable<Problem> {
   }
   const seconds = field(toleration, 'tolerationSeconds');
   const effect = field(toleration, 'effect');
-  if (isGiven(seconds) && textOf(effect) !== 'NoExecute') {
+  if (isGiven(seconds) && stringValue(effect) !== 'NoExecute') {
     yield problem(effect, 'must be NoExecute where tolerationSeconds is given');
   }
 }

@@ -10,7 +10,7 @@ import {
   problem,
   refuseTwice,
   requireText,
-  textOf,
+  stringValue,
 } from '../part.ts';
 
 const idMost = 2 ** 31 - 1;
@@ -26,7 +26,7 @@ export function* checkPodSecurity(spec: Part): Iterable<Problem> {
   for (const sysctl of sysctls) yield* requireText(field(sysctl, 'name'), sysctlName);
   yield* refuseTwice(
     sysctls,
-    (sysctl) => textOf(field(sysctl, 'name')).replaceAll('/', '.'),
+    (sysctl) => stringValue(field(sysctl, 'name')).replaceAll('/', '.'),
     (sysctl) => field(sysctl, 'name'),
   );
   const shared = field(spec, 'shareProcessNamespace');
@@ -58,7 +58,7 @@ function* checkSeccomp(security: Part): Iterable<Problem> {
   const profile = field(security, 'seccompProfile');
   if (!isGiven(profile)) return;
   const local = field(profile, 'localhostProfile');
-  const isLocal = textOf(field(profile, 'type')) === 'Localhost';
+  const isLocal = stringValue(field(profile, 'type')) === 'Localhost';
   if (isLocal && !isGiven(local)) yield problem(local, 'is missing for the type Localhost');
   if (!isLocal && isGiven(local)) yield problem(local, 'may be given for the type Localhost only');
   yield* checkText(local, (text) =>

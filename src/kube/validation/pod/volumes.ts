@@ -11,7 +11,7 @@ import {
   problem,
   refuseTwice,
   requireText,
-  textOf,
+  stringValue,
 } from '../part.ts';
 import { quantityOf } from '../quantity.ts';
 import { checkClaimSpec } from '../storage.ts';
@@ -69,7 +69,7 @@ const modeMost = 0o777;
 /** A pod's volumes (core/v1 ValidateVolumes). One without a source is an emptyDir. */
 export function* checkVolumes(spec: Part): Iterable<Problem> {
   const volumes = items(field(spec, 'volumes'));
-  const nameOf = (volume: Part) => textOf(field(volume, 'name'));
+  const nameOf = (volume: Part) => stringValue(field(volume, 'name'));
   yield* refuseTwice(volumes, nameOf, (volume) => field(volume, 'name'));
   for (const volume of volumes) {
     yield* requireText(field(volume, 'name'), dnsLabel);

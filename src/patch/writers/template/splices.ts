@@ -1,7 +1,7 @@
 /** Carries a change of Helm's output over to the template, so that other values still render. */
 
 import type { TemplateLine } from '../../../source/helm/template-line.ts';
-import type { Gap } from '../../alignment.ts';
+import type { DifferingRange } from '../../alignment.ts';
 import { keyOf, mayWriteKey } from './keys.ts';
 import { depthOf, type Layout, linesUnder, literalsOf, writtenDepth } from './layout.ts';
 
@@ -15,7 +15,7 @@ export interface Splice {
 /** Null where the place is not plain text. */
 export function splicesFor(
   layout: Layout,
-  gap: Gap,
+  gap: DifferingRange,
   added: readonly string[],
 ): readonly Splice[] | null {
   const { start, removed } = gap;
@@ -79,7 +79,11 @@ function parentOf(
 }
 
 /** Whether other values may render one of the new keys too. */
-function mayRepeatKey(layout: Layout, { start, removed }: Gap, added: readonly string[]): boolean {
+function mayRepeatKey(
+  layout: Layout,
+  { start, removed }: DifferingRange,
+  added: readonly string[],
+): boolean {
   const old = layout.output.slice(start, start + removed);
   let outermost = Infinity;
   return added.some((line) => {

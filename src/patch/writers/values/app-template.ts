@@ -4,7 +4,7 @@ import type { Goal } from '../../../remedy/goal.ts';
 import { mountAt } from '../../../source/server/pod.ts';
 import type { Server } from '../../../source/server/server.ts';
 import type { ObjectEdit } from '../../edits.ts';
-import { assigned, type FieldChange, fieldChanges } from './edit-guesses.ts';
+import { type FieldChange, fieldChanges, guessAssignment } from './edit-guesses.ts';
 import { type ChartNames, type Guess, leaves, type ValuePath } from './names.ts';
 
 /** None for values of another shape. */
@@ -81,7 +81,7 @@ function fieldGuess(
   const { of, field, after } = change;
   const at = (...keys: ValuePath) => {
     const path = [...controller, ...keys];
-    return assigned(names, { path, value: names.at(...path) }, change);
+    return guessAssignment(names, { path, value: names.at(...path) }, change);
   };
   if (of === 'pod') return at('pod', field);
   if (field.endsWith('Probe')) {

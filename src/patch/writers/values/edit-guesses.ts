@@ -9,11 +9,11 @@ import {
   type Guess,
   type Known,
   leaves,
-  named,
   plain,
   switchedOn,
   typedLike,
   type ValuePath,
+  valuesMatching,
 } from './names.ts';
 
 /** A field of a container, a pod or an object, before and after the edits. */
@@ -73,9 +73,9 @@ export function fieldGuesses(names: ChartNames, change: FieldChange): readonly G
   const spellings = [plain(field), synonyms[field] ?? []].flat().join('|');
   const key = new RegExp(`^(extra|additional)?(${of}|redis|valkey|sentinel)?(${spellings})$`);
   const score = ({ value, key }: Known) => likeness(value, before) + (key.startsWith(of) ? 2 : 0);
-  const byName = named(names, key)
+  const byName = valuesMatching(names, key)
     .toSorted((a, b) => score(b) - score(a))
-    .map((known) => assigned(names, known, change));
+    .map((known) => guessAssignment(names, known, change));
   return [...byName, ...byContent(names, before, after, field)].filter(({ length }) => length > 0);
 }
 
@@ -89,7 +89,7 @@ function likeness(value: unknown, field: unknown): number {
 }
 
 /** What makes the change, if the chart copies this value into the field; empty if it cannot. */
-export function assigned(
+export function guessAssignment(
   names: ChartNames,
   { path, value }: Pick<Known, 'path' | 'value'>,
   { field, before, after }: FieldChange,

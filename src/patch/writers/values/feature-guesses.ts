@@ -1,19 +1,20 @@
 /** Values for what charts offer as a feature with a switch. A switch's own defaults are not trusted. */
 import { asList, asMap, isMap, type JsonMap } from '../../../model/json-value.ts';
 import type { ClaimGoal, FieldGoal, SpreadGoal } from '../../../remedy/goal.ts';
-import { type ChartNames, type Guess, leaves, named, plain, switchedOn } from './names.ts';
+import { type ChartNames, type Guess, leaves, plain, switchedOn, valuesMatching } from './names.ts';
 
 export function claimGuesses(names: ChartNames, { size, folder }: ClaimGoal): readonly Guess[] {
-  return named(names, /^(persist(ence|ent)?(volume(claim)?)?(enabled)?|(data)?storage|pvc)$/).map(
-    ({ path, value }) => {
-      if (value === false) return [{ path, value: true }];
-      const wanted = Object.entries(asMap(value)).flatMap(([key, old]) => {
-        if (size === null) return /^(mount)?path$/i.test(key) ? leaves([...path, key], folder) : [];
-        return /size$/i.test(key) && !old ? leaves([...path, key], size) : [];
-      });
-      return [...switchedOn(names, path), ...wanted];
-    },
-  );
+  return valuesMatching(
+    names,
+    /^(persist(ence|ent)?(volume(claim)?)?(enabled)?|(data)?storage|pvc)$/,
+  ).map(({ path, value }) => {
+    if (value === false) return [{ path, value: true }];
+    const wanted = Object.entries(asMap(value)).flatMap(([key, old]) => {
+      if (size === null) return /^(mount)?path$/i.test(key) ? leaves([...path, key], folder) : [];
+      return /size$/i.test(key) && !old ? leaves([...path, key], size) : [];
+    });
+    return [...switchedOn(names, path), ...wanted];
+  });
 }
 
 export function statefulSetGuesses(names: ChartNames): readonly Guess[] {
@@ -30,7 +31,7 @@ export function statefulSetGuesses(names: ChartNames): readonly Guess[] {
 
 /** A budget allows only one of minAvailable and maxUnavailable; some templates support only one. */
 export function budgetGuesses(names: ChartNames, replicas: number | null): readonly Guess[] {
-  return named(names, /^(pdb|(pod)?disruptionbudget)$/).flatMap(({ path, value }) => {
+  return valuesMatching(names, /^(pdb|(pod)?disruptionbudget)$/).flatMap(({ path, value }) => {
     if (value === false) return [leaves(path, true)];
     const own = asMap(value);
     const only = (key: string, count: number, other: string, none: unknown): Guess => [
@@ -47,7 +48,7 @@ export function budgetGuesses(names: ChartNames, replicas: number | null): reado
 /** A chart's preset knows the pods' labels. One that is in force is never loosened. */
 export function presetGuesses(names: ChartNames, { topologyKey }: SpreadGoal): readonly Guess[] {
   if (topologyKey !== 'kubernetes.io/hostname') return [];
-  return named(names, /^(soft|pod)?antiaffinity(preset|type)?$/).map(({ path, value }) => {
+  return valuesMatching(names, /^(soft|pod)?antiaffinity(preset|type)?$/).map(({ path, value }) => {
     if (isMap(value)) return switchedOn(names, path);
     return value && value !== 'none' ? [] : leaves(path, value === false || 'soft');
   });
@@ -60,7 +61,7 @@ export function constraintGuesses(
   matchLabels: JsonMap,
 ): readonly Guess[] {
   const rule = { maxSkew: 1, topologyKey, whenUnsatisfiable: 'ScheduleAnyway' };
-  return named(names, /^topologyspreadconstraints$/).map(({ path, value }) => {
+  return valuesMatching(names, /^topologyspreadconstraints$/).map(({ path, value }) => {
     const switches = switchedOn(names, path);
     if (switches.length > 0) return [...switches, ...leaves(path, rule)];
     return [{ path, value: [...asList(value), { ...rule, labelSelector: { matchLabels } }] }];
@@ -72,7 +73,7 @@ export function probeGuesses(names: ChartNames, goal: FieldGoal): readonly Guess
   const field = plain(goal.path.join());
   if (!field.endsWith('probe')) return [];
   const numbers = Object.entries(asMap(goal.value)).filter(([, one]) => typeof one === 'number');
-  const timed = named(names, /^startupprobe$/)
+  const timed = valuesMatching(names, /^startupprobe$/)
     .filter(({ key, value }) => key === field && Object.keys(asMap(value)).length > 0)
     .slice(0, 2)
     .map(({ path, value }) => {

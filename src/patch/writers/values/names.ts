@@ -136,7 +136,7 @@ function usedBy(references: ReadonlySet<string>): (path: ValuePath) => boolean {
   return (path) => holders.has(path.join('.')) || starts(path).some((one) => references.has(one));
 }
 
-export function named({ all }: ChartNames, key: RegExp): readonly Known[] {
+export function valuesMatching({ all }: ChartNames, key: RegExp): readonly Known[] {
   return all.filter((one) => key.test(one.key));
 }
 

@@ -133,7 +133,9 @@ async function* spreadGuesses(
   const origin = chartOriginOf(server.workload);
   const twins = origin?.declaration
     ? [server.workload]
-    : (await renamed(task)).filter((one) => chartOriginOf(one)?.template === origin?.template);
+    : (await renderAsOtherRelease(task)).filter(
+        (one) => chartOriginOf(one)?.template === origin?.template,
+      );
   const lasting = Object.entries(goal.server.labels).filter(([key, value]) =>
     twins.some((one) => fieldAt(one, ['spec', 'template', 'metadata', 'labels', key]) === value),
   );
@@ -153,7 +155,7 @@ async function* spreadGuesses(
 export const otherRelease = 'other-name';
 
 /** The objects under that release name. */
-export async function renamed({ draft }: WriterTask): Promise<readonly KubeObject[]> {
+export async function renderAsOtherRelease({ draft }: WriterTask): Promise<readonly KubeObject[]> {
   return (
     (await draft.render(new Map(), { releaseName: otherRelease, selector: null }))?.objects ?? []
   );
@@ -178,7 +180,7 @@ async function namesRelease(
   const used = namesOf(task.source.objects).filter(
     (name) => name.includes(release) && now.has(name) && !old.has(name),
   );
-  const lasting = used.length > 0 ? namesOf(await renamed(task)) : [];
+  const lasting = used.length > 0 ? namesOf(await renderAsOtherRelease(task)) : [];
   return used.some((name) => !lasting.includes(name));
 }
 

@@ -1,6 +1,6 @@
 import type { EChartsOption } from 'echarts';
 import { init } from '#charts';
-import type { Gap } from '../../../checker/availability/outage/longest-gaps.ts';
+import type { WriteGap } from '../../../checker/availability/outage/longest-gaps.ts';
 import type { FaultTimeline } from '../../../model/fault.ts';
 import type { RateSlices } from '../../rate-slices.ts';
 import type { Failures } from './failure-lanes.ts';
@@ -19,7 +19,7 @@ interface FaultChart {
   readonly stepS: number;
   readonly timeline: FaultTimeline;
   /** The longest time without an acknowledged write; null when clients noticed nothing. */
-  readonly silence: Gap | null;
+  readonly silence: WriteGap | null;
   readonly points: RequestPoints;
   /**
    * Requests that were acknowledged and lost, applied twice, or applied although rejected. All of

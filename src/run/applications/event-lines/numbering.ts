@@ -1,7 +1,7 @@
 import type { EventLine } from '../../../model/application/event-lines/protocol.ts';
 
 /** Numbers that a source skipped, and the times of the lines around them. */
-export interface Gap {
+export interface SequenceGap {
   readonly first: number;
   readonly last: number;
   /** Null when the source's first lines are missing. */
@@ -21,7 +21,7 @@ const remembered = 64;
 
 /** Follows the numbers of one source. Its threads may print them out of order. */
 export class Numbering {
-  readonly gaps: Gap[] = [];
+  readonly gaps: SequenceGap[] = [];
   #highest = 0;
   #highestMs: number | null = null;
   readonly #hashes: number[] = [];

@@ -1,4 +1,4 @@
-import { isForbidden, unanswered } from '../../../fault/server/persistence.ts';
+import { isForbidden, nullIfUnanswered } from '../../../fault/server/persistence.ts';
 import { DeadlineError, describeError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
 import { parseInfo } from '../../../redis/info.ts';
@@ -127,7 +127,7 @@ export async function stopServer(
   const failure = await provider.exec(pod, container, kill, options, signal).then(
     ({ exitCode, stderr }) =>
       exitCode === 0 || exitCode === killedExitCode ? null : stderr.toString().trim(),
-    (error: unknown) => unanswered(error) ?? describeError(error),
+    (error: unknown) => nullIfUnanswered(error) ?? describeError(error),
   );
   return failure === null ? null : `${refusal}, and kill failed in its container (${failure})`;
 }
@@ -149,7 +149,7 @@ async function killIfOutlived(
   if (containers?.find(({ name }) => name === server.container)?.state !== 'running') return;
   await provider
     .signalProcess?.({ name: pod, uid }, server.container, 'SIGKILL', signal)
-    .catch(unanswered);
+    .catch(nullIfUnanswered);
 }
 
 /** Returns a wait for the server's first start from now on, which says whether it came. */

@@ -2,7 +2,7 @@ import { usualHoldMs } from '../../../fault/dose.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
-import { numberOf, overlapping } from '../../../model/fault-step.ts';
+import { numberOf, overlappingNumbers } from '../../../model/fault-step.ts';
 import { minimumDowntimeMs } from '../../../rules/outage-budget.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { TopologyContext } from '../../context.ts';
@@ -184,7 +184,8 @@ export async function awaitPromotions(
 }
 
 function isOpenEnded({ plan }: TopologyContext, { id, step }: InjectedFault): boolean {
-  const isOverlapped = step.overlap || overlapping(plan.faults, numberOf(id) ?? 0).length > 0;
+  const isOverlapped =
+    step.overlap || overlappingNumbers(plan.faults, numberOf(id) ?? 0).length > 0;
   return step.durationMs === undefined && step.hold !== 'none' && !isOverlapped;
 }
 

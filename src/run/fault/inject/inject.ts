@@ -1,6 +1,6 @@
 import { isFailoverImpossible } from '../../../checker/availability/votes.ts';
 import { findFault, promotionAfter } from '../../../fault/catalogue.ts';
-import { dosed } from '../../../fault/dose.ts';
+import { resolveDose } from '../../../fault/dose.ts';
 import { randomOfFault } from '../../../fault/draw.ts';
 import { UnsuitableFaultError } from '../../../model/errors.ts';
 import { attemptId } from '../../../model/event/fault.ts';
@@ -59,7 +59,7 @@ export async function injectFault(
     progress.say('plain delete (like `kubectl delete pod`): the pod may return before a failover');
   }
   const timing = afterBlockedSentinels(faultTiming(context, step.fault, targets), inForce);
-  const own = dosed(findFault(step.fault), step, timing);
+  const own = resolveDose(findFault(step.fault), step, timing);
   const { losses, takeover, refusesWrites } = findFault(step.fault);
   const traits = { losses, takeover, refusesWrites, ...own.traits, joint: true } as const;
   const dosage = joint ? { ...own, traits } : own;

@@ -1,5 +1,5 @@
 /** Where the kubelet has dropped a pod's Events, its counters still tell how a liveness probe does. */
-import { type PendingProbe, type ProbeTally, tallied } from '../../../rules/liveness.ts';
+import { type PendingProbe, type ProbeTally, updateTally } from '../../../rules/liveness.ts';
 import type { RunContext } from '../../context.ts';
 
 type CounterContext = Pick<RunContext, 'provider' | 'clock' | 'signal' | 'state'>;
@@ -36,6 +36,6 @@ async function read(
   failures.set(node, counts ? 0 : failed + 1);
   for (const count of counts ?? []) {
     const key = `${count.uid}/${count.container}`;
-    tallies.set(key, tallied(tallies.get(key), count, askedMs));
+    tallies.set(key, updateTally(tallies.get(key), count, askedMs));
   }
 }

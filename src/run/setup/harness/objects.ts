@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Credentials } from '../../../source/login/credentials.ts';
 import { withPassword } from '../../../source/login/password.ts';
 import { withTls } from '../../../source/login/tls-files.ts';
-import { marked } from '../../../source/parts/part.ts';
+import { withPartLabel } from '../../../source/parts/part.ts';
 import type { Access } from '../../../source/setup.ts';
 import { withAccess } from './access.ts';
 import { standalonePod } from './existing-names.ts';
@@ -23,7 +23,10 @@ export async function harnessObjects(
   const manifests = withoutDuplicates(await observerManifests(), app);
   const placed = alone ? manifests.flatMap(standalonePod).map(withoutNodeAffinity) : manifests;
   const observer = withData ? placed.map(withTimeToRemoveData) : placed;
-  const ours = withAccess([...marked(app, 'app'), ...marked(observer, 'observer')], access);
+  const ours = withAccess(
+    [...withPartLabel(app, 'app'), ...withPartLabel(observer, 'observer')],
+    access,
+  );
   return withTls(withPassword(ours, credentials), credentials.tls).map(withoutSidecars);
 }
 

@@ -13,7 +13,7 @@ import type { Credentials } from '../../../source/login/credentials.ts';
 import { withPassword } from '../../../source/login/password.ts';
 import { withSecret } from '../../../source/login/secret.ts';
 import { withTls } from '../../../source/login/tls-files.ts';
-import { marked, probeLabel } from '../../../source/parts/part.ts';
+import { probeLabel, withPartLabel } from '../../../source/parts/part.ts';
 import { addressOf, type ProbedSetup } from '../../../source/probe-targets.ts';
 import type { Access } from '../../../source/setup.ts';
 import { withAccess } from './access.ts';
@@ -54,7 +54,7 @@ export async function probeObjects(input: ProbeInput): Promise<readonly KubeObje
   // Managed clusters may refuse the observer's affinity for the control plane.
   const pod = isUsersCluster(input.plan.provider.name) ? anywhere : { ...anywhere, affinity };
   const all = [...proberObjects(pod, input), ...imageObjects(pod, input)];
-  return marked(awayFromLostNodes(all, input.plan), 'app').map(withoutSidecars);
+  return withPartLabel(awayFromLostNodes(all, input.plan), 'app').map(withoutSidecars);
 }
 
 function proberObjects(pod: JsonMap, input: ProbeInput): readonly KubeObject[] {

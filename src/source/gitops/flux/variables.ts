@@ -85,8 +85,8 @@ export class Substitution {
     const reading = this.#reading;
     const shown = `\${${name}}`;
     const [found, ...others] = all.map(({ values }) => values.get(name));
-    const textOf = (one: Variable | undefined) => one && ('text' in one ? one.text : null);
-    if (others.some((other) => textOf(other) !== textOf(found))) {
+    const variableText = (one: Variable | undefined) => one && ('text' in one ? one.text : null);
+    if (others.some((other) => variableText(other) !== variableText(found))) {
       const places = all.flatMap(({ applier }) => (applier ? fileAndLine(applier.at([])) : []));
       return reading.unknown(at, `${shown} differs between ${places.join(' and ')}`);
     }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { type RunIndex, worldAt } from '../../../../src/checker/run-index.ts';
 import {
-  ofCheck,
   runsOf,
   violationSpans,
+  violationsOfCheck,
 } from '../../../../src/checker/structure/violation-spans.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { PodState } from '../../../../src/model/kube/pod.ts';
@@ -140,6 +140,10 @@ test('merges adjacent spans with the same judgement', () => {
     { fromUs: 2, toUs: 3, value: 'b' },
   ]);
   expect(runsOf([], () => true)).toEqual([]);
-  expect(parts.map((stretch) => ofCheck(stretch, 'ip-rewrite').length)).toEqual([1, 1, 1]);
-  expect(parts.map((stretch) => ofCheck(stretch, 'slots-covered').length)).toEqual([0, 0, 0]);
+  expect(parts.map((stretch) => violationsOfCheck(stretch, 'ip-rewrite').length)).toEqual([
+    1, 1, 1,
+  ]);
+  expect(parts.map((stretch) => violationsOfCheck(stretch, 'slots-covered').length)).toEqual([
+    0, 0, 0,
+  ]);
 });

@@ -2,7 +2,7 @@ import * as openEnd from '../../../../src/checker/availability/outage/open-end.t
 import * as outage from '../../../../src/checker/availability/outage/outage.ts';
 import * as errors from '../../../../src/checker/availability/outage/persistent-errors.ts';
 import * as promotion from '../../../../src/checker/availability/promotion.ts';
-import { weighed } from '../../../../src/checker/guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../../../../src/checker/guards/evidence-steps.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import * as formed from '../../../../src/checker/structure/start/formed.ts';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
@@ -13,7 +13,7 @@ function withSteps<Rest extends unknown[]>(
 ) {
   return (run: RunIndex, ...rest: Rest): Finding | null => {
     const finding = check(run, ...rest);
-    return finding && weighed(run, finding);
+    return finding && applyEvidenceSteps(run, finding);
   };
 }
 

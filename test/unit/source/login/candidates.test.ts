@@ -12,7 +12,7 @@ import {
   missingSecretError,
   requireSecrets,
 } from '../../../../src/source/login/secret-references.ts';
-import { marked } from '../../../../src/source/parts/part.ts';
+import { withPartLabel } from '../../../../src/source/parts/part.ts';
 import { requireAccess } from '../../../../src/source/parts/server-access.ts';
 
 const object = (apiVersion: string, kind: string, name: string, rest: object = {}) =>
@@ -101,11 +101,11 @@ describe('a password without --auth', () => {
     const after = upgradedCredentials(
       { setup } as Plan,
       { user: null, password: 'first-word', sentinelPassword: null, tls: null },
-      [login, ...marked([server(fromKey('word'))], 'redis')],
+      [login, ...withPartLabel([server(fromKey('word'))], 'redis')],
       [
         login,
         secret('v2', { word: 'next-word' }),
-        ...marked([server(fromKey(key, more))], 'redis'),
+        ...withPartLabel([server(fromKey(key, more))], 'redis'),
       ],
     );
     expect(after.credentials.password).toBe(expected);

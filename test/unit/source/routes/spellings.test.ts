@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { leftOutClients } from '../../../../src/init/plan/clients.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
-import { comparing, lintObjects } from '../../../../src/lint/findings.ts';
+import { comparisonContext, lintObjects } from '../../../../src/lint/findings.ts';
 import { planTries } from '../../../../src/run/routes/plan-tries.ts';
 import { chooseService } from '../../../../src/source/parts/services/choose-service.ts';
 import { namesHost } from '../../../../src/source/routes/hosts.ts';
@@ -82,7 +82,7 @@ function sourceOf(
 const routesOf = (app: App) =>
   routingOfSetup(sourceOf(app)).clients.flatMap(({ routes }) => routes);
 const changeOf = (base, head) =>
-  lintObjects(head.objects, comparing(head, base))
+  lintObjects(head.objects, comparisonContext(head, base))
     .findings.filter(({ id }) => /client|service-removed/.test(id))
     .map(({ id, severity }) => `${severity} ${id}`);
 

@@ -6,7 +6,7 @@ import {
   type OutageContext,
 } from '../../../../../src/checker/availability/outage/judge-outages.ts';
 import { momentsOf } from '../../../../../src/checker/availability/timeline.ts';
-import { weighed } from '../../../../../src/checker/guards/evidence-steps.ts';
+import { applyEvidenceSteps } from '../../../../../src/checker/guards/evidence-steps.ts';
 import { victim } from '../../script-plan.ts';
 import { indexedFault, runIndexOf } from '../../small-index.ts';
 
@@ -38,7 +38,7 @@ function resultOf(outages: Outage[], context: Partial<OutageContext> = {}, stall
     observed: '',
     evidence: [],
   } as const;
-  return weighed(host, { ...failure, ...overrun.conditions }).doubt ?? 'fail';
+  return applyEvidenceSteps(host, { ...failure, ...overrun.conditions }).doubt ?? 'fail';
 }
 
 test('only the lower bound fails, and only the upper bound passes', () => {

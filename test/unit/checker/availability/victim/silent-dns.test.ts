@@ -4,7 +4,7 @@ import type { IndexedFault, RunIndex } from '../../../../../src/checker/run-inde
 import { recoveryMs } from '../../../../../src/checker/structure/convergence.ts';
 import { tiltWithoutDns } from '../../../../../src/checker/warnings/tilt.ts';
 import { findFault } from '../../../../../src/fault/catalogue.ts';
-import { dosed } from '../../../../../src/fault/dose.ts';
+import { resolveDose } from '../../../../../src/fault/dose.ts';
 import { stepsOf } from '../../../../../src/model/fault-step.ts';
 import { sentinelView } from '../../../topology/replication-world.ts';
 import { at } from '../../small-index.ts';
@@ -21,7 +21,7 @@ import {
 const base = sentinelIndex();
 const [step] = stepsOf(base.plan.faults);
 /** DNS is silent from 10 s to 20 s. */
-const dosage = dosed(findFault('dns'), step, base.timing);
+const dosage = resolveDose(findFault('dns'), step, base.timing);
 const dns = sentinelFault({ name: 'dns', releasedUs: 20e6, ...dosage });
 const deletedUntil = (releaseUs: number) => sentinelFault({ id: 'f2', held: true, releaseUs });
 

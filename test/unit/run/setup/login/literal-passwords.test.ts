@@ -8,7 +8,7 @@ import {
   upgradedCredentials,
 } from '../../../../../src/run/setup/login/pending-login.ts';
 import { candidatesOf } from '../../../../../src/source/login/candidates.ts';
-import { marked } from '../../../../../src/source/parts/part.ts';
+import { withPartLabel } from '../../../../../src/source/parts/part.ts';
 import { plan } from '../../../checker/script-plan.ts';
 
 /** Goal: a password that the manifests spell out is tried, followed through an upgrade, and hidden. */
@@ -20,7 +20,7 @@ function setupOf(container: object, data: Readonly<Record<string, string>> = {})
   };
   const workload = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'kv' } };
   return [
-    ...marked([{ ...workload, spec: { template: { metadata: {}, spec } } }], 'redis'),
+    ...withPartLabel([{ ...workload, spec: { template: { metadata: {}, spec } } }], 'redis'),
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'conf' }, data },
   ];
 }
