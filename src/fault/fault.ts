@@ -184,7 +184,7 @@ export interface Dosing {
 export interface StepsBefore {
   /** Refuses a master that saves nothing to a claim, or whose disk takes no writes. */
   requireDiskWrites(): Promise<void>;
-  /** Records what the masters promise to keep. One that never syncs by itself saves once. */
+  /** Records what the masters promise to keep. A master that never syncs by itself saves once. */
   recordDurability(): Promise<void>;
 }
 

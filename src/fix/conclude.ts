@@ -17,7 +17,7 @@ export interface FixEvidence
   readonly cureCount: number;
   readonly changes: readonly MadeChange[];
   readonly patch: Omit<FixPatch, 'isVerified' | 'isHarmful' | 'isWritten'> | null;
-  /** Of the patched files. */
+  /** Lint's result for the patched files. */
   readonly linted: LintResult;
   readonly reviews: readonly Review[];
   readonly trials: readonly Trial[];

@@ -42,7 +42,7 @@ export interface FixMigration {
 }
 
 export interface FixProcedure {
-  /** Of migration.md. */
+  /** The path of migration.md. */
   readonly path: string;
   readonly summary: string;
   /** False if no tested procedure fits; the steps then only take a backup. */
@@ -97,7 +97,7 @@ export interface FixPatch {
 
 /** What `fix --json` prints. */
 export interface FixResult {
-  /** Of the set-up with the patch. It decides the exit code. */
+  /** The verdict on the patched set-up, which decides the exit code. */
   readonly verdict: Verdict;
   /** Why the patch is not verified, or why a run did not decide. */
   readonly reasons: readonly string[];

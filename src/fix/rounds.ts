@@ -93,7 +93,7 @@ function findingsOf(trial: Trial): RunFindings {
       ),
       plan.assert.outageBudgetMs,
     ),
-    // The report's warnings lack those that would repeat a cause.
+    // The report omits warnings that would repeat a cause.
     ...settingProposals(objects, reported).filter(({ id }) => !accepted.includes(id)),
   ];
   return { propose, causes: failuresOf(trial).flatMap(({ cause }) => cause?.id ?? []) };

@@ -29,7 +29,7 @@ export type RunPlan = (head: RunHead, plan: Plan) => Promise<Trial>;
 
 /** Keeps a patch from being verified. */
 export interface Objection {
-  /** The best verdict that it leaves to the command; `pass` for what no run could show. */
+  /** The best verdict that this objection allows; `pass` for what no run could show. */
   readonly verdict: Verdict;
   readonly reason: string;
   readonly isHarm?: true;

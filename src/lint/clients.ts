@@ -75,7 +75,7 @@ interface Found extends ReleaseProblem {
   readonly isNew?: boolean;
 }
 
-/** The problems of a release's clients. Those that `previous` lacks come first. */
+/** The problems of a release's clients. Problems that `previous` lacks come first. */
 export function clientProblems(
   rules: readonly ClientRule[],
   release: LintedRelease,

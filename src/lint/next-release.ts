@@ -38,7 +38,9 @@ export interface FirstRelease {
   readonly plan: Plan;
   readonly source: Source;
   readonly where: Where;
-  /** The command that runs it with further flags, without the secrets of either release. */
+  /**
+   * The command that runs this release with further flags, without the secrets of either release.
+   */
   commandWith(flags: string, next: readonly KubeObject[]): string;
   readonly result: LintResult;
 }

@@ -11,7 +11,7 @@ import { fixWriter } from './own-fix.ts';
 import { originOf } from './rule.ts';
 import { type Subject, subjectsOf } from './subject.ts';
 
-/** CONFIG GET does not tell these from snapshots that somebody asked for. */
+/** CONFIG GET cannot tell these defaults from the same save points set on purpose. */
 const defaultSaves = ['3600 1 300 100 60 10000', '900 1 300 10 60 10000'];
 
 /** The findings that lint does not give or a run does not show, and that no annotation suppresses. */

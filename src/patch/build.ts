@@ -44,7 +44,7 @@ export const cureId = 'cure';
 export interface BuildInput extends Omit<PatchInput, 'proposals' | 'earlier' | 'followUps'> {
   readonly ofLint: Proposer;
   readonly ofRuns: Proposer;
-  /** Of the failed checks. */
+  /** The causes of the failed checks. */
   readonly causes: readonly string[];
   /** The ids of the rules, causes and warnings to patch; null for all. */
   readonly only: readonly string[] | null;

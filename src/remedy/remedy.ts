@@ -34,7 +34,7 @@ export interface Hazard {
 
 /** A remedy, written for one server. */
 export interface Correction {
-  /** A patch meets all of them or none. Without any, there is nothing to patch. */
+  /** A patch meets all goals or none. Without goals, there is nothing to patch. */
   readonly goals?: readonly Goal[];
   /** The manifests show too little for goals, so the fix has the remedy's example. */
   readonly showsExample?: true;
@@ -79,7 +79,7 @@ export function isRemedy(value: unknown): value is Remedy {
 /** A correction with the finding that asks for it. */
 export interface Proposal {
   readonly source: 'lint' | 'cause' | 'warning';
-  /** Of the lint rule, the cause or the warning. */
+  /** The id of the lint rule, cause or warning. */
   readonly id: string;
   /** Lint's finding is an error. */
   readonly isError?: boolean;

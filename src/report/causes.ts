@@ -10,9 +10,9 @@ interface Cause {
   readonly text: string;
   /** What each check saw; empty when the reason comes from no check. */
   readonly checks: readonly Finding[];
-  /** It decides nothing: the plan or the fault says that these checks fail. */
+  /** The plan or the fault expects these checks to fail, so the verdict is not affected. */
   readonly expected?: true;
-  /** It names what the run could not remove, which no summary may leave out. */
+  /** The text names what the run could not remove, which no summary may leave out. */
   readonly leftover?: true;
 }
 

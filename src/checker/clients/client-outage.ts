@@ -25,7 +25,7 @@ export interface ClientOutage {
   readonly account: FaultAccount;
   readonly finding: Finding;
   readonly figures: Figures;
-  /** Its longest time without an acknowledged write; null when it was not measured. */
+  /** The client's longest time without an acknowledged write; null when it was not measured. */
   readonly gap: WriteGap | null;
 }
 

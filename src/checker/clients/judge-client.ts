@@ -165,7 +165,7 @@ function passText({ plan }: RunIndex, lost: number): string {
   return `its producers and consumers resumed within the budget, and ${jobs}`;
 }
 
-/** The client's check. Of `parts`, those that the plan's claims excuse decide nothing. */
+/** The client's finding. Parts that the plan's claims excuse do not affect the verdict. */
 function findingOf(run: RunIndex, result: ClientResult, parts: readonly Finding[]): Finding {
   const label = clientLabel(result);
   const open = parts.filter(({ verdict }) => verdict !== 'pass');

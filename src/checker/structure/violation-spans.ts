@@ -15,7 +15,9 @@ export interface ViolationSpan {
   readonly violations: readonly CheckViolation[];
   /** The observer had no answer from any pod, although Kubernetes called every one ready. */
   readonly blind: boolean;
-  /** It lies in a silence of the observer after a fault's window, when no poll was required. */
+  /**
+   * The span lies in a silence of the observer after a fault's window, when no poll was required.
+   */
   readonly isUnwatched?: true;
 }
 

@@ -26,7 +26,7 @@ export interface Found {
   readonly besideFiles?: readonly string[];
   /** A description of the candidate's Redis. */
   readonly description: string;
-  /** The files and folders that it is made from. */
+  /** The files and folders that the candidate is made from. */
   readonly inputs: readonly string[];
   /** What the user has to see to before it can run. */
   readonly advice?: string;
@@ -40,7 +40,7 @@ export interface Found {
   readonly needsRendering?: boolean;
   /** Whether Redis is a part of an application's release. */
   readonly isBundled?: boolean;
-  /** Names that may say what it is for, where its path does not. */
+  /** Names that may suggest the candidate's stage if its path does not. */
   readonly stageHints?: readonly string[];
   /** Another candidate builds on this candidate, as an overlay does on its base. */
   readonly isPart?: boolean;

@@ -8,7 +8,9 @@ const blockBytes = 512;
 export interface ChartArchive {
   /** By their paths, which begin with the chart's folder. */
   readonly files: readonly (readonly [path: string, content: Buffer])[];
-  /** It has only files and folders with short names, which every reader of tar sees alike. */
+  /**
+   * The archive has only files and folders with short names, which every reader of tar sees alike.
+   */
   readonly isPlain: boolean;
 }
 

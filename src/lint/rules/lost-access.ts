@@ -21,7 +21,7 @@ function problemAt(object: KubeObject, isSure: boolean, message: string): Releas
   return { origin, severity: isSure ? 'error' : 'warning', message };
 }
 
-/** Of equal messages, lint keeps the first. */
+/** Errors go first, because lint keeps only the first of several equal messages. */
 function errorsFirst(problems: readonly ReleaseProblem[]): ReleaseProblem[] {
   return problems.toSorted(
     (a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'),
@@ -82,7 +82,7 @@ function unrestartedClients(old: KubeObject, now: Routing, before: Routing): Rel
       const both = { now: now.index, before: before.index };
       if (!corrected || rolls(both, client.workload, corrected.setting.origin.object)) return [];
       const message = `${corrected.setting.label} changes, but nothing restarts this workload, so its pods keep using the removed ${objectName(old)}; change its pod template too`;
-      // Of several heirs of a ConfigMap, this one may have no use for the address.
+      // If several containers inherit a ConfigMap, this container may not use the address.
       const isSure = otherHeirs(corrected, now.clients).every(
         ({ container, setting }) => !rolls(both, container.origin.object, setting.origin.object),
       );

@@ -37,7 +37,9 @@ export interface ServerSettings {
   };
   /** By the words of the directive: `maxmemory`, `sentinel failover-timeout mymaster`. */
   readonly settings: Readonly<Record<string, string>>;
-  /** Why some or all of them are missing. `isRefused` is false if the server did not answer. */
+  /**
+   * Why some or all of the settings are missing. `isRefused` is false if the server did not answer.
+   */
   readonly unread?: { readonly answer: string; readonly isRefused: boolean };
 }
 

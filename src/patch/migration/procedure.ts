@@ -34,7 +34,7 @@ export interface MigrationInput {
   readonly observed: readonly Risk[];
   readonly isRolloutTested: boolean;
   readonly mayLoseData: boolean;
-  /** Of objects that name none. */
+  /** The default for objects that name no namespace. */
   readonly namespace: string | undefined;
   readonly redact: Redact;
 }

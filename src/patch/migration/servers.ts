@@ -18,7 +18,7 @@ export interface Side {
 }
 
 export interface ServerChange {
-  /** Of the workload. */
+  /** The workload's name. */
   readonly name: string;
   readonly before: Side;
   readonly after: Side;

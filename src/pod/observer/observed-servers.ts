@@ -39,7 +39,7 @@ export class ObservedServers {
   }
 
   /**
-   * Replaces the list of servers. Those that stay (same uid, address and kind) are not disturbed.
+   * Replaces the list of servers. Servers that stay (same uid, address and kind) are not disturbed.
    */
   watch(targets: readonly Target[]): void {
     this.#allowed.addPods(targets);
@@ -84,7 +84,7 @@ export class ObservedServers {
     this.watch(watches.map(({ target }) => target));
   }
 
-  /** Replaces the probes. Those that stay go on without a break. */
+  /** Replaces the probes. Probes that stay go on without a break. */
   probe(probes: Probes['probes']): void {
     const wanted = new Set(probes.map(({ key }) => key));
     this.#owners.clear();
@@ -108,7 +108,7 @@ export class ObservedServers {
     }
   }
 
-  /** Replaces the plain clients. Those that stay go on without a break. */
+  /** Replaces the plain clients. Clients that stay go on without a break. */
   write(requests: readonly ClientRequest[]): void {
     const requestKey = (request: ClientRequest) =>
       JSON.stringify([request.address, request.key, request.stays]);

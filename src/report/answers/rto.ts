@@ -10,7 +10,9 @@ export interface Rto {
   readonly atLeast: 'never-ended' | 'unplaced-losses' | null;
   /** The writes to the gap's key that were acknowledged during the gap and then lost. */
   readonly lost: number;
-  /** For how much of it the run itself kept the fault in force; null when no release ended it. */
+  /**
+   * For how much of the gap the run itself kept the fault in force; null when no release ended it.
+   */
   readonly heldMs: number | null;
   /** Set when the figure is from a marked attempt. */
   readonly mark?: Mark | undefined;

@@ -6,8 +6,8 @@ import { waitShown } from '../watch/stall-aware-wait.ts';
 import type { LibraryClient } from './library-client.ts';
 
 /**
- * The client libraries of a run, side by side. One that cannot be started, restarted or read drops
- * out with a note, and the checker finds its evidence incomplete; the others go on.
+ * The client libraries of a run, side by side. A client that cannot be started, restarted or read
+ * drops out with a note, and the checker finds its evidence incomplete; the others go on.
  */
 export interface Clients extends AsyncDisposable {
   /**

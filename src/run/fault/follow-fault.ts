@@ -39,10 +39,9 @@ export interface FaultGroup {
 }
 
 /**
- * Injects the nth fault and follows it until its release. Those that overlap it begin once it has
- * hit and are released before it, also when the run is aborted. `inForce` are the faults that this
- * one overlaps.
- * @throws NoFaultTarget when it has no target
+ * Injects the nth fault and follows it until its release. Overlapping faults begin once it has hit
+ * and are released first, even on abort. `inForce` are the faults that are already active.
+ * @throws NoFaultTarget when the fault has no target
  */
 export async function followFault(
   context: TopologyContext,

@@ -19,7 +19,7 @@ export interface Repeats {
   obstacle(): Promise<string | null>;
   /** Whom the nth fault would hit now. */
   targets(number: number): readonly FaultTarget[];
-  /** Injects the nth fault, with those that overlap it, and follows them to their end. */
+  /** Injects the nth fault and any overlapping faults, and follows them to their end. */
   failover(number: number): Promise<void>;
 }
 

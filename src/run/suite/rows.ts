@@ -52,7 +52,7 @@ function longestFirst(rows: readonly PlannedRow[]): readonly PlannedRow[] {
 
 /** Decides at each row's turn whether it runs, by what the rows before it have shown. */
 class Schedule {
-  /** In the order in which they start. */
+  /** In the order in which the rows start. */
   readonly #rows: readonly PlannedRow[];
   readonly #context: RowContext;
   readonly #results = new Map<PlannedRow, RowResult>();

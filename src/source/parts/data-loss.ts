@@ -1,4 +1,7 @@
-/** What the servers' settings say about lost data. One that a script or an image may change says nothing. */
+/**
+ * What the servers' settings say about lost data. A setting that a script or an image may change
+ * says nothing.
+ */
 
 import { objectName } from '../../kube/manifest-source.ts';
 import { asMap } from '../../model/json-value.ts';

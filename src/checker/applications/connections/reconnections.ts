@@ -119,7 +119,7 @@ function reconnection(workload: string, fault: IndexedFault, seen: Seen): Reconn
   if (latest.askedUs - (answered[0] ?? latest).askedUs < shortestWatchUs) {
     return unknown(`${pod} was not watched for long enough`);
   }
-  // Of two looks, because a liveness probe connects from the loopback address for a moment.
+  // Require two samples, because a liveness probe briefly connects from the loopback address.
   if (answered.slice(-2).every(({ server }) => server.unknownAddresses > old.unknownAddresses)) {
     return unknown(`${pod} has clients whose address is no pod's, as behind a proxy or mesh`);
   }

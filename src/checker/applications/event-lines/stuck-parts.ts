@@ -162,8 +162,9 @@ function jobWaits({ index, jobs }: LineEvidence, worker: number): readonly JobWa
 }
 
 /**
- * A line names no queue. One that stood still shows as jobs that piled up after Redis was back, while
- * the worker took newer ones. Jobs that are scheduled or batched wait as long at other times too.
+ * A line names no queue. A queue that stood still shows as jobs that piled up after Redis was back,
+ * while the worker took newer ones. Jobs that are scheduled or batched wait as long at other times
+ * too.
  */
 function stuckQueue(
   evidence: LineEvidence,

@@ -86,7 +86,7 @@ export function findingOf(
   };
 }
 
-/** How much of the pause it had something to do, as the end of a sentence. */
+/** How much of the pause the workload had something to do, as the end of a sentence. */
 function waitText({ index, holds }: LineEvidence, outcome: WorkOutcome): string {
   const { activity, pause } = outcome;
   const { sinceUs, hold, unknown } = pause.waiting;

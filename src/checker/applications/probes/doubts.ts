@@ -134,7 +134,7 @@ function hasChanged({ baseline: { redirects } }: Measured, one: ProbeTry): boole
   return isOk(one) && redirects.length === 1 && answerText(one) !== redirects[0];
 }
 
-/** Whether a try showed that Redis was away. One that only waited through a stall does not. */
+/** Whether a try showed that Redis was away. A try that only waited through a stall does not. */
 export function hasNoticed(run: RunIndex, measured: Measured): boolean {
   const { tries, baseline, account, redis } = measured;
   const untilUs = (redis.faultOverUs ?? Infinity) + measured.periodMs * 1000;

@@ -133,7 +133,9 @@ function troubleBefore(
 /** The uids of pods, by workload. */
 type PodsByWorkload = ReadonlyMap<string, readonly string[]>;
 
-/** Of each workload that loses only some pods with a node, the others. They must still survive. */
+/**
+ * The remaining pods of each workload that loses only some with a node. These pods must survive.
+ */
 function sparedPods(
   timelines: readonly WorkloadTimeline[],
   lostNode: (pod: PodState) => boolean,

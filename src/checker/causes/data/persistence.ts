@@ -157,7 +157,7 @@ const copyElsewhere: Advice = {
   inVictim: true,
 };
 
-/** Of the ways to keep data over a restart, those that the servers lack; null when that is unknown. */
+/** Advice on the kinds of persistence that the servers lack; null if unknown. */
 export function missingPersistence({
   persistence,
   wiped,

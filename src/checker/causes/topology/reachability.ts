@@ -149,7 +149,10 @@ function announcedBuses({ fault, places, world }: CauseContext): readonly Announ
   });
 }
 
-/** The replicas that Sentinels learn of from a master. One that cannot ask its master learns of none. */
+/**
+ * The replicas that Sentinels learn of from a master. A Sentinel that cannot ask its master learns
+ * of none.
+ */
 function announcedReplicas({ views, sentinels }: WorldState): readonly Announced[] {
   const masters = [...sentinels.values()].flatMap(({ sentinel }) => sentinel?.masters ?? []);
   const servers = [...views.values()].flatMap(({ server }) => server?.replication ?? []);

@@ -17,7 +17,7 @@ export interface CounterGap {
 
 interface Placed {
   readonly index: OpIndex;
-  /** Its place in the branch, counted from 0, which its value gives. */
+  /** The position in the branch, from 0, as given by the operation's value. */
   readonly place: number;
 }
 

@@ -133,7 +133,7 @@ function changedList(
   after: readonly unknown[],
   key: string,
 ): readonly unknown[] | null {
-  // These would replace the chart's own start.
+  // New args or a new command would replace the chart's own.
   if (own.length === 0 && before.length > 0 && /^(args|command)$/.test(key)) return null;
   if (isDeepStrictEqual(before, after.slice(0, before.length)))
     return [...own, ...after.slice(before.length)];

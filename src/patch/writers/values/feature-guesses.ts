@@ -45,7 +45,7 @@ export function budgetGuesses(names: ChartNames, replicas: number | null): reado
   });
 }
 
-/** A chart's preset knows the pods' labels. One that is in force is never loosened. */
+/** A chart's preset knows the pods' labels. A preset that is in force is never loosened. */
 export function presetGuesses(names: ChartNames, { topologyKey }: SpreadGoal): readonly Guess[] {
   if (topologyKey !== 'kubernetes.io/hostname') return [];
   return valuesMatching(names, /^(soft|pod)?antiaffinity(preset|type)?$/).map(({ path, value }) => {

@@ -21,9 +21,9 @@ export type Guess = readonly Assignment[];
 
 /** A value as it is now; undefined if only a template names it. */
 export interface Known extends Assignment {
-  /** Its last key, as `plain` spells it. */
+  /** The path's last key, as `plain` spells it. */
   readonly key: string;
-  /** All its keys in that spelling, with dots. */
+  /** All the path's keys in that spelling, with dots. */
   readonly name: string;
 }
 
@@ -35,9 +35,9 @@ export interface ChartNames {
 
 /** The chart or subchart that a template belongs to. */
 export interface OwningChart {
-  /** Where its values are among those of the release. */
+  /** Where this chart's values are among those of the release. */
   readonly prefix: ValuePath;
-  /** With what its parents set. */
+  /** Includes what the parent charts set. */
   readonly defaults: JsonMap;
   /** The values that the template names, those that only other pods' templates do, and the rest. */
   readonly references: Readonly<Record<'own' | 'foreign' | 'shared', ReadonlySet<string>>>;

@@ -243,7 +243,7 @@ function candidateFor(layer: Layer, guess: Guess, object: KubeObject): Candidate
   };
 }
 
-/** Of a text or list that the file has, it shows only what is new: the rest may hold a password. */
+/** Shows only the additions to an existing text or list, because the rest may hold a password. */
 function snippetFor(layer: Layer, guess: Guess): Snippet {
   const partsOf = (value: unknown) =>
     typeof value === 'string' && /\s/.test(value) ? value.split('\n') : asList(value);

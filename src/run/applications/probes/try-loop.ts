@@ -35,7 +35,7 @@ export interface Trier {
 
 /** Tries one probe again and again, one try at a time in each pod, and records the tries. */
 export interface TryLoop {
-  /** In the order in which they ended. */
+  /** In the order in which the tries ended. */
   readonly tries: readonly ProbeTry[];
   /** The tries of each pod that is tried now. */
   readonly triesByPod: readonly (readonly ProbeTry[])[];

@@ -73,7 +73,7 @@ function trierOf(context: TopologyContext, probe: ProbePlan, index: number): Tri
   return { tryOnce };
 }
 
-/** Of an existing set-up the run watches only the servers' pods, so the others have to be listed. */
+/** In an existing set-up the run watches only the servers' pods, so other pods must be listed. */
 export async function podsOf(
   { plan, provider, recorder }: PodsContext,
   signal: AbortSignal,

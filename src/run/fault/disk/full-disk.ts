@@ -35,9 +35,9 @@ interface Watched {
 }
 
 /**
- * Sees the server through its next start once its disk has space again. One that is down waits for
- * the kubelet. One that runs is restarted, but only after it has recovered by itself and the
- * application has had its time, because the restart would hide that they do not recover.
+ * Waits for the server's next start once its disk has space again. A stopped server is left to the
+ * kubelet. A running server is restarted, but only after it has recovered by itself and the
+ * application has had its time, because the restart would hide a failure to recover.
  */
 export async function awaitNextStart(
   context: TopologyContext,
@@ -84,7 +84,7 @@ export async function awaitNextStart(
     ]);
   }
   const hasRecovered = isHealthy && (await awaitAcknowledgedLoad(context, load));
-  // The kubelet has restarted it since its writes failed.
+  // The kubelet has restarted the server since its writes failed.
   if (incarnationOf(recorder.world, target) !== injected.runIds.get(target.uid)) return;
   if (!hasRecovered) return missed('it did not recover, so the run did not restart it');
 

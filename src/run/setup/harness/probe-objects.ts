@@ -26,7 +26,10 @@ export function podIdOf({ target }: ProbePlan, index: number): string {
   return target.kind === 'url' ? 'urls' : `image-${index}`;
 }
 
-/** Whoever has it can send a probe's request anywhere. It does not reveal the observer's token. */
+/**
+ * Whoever has this token can send a probe's request anywhere. It does not reveal the observer's
+ * token.
+ */
 export function proberToken(observerToken: string): string {
   return createHmac('sha256', observerToken).update('prober').digest('hex');
 }

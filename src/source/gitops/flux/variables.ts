@@ -19,7 +19,7 @@ interface Variables {
   readonly values: ReadonlyMap<string, Variable>;
   /** Why there may be more; null when these are all. */
   readonly incomplete: string | null;
-  /** Whether it substitutes also without any variable. */
+  /** Whether Flux substitutes also without any variable. */
   readonly isAlways?: boolean;
 }
 
