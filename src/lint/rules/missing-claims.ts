@@ -16,27 +16,58 @@ function creates(object: KubeObject, claim: string): boolean {
     : claimTemplateNames(object).some((name) => claimsOf(object, name).includes(claim));
 }
 
-/** Whether Helm, Argo CD or Flux is told to leave it when a release no longer has it. */
-function isKept(object: KubeObject): boolean {
-  const marks = { ...object.metadata.labels, ...object.metadata.annotations };
-  return (
-    'helm.sh/hook' in marks ||
-    marks['helm.sh/resource-policy'] === 'keep' ||
-    marks['kustomize.toolkit.fluxcd.io/prune'] === 'disabled' ||
-    /\bPrune=false\b/.test(marks['argocd.argoproj.io/sync-options'] ?? '')
-  );
+/** The tools that are told to leave an object when a release no longer has it. Each reads only its own mark. */
+function keepersOf({ metadata }: KubeObject): readonly string[] {
+  const annotations = { ...metadata.annotations };
+  return Object.entries({
+    Helm: 'helm.sh/hook' in annotations || annotations['helm.sh/resource-policy'] === 'keep',
+    "Flux's Kustomization":
+      { ...metadata.labels, ...annotations }['kustomize.toolkit.fluxcd.io/prune'] === 'disabled',
+    'Argo CD': /\bPrune=false\b/.test(annotations['argocd.argoproj.io/sync-options'] ?? ''),
+  }).flatMap(([tool, isMarked]) => (isMarked ? tool : []));
+}
+
+interface Lack extends Pick<ReleaseProblem, 'severity'> {
+  /** A clause about the claim. */
+  readonly text: string;
 }
 
 /** What deletes a claim that `old` created; `next` is that object in the next release. */
-function deletion(claim: string, old: KubeObject, next: KubeObject | undefined): string | null {
-  if (!next && isKept(old)) return null;
-  if (old.kind === 'PersistentVolumeClaim')
-    return next ? null : 'this release no longer creates, so Helm or a sync that prunes deletes it';
+function deletion(claim: string, old: KubeObject, next: KubeObject | undefined): Lack | null {
+  if (old.kind === 'PersistentVolumeClaim') {
+    if (next) return null;
+    const keepers = keepersOf(old).join(' or ');
+    // The files do not show which tool deploys them.
+    return {
+      severity: keepers ? 'warning' : 'error',
+      text: `this release no longer creates that claim, so ${keepers ? `any tool that prunes deletes it, except ${keepers}` : 'Helm or a sync that prunes deletes it'}`,
+    };
+  }
   if (next && asMap(next.spec).replicas !== 0 && creates(next, claim)) return null;
   const when = next ? 'whenScaled' : 'whenDeleted';
-  return valueAt(next ?? old, ['spec', 'persistentVolumeClaimRetentionPolicy', when]) === 'Delete'
-    ? `Kubernetes deletes, because ${objectName(old)} has ${when}: Delete`
-    : null;
+  if (valueAt(next ?? old, ['spec', 'persistentVolumeClaimRetentionPolicy', when]) !== 'Delete')
+    return null;
+  const text = `Kubernetes deletes that claim, because ${objectName(old)} has ${when}: Delete; set Retain one release earlier`;
+  return { severity: 'error', text };
+}
+
+/** What deletes a claim that a workload of the release before has. */
+export function claimDeletion(
+  release: LintedRelease,
+  previous: LintedRelease,
+  workload: KubeObject,
+  claim: string,
+): Lack | null {
+  const [wasNear, isNear] = [
+    namespaceMatcher(previous, previous),
+    namespaceMatcher(previous, release),
+  ];
+  const creator = allObjects(previous).find((one) => wasNear(workload, one) && creates(one, claim));
+  if (!creator) return null;
+  const next = allObjects(release).find(
+    (one) => isNear(creator, one) && objectName(one) === objectName(creator),
+  );
+  return deletion(claim, creator, next);
 }
 
 export function missingClaims(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
@@ -44,20 +75,16 @@ export function missingClaims(release: LintedRelease, previous: LintedRelease): 
     namespaceMatcher(release, release),
     namespaceMatcher(release, previous),
   ];
-  const lackOf = (workload: KubeObject, claim: string): string | null => {
-    const now = allObjects(release).filter((one) => isNow(workload, one));
+  const lackOf = (workload: KubeObject, claim: string): Lack | null => {
     const before = allObjects(previous).filter((one) => wasBefore(workload, one));
     const creator = before.find((one) => creates(one, claim));
-    if (creator) {
-      const next = now.find((one) => objectName(one) === objectName(creator));
-      return deletion(claim, creator, next);
-    }
+    if (creator) return claimDeletion(release, previous, creator, claim);
     const exists =
-      now.some((one) => creates(one, claim)) ||
+      allObjects(release).some((one) => isNow(workload, one) && creates(one, claim)) ||
       before.some((one) => mountedClaims(one).includes(claim));
-    return exists
-      ? null
-      : 'this release does not create, and the one before neither created nor mounted: without it the pod stays Pending';
+    const text =
+      'this release does not create that claim, and the one before neither created nor mounted it, so the pod stays Pending';
+    return exists ? null : { severity: 'error', text };
   };
   const running = release.objects.filter(
     (one) => isWorkload(one) && asMap(one.spec).replicas !== 0,
@@ -70,8 +97,8 @@ export function missingClaims(release: LintedRelease, previous: LintedRelease): 
       const lack = lackOf(object, claim);
       if (lack === null) return [];
       const path = [...(podTemplatePath(object) ?? []), 'spec', 'volumes', at, ...field];
-      const message = `it mounts claim ${claim}, which ${lack}`;
-      return [{ origin: { object, path }, severity: 'error', message }];
+      const message = `it mounts claim ${claim}, but ${lack.text}`;
+      return [{ origin: { object, path }, severity: lack.severity, message }];
     }),
   );
 }

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { destructiveWorkloads, indexWhole } from '../../source/select/left-out.ts';
+import { allObjects, destructiveWorkloads, indexWhole } from '../../source/select/left-out.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
 import { isBatch } from '../../source/select/source-index.ts';
 import { below } from '../../source/server/pod.ts';
@@ -23,7 +23,7 @@ import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, type Subject } from '../subject.ts';
 import { oneSidedPasswords } from './changed-password.ts';
 import { blockedClients, removedServices } from './lost-access.ts';
-import { missingClaims } from './missing-claims.ts';
+import { claimDeletion, missingClaims } from './missing-claims.ts';
 import { removedSources } from './removed-sources.ts';
 import {
   lowerDurability,
@@ -69,10 +69,16 @@ function claimsLeftBehind(release: LintedRelease, previous: LintedRelease): Rele
     const isCache = policy?.startsWith('allkeys-') === true;
     const mayBeCopy = replacement === undefined && left.length < holders.length;
     const namespace = claimNamespaces(previous)(server.workload);
+    const [deletion] = unmounted(server).flatMap(
+      (claim) => claimDeletion(release, previous, server.workload, String(claim)) ?? [],
+    );
+    const fate = deletion
+      ? `. Copy the data first: ${deletion.text}`
+      : ', so the data is left behind';
     return {
       origin: { object, path: ['metadata', 'name'] },
       severity: isCache || mayBeCopy ? 'warning' : 'error',
-      message: `${name} of the release before has its data on claim ${unmounted(server).join(' or ')}${namespace ? ` in namespace ${namespace}` : ''}, which this release does not mount, so the data is left behind`,
+      message: `${name} of the release before has its data on claim ${unmounted(server).join(' or ')}${namespace ? ` in namespace ${namespace}` : ''}, which this release does not mount${fate}`,
     };
   });
 }
@@ -135,7 +141,7 @@ function addedDestruction(release: LintedRelease, previous: LintedRelease): Rele
 
 function refusedChanges(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
   const before = Map.groupBy(previous.objects, objectName);
-  const whole = [...release.objects, ...(release.leftOut ?? [])];
+  const whole = allObjects(release);
   return release.objects.flatMap((object) => {
     const to = knownNamespace(object, release);
     const old = before
@@ -274,10 +280,10 @@ export const releaseRules: readonly ReleaseRule[] = [
   {
     id: 'claim-missing',
     description: 'the next release mounts a claim that it deletes, or that neither release knows',
-    severity: 'error',
+    severity: { errorWhen: 'the claim has no mark that tells Helm, Flux or Argo CD to keep it' },
     fix: {
       summary:
-        'Correct the name, or keep the claim in the release, or protect it from deletion one release earlier (helm.sh/resource-policy: keep); if you create or keep it yourself, suppress this rule',
+        'Correct the name, or keep the claim as in docs/replace-a-chart.md; if you create it yourself, suppress this rule',
     },
     confirm: 'kubectl get persistentvolumeclaims',
     of: 'release',

@@ -125,7 +125,14 @@ describe('claim-missing', () => {
       'helm.sh/resource-policy': 'keep',
       'argocd.argoproj.io/sync-options': 'Delete=false,Prune=false',
       'kustomize.toolkit.fluxcd.io/prune': 'disabled',
-    }).map(([key, value]): Case => [key, declared({ [key]: value }), heir({}, 'files'), []]),
+    }).map(
+      ([key, value]): Case => [
+        key,
+        declared({ [key]: value }),
+        heir({}, 'files'),
+        ['warning claim-missing'],
+      ],
+    ),
     ['a claim that goes with its StatefulSet', deleting('whenDeleted'), heir(), [missing]],
     ['a claim that goes with its pod', {}, beside(deleting('whenScaled')), [missing]],
     [
@@ -135,6 +142,17 @@ describe('claim-missing', () => {
       [],
     ],
   ])('%s', check);
+
+  test.each([
+    { before: {}, fate: 'the data is left behind' },
+    { before: declared(), fate: 'Helm or a sync that prunes deletes it' },
+    { before: deleting('whenDeleted'), fate: 'Kubernetes deletes that claim' },
+  ])('claims-left-behind says that $fate', ({ before, fate }) => {
+    const { findings } = lintObjects(objectsWith({ name: 'valkey' }), {
+      previous: objectsWith(before),
+    });
+    expect(findings.find(({ id }) => id === 'claims-left-behind')?.message).toContain(fate);
+  });
 });
 
 test.each([
