@@ -19,6 +19,13 @@ const secretForms = [
   /[:=]\s*["']?(?=\S*\d)[A-Za-z\d+/]{80,}=*["']?\s*$/,
 ];
 
+/** Hides the rest of each line after its key, if the line has the form of a secret. */
+export function hideSecretForms(text: string): string {
+  return text.replaceAll(/^([ -]*(?:[\w./-]+: |rename-command \S+ )?).*$/gm, (line, key: string) =>
+    secretForms.some((form) => form.test(line)) ? `${key}${redactionMark}` : line,
+  );
+}
+
 /** Whether `redact` would change this line, or it has the form of a secret that no object renders. */
 export function isSecretLine(lines: readonly string[], index: number, redact: Redact): boolean {
   const line = lines[index] ?? '';

@@ -6,7 +6,7 @@ import { placeOf } from '../../kube/place.ts';
 import { isComparison } from '../../lint/catalogue.ts';
 import { asMap, asText, fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { redactionMark } from '../../model/text/hidden-values.ts';
+import { hideSecretsOfUrls, redactionMark } from '../../model/text/hidden-values.ts';
 import type { Place } from '../../model/verdict/fix.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { alignment } from '../../patch/alignment.ts';
@@ -54,7 +54,7 @@ export async function differencesOf(
     const isWhole = path.length === 0;
     const substitute = isWhole ? 'present' : isSecret(row) ? redactionMark : null;
     const shown = (value: unknown) =>
-      value === undefined ? null : (substitute ?? textOf(value, row));
+      value === undefined ? null : (substitute ?? displayValue(value, row));
     const isGone = isWhole && row.after === undefined;
     return {
       field: fieldText(row),
@@ -145,9 +145,9 @@ const freeTexts: readonly unknown[] = [
 const plainSetting =
   /^--[a-z-]+$|^([a-z-]+ ){0,3}((\d{1,10}[a-zA-Z]{0,2}|yes|no|true|false|"")( |$))+$/;
 
-function textOf(value: unknown, row: Row): string {
+function displayValue(value: unknown, row: Row): string {
   if (typeof value === 'object') return asText(asMap(value).name) ?? '(several values)';
-  const line = String(value).trim().replaceAll(/\s+/g, ' ') || '""';
+  const line = hideSecretsOfUrls(String(value)).trim().replaceAll(/\s+/g, ' ') || '""';
   const names = [line.replace(/^--| .*/g, ''), fieldText(row).split(' --')[1] ?? ''];
   const isSetting = plainSetting.test(line) || names.some(isCommonDirective);
   if (!isSetting && row.path.some((key) => freeTexts.includes(key))) return '(text)';

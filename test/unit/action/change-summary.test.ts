@@ -88,6 +88,19 @@ test('free text is not quoted, because it may be a secret under any name', async
   expect(summary).toContain('env.NOTIFY.value: (text) → (text)');
 });
 
+test("the query of a probe's path is hidden", async () => {
+  const probe = (word: string) =>
+    files(
+      redis.replace(
+        /( +)image:/,
+        `$1startupProbe: {httpGet: {port: 80, path: '/up?k=${word}'}}\n$&`,
+      ),
+    );
+  const { summary, log } = await pullRequest(probe('walrus'), probe('pelican'));
+  expect(log).toContain('/up?k=******');
+  expect(summary + log).not.toMatch(/walrus|pelican/);
+});
+
 test('a set-up that moves with its plan is not taken for a new one', async () => {
   const { summary } = await pullRequest(
     { 'old.yaml': redis },

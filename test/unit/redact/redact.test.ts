@@ -3,6 +3,7 @@ import type { EventBody } from '../../../src/model/event.ts';
 import { redactByPattern } from '../../../src/model/text/secret-patterns.ts';
 import { redactError, redactEvent, redactor } from '../../../src/redact/redact.ts';
 import { encodingsOf } from '../../../src/redact/secret-encodings.ts';
+import { hideSecretForms } from '../../../src/redact/secret-lines.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
 
 /** No value of a Secret leaves the process in a text, and nothing that is judged is touched. */
@@ -275,4 +276,10 @@ test('a word after a directive in a comment stays readable, and a password there
   const redact = redactor(secretsOf([map], []));
   expect(redact('a bad setting near new-Pw-72')).toBe('a bad setting near ******');
   expect(redact(conf)).not.toContain('old-Pw-71');
+});
+
+test('stored manifests hide a webhook under any name, and keep their other lines', () => {
+  const manifest = (url: string) => `image: redis:8\nenv:\n  - name: NOTIFY\n    value: ${url}\n`;
+  const webhook = 'https://hooks.example/services/T1/aB3dE5fG7hI9jK1lM3nO5pQ7';
+  expect(hideSecretForms(manifest(webhook))).toBe(manifest('******'));
 });

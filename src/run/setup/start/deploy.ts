@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import type { Target } from '../../../pod/observer/observer-protocol.ts';
+import { hideSecretForms } from '../../../redact/secret-lines.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { declaredFacts } from '../../../source/declared-facts.ts';
@@ -35,7 +36,8 @@ export async function deploy(context: RunContext): Promise<void> {
     }
     return object;
   });
-  folder.write('manifests.yaml', redact(shown.map((object) => stringify(object)).join('---\n')));
+  const text = shown.map((object) => stringify(object, { lineWidth: 0 })).join('---\n');
+  folder.write('manifests.yaml', hideSecretForms(redact(text)));
   context.recorder.record({
     kind: 'allowance',
     ...startAllowance(recoveringWorkloads(setup)),

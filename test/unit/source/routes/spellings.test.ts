@@ -278,6 +278,11 @@ test("the kubelet's variables of a Service are an address", () => {
   ]);
 });
 
+test('a padded password does not become the name of its setting', () => {
+  const routes = routesOf({ files: { 'a.conf': '"c2VzYW1lcw=@sessions:6379"' } });
+  expect(routes.map(({ setting }) => setting.label)).toEqual(['file a.conf']);
+});
+
 test('a percent-encoded password is valid', () => {
   const [route] = routesOf({ env: { URL: 'redis://:a%2Fb@sessions' } });
   expect([defectOf(route), route.login.password?.value]).toEqual([null, 'a/b']);
