@@ -327,6 +327,39 @@ describe.skipIf(lab.missing !== null)(
       );
     }
 
+    test(
+      'stops at a cut copy and at a late write, and stays in its namespace',
+      nightly,
+      async () => {
+        const { site, forward, back, follow, read, data } = await prepare(setups[0]);
+        const named = (start) => forward.find(({ title }) => title.startsWith(start));
+        const [copy, quiet] = [named('Copy'), named('Check that nothing')];
+        expect(await follow(forward.slice(0, forward.indexOf(copy)))).toEqual([]);
+
+        const cut = {
+          ...copy,
+          commands: copy.commands.replace('cat "$file"', 'head -c 99 "$file"'),
+        };
+        const refused = [
+          cut,
+          named('Delete'),
+          back[0],
+          back.find(({ title }) => title === restore),
+        ];
+        expect(await follow(refused, { goesOn: true })).toHaveLength(refused.length);
+        expect(read()).toEqual(data);
+
+        expect(await follow([copy, quiet])).toEqual([]);
+        site.ask(['DEL session']);
+        expect(await follow([named('Compare')])).toEqual([]);
+        site.ask(['SET late 1', 'SAVE']);
+        expect(await follow([quiet])).toHaveLength(1);
+
+        site.kubectl('config set-context --current --namespace default');
+        expect(await follow([named('Check who')])).toEqual([]);
+      },
+    );
+
     test('only takes a copy of each pod where no procedure fits', nightly, async () => {
       const manifest = sentinels.manifest.replace(
         'podManagementPolicy',

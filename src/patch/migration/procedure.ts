@@ -128,7 +128,7 @@ function safeCopy(server: ServerChange): readonly Step[] {
     steps.save,
     steps.copyOut(server.before),
     ...steps.checkRoom(server),
-    steps.checkQuiet,
+    steps.checkQuiet(server.before),
   ];
 }
 
@@ -169,6 +169,7 @@ function replaceServer({ servers, connect, has }: Scope): Procedure | null {
       steps.deleteServer(after, 'back'),
       steps.applyOld,
       steps.awaitServer,
+      ...(hasDataVolume(before.server) ? [steps.save, steps.keepCurrent(before)] : []),
       steps.restore(before),
       steps.compare,
       steps.resume,

@@ -41,8 +41,12 @@ export function functionLines(
     );
   const owner = '{.metadata.ownerReferences[0].kind}/{.metadata.ownerReferences[0].name}';
   return [
-    `kube() { kubectl ${namespace === null ? '' : `-n ${shellWord(namespace)} `}"$@"; }`,
-    'password=',
+    `namespace=${namespace === null ? "$(kubectl config view --minify -o jsonpath='{..namespace}')" : shellWord(namespace)}`,
+    'context=$(kubectl config current-context)',
+    '[ -n "$namespace" ] || namespace=default',
+    'kube() { kubectl --context "$context" -n "$namespace" "$@"; }',
+    'password= copy=',
+    'has_copy() { [ -n "$copy" ] && [ -s "$copy"/*.rdb ] || { echo "the variable copy names no copy"; return 1; }; }',
     'pods() {',
     '  kube get pods --field-selector status.phase=Running \\',
     String.raw`    -o jsonpath='{range .items[*]}{.metadata.name} ${owner}{"\n"}{end}' |`,
@@ -65,7 +69,7 @@ export function functionLines(
     'setting() { cli "$1" config get "$2" | sed -n 2p | grep . || echo "$3"; }',
     'count() {',
     '  cli "$1" info | awk -F "[:=,]" \'',
-    '    /^db[0-9]/ { print $1 ": " $3 - $5 " keys without an expiry" }',
+    '    /^db[0-9]+:/ { print $1 ": " $3 - $5 " keys without an expiry" }',
     '    /^number_of_functions/ { print $2 " functions" }',
     "    /^loading:0/ { loaded = 1 } END { exit 1 - loaded }'",
     '}',

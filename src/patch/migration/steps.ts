@@ -33,14 +33,14 @@ export function connect(
   const { facts } = servers[0].before;
   const where =
     namespace === null
-      ? "Your files name no namespace, so add -n to the first line unless Redis is in your context's namespace."
-      : 'Check that the context of kubectl is the right cluster.';
+      ? "Your files leave the namespace open, so set it in the first line unless Redis is in your context's namespace. "
+      : '';
   const define = step(
     'Define the helper functions',
-    `${where} The last line lists the pods. It finds none if production has other names than the tested files, as with another release name; then run fix again with those.`,
+    `${where}Check the printed context and namespace, which all later steps keep. The last line also lists the pods. It finds none if production has other names than the tested files, as with another release name; then run fix again with those.`,
     'pods found',
     ...functionLines(servers, namespace),
-    'each echo',
+    'echo "context $context, namespace $namespace" && each echo',
   );
   const ask = step(
     'Enter the password',
@@ -108,19 +108,37 @@ export const save = step(
   'each save && each shows rdb_last_bgsave_status:ok',
 );
 
+/** Succeeds only if the folder `$into` has every pod's whole snapshot. */
+function fetchLines(side: Side, folderName: string): readonly string[] {
+  return [
+    'fetch() {',
+    `  local file=${pathWord(side, 'dbfilename')}`,
+    '  cli "$1" info keyspace > "$into/$1.keyspace"',
+    '  in_pod "$1" cat "$file" > "$into/$1.rdb" && count "$1" > "$into/$1.keys" &&',
+    `    [ "$(cksum < "$into/$1.rdb")" = "$(in_pod "$1" sh -c 'cksum < "$0"' "$file")" ] ||`,
+    '    { rm -f "$into/$1.rdb"; return 1; }',
+    '}',
+    `into=$(mktemp -d "$HOME/${folderName}.XXXXXX") && each fetch && chmod a-w "$into"/* &&`,
+  ];
+}
+
 export function copyOut(side: Side): Step {
   return step(
     'Copy the data out of the cluster',
     'The copy goes into a new folder in your home, which no later step writes to. Note its path: in a new terminal, define the functions again and set the variable copy to it.',
     'copied',
-    'fetch() {',
-    `  local file=${pathWord(side, 'dbfilename')}`,
-    '  cli "$1" info keyspace > "$copy/$1.keyspace"',
-    '  in_pod "$1" cat "$file" > "$copy/$1.rdb" && count "$1" > "$copy/$1.keys" &&',
-    `    [ "$(cksum < "$copy/$1.rdb")" = "$(in_pod "$1" sh -c 'cksum < "$0"' "$file")" ]`,
-    '}',
-    'copy=$(mktemp -d "$HOME/redis-copy.XXXXXX") && each fetch && chmod a-w "$copy"/* &&',
-    '  ls -lh "$copy"/*.rdb && cat "$copy"/*.keys',
+    ...fetchLines(side, 'redis-copy'),
+    '  copy=$into && ls -lh "$copy"/*.rdb && cat "$copy"/*.keys',
+  );
+}
+
+export function keepCurrent(side: Side): Step {
+  return step(
+    'Keep what the server has now',
+    'The claim may hold writes that the copy lacks, so its data goes into a folder of its own. If this is the data that you want, go straight to "Start the writers".',
+    'kept',
+    ...fetchLines(side, 'redis-replaced'),
+    '  ls -lh "$into"/*.rdb && cat "$into"/*.keyspace',
   );
 }
 
@@ -137,12 +155,21 @@ export function checkRoom({ before, after }: ServerChange): readonly Step[] {
   ];
 }
 
-export const checkQuiet = step(
-  'Check that nothing has been written since',
-  'If this fails, a writer is still running. Stop it, and go back to the step "Save".',
-  'no write since the save',
-  'each shows rdb_changes_since_last_save:0',
-);
+/** An automatic snapshot resets the counter, but changes the file. A replica also counts expired keys. */
+export function checkQuiet(side: Side): Step {
+  return step(
+    'Check that nothing has been written since',
+    'If this fails, a writer is still running. Stop it, and go back to the step "Save".',
+    'no write since the save',
+    'quiet() {',
+    `  local file=${pathWord(side, 'dbfilename')}`,
+    '  shows "$1" role:slave && return',
+    '  shows "$1" rdb_changes_since_last_save:0 && [ -s "$copy/$1.rdb" ] &&',
+    `    [ "$(cksum < "$copy/$1.rdb")" = "$(in_pod "$1" sh -c 'cksum < "$0"' "$file")" ]`,
+    '}',
+    'each quiet',
+  );
+}
 
 /** A server without an append-only file shows the last three fields too. */
 const hasAof =
@@ -190,10 +217,10 @@ export function deleteServer(side: Side, way: Way): Step {
     'deleted',
     ...(kind === 'StatefulSet'
       ? [
-          `${orphanCommand(side, way)} &&`,
+          `has_copy && ${orphanCommand(side, way)} &&`,
           `  kube delete pod ${name}-0 --ignore-not-found ${timeout}`,
         ]
-      : [`kube delete deployment ${name} --cascade=foreground ${deleteFlags(way)}`]),
+      : [`has_copy && kube delete deployment ${name} --cascade=foreground ${deleteFlags(way)}`]),
   );
 }
 
@@ -220,7 +247,7 @@ export const applyOld: Step = {
 
 export const applyOldInPlace: Step = {
   ...applyOld,
-  text: `${applyOld.text} The servers then load the files on their claims. If those are damaged, the copy has each pod's snapshot, but no tested steps load it into several servers.`,
+  text: `${applyOld.text} If a patched pod never became ready, delete that pod now, because its StatefulSet would wait for it. The servers then load the files on their claims. If those are damaged, the copy has each pod's snapshot, but no tested steps load it into several servers.`,
 };
 
 /** Above any ordinal, so that no pod is replaced. */
@@ -276,14 +303,14 @@ export const checkEmpty = step(
   'Check that the new server is empty',
   'The next step replaces all its data. If keys are listed here, a writer has started or the volume had files. Stop any writer, and go on only if those keys may be lost.',
   'empty',
-  'each cli info keyspace && if each shows "db[0-9].*"; then false; fi',
+  'each cli info keyspace && keys=$(each count) && ! grep -q ^db <<< "$keys"',
 );
 
 export function hasDataMount({ server, facts }: Side): boolean {
   return facts.data ? mountAt(server.container, facts.data.folder) !== null : !!facts.hasClaim;
 }
 
-const requireCopy = '  [ -s "$copy"/*.rdb ] || { echo "no copy in $copy"; return 1; }';
+const requireCopy = '  has_copy || return';
 
 export function restore(side: Side): Step {
   return hasDataMount(side) ? restoreFiles(side) : restoreBySync(side);
@@ -326,9 +353,10 @@ function restoreBySync(side: Side): Step {
     'restore() {',
     requireCopy,
     `  local folder="${folderWord(side)}"`,
+    `  local modules=$(cli "$1" module list | awk 'key == "path" && /./ { print "--loadmodule", $0 } { key = $0 }')`,
     `  cat "$copy"/*.rdb | to_pod "$1" sh -c 'cat > "$0/copy.rdb"' "$folder" &&`,
     `    in_pod "$1" ${client.replace('-cli', '-server')} --bind 127.0.0.1 --port ${sparePort} --dir "$folder" --dbfilename copy.rdb \\`,
-    '      --databases "$(setting "$1" databases 16)" --save "" --daemonize yes --pidfile "$folder/copy.pid" &&',
+    '      --databases "$(setting "$1" databases 16)" --save "" --daemonize yes --pidfile "$folder/copy.pid" $modules &&',
     `    cli "$1" config set masterauth "" && cli "$1" replicaof 127.0.0.1 ${sparePort} &&`,
     '    await shows "$1" master_link_status:up',
     '  local result=$?',

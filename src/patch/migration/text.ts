@@ -9,7 +9,7 @@ export const migrationFile = 'migration.md';
 const howToFollow =
   'Paste the commands into one Bash shell, step by step. **Go on only if a step ends with its expected line.**';
 const whenToGoBack =
-  'These steps return to the old files, with the data as it was saved above. If the writers have run since, first repeat the steps from "Suspend Flux or Argo CD" to the check after the copy.';
+  '**If you have not yet deleted, held or applied anything, Redis still has its data: only start the writers again.** Otherwise these steps return to the old files, with the data as it was saved above. If the writers have run since, first repeat the steps from "Suspend Flux or Argo CD" to the check after the copy.';
 
 export function migrationMarkdown(migration: Migration): string {
   const { reasons, traps, summary, isTested, steps, wayBack } = migration;
@@ -55,6 +55,9 @@ export function migrationEntries({
   const all = [
     ...traps.map((trap) => `Know this trap: ${trap}`),
     ...steps.map(stepText),
+    ...(wayBack.length > 0
+      ? [`Only for the way back: ${whenToGoBack.replaceAll(/\*|\.$/g, '')}`]
+      : []),
     ...wayBack.map((step) => `Only for the way back: ${stepText(step)}`),
   ];
   return reasons.map((reason, index) => ({
