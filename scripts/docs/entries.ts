@@ -4,13 +4,11 @@ import { ruleLimits, warningLimits } from '../../src/cli/limits.ts';
 import { lintRules } from '../../src/lint/catalogue.ts';
 import { severityText } from '../../src/lint/severity.ts';
 
-/** Every cause, in the order in which they are tried. */
+/** Every cause, in the order in which they are tried. Its evidence is left to `explain`. */
 export function causeEntries(): string {
-  const entries = causes.map(({ id, checks, evidence, explanation, fix }) =>
+  const entries = causes.map(({ id, explanation, fix }) =>
     entry(id, explanation, {
       Fix: prose(fix.summary),
-      Evidence: prose(evidence),
-      Checks: checks.map((check) => `[\`${check}\`](reference/checks.md#${check})`).join(', '),
       ...(id in warningCatalogue && {
         'Same id': `[a warning](warnings.md#${id}), which has its own meaning`,
       }),
@@ -34,11 +32,10 @@ export function warningEntries(): string {
 
 /** Every lint rule of this version. */
 export function lintEntries(): string {
-  const entries = lintRules.map(({ id, severity, description, fix, confirm }) =>
+  const entries = lintRules.map(({ id, severity, description, fix }) =>
     entry(id, `Finds: ${description}`, {
       Severity: prose(severityText(severity)),
       Fix: prose(fix.summary),
-      'Confirm with': `\`${confirm.startsWith('--only ') ? 'suite ' : ''}${confirm}\``,
     }).concat(limitItems(ruleLimits[id])),
   );
   return `${entries.join('')}\n`;
