@@ -104,7 +104,7 @@ const mergedDir: FlagSpec = {
 const failOn: FlagSpec = {
   name: 'fail-on',
   placeholder: 'LEVEL',
-  description: 'with warning, a run that passed with warnings exits with 1',
+  description: 'lowest severity that makes the command exit with 1',
   defaultText: 'failure',
   choices: failOnLevels,
   plan: null,
@@ -149,22 +149,25 @@ const initSources = planFlags
       ? {
           ...flag,
           description: 'a file, a folder, a glob or a kustomization (repeatable)',
-          defaultText: 'what it finds',
+          defaultText: 'the set-up that init finds',
         }
       : flag,
   );
 const suiteFlags: readonly FlagSpec[] = [
   {
-    ...own('budget', 'run only the most telling faults that fit into this time'),
+    ...own('budget', 'leave out the rows that are not expected to fit into this time'),
     placeholder: 'DURATION',
   },
   {
     ...own('jobs', 'run this many rows side by side'),
     placeholder: 'N',
-    defaultText: 'on embedded, what the machine carries; otherwise 1',
+    defaultText: 'on embedded, as many as CPU and memory allow; otherwise 1',
   },
   { ...own('only', 'run only these rows (a list)'), placeholder: 'ROWS', choices: batteryIds },
-  { ...own('part', 'run one of N shares of the rows; `merge` joins them'), placeholder: 'I/N' },
+  {
+    ...own('part', 'split the rows into N parts and run part I; `merge` joins the reports'),
+    placeholder: 'I/N',
+  },
 ];
 
 const operand = (name: string, choices: readonly string[] | null = null): OperandSpec => ({
@@ -176,7 +179,7 @@ const planFile: OperandSpec = { name: 'PLAN.yaml', optional: true, choices: null
 
 export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   run: {
-    summary: 'set up, load, break, observe, and judge',
+    summary: 'deploy Redis, inject a fault under load, and check the recovery',
     operands: [planFile],
     flags: [...planFlags, base, verifyFix, failOn, json, quiet, verbose],
   },
@@ -189,7 +192,8 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
       base,
       {
         ...failOn,
-        description: 'with error, an error exits with 1; with warning, any finding does',
+        description:
+          'lowest severity of a finding that makes lint exit with 1 (failure: no finding does)',
         choices: lintFailOnLevels,
       },
       {
@@ -208,7 +212,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
       {
         ...own(
           'only',
-          'patch only the cure of failures and errors, or the findings with these ids (a list)',
+          'patch only failures and lint errors (cure), or only the findings with these ids (a list)',
         ),
         placeholder: 'cure|IDS',
       },
@@ -234,13 +238,13 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     flags: [failOn, json, quiet, verbose],
   },
   explain: {
-    summary: 'describe a fault, check, cause, warning or lint rule, with limits and fix',
+    summary: 'describe a fault, suite row, check, cause, warning or lint rule',
     operands: [operand('ID')],
     flags: [],
   },
   compare: {
     summary:
-      'compare a report or suite with another one, or with a folder of several; exit 1 when it got worse',
+      'compare a report or suite with another one, or with a folder of several; exit with 1 on a regression',
     operands: [operand('BASE'), operand('HEAD')],
     flags: [threshold, sideBySide, markdown, json, quiet],
   },
@@ -251,24 +255,27 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     flags: [mergedDir, failOn, json, quiet, verbose],
   },
   trend: {
-    summary: 'show promotion, outage, loss and verdict over the nights, and mark what moved',
+    summary: 'show promotion, outage, loss and verdict over the nights, and mark the changes',
     operands: [{ name: 'REPORT_DIR', optional: false, choices: null, repeated: true }],
     flags: [
       { ...mergedDir, description: 'folder for the page and the table', defaultText: 'trend' },
       { ...threshold, description: 'how far from its usual value a figure may be' },
       {
-        ...own('night-gap', 'runs that start less than this apart are one night'),
+        ...own('night-gap', 'maximum gap between the starts of two runs of the same night'),
         placeholder: 'DURATION',
         defaultText: '3h',
       },
-      { ...failOn, description: 'with warning, a latest night with warnings exits with 1' },
+      {
+        ...failOn,
+        description: 'lowest severity in the latest night that makes the command exit with 1',
+      },
       { ...markdown, description: 'print the result as Markdown, for a job summary' },
       json,
-      { ...quiet, description: 'print what moved, without the tables' },
+      { ...quiet, description: 'print only the changes, without the tables' },
     ],
   },
   plan: {
-    summary: 'print what would be done, with the seed, and change nothing',
+    summary: 'print the settings and objects of a run, without deploying anything',
     operands: [planFile],
     flags: [...planFlags, verifyFix, failOn, json, quiet, verbose],
   },
@@ -277,7 +284,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     operands: [],
     flags: [
       ...initSources,
-      own('all', 'write a plan for each set-up that it finds, and one workflow for all of them'),
+      own('all', 'write a plan for each set-up in the repository, and one workflow for all plans'),
       action,
       json,
     ],
@@ -310,6 +317,6 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   help: {
     summary: 'explain a command',
     operands: [{ name: 'COMMAND', optional: true, choices: commandNames }],
-    flags: [own('all', 'for run and plan, list every flag and fault')],
+    flags: [own('all', 'list every flag of run, plan, fix or suite')],
   },
 };

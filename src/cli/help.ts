@@ -19,13 +19,21 @@ const width = 100;
 type Heading = (text: string) => string;
 
 interface HelpOptions {
-  /** Whether `run` and `plan` list every flag and fault. Other commands always list every flag. */
+  /** Whether a command that has a short help lists every flag. The other commands always do. */
   readonly all?: boolean | undefined;
   readonly heading?: Heading;
 }
 
-/** What each example does, and its flags. They hold for `run` and `plan` alike. */
-export const examples: readonly (readonly [string, string])[] = [
+type Example = readonly [purpose: string, commandArguments: string];
+
+/** What the help shows of a command that has too many flags for two screens. */
+interface ShortHelp {
+  readonly examples: readonly Example[];
+  /** The flags that most users need, in the order of the help. */
+  readonly commonFlags: readonly string[];
+}
+
+const runExamples: readonly Example[] = [
   ['Delete a master of the shipped Redis Cluster, without Docker', '--provider embedded'],
   ['Test a Helm chart on kind', '--provider kind --chart charts/redis --values prod.yaml'],
   [
@@ -40,12 +48,10 @@ export const examples: readonly (readonly [string, string])[] = [
 ];
 const shortHelpExamples = 3;
 
-/** The flags that most users need, in the order of the short help. */
-export const commonFlags: readonly string[] = [
-  '--manifests',
-  '--chart',
-  '--values',
-  '--set',
+const sourceFlags = ['--manifests', '--chart', '--values', '--set'];
+const outputFlags = ['--report-dir', '--json'];
+const runFlags = [
+  ...sourceFlags,
   '--topology',
   '--provider',
   '--fault',
@@ -55,10 +61,53 @@ export const commonFlags: readonly string[] = [
   '--probe',
   '--outage-budget',
   '--loss',
-  '--base',
-  '--report-dir',
-  '--json',
 ];
+
+export const shortHelps: Readonly<Partial<Record<CommandName, ShortHelp>>> = {
+  run: { examples: runExamples, commonFlags: [...runFlags, '--base', ...outputFlags] },
+  plan: { examples: runExamples, commonFlags: [...runFlags, ...outputFlags] },
+  fix: {
+    examples: [
+      [
+        'Cure a failure, and edit your files once the patch is verified',
+        '.github/redis-chaos.yaml --only cure --write',
+      ],
+      ['Write a patch that cures and hardens a chart', '--chart charts/redis --values prod.yaml'],
+      ["Write a patch for lint's findings, without a run", '--manifests k8s/ --lint-only'],
+    ],
+    commonFlags: [
+      '--only',
+      '--write',
+      '--lint-only',
+      ...sourceFlags,
+      '--provider',
+      '--fault',
+      '--rate',
+      '--outage-budget',
+      '--loss',
+      ...outputFlags,
+    ],
+  },
+  suite: {
+    examples: [
+      ['Run two rows of the suite', '.github/redis-chaos.yaml --only plain-delete,partition'],
+      ['Also test the loss of a node and of a zone', '--manifests k8s/ --nodes 7 --zones 3'],
+      ['Run the rows that fit into ten minutes', '--manifests k8s/ --budget 10m'],
+    ],
+    commonFlags: [
+      '--only',
+      '--budget',
+      '--jobs',
+      ...sourceFlags,
+      '--provider',
+      '--nodes',
+      '--zones',
+      '--claims',
+      '--rate',
+      ...outputFlags,
+    ],
+  },
+};
 
 /** The topics of the plan's flags, in the order of the help. Any other flag is general. */
 const topics: readonly (readonly [string, object])[] = [
@@ -107,30 +156,35 @@ type Section = readonly [title: string, lines: readonly string[]];
 
 function commandHelp(name: CommandName, spec: CommandSpec, options: HelpOptions): string {
   const { all = false, heading = (text) => text } = options;
-  const takesPlan = name === 'run' || name === 'plan';
+  const shortHelp = shortHelps[name];
   const flags = spec.flags.length > 0 ? ' [FLAGS]' : '';
   const choices = spec.operands.flatMap(({ name: operand, choices: words }) =>
     words ? [`${operand}: ${words.join(', ')}`] : [],
   );
   const planSections = all ? everyPlanFlag : commonPlanFlags;
-  const sections: readonly Section[] = takesPlan
-    ? planSections(name, spec)
+  const sections: readonly Section[] = shortHelp
+    ? planSections(name, spec, shortHelp)
     : [['Flags', table(spec.flags.map((flag) => flagRow(flag)))]];
+  const wholeList = spec.flags.some(takesFault) ? 'Every flag and fault' : 'Every flag';
   return [
     `Usage: redis-k8s-chaos ${usage(name, spec)}${flags}`,
     '',
     ...wrap(`${spec.summary.charAt(0).toUpperCase()}${spec.summary.slice(1)}.`, width),
     ...choices.flatMap((line) => wrap(line, width)),
-    ...(takesPlan ? ['Flags override the plan file.'] : []),
+    ...(shortHelp ? ['Flags override the plan file.'] : []),
     ...sections.flatMap(([title, lines]) =>
       lines.length === 0 ? [] : ['', heading(`${title}:`), ...lines],
     ),
-    ...(takesPlan && !all ? ['', `Every flag and fault: redis-k8s-chaos help ${name} --all`] : []),
+    ...(shortHelp && !all ? ['', `${wholeList}: redis-k8s-chaos help ${name} --all`] : []),
     '',
   ].join('\n');
 }
 
-function commonPlanFlags(name: CommandName, spec: CommandSpec): Section[] {
+function commonPlanFlags(
+  name: CommandName,
+  spec: CommandSpec,
+  { examples, commonFlags }: ShortHelp,
+): Section[] {
   const flags = commonFlags.flatMap((flag) => spec.flags.filter((one) => `--${one.name}` === flag));
   const someFaults = 'such as process-kill, partition, rolling-restart or node-stop';
   return [
@@ -139,15 +193,16 @@ function commonPlanFlags(name: CommandName, spec: CommandSpec): Section[] {
   ];
 }
 
-function everyPlanFlag(name: CommandName, spec: CommandSpec): Section[] {
+function everyPlanFlag(name: CommandName, spec: CommandSpec, { examples }: ShortHelp): Section[] {
   const flagSections = [...topics.map(([title]) => title), generalTopic].map((title): Section => {
     const flags = spec.flags.filter((flag) => topicOf(flag) === title);
     return [title, table(flags.map((flag) => flagRow(flag)))];
   });
-  return [exampleSection(name, examples), ...flagSections, ['Faults', table(faultTable)]];
+  const faults = spec.flags.some(takesFault) ? table(faultTable) : [];
+  return [exampleSection(name, examples), ...flagSections, ['Faults', faults]];
 }
 
-function exampleSection(name: CommandName, shown: typeof examples): Section {
+function exampleSection(name: CommandName, shown: readonly Example[]): Section {
   const lines = shown.flatMap(([what, line]) => [
     `  # ${what}`,
     `  redis-k8s-chaos ${name} ${line}`,
@@ -162,13 +217,20 @@ function usage(name: string, spec: CommandSpec): string {
   return [name, ...operands].join(' ');
 }
 
+function takesFault(flag: FlagSpec): boolean {
+  return faultTable.every(([name]) => flag.choices?.includes(name));
+}
+
 /** `faults` stands in for the choices of a flag that takes any fault. */
 function flagRow(flag: FlagSpec, faults = 'one of the faults below, or none'): [string, string] {
   const value = flag.placeholder === null ? '' : ` ${flag.placeholder}`;
   const defaultText =
     flag.defaultText === null || flag.placeholder === null ? '' : ` (default: ${flag.defaultText})`;
-  const takesFault = faultTable.every(([name]) => flag.choices?.includes(name));
-  const choices = takesFault ? `: ${faults}` : flag.choices ? `: ${flag.choices.join(', ')}` : '';
+  const choices = takesFault(flag)
+    ? `: ${faults}`
+    : flag.choices
+      ? `: ${flag.choices.join(', ')}`
+      : '';
   const alias = flag.alias ? `; also ${flag.alias}` : '';
   return [`--${flag.name}${value}`, `${flag.description}${alias}${choices}${defaultText}`];
 }

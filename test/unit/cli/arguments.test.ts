@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { commandNames, commands, planFlags } from '../../../src/cli/commands.ts';
-import { commonFlags, examples, helpText } from '../../../src/cli/help.ts';
+import { helpText, shortHelps } from '../../../src/cli/help.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 
 const parse = (line: string) => parseArguments(line === '' ? [] : line.split(' '));
@@ -116,21 +116,30 @@ describe('helpText', () => {
     expect(sections.find((text) => text.startsWith(`${topic}:`))).toContain(`\n  --${flag} `);
   });
 
-  it.each(examples)('has an example that parses: %s', (_, flags) => {
-    expect(parse(`run ${flags}`).command).toBe('run');
+  const examples = Object.entries(shortHelps).flatMap(([name, help]) =>
+    help.examples.map(([, words]) => ({ name, words })),
+  );
+  it.each(examples)('has an example that parses: $name $words', ({ name, words }) => {
+    expect(parse(`${name} ${words}`).command).toBe(name);
   });
 
-  it.each(['run', 'plan'] as const)('of %s fits two screens and points to the rest', (name) => {
-    const text = helpText(name);
-    const lines = text.trimEnd().split('\n');
-    expect(lines.length).toBeLessThanOrEqual(2 * 24);
-    expect(lines.filter((line) => line.length > 100)).toEqual([]);
-    expect(text.match(/(?<=^ {2})--\S+/gm)).toEqual(
-      commonFlags.filter((flag) => name === 'run' || flag !== '--base'),
-    );
-    expect(text.match(/^ {2}redis-k8s-chaos /gm)).toHaveLength(3);
-    expect(lines.at(-1)).toContain(`help ${name} --all`);
+  it('lists the faults only for a command that takes one', () => {
+    expect(helpText('fix', { all: true })).toContain('\nFaults:\n');
+    expect(helpText('suite', { all: true })).not.toContain('\nFaults:\n');
   });
+
+  it.each(['run', 'plan', 'fix', 'suite'] as const)(
+    'of %s fits two screens and points to the rest',
+    (name) => {
+      const text = helpText(name);
+      const lines = text.trimEnd().split('\n');
+      expect(lines.length).toBeLessThanOrEqual(2 * 24);
+      expect(lines.filter((line) => line.length > 100)).toEqual([]);
+      expect(text.match(/(?<=^ {2})--\S+/gm)).toEqual(shortHelps[name]?.commonFlags);
+      expect(text.match(/^ {2}redis-k8s-chaos /gm)).toHaveLength(3);
+      expect(lines.at(-1)).toContain(`help ${name} --all`);
+    },
+  );
 
   it('names every command', () => {
     for (const name of commandNames) expect(helpText(null)).toContain(`  ${name}`);
