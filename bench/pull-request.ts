@@ -20,7 +20,7 @@ async function secondsOf(cli: string): Promise<number> {
     inputs: { plan: 'plan.yaml', base: 'base' },
   });
   for (const side of [step.dir, join(step.dir, 'base')]) {
-    cpSync(join(import.meta.dirname, '../docs/shop'), side, { recursive: true });
+    cpSync(join(import.meta.dirname, '../examples/guide/shop'), side, { recursive: true });
     mkdirSync(join(side, '.github/workflows'), { recursive: true });
     writeFileSync(join(side, '.github/workflows/redis-chaos.yml'), 'plan: plan.yaml\n');
     writeFileSync(join(side, 'plan.yaml'), 'setup: {manifests: deploy, onlyRedis: true}\n');

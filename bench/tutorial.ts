@@ -12,7 +12,7 @@ import { reportTarget } from './target.ts';
 const maxRatio = 0.7;
 const baseline = 'bc32e25b';
 const busyLoops = Number(process.argv[2] ?? 0);
-const manifests = join(import.meta.dirname, '..', 'docs', 'shop', 'deploy');
+const manifests = join(import.meta.dirname, '..', 'examples', 'guide', 'shop', 'deploy');
 
 async function secondsOf(cli: string): Promise<number> {
   // These flags are the plan that `init` writes for the sample.

@@ -36,7 +36,7 @@ export function runGit({ dir }: Workspace, page: Page, start: string): void {
 /** A copy of one of the tutorial's samples, as a Git repository. */
 export function openSample(name: 'shop' | 'queue' | 'swap'): Workspace {
   const workspace = openWorkspace();
-  cpSync(join(root, 'docs', name), workspace.dir, { recursive: true });
+  cpSync(join(root, 'examples/guide', name), workspace.dir, { recursive: true });
   runGit(workspace, 'test-your-redis', 'git init');
   return workspace;
 }

@@ -10,7 +10,7 @@ import { commitAsMain, tutorialArguments, tutorialText } from '../../support/tut
 
 /** Goal: the Action and the command give a pull request the same, right verdict. */
 
-const redis = readFileSync(join(root, 'docs/swap/redis.yaml'), 'utf8');
+const redis = readFileSync(join(root, 'examples/guide/swap/redis.yaml'), 'utf8');
 const shop = `${redis}---
 apiVersion: apps/v1
 kind: Deployment
@@ -120,7 +120,7 @@ test("the guide's rehearsal of a move keeps every write", async () => {
   using _slot = await takeRunSlot('few');
   using workspace = openWorkspace();
   const dir = join(workspace.dir, 'swap');
-  cpSync(join(root, 'docs/swap'), dir, { recursive: true });
+  cpSync(join(root, 'examples/guide/swap'), dir, { recursive: true });
   const copies = tutorialText('replace-a-chart', 'sh').match(/^cp .*/gm) ?? [];
   execFileSync('sh', ['-ec', copies.join('\n')], { cwd: dir });
   const tool = (command: string, ...more: string[]) =>

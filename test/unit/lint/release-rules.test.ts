@@ -328,7 +328,7 @@ describe('password-changed-on-one-side', () => {
 
 describe('takeover-overlaps', () => {
   const [old = '', next = ''] = ['redis', 'next'].map((name) =>
-    readFileSync(new URL(`../../../docs/swap/${name}.yaml`, import.meta.url), 'utf8'),
+    readFileSync(new URL(`../../../examples/guide/swap/${name}.yaml`, import.meta.url), 'utf8'),
   );
   const hasty = next.replace(/ +affinity:.*?app: old\n/s, '');
   test.each<Case>([

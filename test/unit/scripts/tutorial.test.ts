@@ -91,7 +91,7 @@ test("the tutorial's nightly workflow runs the same suite as its command", () =>
   });
 });
 
-const sample = readFileSync(join(root, 'docs/shop/deploy/redis.yaml'), 'utf8');
+const sample = readFileSync(join(root, 'examples/guide/shop/deploy/redis.yaml'), 'utf8');
 const renamed = (metadata = 'metadata:\n'): string =>
   sample.replace('StatefulSet\nmetadata:\n  name: redis', `StatefulSet\n${metadata}  name: cache`);
 
