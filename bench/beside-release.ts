@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Report } from '../src/model/report.ts';
 import { startTool } from '../test/support/run-tool.ts';
 
-export const lastRelease = '8d6c3605';
+export const lastRelease = '107f281d';
 export const ownCli = join(import.meta.dirname, '..', 'dist', 'cli.cjs');
 
 const runTimeoutMs = 15 * 60_000;

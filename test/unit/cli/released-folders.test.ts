@@ -28,7 +28,7 @@ const at = (...parts: string[]) => join(runner.dir, ...parts);
 const json = <T>(path: string) => JSON.parse(readFileSync(path, 'utf8')) as T;
 
 /** `suite --topology standalone --only held-delete,plain-delete`; that of 0e00f318 also skipped node-drain. */
-describe.each(['0e00f318', '8d6c3605'])('a suite folder of %s', (release) => {
+describe.each(['0e00f318', '8d6c3605', '107f281d'])('a suite folder of %s', (release) => {
   const unpack = () => unpackReleased(`${release}-suite`, at('suite'));
 
   test.each(['held-delete', 'plain-delete'])('%s keeps the verdict of each check', (row) => {

@@ -19,7 +19,7 @@ import { releasedFiles, unpackReleased } from './released-fixture.ts';
  * and of known-bad/no-persistence.yaml (`--hold none`) and hit-counter-retries.yaml; without logs,
  * manifests and page. That of 0e00f318 has `--fault partition`, and lost writes. That of bc32e25b is
  * the lock example's cure at `--rate 30`, with event lines. That of 8d6c3605 is one failover of
- * `sentinel` at `--rate 30`.
+ * `sentinel` at `--rate 30`, and that of 107f281d is the guide's shop, which fails and has a patch.
  */
 const releases = [
   ['aa341914', 0],
@@ -28,6 +28,7 @@ const releases = [
   ['0e00f318', 0],
   ['bc32e25b', 0],
   ['8d6c3605', 0],
+  ['107f281d', 1],
 ] as const;
 
 let dir: string;
@@ -159,10 +160,13 @@ describe('check', () => {
   });
 });
 
-test.each(['11f00d1b', '0e00f318', 'bc32e25b', '8d6c3605'])('the plan of %s is read', (name) => {
-  const { values } = parsePlan(releasedFiles(name)['plan.yaml'] ?? '', 'plan.yaml');
-  expect(values.rate).toBe(stored(unpack(name)).plan.load.rate);
-});
+test.each(['11f00d1b', '0e00f318', 'bc32e25b', '8d6c3605', '107f281d'])(
+  'the plan of %s is read',
+  (name) => {
+    const { values } = parsePlan(releasedFiles(name)['plan.yaml'] ?? '', 'plan.yaml');
+    expect(values.rate).toBe(stored(unpack(name)).plan.load.rate);
+  },
+);
 
 describe('compare and merge', () => {
   test('one failover is compared with the default of one, in both directions', () => {
