@@ -145,7 +145,7 @@ inputs:
     description: 'test what already runs in --namespace on your own cluster, instead of deploying it (default: false; true with assert-only on your own cluster)'
     required: false
   fault:
-    description: 'the fault to inject (master-delete: the master that owns hits): master-delete, replica-delete, proxy-delete, sentinel-delete, long-outage, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none (default: master-delete)'
+    description: 'the fault to inject (master-delete: the master of the key hits): master-delete, replica-delete, proxy-delete, sentinel-delete, long-outage, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none (default: master-delete)'
     required: false
   hold:
     description: 'whether a deleted pod is kept down until its replica is promoted, and a while longer: auto, none (default: auto)'
@@ -259,7 +259,7 @@ inputs:
     description: 'the key that your own app counts under (in a hash: ''HGET KEY FIELD''): its master is the fault''s target (default: the one that grows with the hits)'
     required: false
   outage-budget:
-    description: 'longest time without an acknowledged write (default: the prediction''s upper end + 3s)'
+    description: 'longest time without an acknowledged write (default: the longest predicted outage + 3s)'
     required: false
   green-within:
     description: 'how long the set-up may take to become healthy, at the start and after each fault (default: 60s and what the pods'' probes allow)'

@@ -105,7 +105,8 @@ jobs:
           COMMIT: ${{ github.sha }}
         run: |
           gh release view "$TAG" >/dev/null 2>&1 ||
-            gh release create "$TAG" redis-k8s-chaos-*.tgz --verify-tag --generate-notes
+            gh release create "$TAG" redis-k8s-chaos-*.tgz --verify-tag --generate-notes \
+              --notes "Read the warnings in [the changelog](https://github.com/$GH_REPO/blob/$TAG/CHANGELOG.md) before you upgrade."
           major="${TAG%%.*}"
           [ "$(gh api "repos/$GH_REPO/git/ref/tags/$major" --jq .object.sha)" != "$COMMIT" ] || exit 0
           gh api --method PATCH "repos/$GH_REPO/git/refs/tags/$major" -f sha="$COMMIT" -F force=true ||

@@ -15,6 +15,7 @@ import {
   type FlagSpec,
   type Shell,
 } from './commands.ts';
+import { shortHelps } from './help.ts';
 import type { TrendInvocation } from './trend-command.ts';
 
 interface Output {
@@ -156,7 +157,7 @@ function flagOf(command: CommandName, spec: CommandSpec, label: string): FlagSpe
     names,
     '--',
   );
-  const help = `redis-k8s-chaos help ${command}${command === 'run' || command === 'plan' ? ' --all' : ''}`;
+  const help = `redis-k8s-chaos help ${command}${command in shortHelps ? ' --all' : ''}`;
   throw new UsageError(`unknown flag ${label}${hint} (${help} lists them)`);
 }
 

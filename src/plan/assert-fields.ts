@@ -9,7 +9,7 @@ export const assertFields = {
     flag: 'outage-budget',
     placeholder: 'DURATION',
     codec: duration(),
-    defaultText: "the prediction's upper end + 3s",
+    defaultText: 'the longest predicted outage + 3s',
     description: 'longest time without an acknowledged write',
     of: (plan) => plan.assert.outageBudgetMs,
   }),

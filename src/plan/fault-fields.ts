@@ -26,7 +26,7 @@ export const faultFields = {
     placeholder: 'NAME',
     codec: choice(faultNames),
     defaultText: defaultFault,
-    description: `the fault to inject (${defaultFault}: the master that owns hits)`,
+    description: `the fault to inject (${defaultFault}: the master of the key hits)`,
     // A plan file that spelled the default out would accept the loss of an existing set-up's data.
     of: ({ faults, setup }) =>
       setup.existing && faults.name === defaultFault && !faults.named ? null : faults.name,

@@ -579,7 +579,7 @@ const entries = {
       "no upgraded server or Sentinel keeps a base's setting that a fresh install changes",
     failure: 'A changed setting did not reach the running servers',
     breaks: 'structure',
-    appliesTo: "in the Action's upgrade from `base`",
+    appliesTo: "in the required check's upgrade",
     passNeeds: 'nothing', // the servers told their settings
     canFail: true,
     aboutData: null,
@@ -595,7 +595,7 @@ const entries = {
       "a plain client's only Service leads to no replica, if it led only to the master in the base",
     failure: "The change put replicas behind a client's only Service",
     breaks: 'structure',
-    appliesTo: "in the Action's upgrade from `base`",
+    appliesTo: "in the required check's upgrade",
     passNeeds: 'nothing', // the Service listed the master
     canFail: true,
     aboutData: null,

@@ -54,8 +54,11 @@ export function settingsOf(index: SourceIndex, container: Container, mention: Re
       ...text,
       // The name of a file such as redis.yaml stands for the outermost key.
       name: name !== '' && redisFile.test(label) && !redisWord.test(name) ? `redis.${name}` : name,
-      // The padding of a base64 password, as in `cGFzcw=@kv:6379`, makes the password look like a key.
-      label: name === '' || value?.startsWith('@') ? label : `${name} in ${label}`,
+      // In `pass=word@kv:6379`, the start of the password looks like a key.
+      label:
+        name === '' || (value?.includes('@') && !value.includes('://'))
+          ? label
+          : `${name} in ${label}`,
       value: value === null ? null : withVariables(value, variables),
       origin: linesBelow(origin, line),
       within: { text: label, line },
