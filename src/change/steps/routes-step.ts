@@ -1,6 +1,7 @@
 /** Compares the clients' routes on fresh installs of both sides of a pull request. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { routeResults, routeText, triedClients } from '../../checker/applications/routes.ts';
 import { compareRoutes, needsBaseRoutes } from '../../checker/compare-routes.ts';
 import { shortened } from '../../checker/evidence.ts';
@@ -89,6 +90,30 @@ async function installHead({ plan, runner, state }: RunningContext): Promise<rea
   return events;
 }
 
+/**
+ * The user has agreed to the head's cluster and commands, and not to those of an older plan.
+ * @throws UsageError for a base that needs more
+ */
+function confinedTo({ provider, setup }: Plan, base: Plan): Plan {
+  const hasOwnCommand = base.setup.steps?.some(
+    ({ command }) =>
+      command && !setup.steps?.some((one) => isDeepStrictEqual(one.command, command)),
+  );
+  if (hasOwnCommand) throw new UsageError('its plan has a command that this plan lacks');
+  if (base.setup.existing) throw new UsageError('its plan is about an existing set-up');
+  const { name, kubeconfig, podPatch } = provider;
+  return {
+    ...base,
+    provider: {
+      ...provider,
+      ...(name !== 'kubeconfig' && { namespace: base.provider.namespace }),
+      // The base is installed from its own folder.
+      kubeconfig: kubeconfig && resolve(kubeconfig),
+      ...(podPatch && { podPatch: resolve(podPatch) }),
+    },
+  };
+}
+
 /** A base that cannot start must not block its repair. */
 async function installBase(
   { base, plan, defaultProvider, runner, state }: RunningContext,
@@ -97,9 +122,9 @@ async function installBase(
   runner.say("installing the base, because a client's route does not write");
   const reportDir = resolve(plan.reportDir, 'routes-of-base');
   try {
-    const events = await inBase(base, async () =>
-      install({ ...(await planFrom(null, baseSettings, defaultProvider)), reportDir }, runner),
-    );
+    const own = await inBase(base, () => planFrom(null, baseSettings, defaultProvider));
+    const confined = { ...confinedTo(plan, own), reportDir };
+    const events = await inBase(base, () => install(confined, runner));
     if (events.some(({ kind }) => kind === 'broken') && !triedClients(events))
       state.skipped(stage, `the base did not become healthy; see ${reportDir}`);
     return events;

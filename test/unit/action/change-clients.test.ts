@@ -86,3 +86,24 @@ test('a new tag of the app installs nothing', async () => {
   const { runs, installs } = await pullRequest(shop(6379), app(6379, 'web:2'));
   expect([runs, installs]).toEqual([[], []]);
 });
+
+test("the base is installed where the head's plan says", async () => {
+  const on = (provider: string) => ({
+    'plan.yaml': `${shop(6379)['plan.yaml']}provider: {${provider}}`,
+  });
+  const { installs } = await pullRequest(
+    { ...shop(6379), ...on('name: kubeconfig, allowContext: old') },
+    { ...tuned, ...on('name: kind') },
+    { events: [tried([client(['replica'])])] },
+  );
+  expect(installs).toMatchObject([{ provider: { name: 'kind', allowContext: null } }]);
+});
+
+test('the summary says what the tries of routes could not judge', async () => {
+  const { summary } = await pullRequest(
+    shop(6379),
+    { 'deploy/web.yaml': app(6379)['deploy/web.yaml'].replace('6379/0', '6379/3') },
+    { installs: [[tried([client([{ login: 'limited' }])])]] },
+  );
+  expect(summary).toMatch(/not judged.*whether its ACL user may write/i);
+});

@@ -31,6 +31,8 @@ interface Options {
   readonly failure?: Error;
   /** The events of the installs that only try routes, in order. */
   readonly installs?: readonly (readonly RunEvent[])[];
+  /** The events of the other runs. */
+  readonly events?: readonly RunEvent[];
 }
 
 /** Does the step on shallow checkouts of two commits, and records its runs in place of making them. */
@@ -64,7 +66,12 @@ export async function pullRequest(before: Files, changes: Files, options: Option
   const runs: Plan[] = [];
   const installs: Plan[] = [];
   const run = async (one: Plan, kind: RunKind) => {
-    const ran = { report: reportOf(), failure: null, reportDir: one.reportDir, events: () => [] };
+    const ran = {
+      report: reportOf(),
+      failure: null,
+      reportDir: one.reportDir,
+      events: () => options.events ?? [],
+    };
     if (kind === 'control') return ran;
     if (kind === 'routes') {
       const none: RunEvent[] = [{ atUs: 0, kind: 'routes', faultId: null, clients: [] }];
