@@ -278,8 +278,10 @@ test('a word after a directive in a comment stays readable, and a password there
   expect(redact(conf)).not.toContain('old-Pw-71');
 });
 
-test('stored manifests hide a webhook under any name, and keep their other lines', () => {
-  const manifest = (url: string) => `image: redis:8\nenv:\n  - name: NOTIFY\n    value: ${url}\n`;
-  const webhook = 'https://hooks.example/services/T1/aB3dE5fG7hI9jK1lM3nO5pQ7';
-  expect(hideSecretForms(manifest(webhook))).toBe(manifest('******'));
+test.each([
+  'https://hooks.example/services/T1/aB3dE5fG7hI9jK1lM3nO5pQ7',
+  'login backup aB3dE5fG7hI9jK1lM3nO5pQ7 && redis-server',
+])('stored manifests hide %s under any name, and keep their other lines', (value) => {
+  const manifest = (text: string) => `image: redis:8\nenv:\n  - name: NOTIFY\n    value: ${text}\n`;
+  expect(hideSecretForms(manifest(value))).toBe(manifest('******'));
 });
