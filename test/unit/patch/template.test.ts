@@ -127,6 +127,20 @@ describe.skipIf(!hasHelm)('the own template', () => {
     expect(render('isOff=true').trim()).toBe('');
   });
 
+  test.each(['--hz 10', '--databases 10 --hz 10'])(
+    'an empty action after %s stays a word of its own',
+    async (flags) => {
+      const command = `command: [sh, -c, 'exec redis-server --cluster-enabled yes ${flags} {{ .Values.flags }}']`;
+      const { render } = await patched(
+        template.replace(/command:.*?default 10 }}/s, command),
+        'full-coverage-required',
+      );
+      expect(render('flags=--port 7000')).toMatch(
+        /--hz 10 +(--cluster-require-full-coverage no +)?--port 7000[ ']/,
+      );
+    },
+  );
+
   const helpers = `{{- define "outer" }}{{ include "inner" . }}{{ end }}
 {{- define "inner" -}}
 {{- with .Values.affinity }}

@@ -60,7 +60,11 @@ function withActions(
     const span = (whole = '') =>
       whole.slice(from, whole.trimEnd().length - (literals.at(-1)?.length ?? 0));
     const around = text.split(span(output[at]));
-    if (around.length !== 2) return null;
+    if (around.length !== 2 || output[at]?.split(span(output[at])).length !== 2) return null;
+    // With other values, an action that is empty here would run into a new word.
+    const [next] = /^[^\s'"]/.exec(around[1] ?? '') ?? [];
+    if (next !== undefined && /\s$/.test(span(output[at])) && next !== literals.at(-1)?.[0])
+      return null;
     text = around.join(span(line.text));
   }
   return added.length === 0 ? [] : text.split('\n');
