@@ -40,11 +40,23 @@ export function routingIn(
   return routing;
 }
 
-/** Whether a variable that may work replaces a host's key in a file, as most frameworks allow. */
+/**
+ * Whether another route may replace this one: the Sentinels' port on the same host, or a variable
+ * in place of a host's key in a file, as most frameworks allow.
+ */
 export function isOverridden(
-  { setting, container, scheme, addresses }: Route,
+  { setting, container, scheme, addresses, related }: Route,
   { routes }: Client,
 ): boolean {
+  const asksSentinelsInstead = routes.some(
+    (one) =>
+      one.related === related &&
+      one.setting !== setting &&
+      one.mode === 'sentinel' &&
+      one.isCertain &&
+      one.addresses.some(({ reached, defect }) => !defect && reached.length > 0),
+  );
+  if (asksSentinelsInstead) return true;
   if (setting.kind !== 'file' || scheme !== '' || addresses[0]?.portSetting === setting)
     return false;
   return routes.some(

@@ -7,7 +7,7 @@ import { compareRoutes, needsBaseRoutes } from '../../checker/compare-routes.ts'
 import { shortened } from '../../checker/evidence.ts';
 import { brokenRoutes, mixedRoutes, needlessPasswords } from '../../checker/warnings/routes.ts';
 import { ignoreLine, reasonPlaceholder } from '../../kube/ignore-annotation.ts';
-import { loginDoubt, stateOf } from '../../model/application/routes.ts';
+import { stateOf, unjudgedPart } from '../../model/application/routes.ts';
 import { ImageGoneError, UsageError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -77,7 +77,7 @@ async function installHead({ plan, runner, state }: RunningContext): Promise<rea
     routes.flatMap((route) => {
       if (!route.counts) return [];
       if (stateOf(route) === 'unknown') return routeText(workload, route);
-      const doubt = loginDoubt(route);
+      const doubt = unjudgedPart(route);
       return doubt ? `${workload}: ${doubt}` : [];
     }),
   );

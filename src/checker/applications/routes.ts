@@ -1,11 +1,11 @@
 /** `routes-kept`: a client fails if it loses what its routes could do before the first fault. */
 import {
-  loginDoubt,
   type RouteResult,
   rankOf,
   stateOf,
   type TriedClient,
   type TriedRoute,
+  unjudgedPart,
   works,
 } from '../../model/application/routes.ts';
 import { workloadNameOf } from '../../model/application/workload.ts';
@@ -101,7 +101,7 @@ function exemptionOf({
     const why = route.counts ? route.text : 'the app may not use it';
     return { type: 'route-unknown', reason: `${route.name}: ${why}` };
   }
-  const doubt = result === 'kept' && loginDoubt(route);
+  const doubt = result === 'kept' && unjudgedPart(route);
   return doubt ? { type: 'route-login', reason: `only ${doubt}` } : null;
 }
 

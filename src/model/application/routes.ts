@@ -27,6 +27,8 @@ export interface RouteTry {
    * ACL user may not run the try's write, which says nothing about the app's own commands.
    */
   readonly login?: 'assumed' | 'needless' | 'limited';
+  /** The settings name no master, so the Sentinels were asked for the one that they monitor. */
+  readonly isMasterAssumed?: true;
 }
 
 export interface TriedRoute extends RouteTry {
@@ -69,10 +71,15 @@ export function stateOf({ outcome }: Pick<RouteTry, 'outcome'>): RouteState {
   return stateOfOutcome[outcome];
 }
 
-/** What a working route leaves open about its login; null when the try has decided that too. */
-export function loginDoubt({ login }: RouteTry): string | null {
-  if (login === 'assumed') return 'its login, which the manifests do not show';
-  return login === 'limited' ? 'whether its ACL user may write, since Redis denies it DEL' : null;
+/** What the try of a working route leaves open; null when that is nothing. */
+export function unjudgedPart({ login, isMasterAssumed }: RouteTry): string | null {
+  const parts = [
+    login === 'assumed' && 'its login, which the manifests do not show',
+    login === 'limited' && 'whether its ACL user may write, since Redis denies it DEL',
+    isMasterAssumed &&
+      'whether it asks the Sentinels for this master, which its settings do not name',
+  ];
+  return parts.filter(Boolean).join(', and ') || null;
 }
 
 export function rankOf(route: RouteTry): number {

@@ -115,7 +115,11 @@ async function trySentinel(
   // The observer's port of that pod has TLS if the set-up has.
   const direct = { ...dial, listener: 'data', tls: true } as const;
   const tried = await tryServers(context, direct, view.address, [pod]);
-  return login.isAssumed ? { login: 'assumed', ...tried } : tried;
+  return {
+    ...(login.isAssumed && { login: 'assumed' }),
+    ...(master === null && { isMasterAssumed: true }),
+    ...tried,
+  };
 }
 
 /** @param pods the servers behind the address; without any, the reply alone decides */

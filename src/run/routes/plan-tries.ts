@@ -95,7 +95,14 @@ function dialOf(
 
   const loginOf = (login: Login, ownUser: string | null, own: string | null): DialLogin => {
     const user = login.user?.value;
-    const held = own !== null && !login.password && holdsPassword(index, route, own) ? own : null;
+    // The Sentinels' password does not show that the client sends one to the servers, nor the reverse.
+    const isUnassigned = [route.login, route.sentinelLogin].every(
+      ({ password }) => password?.value !== own,
+    );
+    const held =
+      own !== null && !login.password && isUnassigned && holdsPassword(index, route, own)
+        ? own
+        : null;
     const password = login.password?.value ?? held;
     // Production's password cannot be held against a made-up one.
     const isMadeUp =

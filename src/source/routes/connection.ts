@@ -98,8 +98,10 @@ type Parts = Pick<Route, 'masterName' | 'login' | 'sentinelLogin' | 'database' |
 /** Frameworks keep the master's name under options of their own, such as a broker's. */
 function onlyMasterName(address: Setting, all: readonly Setting[]): readonly Setting[] {
   const named = all.filter(({ name }) => partOfName(name) === 'masterName');
-  const isAkin = ({ name }: Setting): boolean =>
-    redisWord.test(name) || readName(name).words[0] === readName(address.name).words[0];
+  const isAkin = ({ name, kind, within }: Setting): boolean =>
+    redisWord.test(name) ||
+    (kind === 'variable' && within !== undefined) ||
+    readName(name).words[0] === readName(address.name).words[0];
   return new Set(named.map(({ value }) => value)).size === 1 ? named.filter(isAkin) : [];
 }
 

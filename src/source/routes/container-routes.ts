@@ -122,7 +122,12 @@ function routesAt<S extends Server>(
     );
     const isPlainUrl =
       scheme !== '' &&
-      !settings.some((one) => isOfSentinel(one) || partOfName(one.name) === 'masterName') &&
+      !settings.some(
+        (one) =>
+          isOfSentinel(one) ||
+          partOfName(one.name) === 'masterName' ||
+          one.value?.toLowerCase() === 'sentinel',
+      ) &&
       !connection.masterName;
     const own = sharesHost && portSetting === sentinelsPort ? sentinelsPort : setting;
     const unknown = unknownOf(reading, container, addresses);

@@ -42,12 +42,13 @@ export function settingsOf(index: SourceIndex, container: Container, mention: Re
     origin,
   }));
   const nested = [...variables.values()].filter(
-    ({ value }) => value !== null && holdsKeys.test(value) && mention.test(value),
+    ({ value }) =>
+      value !== null && holdsKeys.test(value) && (mention.test(value) || /master/i.test(value)),
   );
   const keys = [...commands, ...files, ...nested].flatMap((text): Setting[] => {
     const { kind, label, origin } = text;
     const whole = text.value ?? '';
-    if (!mention.test(whole) || isEncrypted(origin.object)) return [];
+    if ((kind !== 'variable' && !mention.test(whole)) || isEncrypted(origin.object)) return [];
     const isProgram = kind === 'command' || programFile.test(label);
     return (isProgram ? keysIn(whole, true) : keysOfFile(whole)).map(({ name, value, line }) => ({
       isInherited: false,

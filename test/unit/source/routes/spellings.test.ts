@@ -20,7 +20,14 @@ interface App {
 
 function sourceOf(
   app: App,
-  { name = 'sessions', port = 6379, apps = ['web'], admits = '', ports = [] } = {},
+  {
+    name = 'sessions',
+    port = 6379,
+    apps = ['web'],
+    admits = '',
+    ports = [],
+    anyPorts = [6379, 26379],
+  } = {},
 ) {
   const object = (kind, named, rest, apiVersion = 'v1') => ({
     apiVersion,
@@ -52,7 +59,10 @@ function sourceOf(
         { name: 'sentinel', image: 'redis:8', command: ['redis-sentinel', '/tmp/s.conf'] },
       ],
     }),
-    service('any', [{ port: 6379 }, { port: 26379 }]),
+    service(
+      'any',
+      anyPorts.map((one) => ({ port: one })),
+    ),
     service(name, [{ port, targetPort: 6379 }]),
     object('ConfigMap', 'shared', { data: app.envFrom }),
     object('ConfigMap', 'files', { data: app.files }),
@@ -229,6 +239,7 @@ test.each([
   { env: { URL: 'sentinel://any:26379;sentinel://any:26379' }, modes: ['sentinel'] },
   { env: { SENTINEL_URLS: 'redis://any:26379' }, modes: ['sentinel'] },
   { env: { NODES: '[{"host":"any","port":26379}]' }, modes: ['sentinel'] },
+  { env: { URL: 'redis://any:26379', CLIENT_TYPE: 'sentinel' }, modes: ['sentinel'] },
   { env: { URL: 'redis://any:26379' }, modes: ['plain'] },
 ])('$env has the modes $modes', ({ env, modes }) => {
   expect(routesOf({ env }).map(({ mode }) => mode)).toEqual(modes);
@@ -328,4 +339,36 @@ test.each<App>([
   const own = { user: null, password: 'sesame', sentinelPassword: null, tls: false, madeUp: [] };
   const [{ routes }] = planTries(routingOfSetup(source), { ...own, ...source });
   expect(routes.map(({ counts }) => counts)).toEqual([true, false]);
+});
+
+test("a master's name is found in a variable of options", () => {
+  const env = { BROKER_URL: 'sentinel://any:26379', TRANSPORT_OPTIONS: '{"master_name":"main"}' };
+  expect(routesOf({ env })).toMatchObject([{ masterName: { value: 'main' } }]);
+});
+
+test.each([
+  { isOn: 'true', severity: 'warning' },
+  { isOn: 'false', severity: 'error' },
+])(
+  "dropping the servers' port gives the severity $severity if Sentinel is $isOn",
+  ({ isOn, severity }) => {
+    const env = {
+      KV_HOST: 'any',
+      KV_PORT: '6379',
+      KV_SENTINEL_PORT: '26379',
+      KV_SENTINEL_ENABLED: isOn,
+    };
+    expect(changeOf(sourceOf({ env }), sourceOf({ env }, { anyPorts: [26379] }))[0]).toBe(
+      `${severity} service-removed`,
+    );
+  },
+);
+
+test("the Sentinels' password does not count as that of the servers", () => {
+  const source = sourceOf({
+    env: { KV_SENTINEL_NODES: 'any:26379', KV_SENTINEL_PASSWORD: 'sesame' },
+  });
+  const own = { user: null, password: 'sesame', sentinelPassword: null, tls: false, madeUp: [] };
+  const [{ routes }] = planTries(routingOfSetup(source), { ...own, ...source });
+  expect(routes[0].tries).toMatchObject([{ login: { isAssumed: true } }]);
 });
