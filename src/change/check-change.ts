@@ -3,7 +3,7 @@ import { UsageError } from '../model/errors.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import { hasUpgrade } from '../source/upgrade/upgraded-plan.ts';
-import { haveRoutesChanged } from './compare/changed-routes.ts';
+import { testForRoutes } from './compare/changed-routes.ts';
 import { type Comparison, compareWithBase } from './compare/compare-with-base.ts';
 import { atChangedValue, differencesOf } from './compare/differences.ts';
 import { secondRedis } from './compare/second-redis.ts';
@@ -37,8 +37,7 @@ export async function checkChange(
   const state = new ChangeState();
   const context = { ...request, plan, state, signal };
   const comparison = await compareWithBase(context);
-  const { whyRun, weakened = [], renderings } = comparison;
-  if (whyRun !== null) runner?.say(`testing, because ${whyRun}`);
+  const { weakened = [], renderings } = comparison;
   if (weakened.length > 0) {
     // This blocks nothing, because a required check would then forbid any such change to the plan.
     const text = `this change is judged by its own plan, which may allow more than the base's: ${weakened.join('; ')}`;
@@ -47,11 +46,17 @@ export async function checkChange(
   const linted = await lintChange(context, comparison, runner === null);
   const { head, base } = linted?.sides ?? {};
   const differences = head && base && renderings ? await differencesOf(base, head, renderings) : [];
-  const hasNewRoutes =
-    head && base && !plan.faults.assertOnly ? haveRoutesChanged(head, base, plan.setup) : false;
+  const forRoutes =
+    head && base && !plan.faults.assertOnly ? testForRoutes(head, base, plan.setup) : null;
+  const hasNewRoutes = forRoutes !== null;
+  const whyRun =
+    comparison.whyRun ??
+    (forRoutes === 'failover' ? "a client's new address must follow a failover" : null);
+  if (whyRun !== null) runner?.say(`testing, because ${whyRun}`);
   const block =
     (linted && (await gateLint(linted, context))) ??
-    (runner && (await runStages({ ...context, runner }, comparison, linted, hasNewRoutes))) ??
+    (runner &&
+      (await runStages({ ...context, runner }, { ...comparison, whyRun }, linted, hasNewRoutes))) ??
     gateGaps(context);
   return {
     verdict: state.verdict,

@@ -46,6 +46,15 @@ export function routeChanges(
     if (best && stateOf(best) === 'writes') return change('kept');
     const unobserved = [...has, ...had].find(({ outcome }) => outcome === 'unobserved');
     if (unobserved) return change('unobserved', unobserved);
+    const isNew = isFresh && !old && before.length > 0 && reason === undefined;
+    if (
+      isNew &&
+      best &&
+      !workload.startsWith('Job/') &&
+      !working.includes(workload) &&
+      has.every(isSurelyRefused)
+    )
+      return change('lost');
     if (!was || !best || !hasFallen(was, best))
       return change(best && works(best) ? 'kept' : 'unjudged');
 
@@ -77,6 +86,11 @@ export function routeChanges(
 
 function counted(client: TriedClient | undefined): readonly TriedRoute[] {
   return client?.routes.filter(({ counts }) => counts) ?? [];
+}
+
+/** A password in a repository may be a sample, and an inherited address may be unused. */
+function isSurelyRefused({ outcome, login, key }: TriedRoute): boolean {
+  return outcome === 'refused' && login !== 'refused' && key === undefined;
 }
 
 function hasFallen(was: TriedRoute | undefined, now: TriedRoute): boolean {

@@ -2,23 +2,56 @@ import { isDeepStrictEqual } from 'node:util';
 import type { SetupPlan } from '../../model/plan.ts';
 import { secretEntries } from '../../source/login/secret.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
-import { type Client, counterpartOf, defectOf, type Login } from '../../source/routes/route.ts';
+import {
+  type Client,
+  counterpartOf,
+  defectOf,
+  type Login,
+  mayOnlyWait,
+  type Route,
+} from '../../source/routes/route.ts';
 import { routingAround } from '../../source/routes/routing.ts';
+import { serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 
-/** Whether a client that can be tried would send something else than in the base, or elsewhere. */
-export function haveRoutesChanged(head: Source, base: Source, setup: SetupPlan): boolean {
+/**
+ * What it takes to test the change of the clients' routes. An install shows whether a route works,
+ * but only a failover shows whether a new address follows the master.
+ */
+export function testForRoutes(
+  head: Source,
+  base: Source,
+  setup: SetupPlan,
+): 'install' | 'failover' | null {
   const clientsOf = (source: Source): readonly Client[] => {
     const { redis } = serverWorkloads(source.objects, setup.selector, [], setup);
     return routingAround({ ...source, redis, namespace: source.chart?.release.namespace }).clients;
   };
   const before = clientsOf(base);
-  return clientsOf(head)
-    .filter(({ routes }) => routes.some((one) => one.isCertain && !one.unknown && !defectOf(one)))
-    .some((client) => {
+  const changed = clientsOf(head)
+    .filter(({ routes }) => routes.some(canBeTried))
+    .filter((client) => {
       const old = counterpartOf(client, before);
       return !old || !isDeepStrictEqual(digestOf(client, head), digestOf(old, base));
     });
+  if (changed.length === 0) return null;
+  const known = before.flatMap(plainAddresses);
+  const isNew = changed.flatMap(plainAddresses).some((address) => !known.includes(address));
+  return isNew && serversOf(head.objects).some(({ kind }) => kind === 'sentinel')
+    ? 'failover'
+    : 'install';
+}
+
+function canBeTried(route: Route): boolean {
+  return route.isCertain && !route.unknown && !defectOf(route);
+}
+
+function plainAddresses({ role, routes }: Client): readonly string[] {
+  return routes
+    .filter((one) => role === 'app' && one.mode === 'plain' && canBeTried(one) && !mayOnlyWait(one))
+    .flatMap(({ addresses }) =>
+      addresses.map(({ service, pod, port }) => [service?.metadata.name, pod, port].join()),
+    );
 }
 
 function digestOf({ routes }: Client, { objects }: Source): ReadonlySet<string> {

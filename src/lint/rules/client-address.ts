@@ -5,7 +5,7 @@ import { isHeadless, podPortOf, portNumber, portsOf } from '../../kube/service-p
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { didYouMean } from '../../model/text/suggestion.ts';
 import { selects } from '../../source/parts/redis-service.ts';
-import { clusterDomain } from '../../source/routes/hosts.ts';
+import { clusterDomain, hasEmptyHost } from '../../source/routes/hosts.ts';
 import type { Address, Route } from '../../source/routes/route.ts';
 import { variablesOf } from '../../source/select/pod-texts.ts';
 import { redisWord } from '../../source/select/source-index.ts';
@@ -79,6 +79,17 @@ function missingPod({ pod, service, behind }: Address): string | null {
 
 function unknownHost(target: Target): ClientProblem | null {
   const { host, pod, service, setting, defect } = target;
+  if (hasEmptyHost(setting)) {
+    // Charts blank the settings of a mode that is no longer in use.
+    const hasOther = target.client.routes.some(
+      (one) => one.container === target.container && one.isCertain && !hasEmptyHost(one.setting),
+    );
+    return problemOf(
+      target,
+      target.isCertain && !hasOther,
+      'led to this Redis, and now has an empty host',
+    );
+  }
   if (target.unknown && target.before?.unknown === null) {
     return problemOf(
       target,
@@ -256,7 +267,7 @@ export const clientAddressRules: readonly ClientRule[] = [
     description: "a client's address of Redis names a Service or a pod that the manifests lack",
     severity: {
       errorWhen:
-        "the client's only address is a pod name that the StatefulSet does not give, or a local name that a change brings in place of Redis's",
+        "the client's only address is a pod name that the StatefulSet does not give, or a local or empty name that a change brings in place of Redis's",
     },
     fix: { summary: 'Correct the host; if it is created elsewhere, suppress this rule' },
     confirm: 'kubectl get services,endpointslices',

@@ -215,7 +215,14 @@ function noPassword(target: Target): ClientProblem | null {
   const { reached, related, setting, container, index, isCertain } = target;
   if (!isCertain || mayOnlyWait(target)) return null;
   const isOfRedis = (name: string) => /redis|valkey/i.test(name) && namesPassword(name);
-  const server = reached.find((one) =>
+  // A Sentinel's client also logs in to the master.
+  const masters =
+    target.mode === 'sentinel' && target.before?.login.password
+      ? target.release.servers.filter(({ sentinels }) =>
+          reached.some((one) => sentinels.includes(one)),
+        )
+      : [];
+  const server = [...masters, ...reached].find((one) =>
     one.setting('requirepass').state === 'hidden'
       ? [...variablesOf(index, one.container).keys()].some(isOfRedis)
       : wordsOf(one, 'requirepass').some((word) => word !== ''),

@@ -26,7 +26,7 @@ export interface RouteTry {
    * `assumed`: the run's own login stood in. `needless`: the server has no password. `limited`: the
    * ACL user may not run the try's write, which says nothing about the app's own commands.
    */
-  readonly login?: 'assumed' | 'needless' | 'limited';
+  readonly login?: 'assumed' | 'needless' | 'limited' | 'refused';
   /** The settings name no master, so the Sentinels were asked for the one that they monitor. */
   readonly isMasterAssumed?: true;
 }

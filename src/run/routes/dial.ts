@@ -188,7 +188,11 @@ async function send(
     else if (name === 'DEL' && deniedCommand.test(message)) login ??= 'limited';
     else if (message.startsWith('ERR max number')) return { outcome: 'server-error', text };
     else if (name === 'AUTH' || word === 'NOAUTH')
-      return { outcome: isAssumed || words.length === 0 ? 'unread' : 'refused', text };
+      return {
+        outcome: isAssumed || words.length === 0 ? 'unread' : 'refused',
+        text,
+        login: 'refused',
+      };
     else if (name === 'SELECT' && word === 'ERR') return { outcome: 'refused', text };
   }
   const reply = replies.at(-1);

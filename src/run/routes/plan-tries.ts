@@ -4,6 +4,7 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
 import type { RouteTry, TriedClient, TriedRoute } from '../../model/application/routes.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isTurnedOff } from '../../source/routes/connection.ts';
 import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
 import { mayOnlyWait } from '../../source/routes/route.ts';
 import { holdsPassword } from '../../source/routes/routing.ts';
@@ -34,7 +35,9 @@ export function planTries(routing: Routing, deployed: Deployed): readonly Planne
       isDeployed: deployed.objects.includes(workload),
       isTool: role === 'tool',
       ...(reason && { reason }),
-      routes: routes.map((route) => planRoute(routing, deployed, route, routes)),
+      routes: routes
+        .filter(({ setting, related }) => !isTurnedOff(setting, related))
+        .map((route) => planRoute(routing, deployed, route, routes)),
     };
   });
 }

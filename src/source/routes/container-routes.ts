@@ -16,7 +16,13 @@ import {
   relatedTo,
 } from './connection.ts';
 import { assumedPort, blockedMaster, follow, locate, type Network } from './follow.ts';
-import { addressesIn, isHostOf, type WrittenAddress, type WrittenHost } from './hosts.ts';
+import {
+  addressesIn,
+  hasEmptyHost,
+  isHostOf,
+  type WrittenAddress,
+  type WrittenHost,
+} from './hosts.ts';
 import { type Address, type Defect, isSameSetting, type Route, type Setting } from './route.ts';
 import { settingsOf } from './settings.ts';
 
@@ -44,6 +50,8 @@ const hiddenAddress: WrittenAddress = {
   userInfo: '',
   options: '',
 };
+/** For a setting that had a host in the base, so that lint has an address to report. */
+const lostAddress: WrittenAddress = { ...hiddenAddress, hosts: [{ host: '', port: redisPort }] };
 
 export function containerRoutes<S extends Server>(
   reading: Reading<S>,
@@ -63,8 +71,10 @@ export function containerRoutes<S extends Server>(
     if (name.includes('scrape_configs') || !(before || mention.test(`${name} ${value}`))) return [];
     const isNamed = (part === 'address' && redisWord.test(name)) || before?.isCertain === true;
     const found = addressesIn(setting);
-    const isHidden = !within && found.length === 0 && value !== '';
-    return (isHidden ? [hiddenAddress] : found)
+    const hasLostHost =
+      found.length === 0 && before?.isCertain === true && before.unknown === null && !within;
+    const isHidden = hasLostHost || (!within && found.length === 0 && value !== '');
+    return (isHidden ? [hasLostHost ? lostAddress : hiddenAddress] : found)
       .flatMap((written) => {
         const isRedisUrl = redisWord.test(written.scheme);
         if (!isRedisUrl && !['', 'tcp', 'tls'].includes(written.scheme)) return [];
@@ -130,9 +140,9 @@ function routesAt<S extends Server>(
       ) &&
       !connection.masterName;
     const own = sharesHost && portSetting === sentinelsPort ? sentinelsPort : setting;
-    const unknown = unknownOf(reading, container, addresses);
+    const unknown = unknownOf(reading, found, addresses);
     const onward =
-      reachesSentinels && connection.masterName
+      reachesSentinels && (connection.masterName || isForSentinels)
         ? blockedMaster(reading.network, container.origin.object)
         : null;
     return {
@@ -228,7 +238,7 @@ function urlDefect({ unexpanded }: Setting, { scheme, userInfo }: WrittenAddress
 
 function unknownOf<S extends Server>(
   { network }: Reading<S>,
-  { pod }: Container,
+  { container: { pod }, setting }: Pick<Route, 'container' | 'setting'>,
   addresses: readonly Address[],
 ): Route['unknown'] {
   const isFollowed = ({ service, port, defect }: Address): boolean =>
@@ -239,7 +249,8 @@ function unknownOf<S extends Server>(
     reason,
     mayBeThisRedis,
   });
-  if (!first) return unknown('the manifests do not show its value', true);
+  if (first && hasEmptyHost(setting)) return unknown('its host is empty', false);
+  if (!first?.host) return unknown('the manifests do not show its value', true);
   const { host, port, service } = first;
   const mayHaveSidecar = [...asList(pod.containers), ...asList(pod.initContainers)].length > 1;
   if (/[^a-z\d.-]/.test(host) || Number.isNaN(port))

@@ -73,6 +73,11 @@ export function addressesIn({
   return mayBeHost ? [{ ...whole, scheme: '', isCertain }] : [];
 }
 
+/** As a template renders an address whose host is an unset value. */
+export function hasEmptyHost({ value }: Pick<Setting, 'value'>): boolean {
+  return value !== null && /^(\w+:\/\/(\S*@)?)?(:\d*)?(\/\d*)?$/.test(value.trim());
+}
+
 function partsOf(text: string): Omit<WrittenAddress, 'scheme' | 'isCertain'> | null {
   const {
     userInfo = '',

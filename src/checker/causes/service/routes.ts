@@ -28,7 +28,7 @@ export const routeCauses = [
     matches: lostBy('refused'),
     fix: {
       summary:
-        "Correct the setting that the reply names, and declare the client's user and password in the configuration of every server",
+        "Correct the port, database or master name that the reply points to; for a refused login, declare the client's user and password in the configuration of every server",
       at: [],
     },
   },

@@ -112,3 +112,15 @@ test.each([
 ])('a pull request with %s', (_, base, head, fails) => {
   expect(compareRoutes([tried([base])], [tried([head])]).finding?.verdict === 'fail').toBe(fails);
 });
+
+test.each([
+  { refusal: 'its database', route: {}, verdict: 'fail' },
+  { refusal: 'its password', route: { login: 'refused' }, verdict: 'pass' },
+  { refusal: 'an inherited address', route: { key: 'URL' }, verdict: 'pass' },
+])('a new client gives $verdict if Redis refuses $refusal', ({ route, verdict }) => {
+  const [web, added] = [
+    client(['master']),
+    client([{ outcome: 'refused', ...route }], { workload: 'Pod/new' }),
+  ];
+  expect(compareRoutes([tried([web])], [tried([web, added])]).finding?.verdict).toBe(verdict);
+});

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { testForRoutes } from '../../../../src/change/compare/changed-routes.ts';
 import { leftOutClients } from '../../../../src/init/plan/clients.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { comparisonContext, lintObjects } from '../../../../src/lint/findings.ts';
@@ -323,13 +324,16 @@ test.each([
   expect(changeOf(base, head)).toEqual([`${severity} client-password-wrong`]);
 });
 
-test("a Sentinel's client also needs a policy for the master", () => {
-  const env = { CELERY_BROKER_URL: 'sentinel://any:26379', CELERY_OPTIONS_MASTER_NAME: 'main' };
-  const under = (...ports) =>
-    sourceOf({ env }, { admits: 'web', ports: ports.map((port) => ({ port })) });
-  expect(changeOf(sourceOf({ env }), under(26379))).toEqual(['error policy-blocks-client']);
-  expect(changeOf(sourceOf({ env }), under(26379, 6379))).toEqual([]);
-});
+test.each([{ CELERY_OPTIONS_MASTER_NAME: 'main' }, {}])(
+  "a Sentinel's client with %j also needs a policy for the master",
+  (name) => {
+    const env = { CELERY_BROKER_URL: 'sentinel://any:26379', ...name };
+    const under = (...ports) =>
+      sourceOf({ env }, { admits: 'web', ports: ports.map((port) => ({ port })) });
+    expect(changeOf(sourceOf({ env }), under(26379))).toEqual(['error policy-blocks-client']);
+    expect(changeOf(sourceOf({ env }), under(26379, 6379))).toEqual([]);
+  },
+);
 
 test.each<App>([
   { env: { URL: url }, args: ['wait-for', 'sessions:6379', '--', 'serve'] },
@@ -371,4 +375,44 @@ test("the Sentinels' password does not count as that of the servers", () => {
   const own = { user: null, password: 'sesame', sentinelPassword: null, tls: false, madeUp: [] };
   const [{ routes }] = planTries(routingOfSetup(source), { ...own, ...source });
   expect(routes[0].tries).toMatchObject([{ login: { isAssumed: true } }]);
+});
+
+test.each([
+  { env: { BROKER: '' }, severity: 'error' },
+  { env: { BROKER: 'redis://:sesame@:6379/2' }, severity: 'error' },
+  { env: { BROKER: '', QUEUE: url }, severity: 'warning' },
+  { env: { BROKER: 'redis://sessions:%!d(float64=6379)' }, severity: 'warning' },
+])('an address that becomes $env gives the severity $severity', ({ env, severity }) => {
+  expect(changeOf(sourceOf(spellings['a URL']), sourceOf({ env }))).toEqual([
+    `${severity} client-host-unknown`,
+  ]);
+});
+
+describe("a change to a Sentinel's client", () => {
+  const env = { REDIS_SENTINELS: 'any:26379', REDIS_PASSWORD: 'sesame' };
+
+  test.each([
+    { head: env, needed: null },
+    { head: { ...env, REDIS_DB: '2' }, needed: 'install' },
+    { head: { REDIS_HOST: 'sessions' }, needed: 'failover' },
+  ])('to $head needs the test $needed', ({ head, needed }) => {
+    expect(testForRoutes(sourceOf({ env: head }), sourceOf({ env }), { selector: null })).toBe(
+      needed,
+    );
+  });
+
+  test("is stopped if it empties the servers' password", () => {
+    expect(changeOf(sourceOf({ env }), sourceOf({ env: { ...env, REDIS_PASSWORD: '' } }))).toEqual([
+      'error client-password-wrong',
+    ]);
+  });
+
+  test('that turns Sentinel off leaves only the other route to try', () => {
+    const source = sourceOf({
+      env: { ...env, REDIS_SENTINEL_ENABLED: 'false', REDIS_HOST: 'any' },
+    });
+    const own = { user: null, password: 'sesame', sentinelPassword: null, tls: false, madeUp: [] };
+    const [{ routes }] = planTries(routingOfSetup(source), { ...own, ...source });
+    expect(routes.map(({ name }) => name)).toEqual(['variable REDIS_HOST']);
+  });
 });
