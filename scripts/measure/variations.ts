@@ -1,7 +1,7 @@
 /**
  * `npm run measure -- variations [SEED...] [--seed N] [--runs N] [--jobs N] [--provider NAME]...
  * [--balanced] [--cli FILE] [--keep DIR] [--shrink] [--list]` runs generated set-ups whose verdict is known.
- * `--balanced` skips seeds, so that half of the runs are healthy and half are broken.
+ * `--balanced` skips seeds, so that half of the runs are broken, and half have Sentinels or a cluster.
  * With both providers each seed runs on each, and must have that verdict on both.
  * Exit 1 after a disagreement, or when more than 5 % of the runs prove nothing.
  */

@@ -1,7 +1,7 @@
 /** Draws a variation from a seed, and shrinks one. */
 import { hash } from 'node:crypto';
 import { type Random, seededRandom } from '../../../src/platform/random.ts';
-import { type Base, bases, type Design, plainDesign } from './bases.ts';
+import { type Base, bases, canFailOver, type Design, plainDesign } from './bases.ts';
 import { changes } from './changes.ts';
 
 export interface Variation {
@@ -30,13 +30,17 @@ export function drawVariation(seed: number): Variation {
   return { seed, base, row, changes: drawn };
 }
 
-/** The first seeds from `first` on, of which half draw a broken set-up. */
+/** The first seeds from `first` on, of which half draw a broken set-up, and half of each a Sentinel or a cluster. */
 export function balancedSeeds(first: number, count: number): number[] {
-  const wanted = { broken: count >> 1, healthy: count - (count >> 1) };
+  const halves = (whole: number): number[] => [whole >> 1, whole - (whole >> 1)];
+  const wanted = halves(count).flatMap(halves);
   const seeds: number[] = [];
   for (let seed = first; seeds.length < count; seed++) {
-    if (wanted[drawVariation(seed).base.failingCheck ? 'broken' : 'healthy']-- > 0)
-      seeds.push(seed);
+    const drawn = drawVariation(seed);
+    const group = (drawn.base.failingCheck ? 0 : 2) + Number(canFailOver(designOf(drawn)));
+    const left = wanted[group] ?? 0;
+    wanted[group] = left - 1;
+    if (left > 0) seeds.push(seed);
   }
   return seeds;
 }

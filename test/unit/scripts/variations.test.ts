@@ -16,8 +16,11 @@ test('the seeds of the quick tier draw every base and every change', () => {
 });
 
 test('balanced seeds draw as many broken set-ups as healthy ones', () => {
-  const isBroken = balancedSeeds(500, 20).map((seed) => 'failingCheck' in drawVariation(seed).base);
-  expect([isBroken.length, isBroken.filter(Boolean).length]).toEqual([20, 10]);
+  const groups = Map.groupBy(
+    balancedSeeds(500, 20).map(drawVariation),
+    ({ base }) => `${'failingCheck' in base} ${/^(sentinel|cluster)/.test(base.name)}`,
+  );
+  expect([...groups.values()].map(({ length }) => length)).toEqual([5, 5, 5, 5]);
 });
 
 test('a disagreement shrinks to its change within eight runs', async () => {
