@@ -117,6 +117,25 @@ export const promotionCauses = [
     narrow: withoutLookups,
   },
   {
+    id: 'promotion-refused',
+    checks,
+    evidence: 'Sentinels promoted nothing, and a replica counted EXECABORT',
+    explanation:
+      'A replica aborted transactions. A Sentinel promotes with one that has SLAVEOF, CONFIG REWRITE and CLIENT KILL, so one of these is probably renamed or denied',
+    matches: (_, { fault, topologyVariant, diagnosis }) =>
+      topologyVariant === 'withSentinels' &&
+      diagnosis.errors.some(
+        ({ name, pods }) =>
+          name === 'EXECABORT' &&
+          pods.some((pod) => !fault?.targets.some((one) => one.pod === pod)),
+      ),
+    fix: {
+      summary:
+        "Remove the rename-command of these commands, and allow them to the Sentinels' user; restrict your apps with an ACL user instead",
+      at: atSetting('rename-command'),
+    },
+  },
+  {
     id: 'sentinel-tilt-stale-replica',
     checks: ['replication-restored'],
     evidence:

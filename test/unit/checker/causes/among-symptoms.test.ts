@@ -208,6 +208,21 @@ test('a missing promotion names TILT only with its symptom', () => {
   expect(causeFor('promotion', [])).not.toBe('sentinel-tilt');
 });
 
+test.each([
+  ['EXECABORT', true],
+  ['NOREPLICAS', false],
+])("whether a replica's %s explains a missing promotion is %s", (name, explains) => {
+  const diagnosis = {
+    exits: [],
+    blocked: [],
+    syncs: [],
+    addresses: [],
+    errors: [{ name, count: 5, pods: ['replica'] }],
+  };
+  const cause = causeFor('promotion', [], { diagnosis, topologyVariant: 'withSentinels' });
+  expect(cause === 'promotion-refused').toBe(explains);
+});
+
 test('after TILT, Sentinels that found no good replica are named as such', () => {
   const tilt: Symptom[] = [{ kind: 'tilt', sentinel: 's' }];
   const logging = (text: string) => ({
