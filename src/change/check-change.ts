@@ -51,7 +51,7 @@ export async function checkChange(
   const hasNewRoutes = forRoutes !== null;
   const whyRun =
     comparison.whyRun ??
-    (forRoutes === 'failover' ? "a client's new address must follow a failover" : null);
+    (forRoutes === 'run' ? "a client's new address must follow a failover" : null);
   if (whyRun !== null) runner?.say(`testing, because ${whyRun}`);
   const block =
     (linted && (await gateLint(linted, context))) ??

@@ -22,7 +22,7 @@ export function testForRoutes(
   head: Source,
   base: Source,
   setup: SetupPlan,
-): 'install' | 'failover' | null {
+): 'install' | 'run' | null {
   const clientsOf = (source: Source): readonly Client[] => {
     const { redis } = serverWorkloads(source.objects, setup.selector, [], setup);
     return routingAround({ ...source, redis, namespace: source.chart?.release.namespace }).clients;
@@ -38,7 +38,7 @@ export function testForRoutes(
   const known = before.flatMap(plainAddresses);
   const isNew = changed.flatMap(plainAddresses).some((address) => !known.includes(address));
   return isNew && serversOf(head.objects).some(({ kind }) => kind === 'sentinel')
-    ? 'failover'
+    ? 'run'
     : 'install';
 }
 

@@ -28,7 +28,12 @@ export interface Dial {
   readonly listener: 'data' | 'sentinel' | null;
   readonly login: DialLogin;
   /** Null for a plain client. */
-  readonly sentinel: { readonly master: string | null; readonly login: DialLogin } | null;
+  readonly sentinel: {
+    readonly master: string | null;
+    readonly login: DialLogin;
+    /** The Sentinels' namespace, if the client looks short names up in another. */
+    readonly remoteNamespace: string | null;
+  } | null;
   readonly database: number;
   /** True: as the observer connects. False: without TLS. Null: whichever the port speaks. */
   readonly tls: boolean | null;
@@ -92,7 +97,7 @@ async function tryAddress(
 async function trySentinel(
   context: DialContext,
   dial: Dial,
-  { master, login }: NonNullable<Dial['sentinel']>,
+  { master, login, remoteNamespace }: NonNullable<Dial['sentinel']>,
   address: string,
 ): Promise<RouteTry> {
   const { world } = context;
@@ -106,6 +111,17 @@ async function trySentinel(
     return { outcome: 'refused', text: 'the Sentinels monitor no master of that name' };
   // An announced address may lie outside the run, so the login goes to the pod itself.
   const host = String(reply.reply[0]);
+  const [, second, third] = host.split('.');
+  // SERVICE.NAMESPACE resolves everywhere, and POD.SERVICE does not.
+  if (
+    remoteNamespace &&
+    second !== remoteNamespace &&
+    !third &&
+    world.endpoints.has(second ?? host)
+  ) {
+    const text = `the Sentinels announce ${host}, which does not resolve in the client's namespace`;
+    return { outcome: 'unreachable', text };
+  }
   const masters = livePods(world).filter((one) => roleOf(world, one) === 'master');
   const pod =
     livePods(world).find(({ name, ips }) => ips.includes(host) || host.split('.')[0] === name) ??
@@ -147,6 +163,8 @@ async function tryServers(
       return { outcome: 'server-error', text };
     if (!isCluster && servers.length === 0) return { outcome: 'unread', text };
   }
+  if (isCluster && dial.listener === 'data' && (await isDeniedSlots(context, dial, address)))
+    return { outcome: 'refused', text: 'its ACL user may not ask the cluster for its slots' };
   const leads = `Service ${dial.service} leads to`;
   if (replicas.length > 0) {
     const isMixed = replicas.length < servers.length;
@@ -157,6 +175,17 @@ async function tryServers(
   return silent
     ? { outcome: 'unobserved', text: `${silent.name} did not tell its role` }
     : { ...note, outcome: 'master', text: `${leads} ${isCluster ? 'the cluster' : 'the master'}` };
+}
+
+/** Libraries differ in how they ask for the slots, but none works without an answer. */
+async function isDeniedSlots(context: DialContext, dial: Dial, address: string): Promise<boolean> {
+  if (dial.login.isAssumed || dial.login.words.length < 2) return false;
+  for (const question of ['SLOTS', 'NODES', 'SHARDS']) {
+    const sent = await send(context, dial, address, ['CLUSTER', question]);
+    if ('outcome' in sent || sent.reply.ok || !deniedCommand.test(sent.reply.error.message))
+      return false;
+  }
+  return true;
 }
 
 /** Gives Redis's reply to the command, or else what ended the try before it. */

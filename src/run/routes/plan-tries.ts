@@ -3,6 +3,7 @@ import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
 import type { RouteTry, TriedClient, TriedRoute } from '../../model/application/routes.ts';
+import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isTurnedOff } from '../../source/routes/connection.ts';
 import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
@@ -79,7 +80,7 @@ function dialOf(
   { index, services }: Routing,
   deployed: Deployed,
   route: Route,
-  { service, pod, port, proxy, reached, defect }: Address,
+  { host, service, pod, port, proxy, reached, defect }: Address,
 ): Dial | RouteTry {
   // Whether a selector finds pods shows in the Service's endpoints.
   if (defect && defect.kind !== 'selector') return { outcome: 'defect', text: defect.text };
@@ -128,7 +129,12 @@ function dialOf(
     return { words, isAssumed: own !== null || login.password !== null };
   };
   const forSentinels = loginOf(route.sentinelLogin, null, deployed.sentinelPassword);
+  const { origin, pod: podSpec } = route.container;
+  const named = host.split('.')[pod === null ? 1 : 2] ?? null;
+  const isRemote =
+    (origin.object.metadata.namespace || named) !== named && !asMap(podSpec.dnsConfig).searches;
   const sentinel = {
+    remoteNamespace: isRemote ? named : null,
     master: route.masterName?.value ?? null,
     login: forSentinels.isAssumed ? { ...forSentinels, words: [] } : forSentinels,
   };

@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([...servers.values()].map((one) => one.dispose())));
 
-const manifests = (url: string) => `
+const manifests = (url: string, namespace: string) => `
 {apiVersion: v1, kind: Pod, metadata: {name: kv-0, labels: {app: kv}}, spec: {containers: [{name: redis, image: 'redis:8'}]}}
 ---
 {apiVersion: v1, kind: Service, metadata: {name: kv}, spec: {selector: {app: kv}, ports: [{port: 6379}]}}
@@ -34,11 +34,14 @@ const manifests = (url: string) => `
 ---
 {apiVersion: v1, kind: Service, metadata: {name: manual}, spec: {ports: [{port: 6379}]}}
 ---
-{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: web, image: 'web:1', env: [{name: REDIS_URL, value: '${url}'}]}]}}
+{apiVersion: v1, kind: Pod, metadata: {name: web, namespace: ${namespace}}, spec: {containers: [{name: web, image: 'web:1', env: [{name: REDIS_URL, value: '${url}'}]}]}}
 `;
 
 interface Options extends Partial<Deployed> {
   readonly server?: keyof typeof argsOf;
+  readonly isCluster?: boolean;
+  /** Of the client. */
+  readonly namespace?: string;
   readonly role?: string;
   readonly endpoints?: readonly string[];
   /** The master's host in the reply of a Sentinel. */
@@ -47,7 +50,7 @@ interface Options extends Partial<Deployed> {
 
 async function tryUrl(url: string, options: Options = {}) {
   const { server = 'closed', role = 'master', endpoints = ['10.0.0.1'], announced } = options;
-  const objects = parseManifests(manifests(url), 'all.yaml');
+  const objects = parseManifests(manifests(url, options.namespace ?? 'default'), 'all.yaml');
   const own = { user: null, password, sentinelPassword: null, tls: false, madeUp: [] };
   const routing = routingAround({ objects, redis: objects.slice(0, 1) });
   const tries = planTries(routing, { ...own, objects, ...options })[0]?.routes[0]?.tries ?? [];
@@ -67,7 +70,7 @@ async function tryUrl(url: string, options: Options = {}) {
       return await ask(local, argvs, loginsOf({}));
     },
   };
-  const context = { observer, world, runId: 'r0', isCluster: false };
+  const context = { observer, world, runId: 'r0', isCluster: options.isCluster ?? false };
   const results = await Promise.all(
     tries.map((one) => ('outcome' in one ? one : tryDial(context, one))),
   );
@@ -85,6 +88,15 @@ test.each<[string, Options, RegExp]>([
   ['redis://:wrong-Zq81@kv', { madeUp: [password] }, /^master assumed/],
   ['redis://app:own-Zq81@kv', {}, /^master own/],
   ['redis://reader:own-Zq81@kv', { server: 'limited' }, /^master limited/],
+  ['redis://reader:own-Zq81@kv', { server: 'limited', isCluster: true }, /^refused .*slots/],
+  ['redis://app:own-Zq81@kv', { isCluster: true }, /^master own/],
+  [
+    'sentinel://kv.default:6379',
+    { announced: 'kv-0.kv', namespace: 'shop' },
+    /^unreachable .*resolve/,
+  ],
+  ['sentinel://kv.default:6379', { announced: 'kv-0.kv.default', namespace: 'shop' }, /^master/],
+  ['sentinel://kv.default:6379', { announced: 'kv-0.kv' }, /^master/],
   ['rediss://kv', {}, /^refused .*without TLS/],
   ['redis://kv', { role: 'slave' }, /^replica assumed/],
   ['redis://kv', { endpoints: [] }, /^unreachable .*no ready endpoint/],

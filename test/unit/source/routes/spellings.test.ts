@@ -394,7 +394,7 @@ describe("a change to a Sentinel's client", () => {
   test.each([
     { head: env, needed: null },
     { head: { ...env, REDIS_DB: '2' }, needed: 'install' },
-    { head: { REDIS_HOST: 'sessions' }, needed: 'failover' },
+    { head: { REDIS_HOST: 'sessions' }, needed: 'run' },
   ])('to $head needs the test $needed', ({ head, needed }) => {
     expect(testForRoutes(sourceOf({ env: head }), sourceOf({ env }), { selector: null })).toBe(
       needed,
