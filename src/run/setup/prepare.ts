@@ -16,6 +16,7 @@ import {
   type OpenQuestions,
 } from '../../source/login/credentials.ts';
 import { requireReferences } from '../../source/login/secret-references.ts';
+import { addressedNamespace } from '../../source/parts/addressed-namespace.ts';
 import { withMountedCa } from '../../source/parts/mounted-tls.ts';
 import { operatorsIn } from '../../source/parts/operators.ts';
 import { withPartLabel } from '../../source/parts/part.ts';
@@ -155,11 +156,6 @@ async function prepareOne(
   const { objects: userObjects, remarks } = shipped
     ? shippedExposure(source.objects, plan.provider)
     : { ...source, objects: completed?.objects ?? source.objects };
-  const namespace =
-    plan.provider.namespace ??
-    namespaceOf(userObjects) ??
-    source.chart?.release.namespace ??
-    where.namespace;
   const app = appUnderLoad(plan, userObjects);
   const operators = [
     ...operatorsIn(userObjects, plan.faults.operator ?? null),
@@ -167,6 +163,19 @@ async function prepareOne(
   ];
   const servers = serverWorkloads(userObjects, setup.selector, operators, setup);
   const { redis, sentinels, partIn } = servers;
+  const named =
+    plan.provider.namespace ?? namespaceOf(userObjects) ?? source.chart?.release.namespace;
+  const addressed =
+    shipped || existing ? null : addressedNamespace(userObjects, [...redis, ...sentinels]);
+  // On a cluster that outlives the run, that namespace may be in use.
+  const isDisposable = where.clusterScoped === 'allow' && !plan.provider.reuseCluster;
+  const namespace = named ?? (isDisposable ? addressed : null) ?? where.namespace;
+  const namespaceRemark =
+    addressed === null || addressed === (named ?? where.namespace)
+      ? []
+      : [
+          `the servers call each other in namespace ${addressed}, ${addressed === namespace ? 'so the run works there' : `but the run works in ${namespace}`}; --namespace chooses another`,
+        ];
   if (redis.length === 0) {
     refuseUnsupported([...userObjects, ...(source.leftOut ?? [])]);
     throw noServersError(setup, existing ? namespace : null);
@@ -324,6 +333,7 @@ async function prepareOne(
       ...(hasImageProbe && { probeRedisMode: connection.REDIS_MODE }),
       remarks: [
         ...remarks,
+        ...namespaceRemark,
         ...used.map(({ image, to }) => `image ${image} runs as ${to}`),
         ...app.remarks,
         ...unsupportedRemarks(userObjects, redis),
