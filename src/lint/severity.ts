@@ -30,7 +30,7 @@ export function severityText(severity: Severity | Pick<ConditionalSeverity, 'err
 
 /** Any text will do as a password or as the name of a file. */
 const needsRealValue =
-  /^(cluster-announce-(ip|.*port)|(tls-)?port|bind|maxmemory|dir|sentinel monitor)$/;
+  /^(cluster-announce-(ip|hostname|.*port)|(tls-)?port|bind|maxmemory|dir|sentinel monitor)$/;
 
 export const whenValueIsUnusable: ConditionalSeverity = {
   errorWhen: 'the directive needs an address, a number or a folder',

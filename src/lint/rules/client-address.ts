@@ -116,8 +116,8 @@ function unknownHost(target: Target): ClientProblem | null {
     );
     if (!isLocal || setting.kind !== 'variable' || container.pod.hostAliases || hasService)
       return null;
-    if (index.named(client.workload, 'Service', name).some(({ spec }) => asMap(spec).externalName))
-      return null;
+    const named = index.named(client.workload, 'Service', name);
+    if (named.length > 1 || named.some(({ spec }) => asMap(spec).externalName)) return null;
   }
   // An operator's Services are in no manifest.
   if (index.objects.some((one) => isCustomResource(one) && redisWord.test(one.kind))) return null;

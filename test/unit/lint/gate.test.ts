@@ -88,6 +88,11 @@ test.each([
 
 test.each<[string, Parts, Parts]>([
   ['persistence-off', { conf: ['save ""'] }, { conf: ['save ""', 'maxmemory-policy allkeys-lru'] }],
+  [
+    'variable-not-expanded',
+    { conf: ['cluster-announce-hostname $(NAME).redis'] },
+    { conf: ['requirepass $(PASSWORD)'] },
+  ],
   ['variable-not-expanded', { conf: ['port $(PORT)'] }, { conf: ['requirepass $(PASSWORD)'] }],
   [
     'quorum-needs-every-sentinel',

@@ -212,7 +212,9 @@ export async function awaitFirstPolls(context: ObservedContext): Promise<void> {
       );
       const waiting = [
         ...unanswered.map(
-          ({ name, uid }) => `${name}: ${recorder.world.views.get(uid)?.error ?? 'no answer yet'}`,
+          // Protected mode answers with a whole page.
+          ({ name, uid }) =>
+            `${name}: ${recorder.world.views.get(uid)?.error?.split('. ')[0] ?? 'no answer yet'}`,
         ),
         // Sentinels need not answer yet: their presence is enough to detect the topology.
         ...sentinelServers(context)
