@@ -170,7 +170,7 @@ async function prepareOne(
   // On a cluster that outlives the run, that namespace may be in use.
   const isDisposable = where.clusterScoped === 'allow' && !plan.provider.reuseCluster;
   const namespace = named ?? (isDisposable ? addressed : null) ?? where.namespace;
-  const namespaceRemark =
+  const namespaceRemarks =
     addressed === null || addressed === (named ?? where.namespace)
       ? []
       : [
@@ -333,7 +333,7 @@ async function prepareOne(
       ...(hasImageProbe && { probeRedisMode: connection.REDIS_MODE }),
       remarks: [
         ...remarks,
-        ...namespaceRemark,
+        ...namespaceRemarks.map((text) => ({ kind: 'selection' as const, text })),
         ...used.map(({ image, to }) => `image ${image} runs as ${to}`),
         ...app.remarks,
         ...unsupportedRemarks(userObjects, redis),

@@ -23,6 +23,8 @@ test.each([
     const plan = await planFrom(null, { values: { manifests, ...flags }, origins: {} }, 'kind');
     const setup = await prepareSetup(plan, 'r1', { namespace: 'default', clusterScoped });
     expect(setup.namespace).toBe(expected);
-    expect(setup.remarks.join().includes('call each other in namespace shop')).toBe(host === own);
+    expect(JSON.stringify(setup.remarks).includes('call each other in namespace shop')).toBe(
+      host === own,
+    );
   },
 );
