@@ -54,6 +54,7 @@ export function isOverridden(
       one.setting !== setting &&
       one.mode === 'sentinel' &&
       one.isCertain &&
+      one.masterName !== null &&
       one.addresses.some(({ reached, defect }) => !defect && reached.length > 0),
   );
   if (asksSentinelsInstead) return true;

@@ -36,7 +36,10 @@ export function testForRoutes(
     });
   if (changed.length === 0) return null;
   const known = before.flatMap(plainAddresses);
-  const isNew = changed.flatMap(plainAddresses).some((address) => !known.includes(address));
+  const isNew = changed
+    .filter(({ routes }) => !routes.some((one) => one.mode === 'sentinel' && canBeTried(one)))
+    .flatMap(plainAddresses)
+    .some((address) => !known.includes(address));
   return isNew && serversOf(head.objects).some(({ kind }) => kind === 'sentinel')
     ? 'run'
     : 'install';

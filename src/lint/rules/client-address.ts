@@ -1,4 +1,6 @@
 /** Rules about where a client connects, and what it expects there. */
+
+import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { isHeadless, podPortOf, portNumber, portsOf } from '../../kube/service-ports.ts';
@@ -77,16 +79,33 @@ function missingPod({ pod, service, behind }: Address): string | null {
     : null;
 }
 
+/** Charts blank an address that is no longer in use, and another setting then takes its place. */
+function mayBeReplaced({ client, container, before }: Target): boolean {
+  const own = client.routes.filter((one) => one.container === container);
+  const hasOtherRoute = own.some(
+    (one) =>
+      one.isCertain &&
+      !hasEmptyHost(one.setting) &&
+      (one.unknown?.mayBeThisRedis !== false || one.before?.setting.value !== one.setting.value),
+  );
+  const entriesOf = ({ spec }: Route['container']) =>
+    [...asList(spec.env), ...asList(spec.envFrom)].map(asMap);
+  const old = before ? entriesOf(before.container) : [];
+  const hasNewEntry = entriesOf(container).some(
+    (entry) =>
+      (entry.name === undefined || entry.value || entry.valueFrom) &&
+      !own.some(({ setting }) => setting.name === entry.name) &&
+      !old.some((one) => isDeepStrictEqual(one, entry)),
+  );
+  return hasOtherRoute || hasNewEntry;
+}
+
 function unknownHost(target: Target): ClientProblem | null {
   const { host, pod, service, setting, defect } = target;
   if (hasEmptyHost(setting)) {
-    // Charts blank the settings of a mode that is no longer in use.
-    const hasOther = target.client.routes.some(
-      (one) => one.container === target.container && one.isCertain && !hasEmptyHost(one.setting),
-    );
     return problemOf(
       target,
-      target.isCertain && !hasOther,
+      target.isCertain && !mayBeReplaced(target),
       'led to this Redis, and now has an empty host',
     );
   }

@@ -353,7 +353,8 @@ function restoreBySync(side: Side): Step {
     'restore() {',
     requireCopy,
     `  local folder="${folderWord(side)}"`,
-    `  local modules=$(cli "$1" module list | awk 'key == "path" && /./ { print "--loadmodule", $0 } { key = $0 }')`,
+    // Built-in modules are listed too, but have no file.
+    `  local modules=$(cli "$1" module list | awk 'key == "path" && /[.]so/ { print "--loadmodule", $0 } { key = $0 }')`,
     `  cat "$copy"/*.rdb | to_pod "$1" sh -c 'cat > "$0/copy.rdb"' "$folder" &&`,
     `    in_pod "$1" ${client.replace('-cli', '-server')} --bind 127.0.0.1 --port ${sparePort} --dir "$folder" --dbfilename copy.rdb \\`,
     '      --databases "$(setting "$1" databases 16)" --save "" --daemonize yes --pidfile "$folder/copy.pid" $modules &&',

@@ -75,7 +75,7 @@ export function addressesIn({
 
 /** As a template renders an address whose host is an unset value. */
 export function hasEmptyHost({ value }: Pick<Setting, 'value'>): boolean {
-  return value !== null && /^(\w+:\/\/(\S*@)?)?(:\d*)?(\/\d*)?$/.test(value.trim());
+  return value !== null && /^(\w+:\/\/(\S*@)?)?(:\d*)?(\/\d*)?([?,]\w+=.*)?$/.test(value.trim());
 }
 
 function partsOf(text: string): Omit<WrittenAddress, 'scheme' | 'isCertain'> | null {

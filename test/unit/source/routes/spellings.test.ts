@@ -360,6 +360,7 @@ test.each([
       KV_HOST: 'any',
       KV_PORT: '6379',
       KV_SENTINEL_PORT: '26379',
+      KV_MASTER_NAME: 'main',
       KV_SENTINEL_ENABLED: isOn,
     };
     expect(changeOf(sourceOf({ env }), sourceOf({ env }, { anyPorts: [26379] }))[0]).toBe(
@@ -379,7 +380,8 @@ test("the Sentinels' password does not count as that of the servers", () => {
 
 test.each([
   { env: { BROKER: '' }, severity: 'error' },
-  { env: { BROKER: 'redis://:sesame@:6379/2' }, severity: 'error' },
+  { env: { BROKER: 'redis://:sesame@:6379/2?timeout=5' }, severity: 'error' },
+  { env: { BROKER: '', USE_QUEUE: 'false' }, severity: 'warning' },
   { env: { BROKER: '', QUEUE: url }, severity: 'warning' },
   { env: { BROKER: 'redis://sessions:%!d(float64=6379)' }, severity: 'warning' },
 ])('an address that becomes $env gives the severity $severity', ({ env, severity }) => {
@@ -394,6 +396,7 @@ describe("a change to a Sentinel's client", () => {
   test.each([
     { head: env, needed: null },
     { head: { ...env, REDIS_DB: '2' }, needed: 'install' },
+    { head: { ...env, REDIS_READ_HOST: 'sessions' }, needed: 'install' },
     { head: { REDIS_HOST: 'sessions' }, needed: 'run' },
   ])('to $head needs the test $needed', ({ head, needed }) => {
     expect(testForRoutes(sourceOf({ env: head }), sourceOf({ env }), { selector: null })).toBe(
