@@ -168,7 +168,7 @@ async function tryServers(
   const leads = `Service ${dial.service} leads to`;
   if (replicas.length > 0) {
     const isMixed = replicas.length < servers.length;
-    const text = `${leads} ${isMixed ? 'the master and to ' : ''}${replicas.length > 1 ? 'replicas' : 'replica'} ${replicas.join(', ')}, where a write gets READONLY`;
+    const text = `${leads} ${isMixed ? 'the master and to ' : ''}${replicas.length > 1 ? 'replicas' : 'replica'} ${replicas.toSorted().join(', ')}, where a write gets READONLY`;
     return { ...note, outcome: isMixed ? 'mixed' : 'replica', text };
   }
   const silent = servers.find((one) => roleOf(world, one) === undefined);
