@@ -543,7 +543,7 @@ export type ChangeResult = {
       readonly afterRelease?: boolean | undefined;
     } | {
       readonly kind: "workload-down";
-      /** `back-off`: it has not been started again since Redis recovered. `crashing`: it has exited since then too. `not-ready`: it runs and is not ready. `refused`: Redis still refuses its commands. */
+      /** `back-off`: the workload has not been started again since Redis recovered. `crashing`: it has exited since then too. `not-ready`: it runs and is not ready. `refused`: Redis still refuses its commands. */
       readonly how: "back-off" | "crashing" | "job-failed" | "not-ready" | "refused";
       /** With `refused`: the reply's code, such as `NOAUTH`. */
       readonly error?: string | undefined;
@@ -821,20 +821,20 @@ export type FixOptions = {
 
 /** What `fix --json` prints. */
 export type FixResult = {
-  /** Of the set-up with the patch. It decides the exit code. */
+  /** The verdict on the patched set-up, which decides the exit code. */
   readonly verdict: Verdict;
   /** Why the patch is not verified, or why a run did not decide. */
   readonly reasons: ReadonlyArray<string>;
   readonly patch: null | {
     readonly path: string;
-    /** Where `git apply` takes it. */
+    /** The folder in which to run `git apply`. */
     readonly root: string;
     /** From that root. */
     readonly files: ReadonlyArray<string>;
     readonly diff: string;
     /** With migrations, this holds for a fresh install only. */
     readonly isVerified: boolean;
-    /** It was seen to break something that works without it. */
+    /** The patch was seen to break something that works without it. */
     readonly isHarmful: boolean;
     readonly isWritten: boolean;
     /** Why `--write` changed no file. */
@@ -844,7 +844,7 @@ export type FixResult = {
     readonly path: string;
     readonly files: ReadonlyArray<string>;
     readonly diff: string;
-    /** It ran without any hardening, and that patch is verified. */
+    /** The cure was run and verified without any hardening. */
     readonly isVerified: boolean;
     readonly needsMigration: boolean;
     /** The pods, storage and memory that it adds, one line each. */
@@ -852,25 +852,25 @@ export type FixResult = {
   };
   /** What the owner should answer before reading the patch. */
   readonly questions: ReadonlyArray<string>;
-  /** What `--only` named; null without it. */
+  /** What `--only` named; null without that flag. */
   readonly only: ReadonlyArray<string> | null;
   readonly migrations: ReadonlyArray<{
     readonly reason: string;
     readonly steps: ReadonlyArray<string>;
   }>;
   readonly procedure: null | {
-    /** Of migration.md. */
+    /** The path of migration.md. */
     readonly path: string;
     readonly summary: string;
-    /** Otherwise its steps only take a copy. */
+    /** False if no tested procedure fits; the steps then only take a backup. */
     readonly isTested: boolean;
   };
   readonly changes: ReadonlyArray<{
     readonly title: string;
     readonly workload: string;
-    /** It answers a failed check or an error of lint, or such a change needs it. Otherwise it is hardening. */
+    /** The change fixes a failed check or a lint error, or such a fix needs it. False for hardening. */
     readonly isCure: boolean;
-    /** Its reasons. */
+    /** The findings that led to the change. */
     readonly findings: ReadonlyArray<{
       readonly source: "cause" | "lint" | "warning";
       readonly id: string;
@@ -883,7 +883,7 @@ export type FixResult = {
       readonly template?: string | undefined;
       readonly value?: string | undefined;
     }>;
-    /** What else it changes in the servers' pods, and which other pods it restarts. */
+    /** Other effects on the servers' pods, and the other pods that the change restarts. */
     readonly sideEffects: ReadonlyArray<string>;
     /** What had the finding without the patch, and does not have it with the patch. */
     readonly provedBy: "lint" | "nothing" | "run";
@@ -900,7 +900,7 @@ export type FixResult = {
     readonly severity: Severity;
     /** The owner's question, or why there is no change. */
     readonly whyLeft?: string | undefined;
-    /** Its lines are those of the patched files. */
+    /** Line numbers refer to the patched files. */
     readonly fix?: undefined | {
       readonly summary: string;
       readonly snippet?: undefined | {
@@ -931,7 +931,7 @@ export type FixResult = {
     readonly name: string;
     readonly reportDir: string;
     readonly verdict: Verdict;
-    /** As the run's own result words them. Its report has the numbers. */
+    /** Worded as in the run's result. The run's report has the numbers. */
     readonly rto: string;
     readonly rpo: string;
   }>;
@@ -1611,7 +1611,7 @@ export type Report = {
         readonly service: string;
         /** Null: 80, or the Service's only port. */
         readonly port: null | number;
-        /** With its query. */
+        /** Includes the query string. */
         readonly path: string;
         readonly method: string;
         /** The values and the body may be secrets. */
