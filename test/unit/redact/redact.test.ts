@@ -280,6 +280,7 @@ test('a word after a directive in a comment stays readable, and a password there
 
 test.each([
   'https://hooks.example/services/T1/aB3dE5fG7hI9jK1lM3nO5pQ7',
+  'aB3dE5fG7hI9jK1lM3nO5pQ7#1',
   'login backup aB3dE5fG7hI9jK1lM3nO5pQ7 && redis-server',
 ])('stored manifests hide %s under any name, and keep their other lines', (value) => {
   const manifest = (text: string) => `image: redis:8\nenv:\n  - name: NOTIFY\n    value: ${text}\n`;
