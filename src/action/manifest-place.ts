@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { refusedChange } from '../expectations/refused-change.ts';
 import { positionOf } from '../kube/manifest-source.ts';
 import { podTemplatePath } from '../kube/pod-template.ts';
 import type { ProbePlan } from '../model/application/probes/probe.ts';
@@ -15,7 +16,6 @@ import { applicationChecks, type Subject } from '../model/verdict/subject.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import { probeError } from '../plan/probes.ts';
 import { readNdjson } from '../platform/ndjson/reader.ts';
-import { refusedChange } from '../rules/refused-change.ts';
 import { loadManifests } from '../source/render/manifests.ts';
 
 /** Where a finding belongs in the user's files; null when that is not known. */

@@ -1,8 +1,9 @@
 /** Holds the routes on a fresh install of a pull request against those on one of its base. */
+
+import { routeChanges, seenAtMaster } from '../expectations/route-changes.ts';
 import { stateOf } from '../model/application/routes.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Finding } from '../model/verdict/finding.ts';
-import { routeChanges, seenAtMaster } from '../rules/route-changes.ts';
 import { routesFinding, triedClients } from './applications/routes.ts';
 import { symptomsOfKind } from './causes/cause.ts';
 import { routeCauses } from './causes/service/routes.ts';

@@ -1,7 +1,7 @@
+import { lagStalls, maxLagMs } from '../expectations/host-stall.ts';
 import type { RunEvent } from '../model/event.ts';
 import { notReported } from '../model/operation.ts';
 import type { OperationTotals } from '../model/report.ts';
-import { lagStalls, maxLagMs } from '../rules/host-stall.ts';
 import { generatorClockSteps } from './guards/clock-steps.ts';
 import { type History, isAcknowledged, type OpIndex } from './history.ts';
 import {

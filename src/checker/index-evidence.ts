@@ -1,6 +1,6 @@
+import { hostStalls } from '../expectations/host-stall.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
-import { hostStalls } from '../rules/host-stall.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import type { WorldState } from '../topology/state.ts';
 import type { Settings, Topology } from '../topology/topology.ts';

@@ -1,3 +1,5 @@
+import type { HostStall } from '../expectations/host-stall.ts';
+import type { StartAllowance } from '../expectations/start-allowance.ts';
 import type { EventLines } from '../model/application/event-lines/event-lines.ts';
 import type { Span } from '../model/duration.ts';
 import type { ClientLibraryEvent } from '../model/event/client.ts';
@@ -8,8 +10,6 @@ import type { Operation } from '../model/operation.ts';
 import type { Plan, TopologyName } from '../model/plan.ts';
 import type { Draw } from '../model/target.ts';
 import type { CheckId } from '../model/verdict/finding.ts';
-import type { HostStall } from '../rules/host-stall.ts';
-import type { StartAllowance } from '../rules/start-allowance.ts';
 import { advance, emptyWorld, type WorldState } from '../topology/state.ts';
 import type { Expectation, Timing, Topology } from '../topology/topology.ts';
 import type { Ledgers } from './counter/ledgers.ts';

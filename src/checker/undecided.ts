@@ -1,9 +1,9 @@
+import { hostStalls, stalledUs } from '../expectations/host-stall.ts';
 import { traitsOf } from '../fault/catalogue.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { FaultTarget } from '../model/fault.ts';
 import { firstAttemptOf, numberOf } from '../model/fault-step.ts';
 import type { CheckId } from '../model/verdict/finding.ts';
-import { hostStalls, stalledUs } from '../rules/host-stall.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import { finalStates } from './applications/judge-applications.ts';
 import { isOk, triesOf } from './applications/probes/tries.ts';

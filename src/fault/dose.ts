@@ -1,6 +1,6 @@
+import { holdAfterPromotionMs } from '../expectations/hold-after-promotion.ts';
 import { type Dose, type DoseTraits, parseStrength } from '../model/dose.ts';
 import type { FaultStep } from '../model/fault-step.ts';
-import { holdAfterPromotionMs } from '../rules/hold-after-promotion.ts';
 import type { Timing } from '../topology/topology.ts';
 import type { Fault, Injection } from './fault.ts';
 import { halfTimeoutMs } from './node/disturb.ts';

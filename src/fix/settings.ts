@@ -1,11 +1,12 @@
 /** Compares what the patch sets with what the servers report. */
+
+import { compareSettings } from '../expectations/kept-settings.ts';
 import { type ServerSettings, secretValues } from '../model/event/settings.ts';
 import { configBytes } from '../model/server-facts.ts';
 import { escaped } from '../model/text/secret-patterns.ts';
 import type { MadeChange } from '../patch/ports.ts';
 import { type SettingGoal, variableMark } from '../remedy/goal.ts';
 import { plural } from '../report/text/plural.ts';
-import { compareSettings } from '../rules/kept-settings.ts';
 import type { ChangedSetting } from './result.ts';
 import { harm, type Objection, type Review } from './trial.ts';
 

@@ -1,7 +1,8 @@
 /** Goals for the very place at which a rule found its mistake. */
+
+import type { Origin } from '../kube/resolved/pod.ts';
 import { lineAt } from '../patch/edits.ts';
 import { type LineGoal, refTo, type ValueGoal } from '../remedy/goal.ts';
-import type { Origin } from '../source/server/pod.ts';
 
 export function valueGoal({ object, path }: Origin, value: unknown): ValueGoal {
   return { kind: 'value', object: refTo(object), path, value };

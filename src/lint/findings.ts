@@ -1,13 +1,13 @@
 import { ignoredIds, ignoreEntries, ignoreLine } from '../kube/ignore-annotation.ts';
 import { objectName } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
+import type { Origin } from '../kube/resolved/pod.ts';
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
 import type { FixTask } from '../patch/written-fix.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import { declaredServer } from '../source/parts/declared-servers.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
-import type { Origin } from '../source/server/pod.ts';
 import type { Source } from '../source/source.ts';
 import { clientRules, lintRules, serverRules } from './catalogue.ts';
 import { clientProblems } from './clients.ts';

@@ -3,9 +3,9 @@
 import { posix } from 'node:path';
 import { claimTemplateNames, namedClaims } from '../kube/claims.ts';
 import { chartOriginOf, objectName } from '../kube/manifest-source.ts';
+import { containersIn, mountAt } from '../kube/resolved/pod.ts';
 import { asList, asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { containersIn, mountAt } from '../source/server/pod.ts';
 import { dataFolderOf } from '../source/server/server.ts';
 import type { LintedRelease, Predecessors } from './rule.ts';
 import { claimMounts } from './rules/claims.ts';

@@ -1,9 +1,9 @@
 import type { GeneralFix } from '../checker/fixes/advice.ts';
+import type { Origin } from '../kube/resolved/pod.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Place, Snippet } from '../model/verdict/fix.ts';
 import type { Correction, Remedy } from '../remedy/remedy.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
-import type { Origin } from '../source/server/pod.ts';
 import type { Server } from '../source/server/server.ts';
 import type { Severity } from './result.ts';
 import type { ConditionalSeverity } from './severity.ts';

@@ -1,10 +1,10 @@
 /** The edits that goals are met with. Each is null where the manifests leave a doubt. */
 
 import { withSourceOf } from '../kube/manifest-source.ts';
+import { below, type Container, type Origin } from '../kube/resolved/pod.ts';
 import { asList, asMap, fieldAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
-import { below, type Container, type Origin } from '../source/server/pod.ts';
 
 /** One change of a rendered object. In a list, each applies to the result of those before it. */
 export type Edit =

@@ -1,6 +1,7 @@
 /** Which workloads a change of the rendered objects reaches, also those that a run leaves out. */
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { type Container, containersIn, type Origin } from '../kube/resolved/pod.ts';
 import { isCustomResource } from '../kube/scope.ts';
 import { asList, asMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
@@ -10,7 +11,6 @@ import { namedObjects, podReferences } from '../source/select/named-objects.ts';
 import { selectedExactlyBy } from '../source/select/pod-selectors.ts';
 import { variablesOf } from '../source/select/pod-texts.ts';
 import { isBatch, isWorkload, type SourceIndex, textsIn } from '../source/select/source-index.ts';
-import { type Container, containersIn, type Origin } from '../source/server/pod.ts';
 import { serversOf } from '../source/server/server.ts';
 import { withoutComments } from '../source/server/texts.ts';
 import type { Source } from '../source/source.ts';

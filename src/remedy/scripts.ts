@@ -1,7 +1,7 @@
 /** Remedies for a server's start, and for the addresses in a Cluster. */
 
+import { modulesFolder } from '../expectations/image-modules.ts';
 import { shell } from '../model/verdict/fix.ts';
-import { modulesFolder } from '../rules/image-modules.ts';
 import { ownValue, settingGoal } from './directives.ts';
 import { fields } from './fields.ts';
 import { cliFor, inContainer, loginNote, podIp, whichLogin } from './forms.ts';

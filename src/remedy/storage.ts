@@ -1,7 +1,8 @@
 /** Remedies that keep a server's files over the end of its pod. */
+
+import { advisedClaimGib } from '../expectations/claim-size.ts';
 import type { DataFacts, ServerFacts } from '../model/server-facts.ts';
 import { redisConf, yaml } from '../model/verdict/fix.ts';
-import { advisedClaimGib } from '../rules/claim-size.ts';
 import { directives, ownValue } from './directives.ts';
 import { fields, yamlLines } from './fields.ts';
 import { inPodSpec, inSpecOf } from './forms.ts';

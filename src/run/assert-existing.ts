@@ -1,6 +1,6 @@
+import { assertOnlyWindowMs, steadyMs } from '../expectations/observation-windows.ts';
 import { DeadlineError } from '../model/errors.ts';
 import type { NodeView } from '../model/view.ts';
-import { assertOnlyWindowMs, steadyMs } from '../rules/observation-windows.ts';
 import { missingPods } from '../source/parts/wanted-pods.ts';
 import { livePods } from '../topology/state.ts';
 import {

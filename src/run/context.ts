@@ -1,4 +1,5 @@
 import type { HistoryBuilder } from '../checker/history.ts';
+import type { ProbeTally } from '../expectations/liveness.ts';
 import type { WriteError } from '../model/errors.ts';
 import { type ChaosErrorOptions, DeadlineError, type ErrorSubject } from '../model/errors.ts';
 import type { SetupFailure } from '../model/event/lifecycle.ts';
@@ -9,7 +10,6 @@ import type { Violation } from '../model/verdict/violation.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider, Undo } from '../provider/provider.ts';
 import type { Redact } from '../redact/redact.ts';
-import type { ProbeTally } from '../rules/liveness.ts';
 import type { Setup } from '../source/setup.ts';
 import type { ReportFolder } from '../stored/report-folder.ts';
 import type { Topology } from '../topology/topology.ts';

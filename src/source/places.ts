@@ -1,14 +1,15 @@
 import { posix } from 'node:path';
 import { anchorsInUse } from '../checker/advice-catalogue.ts';
+import { isMasterServiceName } from '../expectations/master-service.ts';
 import { objectName } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
 import { podTemplatePath } from '../kube/pod-template.ts';
+import { below, containersIn, linesBelow, mountAt, type Origin } from '../kube/resolved/pod.ts';
 import type { Anchor, AnchoredPlace } from '../model/event/places.ts';
 import { asMap, fieldAt, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { serviceSelects } from '../model/kube/label-selector.ts';
 import type { Place } from '../model/verdict/fix.ts';
-import { isMasterServiceName } from '../rules/master-service.ts';
 import { exporterPorts } from './parts/exporters.ts';
 import { partLabel } from './parts/part.ts';
 import { roleServices } from './parts/services/role-services.ts';
@@ -21,7 +22,6 @@ import {
   ephemeralNodesConf,
   lacksMasterauth,
 } from './server/mistakes.ts';
-import { below, containersIn, linesBelow, mountAt, type Origin } from './server/pod.ts';
 import { type Server, serversOf } from './server/server.ts';
 import { isSentinelConfig } from './server/texts.ts';
 import type { Setup } from './setup.ts';

@@ -29,7 +29,7 @@ const layers: readonly (readonly string[])[] = [
   ['checker'],
   ['remedy'],
   ['kube', 'plan'],
-  ['rules'],
+  ['expectations'],
   ['pod'],
   ['redis'],
   ['platform'],
@@ -44,7 +44,7 @@ const sideways: ReadonlySet<string> = new Set([
 ]);
 /** All of topology/ but the forming is pure, and the checker shares it with the live run. */
 const pureTopology = /^topology\/(?!.*\bform\.ts$)/;
-const pure = ['model', 'checker', 'remedy', 'report', 'plan', 'rules'];
+const pure = ['model', 'checker', 'remedy', 'report', 'plan', 'expectations'];
 
 interface Import {
   readonly from: string;

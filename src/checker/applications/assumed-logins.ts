@@ -1,7 +1,8 @@
 /** Clients whose login works in the run because their stand-in equals that of the servers. */
+
+import { wasEverConnected } from '../../expectations/workloads/connected.ts';
 import type { AssumedLogin } from '../../model/application/assumed-login.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { wasEverConnected } from '../../rules/workloads/connected.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 type Run = Pick<RunIndex, 'events'>;

@@ -1,10 +1,10 @@
+import { applicationGraceMs } from '../../expectations/application-budget.ts';
+import { recoveredWithinMs } from '../../expectations/green-within.ts';
+import { mergeStalls, stalledUs } from '../../expectations/host-stall.ts';
+import { transferMs } from '../../expectations/transfer.ts';
 import { formatMs, lengthMs, type Span } from '../../model/duration.ts';
 import type { FirstStepEvent } from '../../model/event/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { applicationGraceMs } from '../../rules/application-budget.ts';
-import { recoveredWithinMs } from '../../rules/green-within.ts';
-import { mergeStalls, stalledUs } from '../../rules/host-stall.ts';
-import { transferMs } from '../../rules/transfer.ts';
 import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { isMostlyStalled } from '../structure/first-step.ts';

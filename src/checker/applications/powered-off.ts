@@ -2,12 +2,13 @@
  * A pod on a node without power is out for as long as the run keeps that node off, whatever its Redis
  * client does. Its outage is therefore no result.
  */
+
+import { connectedWorkloads } from '../../expectations/workloads/connected.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { ProbeTarget } from '../../model/application/probes/probe.ts';
 import { workloadNameOf } from '../../model/application/workload.ts';
 import type { PodState } from '../../model/kube/pod.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { connectedWorkloads } from '../../rules/workloads/connected.ts';
 import { lostPower } from '../lost-power.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { supportingWorkloads } from './connections/reconnections.ts';

@@ -1,4 +1,11 @@
 /** `routes-kept`: a client fails if it loses what its routes could do before the first fault. */
+
+import {
+  type ClientChange,
+  routeChanges,
+  sameRoute,
+  seenAtMaster,
+} from '../../expectations/route-changes.ts';
 import {
   type RouteResult,
   rankOf,
@@ -13,12 +20,6 @@ import type { RunEvent } from '../../model/event.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { CheckExemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import {
-  type ClientChange,
-  routeChanges,
-  sameRoute,
-  seenAtMaster,
-} from '../../rules/route-changes.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { during, ofKind } from '../run-index.ts';

@@ -1,4 +1,4 @@
-import { isLoginRefusal } from '../../rules/workloads/redis-error.ts';
+import { isLoginRefusal } from '../../expectations/workloads/redis-error.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 /**

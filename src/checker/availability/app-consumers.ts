@@ -1,8 +1,3 @@
-import { formatMs, type Span } from '../../model/duration.ts';
-import type { ConsumerSample } from '../../model/event/consumers.ts';
-import type { CheckExemption } from '../../model/verdict/exemption.ts';
-import type { Finding } from '../../model/verdict/finding.ts';
-import type { FinalState, Subject } from '../../model/verdict/subject.ts';
 import {
   afterScaling,
   type Consumer,
@@ -14,7 +9,12 @@ import {
   stateAtEnd,
   stateWhileHeld,
   steadyConsumers,
-} from '../../rules/app-consumers.ts';
+} from '../../expectations/app-consumers.ts';
+import { formatMs, type Span } from '../../model/duration.ts';
+import type { ConsumerSample } from '../../model/event/consumers.ts';
+import type { CheckExemption } from '../../model/verdict/exemption.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import type { FinalState, Subject } from '../../model/verdict/subject.ts';
 import { shortened } from '../evidence.ts';
 import { stalledDuring } from '../guards/host-stalls.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';

@@ -1,8 +1,8 @@
 /** The moments that tell the run's own acts, a healing or a restart, from what the application did. */
 
+import { budgetSlackMs } from '../../expectations/outage-budget.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { Span } from '../../model/duration.ts';
-import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import type { Moments } from './timeline.ts';
 

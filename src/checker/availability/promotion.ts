@@ -1,11 +1,11 @@
+import { tiltsOf } from '../../expectations/host-stall.ts';
+import { tiltAfterHealingMs } from '../../expectations/tilt-allowance.ts';
 import { promotionAfter, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { NodeView } from '../../model/view.ts';
-import { tiltsOf } from '../../rules/host-stall.ts';
-import { tiltAfterHealingMs } from '../../rules/tilt-allowance.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { shortened } from '../evidence.ts';
 import { doubtOfMissing } from '../guards/doubt.ts';

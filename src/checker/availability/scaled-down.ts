@@ -1,6 +1,6 @@
+import type { ScaledDown } from '../../expectations/app-consumers.ts';
 import { workloadNameOf } from '../../model/application/workload.ts';
 import type { RunEvent } from '../../model/event.ts';
-import type { ScaledDown } from '../../rules/app-consumers.ts';
 import { ofKind, worldAt } from '../run-index.ts';
 
 /**

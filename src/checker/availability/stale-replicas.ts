@@ -1,7 +1,7 @@
+import { tiltsOf } from '../../expectations/host-stall.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { HostDependency } from '../../model/verdict/host-dependency.ts';
-import { tiltsOf } from '../../rules/host-stall.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Moments } from './timeline.ts';
 import { isFailoverImpossible } from './votes.ts';

@@ -1,7 +1,7 @@
+import { stalledUs } from '../../expectations/host-stall.ts';
 import { formatMs, lengthMs, type Span } from '../../model/duration.ts';
 import type { ClientFaultResult } from '../../model/report.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { stalledUs } from '../../rules/host-stall.ts';
 import { firstFrom } from '../ascending.ts';
 import { type FaultAccount, faultOutage } from '../availability/fault-account.ts';
 import { rescuedByHealing } from '../availability/full-disk.ts';

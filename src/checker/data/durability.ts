@@ -1,8 +1,8 @@
+import { syncedWithinMs } from '../../expectations/durability.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { DurabilityEvent } from '../../model/event/disk.ts';
 import type { FaultRecord, FaultTarget } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
-import { syncedWithinMs } from '../../rules/durability.ts';
 import type { Moments } from '../availability/timeline.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import type { OpIndex } from '../history.ts';

@@ -1,3 +1,4 @@
+import { gistOf, withoutPrefix } from '../../expectations/log-lines.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type {
   BlockedStart,
@@ -8,7 +9,6 @@ import type {
   ForeignAddress,
 } from '../../model/verdict/diagnosis.ts';
 import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
-import { gistOf, withoutPrefix } from '../../rules/log-lines.ts';
 import { isName } from '../../topology/host.ts';
 
 /** Of each kind; the folder has every log. */

@@ -1,9 +1,9 @@
+import { exitLines } from '../../expectations/log-lines.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { type ContainerState, type PodState, workloadOf } from '../../model/kube/pod.ts';
 import type { BlockedStart, ContainerExit } from '../../model/verdict/diagnosis.ts';
-import { exitLines } from '../../rules/log-lines.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { lostPower } from '../lost-power.ts';
 import { type IndexedFault, ofKind } from '../run-index.ts';

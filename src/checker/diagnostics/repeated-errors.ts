@@ -1,7 +1,7 @@
+import { gistOf } from '../../expectations/log-lines.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import type { RepeatedError } from '../../model/verdict/diagnosis.ts';
-import { gistOf } from '../../rules/log-lines.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { ofKind } from '../run-index.ts';
 import { namesText } from './describe.ts';

@@ -1,3 +1,4 @@
+import { isOfReplica } from '../../expectations/log-lines.ts';
 import type { Span } from '../../model/duration.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { quantity } from '../../model/text/quantity.ts';
@@ -8,7 +9,6 @@ import {
   isRefusal,
 } from '../../model/verdict/diagnosis.ts';
 import type { NodeView } from '../../model/view.ts';
-import { isOfReplica } from '../../rules/log-lines.ts';
 import { isName } from '../../topology/host.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';

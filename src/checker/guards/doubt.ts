@@ -1,6 +1,6 @@
+import { mergeStalls } from '../../expectations/host-stall.ts';
 import type { Span } from '../../model/duration.ts';
 import type { Doubt } from '../../model/verdict/finding.ts';
-import { mergeStalls } from '../../rules/host-stall.ts';
 import type { RunIndex } from '../run-index.ts';
 import { spansWithin } from './coverage.ts';
 import { isUnderCpuPressure, stalledDuring, stalledMs } from './host-stalls.ts';

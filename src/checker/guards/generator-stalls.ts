@@ -1,6 +1,6 @@
+import { mergeStalls, stalledUs } from '../../expectations/host-stall.ts';
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { mergeStalls, stalledUs } from '../../rules/host-stall.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import { applyEvidenceSteps } from './evidence-steps.ts';
 

@@ -1,5 +1,5 @@
+import { hostStalls, longestStallUs, stalledUs, tiltsOf } from '../../expectations/host-stall.ts';
 import { formatMs, type Span } from '../../model/duration.ts';
-import { hostStalls, longestStallUs, stalledUs, tiltsOf } from '../../rules/host-stall.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 /** The part of the evidence that records stalls. */

@@ -1,7 +1,7 @@
+import { hasBundledModules } from '../../expectations/image-modules.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { ServerProfileEvent } from '../../model/event/profile.ts';
 import { formatBytes } from '../../model/size.ts';
-import { hasBundledModules } from '../../rules/image-modules.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 /** From this share of the limit on, a fork that copies every page does not fit. */

@@ -1,8 +1,8 @@
+import { footprint } from '../../expectations/capacity.ts';
+import { advisedClaimGib, diskNeed } from '../../expectations/claim-size.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { ProbeLimit, ServerProfileEvent } from '../../model/event/profile.ts';
 import { formatBytes } from '../../model/size.ts';
-import { footprint } from '../../rules/capacity.ts';
-import { advisedClaimGib, diskNeed } from '../../rules/claim-size.ts';
 import { ofKind } from '../run-index.ts';
 import { latestProfiles, type ProjectedRun, type Projection, project } from './projection.ts';
 

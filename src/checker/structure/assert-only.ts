@@ -1,6 +1,6 @@
+import { assertOnlyWindowMs } from '../../expectations/observation-windows.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { assertOnlyWindowMs } from '../../rules/observation-windows.ts';
 import { shortened } from '../evidence.ts';
 import { phaseUs } from '../phases.ts';
 import { isExisting, type RunIndex, worldAt } from '../run-index.ts';

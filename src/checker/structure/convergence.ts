@@ -1,10 +1,10 @@
+import { recoveredWithinMs, withElection } from '../../expectations/green-within.ts';
+import { shortenedToMs } from '../../expectations/handover.ts';
+import { deadlineAfterStallsUs } from '../../expectations/host-stall.ts';
+import { tiltAllowanceMs } from '../../expectations/tilt-allowance.ts';
+import { transferMs } from '../../expectations/transfer.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { recoveredWithinMs, withElection } from '../../rules/green-within.ts';
-import { shortenedToMs } from '../../rules/handover.ts';
-import { deadlineAfterStallsUs } from '../../rules/host-stall.ts';
-import { tiltAllowanceMs } from '../../rules/tilt-allowance.ts';
-import { transferMs } from '../../rules/transfer.ts';
 import { shortened } from '../evidence.ts';
 import { unpolledBefore } from '../guards/unpolled.ts';
 import { phaseUs, phaseWithin } from '../phases.ts';

@@ -1,7 +1,7 @@
+import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
 import type { Span } from '../../model/duration.ts';
 import type { FirstStepEvent } from '../../model/event/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
 import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { clientsInStep } from './first-step-clients.ts';

@@ -1,9 +1,13 @@
 /** The checks that hold an upgrade against a fresh install of its new set-up, which another run made. */
 
+import {
+  compareSettings,
+  type KeptSetting,
+  type SettingSides,
+} from '../../expectations/kept-settings.ts';
 import type { FreshInstallEvent } from '../../model/event/settings.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { compareSettings, type KeptSetting, type SettingSides } from '../../rules/kept-settings.ts';
 import { serversBehind } from '../../topology/behind-service.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { shortened } from '../evidence.ts';

@@ -1,4 +1,4 @@
-import { neverStartsText } from '../../rules/never-starts.ts';
+import { neverStartsText } from '../../expectations/never-starts.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import type { Deadlines, Judgement } from './judgement.ts';
 import { judgeStructure } from './structure.ts';

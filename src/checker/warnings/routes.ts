@@ -1,7 +1,8 @@
 /** What the tries of the clients' routes show without failing a client. */
+
+import { type ClientChange, routeChanges } from '../../expectations/route-changes.ts';
 import { stateOf, type TriedRoute } from '../../model/application/routes.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { type ClientChange, routeChanges } from '../../rules/route-changes.ts';
 import { routeText, triedClients } from '../applications/routes.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import type { Occurrence } from './warning.ts';

@@ -1,6 +1,6 @@
+import { tiltsOf } from '../../expectations/host-stall.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { momentText } from '../../model/duration.ts';
-import { tiltsOf } from '../../rules/host-stall.ts';
 import type { WarningEntry } from './warning.ts';
 
 export const tiltWithoutDns: WarningEntry = {

@@ -1,6 +1,6 @@
+import { longestReturnMs } from '../../expectations/client-return.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { parseAddress } from '../../redis/address.ts';
-import { longestReturnMs } from '../../rules/client-return.ts';
 import { tolerated, untilHealed } from '../dose.ts';
 import type { Fault, Injection } from '../fault.ts';
 import { everyServer } from '../targets.ts';

@@ -1,9 +1,9 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
+import { isMasterServiceName } from '../../expectations/master-service.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { isMasterServiceName } from '../../rules/master-service.ts';
 import { mayHaveClients } from '../../source/parts/services/role-services.ts';
 import { routingOf } from '../../source/routes/routing.ts';
 import {

@@ -1,9 +1,9 @@
+import { largestShareOfEmptyMib } from '../../expectations/capacity.ts';
+import { below } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { largestShareOfEmptyMib } from '../../rules/capacity.ts';
 import { maxmemoryBytes, memoryLimitBytes } from '../../source/server/facts.ts';
-import { below } from '../../source/server/pod.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
 import { persists } from './storage.ts';

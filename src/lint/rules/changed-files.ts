@@ -1,9 +1,9 @@
+import { hasBundledModules } from '../../expectations/image-modules.ts';
+import { type Container, isPersistent, mountAt } from '../../kube/resolved/pod.ts';
 import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { hasBundledModules } from '../../rules/image-modules.ts';
-import { type Container, isPersistent, mountAt } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { environmentOf } from '../../source/server/trace.ts';

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { replacementBeforeSave } from '../../checker/warnings/last-save.ts';
 import { objectName } from '../../kube/manifest-source.ts';
+import { below, type Container, mountAt } from '../../kube/resolved/pod.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { inContainer } from '../../remedy/forms.ts';
@@ -11,7 +12,6 @@ import { recreate } from '../../remedy/workload.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
 import { isWorkload } from '../../source/select/source-index.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
-import { below, type Container, mountAt } from '../../source/server/pod.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { takesSnapshots } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';

@@ -1,6 +1,7 @@
 /** Rules about what a client sends once it is connected: the master's name and the password. */
 import { isDeepStrictEqual } from 'node:util';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { below, type Container } from '../../kube/resolved/pod.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { mayOnlyWait, otherHeirs } from '../../source/routes/route.ts';
 import { placeholder } from '../../source/routes/settings.ts';
@@ -9,7 +10,6 @@ import { podTexts, type Variable, variablesOf } from '../../source/select/pod-te
 import { isEncrypted, type SourceIndex, textsIn } from '../../source/select/source-index.ts';
 import { isUnfilled } from '../../source/select/supporting-workloads.ts';
 import { mayBeInjected } from '../../source/server/file-tests.ts';
-import { below, type Container } from '../../source/server/pod.ts';
 import { commandOf } from '../../source/server/texts.ts';
 import { namesPassword } from '../../source/stand-ins/secret-uses.ts';
 import { type ClientProblem, type ClientRule, routingIn, type Target } from '../clients.ts';

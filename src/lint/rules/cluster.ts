@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { below, isPersistent, mountAt } from '../../kube/resolved/pod.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import {
@@ -11,7 +12,6 @@ import {
   soleSedRewrite,
   unexpandedDirectives,
 } from '../../source/server/mistakes.ts';
-import { below, isPersistent, mountAt } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { podAddress } from '../../source/server/shell.ts';
 import { plainWord } from '../../source/server/start-facts.ts';

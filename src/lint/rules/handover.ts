@@ -1,7 +1,7 @@
+import type { Container } from '../../kube/resolved/pod.ts';
 import { valueAt } from '../../model/json-value.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import { cliFor, loginNote } from '../../remedy/forms.ts';
-import type { Container } from '../../source/server/pod.ts';
 import { type Step, traceHandler } from '../../source/server/trace.ts';
 import { serverFacts } from '../../source/server-facts.ts';
 import type { LintRule } from '../rule.ts';

@@ -1,10 +1,10 @@
 /** Images that work in a test, and fail on a new node or disk. */
 import { parseImageName } from '../../kube/image-name.ts';
 import { chartOriginOf } from '../../kube/manifest-source.ts';
+import { below } from '../../kube/resolved/pod.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { runAsImageUser } from '../../remedy/storage.ts';
 import { plainImage } from '../../source/server/images.ts';
-import { below } from '../../source/server/pod.ts';
 import { dataFolderOf, type Server } from '../../source/server/server.ts';
 import { environmentOf } from '../../source/server/trace.ts';
 import { hasRelease } from '../../source/server/version.ts';

@@ -1,9 +1,9 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
+import { failingSeconds } from '../../expectations/liveness.ts';
+import { below } from '../../kube/resolved/pod.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { failingSeconds } from '../../rules/liveness.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
-import { below } from '../../source/server/pod.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { childOfShell } from '../../source/server/start-facts.ts';
 import { type Step, traceHandler } from '../../source/server/trace.ts';

@@ -1,7 +1,7 @@
+import { failingSeconds, fatalSilenceMs } from '../../expectations/liveness.ts';
+import { below } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { failingSeconds, fatalSilenceMs } from '../../rules/liveness.ts';
-import { below } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { withoutComments, withVariables } from '../../source/server/texts.ts';
 import { type Step, traceHandler } from '../../source/server/trace.ts';

@@ -1,9 +1,9 @@
 import { objectName } from '../../kube/manifest-source.ts';
+import { below } from '../../kube/resolved/pod.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { formatBytes } from '../../model/size.ts';
-import { below } from '../../source/server/pod.ts';
 import type { LintRule } from '../rule.ts';
 import type { Namespace, Subject } from '../subject.ts';
 

@@ -1,8 +1,9 @@
 /** Rules for a pod that loses its readiness with the master, while the other pods need its Sentinel. */
+
+import { below } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { below } from '../../source/server/pod.ts';
 import { readinessNeedsMaster } from '../../source/server/probe-facts.ts';
 import type { Step } from '../../source/server/trace.ts';
 import type { LintRule } from '../rule.ts';

@@ -1,13 +1,13 @@
 /** What a server loses when another one takes over its job, as when a team replaces its chart. */
 
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { below } from '../../kube/resolved/pod.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { chartContent, subchartFiles } from '../../source/helm/chart-content.ts';
 import { podLabelsOf } from '../../source/select/source-index.ts';
 import { memoryLimitBytes } from '../../source/server/facts.ts';
 import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
-import { below } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { dataClaims, folderInClaim, isRenamed, sharedClaim } from '../predecessors.ts';
 import type { LintedRelease, ReleaseProblem, ReleaseRule } from '../rule.ts';

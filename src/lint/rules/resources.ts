@@ -1,11 +1,11 @@
+import { advisedClaimGib, diskNeed } from '../../expectations/claim-size.ts';
+import { below, mountAt, type Origin } from '../../kube/resolved/pod.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { fieldAt, valueAt } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import { raisedLimit } from '../../remedy/pod.ts';
 import type { Correction } from '../../remedy/remedy.ts';
-import { advisedClaimGib, diskNeed } from '../../rules/claim-size.ts';
 import { maxmemoryBytes } from '../../source/server/facts.ts';
-import { below, mountAt, type Origin } from '../../source/server/pod.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
 import { takesSnapshots } from '../../source/server/version.ts';
 import { valueGoal } from '../exact-goals.ts';

@@ -1,4 +1,6 @@
 /** What stands between the clients and the servers. */
+
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
@@ -6,7 +8,6 @@ import { oneServer } from '../../remedy/workload.ts';
 import { type ProxyLine, type Section, sectionsOf } from '../../source/routes/proxy-config.ts';
 import { isProxyProgram } from '../../source/routes/proxy-program.ts';
 import { likelyNumber } from '../../source/server/likely.ts';
-import { containersIn } from '../../source/server/pod.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { containersOf } from '../../source/server/texts.ts';
 import { isDefault, type LintRule } from '../rule.ts';

@@ -1,4 +1,5 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
+import type { MountedFile } from '../../kube/resolved/pod.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { shell } from '../../model/verdict/fix.ts';
@@ -14,7 +15,6 @@ import {
   unexpandedDirectives,
   withExecuteBits,
 } from '../../source/server/mistakes.ts';
-import type { MountedFile } from '../../source/server/pod.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { environmentOf } from '../../source/server/trace.ts';

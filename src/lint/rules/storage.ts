@@ -1,10 +1,10 @@
+import { below, mountAt } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { mayKeepData } from '../../source/parts/data-loss.ts';
 import { isCacheWithNodesConf } from '../../source/server/cache.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { hasDataVolume } from '../../source/server/persistence.ts';
-import { below, mountAt } from '../../source/server/pod.ts';
 import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
 import { takesSnapshots } from '../../source/server/version.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';

@@ -1,12 +1,12 @@
 /** Rules that compare a server with its predecessor. They are silent without one. */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import { below } from '../../kube/resolved/pod.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { cliFor, inNamedContainer, loginNote, quoted } from '../../remedy/forms.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
 import { savesOnRequest } from '../../source/server/persistence.ts';
-import { below } from '../../source/server/pod.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
 import { imageVersionOf, refusesDataOf, takesSnapshots } from '../../source/server/version.ts';
 import { serverFacts } from '../../source/server-facts.ts';

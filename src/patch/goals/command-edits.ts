@@ -1,6 +1,7 @@
 /** Edits one command of a shell script. */
+
+import type { Origin } from '../../kube/resolved/pod.ts';
 import { asText, fieldAt } from '../../model/json-value.ts';
-import type { Origin } from '../../source/server/pod.ts';
 import { parseShell } from '../../source/server/shell.ts';
 import type { Step, Trace } from '../../source/server/trace.ts';
 import type { Edit } from '../edits.ts';

@@ -1,9 +1,10 @@
 /** The places in which a directive can be set. The caller reads the result to see which one works. */
+
+import { below, linesBelow, type Origin } from '../../kube/resolved/pod.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import { defaultSaveLines } from '../../model/server-facts.ts';
 import { type SettingGoal, type Variable, variableMark } from '../../remedy/goal.ts';
 import { type Line, likelyLines } from '../../source/server/likely.ts';
-import { below, linesBelow, type Origin } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
 import { canonical } from '../../source/server/settings.ts';
 import { plainWord, takesArguments } from '../../source/server/start-facts.ts';

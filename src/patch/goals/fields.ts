@@ -1,7 +1,7 @@
+import { below, type Origin } from '../../kube/resolved/pod.ts';
 import { asList, asMap, asText, canonicalJson, fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { FieldGoal, LineGoal, ValueGoal } from '../../remedy/goal.ts';
-import { below, type Origin } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
 import { serverFacts } from '../../source/server-facts.ts';
 import type { Edit } from '../edits.ts';

@@ -1,10 +1,10 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { below } from '../../kube/resolved/pod.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import type { BudgetGoal, Goal, SpreadGoal, ValueGoal } from '../../remedy/goal.ts';
 import { preferApart } from '../../remedy/pod.ts';
-import { below } from '../../source/server/pod.ts';
 import { namespacesIn, type Server } from '../../source/server/server.ts';
 import { readValue } from './fields.ts';
 import { type Reading, stateOf } from './reading.ts';

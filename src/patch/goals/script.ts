@@ -1,9 +1,9 @@
+import { below } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import { passSignalLines, scriptedStart, wrapperScript } from '../../remedy/script-forms.ts';
 import type { RewriteGoal, ScriptGoal, StartGoal } from '../../remedy/script-goal.ts';
 import { plainImage } from '../../source/server/images.ts';
 import { soleSedRewrite } from '../../source/server/mistakes.ts';
-import { below } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
 import { printedText } from '../../source/server/settings.ts';
 import { parseShell } from '../../source/server/shell.ts';

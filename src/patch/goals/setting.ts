@@ -1,8 +1,8 @@
+import { below, type Origin } from '../../kube/resolved/pod.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import { type SettingGoal, variableMark } from '../../remedy/goal.ts';
 import { type Line, likelyLines, linesIn } from '../../source/server/likely.ts';
 import { nodesConfOf } from '../../source/server/mistakes.ts';
-import { below, type Origin } from '../../source/server/pod.ts';
 import type { Server } from '../../source/server/server.ts';
 import { printedText } from '../../source/server/settings.ts';
 import { computed, podAddress } from '../../source/server/shell.ts';

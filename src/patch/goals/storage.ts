@@ -1,16 +1,16 @@
-import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { serviceSelects } from '../../model/kube/label-selector.ts';
-import type { ClaimGoal, StatefulSetGoal } from '../../remedy/goal.ts';
-import { claimRequest } from '../../remedy/storage.ts';
-import { fitsStatefulSet } from '../../remedy/workload.ts';
 import {
   below,
   type Container,
   type Mount,
   mountAt,
   type Origin,
-} from '../../source/server/pod.ts';
+} from '../../kube/resolved/pod.ts';
+import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { serviceSelects } from '../../model/kube/label-selector.ts';
+import type { ClaimGoal, StatefulSetGoal } from '../../remedy/goal.ts';
+import { claimRequest } from '../../remedy/storage.ts';
+import { fitsStatefulSet } from '../../remedy/workload.ts';
 import type { Server } from '../../source/server/server.ts';
 import type { Edit, ObjectEdit } from '../edits.ts';
 import { type Reading, stateOf } from './reading.ts';

@@ -1,8 +1,9 @@
 /** The steps from which the procedures are made. test/e2e/migration.test.ts runs them as printed. */
+
+import { mountAt } from '../../kube/resolved/pod.ts';
 import { asText } from '../../model/json-value.ts';
 import { passwordInShell } from '../../remedy/forms.ts';
 import { shellWord } from '../../report/replay.ts';
-import { mountAt } from '../../source/server/pod.ts';
 import { getsNewPods } from './risks.ts';
 import { claimBytes, type ServerChange, type Side } from './servers.ts';
 import { folderWord, functionLines, maxWaitSeconds, pathWord } from './shell.ts';

@@ -1,9 +1,9 @@
 import { chartOriginOf, positionOf } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
+import type { Origin } from '../../kube/resolved/pod.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
-import type { Origin } from '../../source/server/pod.ts';
 import { applyEdits, type Edit, type ObjectEdit } from '../edits.ts';
 import type { Candidate, WriterTask } from '../ports.ts';
 import { documentsOf, editYaml, withDocumentBeside } from '../yaml-edit.ts';

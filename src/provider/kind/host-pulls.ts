@@ -1,9 +1,9 @@
+import { isRateLimited } from '../../expectations/start-timeouts.ts';
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { describeError } from '../../model/errors.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { runOrThrow } from '../../platform/process.ts';
-import { isRateLimited } from '../../rules/start-timeouts.ts';
 import type { ContainerRuntime } from './container-runtime.ts';
 import type { KindProgram } from './kind-program.ts';
 import { hasImage, loadImages } from './load-images.ts';

@@ -1,3 +1,4 @@
+import { kubeletRetryMs, pullFailure } from '../../expectations/start-timeouts.ts';
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { getObject, knownResource } from '../../kube/client/read.ts';
 import { podState } from '../../kube/pod-state.ts';
@@ -6,7 +7,6 @@ import type { PodState } from '../../model/kube/pod.ts';
 import { providerTraits } from '../../model/provider-traits.ts';
 import { type Clock, systemClock } from '../../platform/clock.ts';
 import { waitFor } from '../../platform/wait.ts';
-import { kubeletRetryMs, pullFailure } from '../../rules/start-timeouts.ts';
 
 /** A node may have to be added, and then an image pulled. */
 const timeoutMs = providerTraits.kubeconfig.unschedulableMs + 300_000;

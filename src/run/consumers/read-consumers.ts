@@ -1,7 +1,7 @@
+import { isLater } from '../../expectations/app-consumers.ts';
 import type { GroupSample, SubscriptionSample } from '../../model/event/consumers.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { parseInfo } from '../../redis/info.ts';
-import { isLater } from '../../rules/app-consumers.ts';
 import type { TopologyContext } from '../context.ts';
 
 export type Observer = Pick<TopologyContext['observer'], 'askAll'>;

@@ -1,8 +1,5 @@
 import { mustRecoverWhileHeld } from '../../checker/availability/outage/rescued.ts';
 import { scaledDownClients } from '../../checker/availability/scaled-down.ts';
-import { describeError } from '../../model/errors.ts';
-import type { ConsumerSample, ConsumersEvent, GroupSample } from '../../model/event/consumers.ts';
-import type { FaultTarget } from '../../model/fault.ts';
 import {
   afterScaling,
   baselineSamples,
@@ -11,8 +8,11 @@ import {
   stateAtEnd,
   stateWhileHeld,
   steadyConsumers,
-} from '../../rules/app-consumers.ts';
-import { successorsOf } from '../../rules/channel-successors.ts';
+} from '../../expectations/app-consumers.ts';
+import { successorsOf } from '../../expectations/channel-successors.ts';
+import { describeError } from '../../model/errors.ts';
+import type { ConsumerSample, ConsumersEvent, GroupSample } from '../../model/event/consumers.ts';
+import type { FaultTarget } from '../../model/fault.ts';
 import type { TopologyContext } from '../context.ts';
 import type { ApplicationHold, ConsumersInFault } from '../fault/recovery/await-applications.ts';
 import type { InjectedFault } from '../injected-fault.ts';

@@ -1,16 +1,16 @@
-import { InfrastructureError, UsageError } from '../../model/errors.ts';
-import { formatBytes, sizeArgument } from '../../model/size.ts';
-import type { DataReply, DataRequest } from '../../pod/data/data-protocol.ts';
-import { type Block, bytesPerBlock, keysPerBlock } from '../../pod/data/data-set.ts';
-import { keyOfCounter } from '../../redis/counter.ts';
-import { keySlot } from '../../redis/slot.ts';
 import {
   defaultRoom,
   doesNotFit,
   largestShareMib,
   limitsOf,
   type ShardMemory,
-} from '../../rules/capacity.ts';
+} from '../../expectations/capacity.ts';
+import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import { formatBytes, sizeArgument } from '../../model/size.ts';
+import type { DataReply, DataRequest } from '../../pod/data/data-protocol.ts';
+import { type Block, bytesPerBlock, keysPerBlock } from '../../pod/data/data-set.ts';
+import { keyOfCounter } from '../../redis/counter.ts';
+import { keySlot } from '../../redis/slot.ts';
 import type { TopologyContext } from '../context.ts';
 import type { RunKeys } from '../keys.ts';
 import { reasonToStop } from './memory-watch.ts';

@@ -1,4 +1,4 @@
-import { intoReserve, type Memory, type ShardMemory } from '../../rules/capacity.ts';
+import { intoReserve, type Memory, type ShardMemory } from '../../expectations/capacity.ts';
 import type { TopologyContext } from '../context.ts';
 import { memoryOf } from './read-memory.ts';
 

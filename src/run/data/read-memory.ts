@@ -1,8 +1,8 @@
+import type { Memory, ShardMemory } from '../../expectations/capacity.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { parseInfo } from '../../redis/info.ts';
-import type { Memory, ShardMemory } from '../../rules/capacity.ts';
 import { redisContainer } from '../../source/parts/server-container.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import type { TopologyContext } from '../context.ts';

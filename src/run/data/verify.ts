@@ -1,8 +1,8 @@
 import { isPassingRefusal } from '../../checker/data/stalled-read.ts';
+import { maxExtensionMs } from '../../expectations/observation-windows.ts';
 import type { DataVerifiedEvent, StaleKeys } from '../../model/event/data.ts';
 import type { BlockState } from '../../pod/data/data-protocol.ts';
 import { type Block, keysPerBlock } from '../../pod/data/data-set.ts';
-import { maxExtensionMs } from '../../rules/observation-windows.ts';
 import { isOfServers } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
 import { isAnswered } from '../watch/until-answered.ts';

@@ -1,6 +1,6 @@
+import { neverStarts } from '../../expectations/never-starts.ts';
 import { DeadlineError, describeError, InfrastructureError } from '../../model/errors.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
-import { neverStarts } from '../../rules/never-starts.ts';
 import { liveServerPods } from '../../topology/state.ts';
 import type { Owner } from '../../topology/topology.ts';
 import type { OwnerReply, RunServices, Session } from '../../workload/driver.ts';

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
 import { ofKind } from '../../checker/run-index.ts';
+import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
 import { parseImageName } from '../../kube/image-name.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { FaultRecord } from '../../model/fault.ts';
@@ -8,7 +9,6 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import type { Environment } from '../../model/report.ts';
 import type { Redact } from '../../redact/redact.ts';
-import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
 import type { Setup } from '../../source/setup.ts';
 
 /** What report.json says about a run's conditions, so that a trend can tell what changed. */

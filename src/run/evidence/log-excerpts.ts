@@ -1,8 +1,13 @@
+import {
+  exitLines,
+  repeatedErrors,
+  syncLines,
+  withoutColours,
+} from '../../expectations/log-lines.ts';
 import type { DiagnosticEvent } from '../../model/event/diagnostics.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { asMap } from '../../model/json-value.ts';
 import { type ContainerState, type PodState, workloadOf } from '../../model/kube/pod.ts';
-import { exitLines, repeatedErrors, syncLines, withoutColours } from '../../rules/log-lines.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';

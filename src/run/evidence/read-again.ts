@@ -1,6 +1,6 @@
 import { isPassingRefusal, stalledBeforeRead } from '../../checker/data/stalled-read.ts';
-import { hostStalls } from '../../rules/host-stall.ts';
-import { maxExtensionMs } from '../../rules/observation-windows.ts';
+import { hostStalls } from '../../expectations/host-stall.ts';
+import { maxExtensionMs } from '../../expectations/observation-windows.ts';
 import type { TopologyContext } from '../context.ts';
 import { timingOf } from '../watch/fault-timing.ts';
 import { type Answered, isAnswered, untilAnswered } from '../watch/until-answered.ts';

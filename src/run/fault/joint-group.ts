@@ -1,3 +1,4 @@
+import { unreadyAfterMs } from '../../expectations/liveness.ts';
 import { isJoint } from '../../fault/together.ts';
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError } from '../../model/errors.ts';
@@ -6,7 +7,6 @@ import type { PhaseName } from '../../model/event/lifecycle.ts';
 import { masteredShards } from '../../model/fault.ts';
 import { type FaultStep, overlappingNumbers, stepOfNumber } from '../../model/fault-step.ts';
 import { asMap } from '../../model/json-value.ts';
-import { unreadyAfterMs } from '../../rules/liveness.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { podSpecOf } from '../../source/select/source-index.ts';
 import { livePods, liveServerPods } from '../../topology/state.ts';

@@ -1,6 +1,6 @@
+import { startAllowance } from '../../expectations/start-allowance.ts';
 import { DeadlineError, UsageError } from '../../model/errors.ts';
 import { quantity } from '../../model/text/quantity.ts';
-import { startAllowance } from '../../rules/start-allowance.ts';
 import { selectorText } from '../../source/parts/setup-selector.ts';
 import { formsItself, workloadsOf } from '../../source/parts/wanted-pods.ts';
 import type { WorldState } from '../../topology/state.ts';

@@ -1,9 +1,9 @@
 import { loadNeeds } from '../../checker/guards/load.ts';
+import { budgetSlackMs } from '../../expectations/outage-budget.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { DeadlineError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import { historyFile } from '../../model/operation.ts';
-import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import type { Session } from '../../workload/driver.ts';
 import { withoutKeepAlive } from '../../workload/http-target.ts';
 import { InsufficientLoad, type RunContext, type TopologyContext } from '../context.ts';

@@ -1,6 +1,6 @@
 import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
+import { isMasterServiceName } from '../../expectations/master-service.ts';
 import { UsageError } from '../../model/errors.ts';
-import { isMasterServiceName } from '../../rules/master-service.ts';
 import type { Setup } from '../../source/setup.ts';
 import { serversBehind } from '../../topology/behind-service.ts';
 import type { WorldState } from '../../topology/state.ts';

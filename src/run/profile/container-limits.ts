@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
+import { failingSeconds, fatalSilenceMs } from '../../expectations/liveness.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import type { ContainerLimits, ProbeLimit } from '../../model/event/profile.ts';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { failingSeconds, fatalSilenceMs } from '../../rules/liveness.ts';
 
 /** A file that a ConfigMap or Secret gives the pod. */
 interface Script {

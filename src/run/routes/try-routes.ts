@@ -1,11 +1,11 @@
 /** Has the observer try the route of every client, once the set-up has formed and after each recovery. */
 import { isDeepStrictEqual } from 'node:util';
+import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
+import { routeChanges, seenAtMaster } from '../../expectations/route-changes.ts';
 import { withSourceOf } from '../../kube/manifest-source.ts';
 import { bestOf, type RouteTry, type TriedClient } from '../../model/application/routes.ts';
 import { DeadlineError, InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
-import { routeChanges, seenAtMaster } from '../../rules/route-changes.ts';
 import { secretEntries } from '../../source/login/secret.ts';
 import type { Routing } from '../../source/routes/route.ts';
 import { routingAround } from '../../source/routes/routing.ts';

@@ -1,13 +1,13 @@
+import { recoveredWithinMs, withElection } from '../../expectations/green-within.ts';
+import { holdAfterPromotionMs } from '../../expectations/hold-after-promotion.ts';
+import { minimumDowntimeMs } from '../../expectations/outage-budget.ts';
+import { startAllowance } from '../../expectations/start-allowance.ts';
+import { tiltAfterHealingMs } from '../../expectations/tilt-allowance.ts';
 import { findFault } from '../../fault/catalogue.ts';
 import { resolveDose } from '../../fault/dose.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { type FaultStep, overlappingNumbers, stepOfNumber } from '../../model/fault-step.ts';
 import type { AssertPlan, Plan } from '../../model/plan.ts';
-import { recoveredWithinMs, withElection } from '../../rules/green-within.ts';
-import { holdAfterPromotionMs } from '../../rules/hold-after-promotion.ts';
-import { minimumDowntimeMs } from '../../rules/outage-budget.ts';
-import { startAllowance } from '../../rules/start-allowance.ts';
-import { tiltAfterHealingMs } from '../../rules/tilt-allowance.ts';
 import { recoveringWorkloads } from '../../source/parts/wanted-pods.ts';
 import type { Timing } from '../../topology/topology.ts';
 import type { TopologyContext } from '../context.ts';

@@ -1,5 +1,9 @@
+import {
+  type FatalRefusal,
+  fatalRefusal,
+  mayInputChange,
+} from '../../expectations/never-starts.ts';
 import type { ContainerState, PodState } from '../../model/kube/pod.ts';
-import { type FatalRefusal, fatalRefusal, mayInputChange } from '../../rules/never-starts.ts';
 import type { RunContext } from '../context.ts';
 
 export interface RefusalContext extends Pick<RunContext, 'signal'> {

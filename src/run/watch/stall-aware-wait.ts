@@ -1,7 +1,7 @@
+import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
+import { transferMs } from '../../expectations/transfer.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { type PollResult, type WaitOptions, waitFor } from '../../platform/wait.ts';
-import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
-import { transferMs } from '../../rules/transfer.ts';
 import type { RunContext } from '../context.ts';
 import { showWait } from './shown-wait.ts';
 

@@ -1,8 +1,9 @@
 /** What a server's start does with the keys of Secrets that are blank in the source. */
+
+import type { Container } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { surePasswordWord } from '../../model/text/password-names.ts';
-import type { Container } from '../server/pod.ts';
 import { printedText } from '../server/settings.ts';
 import { fileAt, type Step, serverProgram, traceStart } from '../server/trace.ts';
 import { secretEntries } from './secret.ts';

@@ -1,8 +1,8 @@
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { valuesByPattern } from '../../model/text/secret-patterns.ts';
 import { spelledPasswords } from '../server/passwords.ts';
-import { containersIn } from '../server/pod.ts';
 import { commandOf, mountedFiles, withoutComments } from '../server/texts.ts';
 import { secretEntries } from './secret.ts';
 import { secretReferences } from './secret-references.ts';

@@ -1,5 +1,6 @@
 import { objectError, objectName } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
@@ -7,7 +8,6 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import type { Provider } from '../../provider/provider.ts';
-import { containersIn } from '../server/pod.ts';
 import type { Where } from '../source.ts';
 import { secretsText } from './secret.ts';
 

@@ -1,8 +1,8 @@
+import { containersIn } from '../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { addressesIn, clusterDomain, mentionOf } from '../routes/hosts.ts';
 import { settingsOf } from '../routes/settings.ts';
 import { indexWhole } from '../select/left-out.ts';
-import { containersIn } from '../server/pod.ts';
 
 /**
  * The namespace in the full names by which the servers call their own Services. Manifests without a

@@ -4,11 +4,11 @@
  */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { evictionPolicy, isCacheWithNodesConf } from '../server/cache.ts';
 import { hasDataVolume, mayPersist } from '../server/persistence.ts';
-import { containersIn } from '../server/pod.ts';
 import { dataFolderOf, type Server, settingValue } from '../server/server.ts';
 import { declaredPorts, imageWords, redisPort, runsOtherProgram } from '../server/signs.ts';
 import { dataServerOf } from './declared-servers.ts';

@@ -1,6 +1,6 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { containersIn, isPersistent } from '../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { containersIn, isPersistent } from '../server/pod.ts';
 
 /**
  * Whether what a container writes into a folder outlives its pod: the innermost volume mounted there

@@ -1,6 +1,6 @@
+import { containersIn, type Lookup } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { containersIn, type Lookup } from '../server/pod.ts';
 import { type Step, traceHandler } from '../server/trace.ts';
 
 /** The names of containers in these workloads that have a preStop hook. Pure. */

@@ -1,9 +1,9 @@
+import { isMasterServiceName } from '../../expectations/master-service.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isHeadless, podPortOf, portsOf, serviceSpecOf } from '../../kube/service-ports.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import { compareNames, type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';
-import { isMasterServiceName } from '../../rules/master-service.ts';
 import { type DeclaredServer, declaredSentinel, declaredServer } from './declared-servers.ts';
 import { partLabel } from './part.ts';
 import { redisPort, sentinelPort } from './server-container.ts';

@@ -1,7 +1,7 @@
 /** Which files the `rm` commands in a pod's scripts may remove. Pure. */
 import { posix } from 'node:path';
+import { type Container, mountAt } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import { type Container, mountAt } from '../server/pod.ts';
 import { computed, parseShell, variableMark } from '../server/shell.ts';
 import { environmentOf } from '../server/trace.ts';
 

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { asList, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { hasDataVolume, mayPersist, savesOnRequest } from '../server/persistence.ts';
-import { containersIn } from '../server/pod.ts';
 import { mountedFiles, withoutComments } from '../server/texts.ts';
 import { outlivesPod } from './data-volume.ts';
 import { dataServerOf } from './declared-servers.ts';

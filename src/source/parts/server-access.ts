@@ -1,4 +1,5 @@
 import { objectError } from '../../kube/manifest-source.ts';
+import { containersIn } from '../../kube/resolved/pod.ts';
 import type { UsageError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -13,7 +14,6 @@ import {
 import type { OpenQuestions } from '../login/credentials.ts';
 import { secretReferences } from '../login/secret-references.ts';
 import { type Line, likelyLines, linesIn, spelledOut } from '../server/likely.ts';
-import { containersIn } from '../server/pod.ts';
 import { type Server, serverIn } from '../server/server.ts';
 import { commandOf } from '../server/texts.ts';
 import { fileAt } from '../server/trace.ts';

@@ -1,5 +1,5 @@
+import { containersIn } from '../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { containersIn } from '../server/pod.ts';
 import { declaredServer, serverContainers, servicePortsOf } from './declared-servers.ts';
 import { exporterPorts } from './exporters.ts';
 

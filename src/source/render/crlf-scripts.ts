@@ -1,7 +1,7 @@
 import { objectName } from '../../kube/manifest-source.ts';
+import { type Container, containersIn, type MountedFile } from '../../kube/resolved/pod.ts';
 import { asList, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { type Container, containersIn, type MountedFile } from '../server/pod.ts';
 import { lookupIn } from '../server/server.ts';
 import { baseName } from '../server/trace.ts';
 

@@ -1,11 +1,11 @@
 /** The fields of Redis's objects in which a placeholder changes nothing about Redis. */
 
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { contentOf } from '../select/pod-texts.ts';
 import { textsIn } from '../select/source-index.ts';
 import { plainImage } from '../server/images.ts';
-import { containersIn } from '../server/pod.ts';
 import { serversOf } from '../server/server.ts';
 
 /** A copy for comparisons, without the variables and annotations that nothing reads. */

@@ -1,5 +1,6 @@
 /** Follows a host through its Service and a proxy to the servers, without DNS. */
 import { objectName } from '../../kube/manifest-source.ts';
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { isHeadless, podPortOf, portsOf, serviceSpecOf } from '../../kube/service-ports.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -9,7 +10,6 @@ import { maySelect, selects } from '../parts/redis-service.ts';
 import { blockingLookups, blockingPolicy } from '../select/blocking-policy.ts';
 import { podLabelsOf, redisWord, type SourceIndex } from '../select/source-index.ts';
 import { likelyNumber } from '../server/likely.ts';
-import { containersIn } from '../server/pod.ts';
 import type { Server } from '../server/server.ts';
 import { declaredPorts, redisPort, sentinelPort } from '../server/signs.ts';
 import { clusterDomain, namesHost } from './hosts.ts';

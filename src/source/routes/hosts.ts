@@ -1,7 +1,8 @@
 /** The one reader of addresses: which hosts a setting names, and in which form. */
+
+import { containersIn } from '../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { indexSource, type SourceIndex } from '../select/source-index.ts';
-import { containersIn } from '../server/pod.ts';
 import { partOfName } from './connection.ts';
 import type { Setting } from './route.ts';
 import { settingsOf, withVariables } from './settings.ts';

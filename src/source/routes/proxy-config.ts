@@ -1,6 +1,7 @@
 /** The one reader of a proxy's configuration. */
+
+import { type Container, linesBelow, type Origin } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import { type Container, linesBelow, type Origin } from '../server/pod.ts';
 import { commandOf, withVariables } from '../server/texts.ts';
 
 export interface ProxyLine {

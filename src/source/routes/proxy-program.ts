@@ -1,6 +1,7 @@
 /** Which container of a pod is a proxy, and which ports of a Service are its own. */
+
+import type { Container } from '../../kube/resolved/pod.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
-import type { Container } from '../server/pod.ts';
 import { imageWords, redisPort } from '../server/signs.ts';
 import { type Listener, listenersOf } from './proxy-config.ts';
 

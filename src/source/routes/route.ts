@@ -1,7 +1,8 @@
 /** Who reaches Redis, and how. Lint, `init`, the run and the required check all ask this model. */
+
+import type { Container, Origin } from '../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SourceIndex } from '../select/source-index.ts';
-import type { Container, Origin } from '../server/pod.ts';
 import type { Server } from '../server/server.ts';
 
 /** A variable, a flag, a key of a mounted file, or a line of a script. */

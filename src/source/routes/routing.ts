@@ -1,4 +1,6 @@
 /** Works out the clients of a source and their routes. */
+
+import { type Container, containersIn } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import { compareNames, type KubeObject } from '../../model/kube/kube-object.ts';
 import { declaredServer, serverContainers } from '../parts/declared-servers.ts';
@@ -9,7 +11,6 @@ import { indexWhole, type SplitSource } from '../select/left-out.ts';
 import { podTexts, variablesOf } from '../select/pod-texts.ts';
 import { isBatch, isWorkload, redisWord, type SourceIndex } from '../select/source-index.ts';
 import { administration } from '../select/supporting-workloads.ts';
-import { type Container, containersIn } from '../server/pod.ts';
 import { type Server, serversOf } from '../server/server.ts';
 import { imageWords } from '../server/signs.ts';
 import { containerRoutes } from './container-routes.ts';

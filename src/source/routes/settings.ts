@@ -1,11 +1,12 @@
 /** A container's variables, flags and mounted files, as one list of settings. */
+
+import { type Container, linesBelow } from '../../kube/resolved/pod.ts';
 import { isHeadless, portsOf } from '../../kube/service-ports.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { cachedByText } from '../../model/text/text-cache.ts';
 import { variablesOf } from '../select/pod-texts.ts';
 import { isEncrypted, redisWord, type SourceIndex, textsIn } from '../select/source-index.ts';
-import { type Container, linesBelow } from '../server/pod.ts';
 import { commandOf } from '../server/texts.ts';
 import type { Setting } from './route.ts';
 import { keysIn } from './text-keys.ts';

@@ -1,8 +1,8 @@
 /** What a workload's pods run and are configured with, as text to search. */
 
+import { below, type Container, containersIn, type Origin } from '../../kube/resolved/pod.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { below, type Container, containersIn, type Origin } from '../server/pod.ts';
 import { commandOf, namedFiles, withoutComments } from '../server/texts.ts';
 import { type SourceIndex, textsIn } from './source-index.ts';
 

@@ -1,10 +1,10 @@
 /** The workloads without a server that make a set-up work. */
 import { imagesOf } from '../../kube/pod-template.ts';
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isForWrites, listenerOf, runsOnlyProxy } from '../routes/proxy-program.ts';
-import { containersIn } from '../server/pod.ts';
 import { mayWrite, rulesOf } from './accounts.ts';
 import { backendsOf } from './attached-objects.ts';
 import { podReferences, type Reference } from './named-objects.ts';

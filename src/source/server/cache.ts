@@ -1,7 +1,8 @@
 /** The signs of a cache that init and lint share. */
+
+import { mountAt } from '../../kube/resolved/pod.ts';
 import { maxmemoryBytes } from './facts.ts';
 import { nodesConfOf } from './mistakes.ts';
-import { mountAt } from './pod.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 
 /** The policy of a server that may evict any key. Without maxmemory it evicts none. */

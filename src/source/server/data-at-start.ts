@@ -1,8 +1,8 @@
 /** What the commands before a server's start may do to its data files. */
 import { posix } from 'node:path';
+import { type Container, isPersistent, mountAt } from '../../kube/resolved/pod.ts';
 import { mayRemove, pathsInPod } from '../parts/removed-files.ts';
 import { likelyLines } from './likely.ts';
-import { type Container, isPersistent, mountAt } from './pod.ts';
 import type { Server } from './server.ts';
 import { type Step, serverProgram, traceStart } from './trace.ts';
 

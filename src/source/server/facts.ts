@@ -1,3 +1,4 @@
+import { type Container, isPersistent, mountAt } from '../../kube/resolved/pod.ts';
 import { portNumber, portsOf } from '../../kube/service-ports.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { asList, asMap, asText, fieldAt, type JsonMap, valueAt } from '../../model/json-value.ts';
@@ -13,7 +14,6 @@ import {
 import { mayClearData, mayRestoreData } from './data-at-start.ts';
 import { likelyDataFolder, likelyLines, likelyNumber } from './likely.ts';
 import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
-import { type Container, isPersistent, mountAt } from './pod.ts';
 import { probesOf, probeWords } from './probe-facts.ts';
 import { scriptFacts } from './script-facts.ts';
 import { type Server, settingValue } from './server.ts';

@@ -1,8 +1,8 @@
 /** Decides from the mounts whether a container has a file. */
 import { posix } from 'node:path';
+import { type Container, mountAt } from '../../kube/resolved/pod.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import { imageLacks } from './images.ts';
-import { type Container, mountAt } from './pod.ts';
 import { computed, type ShellCommand } from './shell.ts';
 
 type Command = Pick<ShellCommand, 'words' | 'output'>;

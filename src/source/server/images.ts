@@ -1,6 +1,7 @@
 /** What is known of the servers' images: their files, and how Bitnami's starts. */
+
+import { below, type Container, type Origin } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import { below, type Container, type Origin } from './pod.ts';
 
 /** Images whose entry point only starts the server, in /data. */
 export const plainImage =

@@ -2,8 +2,9 @@
  * The best guess at a setting. Lint is silent about a hidden one, but a run needs a port to try
  * before it can ask the server. What the model knows for sure always goes first.
  */
+
+import { linesBelow, type MountedFile, type Origin } from '../../kube/resolved/pod.ts';
 import { fieldAt } from '../../model/json-value.ts';
-import { linesBelow, type MountedFile, type Origin } from './pod.ts';
 import { dataFolderOf, type Server } from './server.ts';
 import { canonical, type Directive, wordsOf } from './settings.ts';
 import {

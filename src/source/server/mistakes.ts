@@ -4,11 +4,17 @@
  */
 
 import { posix } from 'node:path';
+import {
+  type Container,
+  isPersistent,
+  type MountedFile,
+  mountAt,
+  type Origin,
+} from '../../kube/resolved/pod.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { majorityOf } from '../../model/server-facts.ts';
 import { meantDirective } from './directive-names.ts';
-import { type Container, isPersistent, type MountedFile, mountAt, type Origin } from './pod.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import type { Directive } from './settings.ts';
 import { fileAt, type Step } from './trace.ts';

@@ -1,11 +1,11 @@
 /** The passwords that a workload's manifests spell out, outside any Secret. */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import { type Container, containersIn, type Lookup } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { surePasswordWord } from '../../model/text/password-names.ts';
 import { proseWord } from '../../model/text/secret-patterns.ts';
-import { type Container, containersIn, type Lookup } from './pod.ts';
 import { lookupIn } from './server.ts';
 import { withoutComments } from './texts.ts';
 

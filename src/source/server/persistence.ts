@@ -1,7 +1,7 @@
 /** Whether a server may keep its data beyond its pod. What the manifests leave open counts as yes. */
 
+import { isPersistent } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import { isPersistent } from './pod.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import { takesExtraFlags } from './settings.ts';
 

@@ -1,8 +1,9 @@
 /** What a container's probes do. */
+
+import { failingSeconds } from '../../expectations/liveness.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
-import { failingSeconds } from '../../rules/liveness.ts';
-import type { Container } from './pod.ts';
 import { traceHandler } from './trace.ts';
 
 const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'];

@@ -1,8 +1,8 @@
 /** Decides which containers of a declared pod run a data server or a Sentinel, for every command. */
 
+import type { Container, MountedFile } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import { plainImage } from './images.ts';
-import type { Container, MountedFile } from './pod.ts';
 import {
   declaredPorts,
   hasSentinelPort,

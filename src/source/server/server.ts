@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
+import { type Container, containersIn, type Lookup } from '../../kube/resolved/pod.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { plainImage } from './images.ts';
-import { type Container, containersIn, type Lookup } from './pod.ts';
 import {
   launchesIn,
   type Recognised,

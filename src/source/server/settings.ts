@@ -1,6 +1,6 @@
+import { type Container, linesBelow, mountAt, type Origin } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import { bitnamiStart } from './images.ts';
-import { type Container, linesBelow, mountAt, type Origin } from './pod.ts';
 import { computed, podAddress } from './shell.ts';
 import { baseName, environmentOf, fileAt, type Step, type Trace } from './trace.ts';
 

@@ -1,10 +1,10 @@
 /** How a server is started and gets its password, in words that a snippet may quote. */
 import { parseImageName } from '../../kube/image-name.ts';
+import type { Container, Origin } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { PasswordFacts, StartFacts } from '../../model/server-facts.ts';
 import { meantDirective } from './directive-names.ts';
 import { plainImage } from './images.ts';
-import type { Container, Origin } from './pod.ts';
 import type { Server } from './server.ts';
 import { wordsOf } from './settings.ts';
 import type { Step } from './trace.ts';

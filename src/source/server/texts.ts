@@ -1,7 +1,8 @@
 /** A pod's commands and files as text, for where the trace cannot follow them. */
+
+import { type Container, containersIn, type MountedFile } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { type Container, containersIn, type MountedFile } from './pod.ts';
 
 /** A script or a configuration file without the lines that are comments. */
 export function withoutComments(text: string): string {

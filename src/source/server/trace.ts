@@ -1,8 +1,14 @@
 import { posix } from 'node:path';
+import {
+  below,
+  type Container,
+  linesBelow,
+  type MountedFile,
+  type Origin,
+} from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { fileTest } from './file-tests.ts';
 import { bitnamiLibrary } from './images.ts';
-import { below, type Container, linesBelow, type MountedFile, type Origin } from './pod.ts';
 import {
   arrayMark,
   computed,

@@ -1,7 +1,7 @@
 import { objectError } from '../../kube/manifest-source.ts';
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { containersIn } from './pod.ts';
 import { serversOf } from './server.ts';
 import { type ContainerSpec, commandLineOf, imageWords } from './signs.ts';
 

@@ -1,6 +1,7 @@
 /** Every stand-in holds the same password, which hides a client that reads a wrong one. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { containersIn } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import type { AssumedLogin } from '../../model/application/assumed-login.ts';
 import { asList, asMap } from '../../model/json-value.ts';
@@ -10,7 +11,6 @@ import { serverContainers } from '../parts/declared-servers.ts';
 import { maySelect } from '../parts/redis-service.ts';
 import { namesHost } from '../routes/hosts.ts';
 import { indexSource } from '../select/source-index.ts';
-import { containersIn } from '../server/pod.ts';
 import { type DeclaredSecret, declarationsFor, originOf } from './declared-secrets.ts';
 import type { StandInPassword } from './password.ts';
 import { passwordTemplate } from './secret-templates.ts';

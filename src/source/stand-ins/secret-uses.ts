@@ -1,6 +1,7 @@
 /** Which keys of which Secrets an object reads, and which of them hold a password. */
 
 import { posix } from 'node:path';
+import type { Container } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -9,7 +10,6 @@ import type { YamlPath } from '../../model/yaml/document.ts';
 import { aclUsers } from '../login/candidates.ts';
 import { contentOf } from '../select/pod-texts.ts';
 import { textsIn } from '../select/source-index.ts';
-import type { Container } from '../server/pod.ts';
 import { commandOf, containersOf, withoutComments } from '../server/texts.ts';
 
 export interface SecretUse {

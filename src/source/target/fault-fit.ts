@@ -2,6 +2,7 @@
 
 import { findFault } from '../../fault/catalogue.ts';
 import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
+import { containersIn, mountAt } from '../../kube/resolved/pod.ts';
 import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
 import { asList, asMap } from '../../model/json-value.ts';
@@ -16,7 +17,6 @@ import { markedPart } from '../parts/redis-service.ts';
 import { proxyOf } from '../parts/services/proxy.ts';
 import { hasOnlyStaticVolumes } from '../scheduling/missing-volumes.ts';
 import { likelyDataFolder } from '../server/likely.ts';
-import { containersIn, mountAt } from '../server/pod.ts';
 import { serversOf, settingValue } from '../server/server.ts';
 import {
   refuseUnsuitableFault,

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
+import { graceMs } from '../../expectations/liveness.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { graceMs } from '../../rules/liveness.ts';
 
 /** A file that the kubelet updates in a running container. */
 export interface ChangedFile {

@@ -1,9 +1,3 @@
-import type { SnapshotEvent } from '../../model/event/fault.ts';
-import { type FaultTarget, masteredShard } from '../../model/fault.ts';
-import type { Violation } from '../../model/verdict/violation.ts';
-import type { NodeView } from '../../model/view.ts';
-import { keyOfCounter } from '../../redis/counter.ts';
-import { keyForRange, keySlot, slotCount } from '../../redis/slot.ts';
 import {
   defaultNodeTimeoutMs,
   failedElectionMs,
@@ -12,7 +6,13 @@ import {
   predictPromotion,
   recoveryDeadlineMs,
   stableMs,
-} from '../../rules/prediction.ts';
+} from '../../expectations/prediction.ts';
+import type { SnapshotEvent } from '../../model/event/fault.ts';
+import { type FaultTarget, masteredShard } from '../../model/fault.ts';
+import type { Violation } from '../../model/verdict/violation.ts';
+import type { NodeView } from '../../model/view.ts';
+import { keyOfCounter } from '../../redis/counter.ts';
+import { keyForRange, keySlot, slotCount } from '../../redis/slot.ts';
 import { livePods, type WorldState } from '../state.ts';
 import type { FaultObservation, Formed, Settings, Timing, Topology } from '../topology.ts';
 import { foreignAddresses } from './announced.ts';

@@ -1,3 +1,4 @@
+import { reportedFailureKind } from '../../expectations/start-timeouts.ts';
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError, UsageError } from '../../model/errors.ts';
 import type { SetupFailure } from '../../model/event/lifecycle.ts';
@@ -5,7 +6,6 @@ import { quantity } from '../../model/text/quantity.ts';
 import type { ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { type Address, authorityOf, busOffset } from '../../redis/address.ts';
-import { reportedFailureKind } from '../../rules/start-timeouts.ts';
 import { ownLine } from './owner.ts';
 import { type Located, spreadOrder } from './pairing.ts';
 

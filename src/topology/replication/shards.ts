@@ -1,7 +1,7 @@
+import { isMasterServiceName } from '../../expectations/master-service.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { SentinelMaster } from '../../model/view.ts';
 import { masterNameOf } from '../../redis/master-name.ts';
-import { isMasterServiceName } from '../../rules/master-service.ts';
 import { serverName, type WorldState } from '../state.ts';
 import { ownerText } from '../successor.ts';
 import type { Expectation, Owner, Shard } from '../topology.ts';

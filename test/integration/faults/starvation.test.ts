@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { judgeStored } from '../../../src/cli/check-command.ts';
-import { hostStalls, stalledUs } from '../../../src/rules/host-stall.ts';
+import { hostStalls, stalledUs } from '../../../src/expectations/host-stall.ts';
 import { type RunSlot, takeRunSlot } from '../../support/machine/run-slot.ts';
 import { openWorkspace, readReport, startTool } from '../../support/run-tool.ts';
 import { acceptable, startBusyLoops, starvedSetUps } from '../../support/starvation.ts';

@@ -5,10 +5,10 @@ import {
   freshInstall,
   masterServiceFinding,
 } from '../../../src/checker/structure/fresh-install.ts';
+import { compareSettings, type SettingSides } from '../../../src/expectations/kept-settings.ts';
 import { untestedHookRemarks } from '../../../src/kube/helm/chart-hooks.ts';
 import { type ServerSettings, secretValues } from '../../../src/model/event/settings.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
-import { compareSettings, type SettingSides } from '../../../src/rules/kept-settings.ts';
 import { topologyOf } from '../../../src/topology/catalogue.ts';
 import { scriptRun } from './script.ts';
 import { at, indexedFault, runIndexOf } from './small-index.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { isDown, timelinesOf } from '../../../src/checker/applications/workloads/timeline.ts';
+import { isStillReturning } from '../../../src/expectations/client-return.ts';
 import { clientIds } from '../../../src/fault/node/long-outage.ts';
 import type { PodEvent } from '../../../src/model/event/kube.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
-import { isStillReturning } from '../../../src/rules/client-return.ts';
 import { mayGetPod, newPodsProof, surges } from '../../../src/run/fault/inject/client-outage.ts';
 import { workerPod } from '../checker/applications/workload-pods.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { doesNotFit, limitsOf } from '../../../src/expectations/capacity.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
-import { doesNotFit, limitsOf } from '../../../src/rules/capacity.ts';
 import { objectsWith, shell } from './build.ts';
 
 const mib = 2 ** 20;

@@ -1,5 +1,5 @@
+import { wasEverConnected } from '../../../expectations/workloads/connected.ts';
 import type { WorkloadResult } from '../../../model/application/workload.ts';
-import { wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { ofKind } from '../../run-index.ts';
 import type { Occurrence } from '../../warnings/warning.ts';
 import { judgeRefusal } from '../workloads/refusals.ts';

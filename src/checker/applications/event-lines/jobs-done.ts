@@ -1,9 +1,9 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import type { LineSymptom } from '../../../model/application/event-lines/symptoms.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
 import type { JobCounts } from '../../../model/schema/event-line-results.ts';
 import { allOf, quantity, wasOrWere } from '../../../model/text/quantity.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { allowsAnyLoss, anyLossOf } from '../../data/allowed-loss.ts';
 import { clockErrorUs } from '../../data/loss-window.ts';
 import { shortened } from '../../evidence.ts';

@@ -1,7 +1,7 @@
 /** A pod, process, lock or queue may stand still while the rest of its workload works. */
 
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import type { Span } from '../../../model/duration.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import { ownRestart } from '../../availability/full-disk.ts';
 import { rescuedByRelease } from '../../availability/outage/rescued.ts';

@@ -1,6 +1,6 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { noLease } from '../../../model/application/event-lines/event-lines.ts';
 import type { Span } from '../../../model/duration.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { ascendingOrder, firstFrom } from '../../ascending.ts';
 import { reachableUs } from '../../availability/outage/readiness-delay.ts';
 import { inOrder } from '../../columns.ts';

@@ -1,7 +1,7 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import type { LineFlaw } from '../../../model/application/event-lines/event-lines.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { CheckVerdict } from '../../../model/verdict/verdict.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import type { Allowance } from '../../availability/outage/allowance.ts';

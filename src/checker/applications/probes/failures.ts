@@ -1,9 +1,9 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
+import { quotedReply } from '../../../expectations/workloads/redis-error.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
 import { isRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
-import { quotedReply } from '../../../rules/workloads/redis-error.ts';
 import { delayOverBudget } from '../../availability/outage/readiness-delay.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { standInDoubt } from '../stand-in-refusal.ts';

@@ -1,6 +1,11 @@
+import {
+  endsWell,
+  firstSuccessUs,
+  latest,
+  steadyTries,
+} from '../../../expectations/steady-tries.ts';
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import { formatMs, lengthMs } from '../../../model/duration.ts';
-import { endsWell, firstSuccessUs, latest, steadyTries } from '../../../rules/steady-tries.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { doubtOfTries, isDueToStall } from './doubts.ts';
 import { type Outcome, stalledShare } from './failures.ts';

@@ -1,7 +1,7 @@
+import { applicationBudgetMs } from '../../../expectations/application-budget.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import type { ProbePlan } from '../../../model/application/probes/probe.ts';
 import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
-import { applicationBudgetMs } from '../../../rules/application-budget.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { ownRestart, takenOverUs } from '../../availability/full-disk.ts';
 import { type Allowance, wholeBudget } from '../../availability/outage/allowance.ts';

@@ -1,7 +1,7 @@
+import { quotedReply } from '../../../expectations/workloads/redis-error.ts';
 import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { quotesRefusal } from '../../../model/verdict/diagnosis.ts';
-import { quotedReply } from '../../../rules/workloads/redis-error.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 
 /** How a probe did before any fault. */

@@ -1,9 +1,9 @@
 /** Adjusts a workload's result by its logs, its connections and the fault's timing. */
 
+import { wasEverConnected } from '../../../expectations/workloads/connected.ts';
+import { isRedisError, refusalIn } from '../../../expectations/workloads/redis-error.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
-import { wasEverConnected } from '../../../rules/workloads/connected.ts';
-import { isRedisError, refusalIn } from '../../../rules/workloads/redis-error.ts';
 import { rescuedByRelease } from '../../availability/outage/rescued.ts';
 import { wasSignalled } from '../../availability/terminations.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';

@@ -1,13 +1,14 @@
 /** An exemption excuses a client of Redis in a fault, but not from working at the end of the run. */
-import { workloadNameOf } from '../../../model/application/workload.ts';
-import type { RunEvent } from '../../../model/event.ts';
-import type { FinalState } from '../../../model/verdict/subject.ts';
-import { wasEverConnected } from '../../../rules/workloads/connected.ts';
+
+import { wasEverConnected } from '../../../expectations/workloads/connected.ts';
 import {
   isRedisError,
   mayExplainFailure,
   refusalIn,
-} from '../../../rules/workloads/redis-error.ts';
+} from '../../../expectations/workloads/redis-error.ts';
+import { workloadNameOf } from '../../../model/application/workload.ts';
+import type { RunEvent } from '../../../model/event.ts';
+import type { FinalState } from '../../../model/verdict/subject.ts';
 import { isClaimed } from '../../expectations.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
 import { standInDoubt } from '../stand-in-refusal.ts';

@@ -1,7 +1,7 @@
+import { isErrorReply } from '../../../expectations/workloads/redis-error.ts';
 import type { WorkloadSymptom } from '../../../model/application/workload.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
 import { quantity } from '../../../model/text/quantity.ts';
-import { isErrorReply } from '../../../rules/workloads/redis-error.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { ownRestart } from '../../availability/full-disk.ts';
 import { spanAt } from '../../guards/coverage.ts';

@@ -1,9 +1,10 @@
 /** Tells a worker that ends on purpose, as after a number of jobs, from one that gives up. */
+
+import { serversIn } from '../../../expectations/workloads/connected.ts';
 import { connectedPods } from '../../../model/application/connections.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
-import { serversIn } from '../../../rules/workloads/connected.ts';
 import { ofKind } from '../../run-index.ts';
 
 /** One that gives up at its first error does not outlive its connection by this long. */

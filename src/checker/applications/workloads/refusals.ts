@@ -1,5 +1,5 @@
+import { isLoginRefusal, noConnection } from '../../../expectations/workloads/redis-error.ts';
 import { formatMs } from '../../../model/duration.ts';
-import { isLoginRefusal, noConnection } from '../../../rules/workloads/redis-error.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
 import { standInDoubt } from '../stand-in-refusal.ts';
 import type { Outcome } from './outcome.ts';

@@ -1,10 +1,11 @@
 /** Which workloads `app-survives` judges in a fault, and why not the others. */
+
+import { connectedWorkloads, wasEverConnected } from '../../../expectations/workloads/connected.ts';
 import { findFault } from '../../../fault/catalogue.ts';
 import { type DeclaredWorkload, workloadNameOf } from '../../../model/application/workload.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import { domainOf } from '../../../model/kube/placement.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
-import { connectedWorkloads, wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import { type EventOf, ofKind } from '../../run-index.ts';
 import { type Exempt, exempt } from './outcome.ts';

@@ -1,6 +1,6 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { lengthMs } from '../../../model/duration.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { rolesBefore } from '../../guards/landed.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../run-index.ts';
 import { predictionOf } from '../promotion.ts';

@@ -1,6 +1,6 @@
+import { type HostStall, mergeStalls } from '../../../expectations/host-stall.ts';
 import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
-import { type HostStall, mergeStalls } from '../../../rules/host-stall.ts';
 import { loadedUntilUs } from '../../generators.ts';
 import { isUnderCpuPressure } from '../../guards/host-stalls.ts';
 import { type IndexedFault, isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';

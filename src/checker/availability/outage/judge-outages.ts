@@ -1,9 +1,9 @@
 /** Decides whether a subject worked again in time. Its source only measures, and words the result. */
 
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { lengthMs, type Span } from '../../../model/duration.ts';
 import type { Doubt, Finding } from '../../../model/verdict/finding.ts';
 import type { HostDependency } from '../../../model/verdict/host-dependency.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { doubtOfCheck } from '../../guards/evidence-steps.ts';
 import { unexplainedOutageMs } from '../../guards/host-stalls.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';

@@ -1,7 +1,7 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
 import { isRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Doubt, Finding } from '../../../model/verdict/finding.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { shortened } from '../../evidence.ts';
 import { clockSlackUs, loadEntryText, lostGenerators } from '../../generators.ts';
 import { doubtOfMissing } from '../../guards/doubt.ts';

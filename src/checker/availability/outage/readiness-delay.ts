@@ -3,11 +3,11 @@
  * only once it is ready. Their time to reconnect starts then.
  */
 
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { lengthMs, type Span } from '../../../model/duration.ts';
 import { compareNames } from '../../../model/kube/kube-object.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { isLasting } from '../../../topology/state.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 

@@ -1,8 +1,8 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { applies } from '../../expectations.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { rescuedByHealing } from '../full-disk.ts';

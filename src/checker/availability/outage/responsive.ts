@@ -1,5 +1,5 @@
+import { maxLagMs } from '../../../expectations/host-stall.ts';
 import type { Span } from '../../../model/duration.ts';
-import { maxLagMs } from '../../../rules/host-stall.ts';
 import { isAcknowledged } from '../../history.ts';
 import { isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
 

@@ -1,6 +1,6 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { stalledMs } from '../../guards/host-stalls.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { isGraceful } from '../stop-modes.ts';

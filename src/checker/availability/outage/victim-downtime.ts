@@ -1,8 +1,8 @@
+import { shortenedToMs } from '../../../expectations/handover.ts';
+import { holdAfterPromotionMs } from '../../../expectations/hold-after-promotion.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
-import { shortenedToMs } from '../../../rules/handover.ts';
-import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
 import { firstFrom } from '../../ascending.ts';
 import { clockSlackUs, loadedUntilUs } from '../../generators.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';

@@ -1,5 +1,5 @@
+import { refusedChange } from '../../../expectations/refused-change.ts';
 import { shell } from '../../../model/verdict/fix.ts';
-import { refusedChange } from '../../../rules/refused-change.ts';
 import type { Advice } from '../../fixes/advice.ts';
 import { anySymptom, type Cause, has, relatedSymptoms } from '../cause.ts';
 import type { CauseContext } from '../context.ts';

@@ -1,4 +1,4 @@
-import { quotedReply } from '../../../rules/workloads/redis-error.ts';
+import { quotedReply } from '../../../expectations/workloads/redis-error.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
 import { type Cause, has, symptomsOfKind } from '../cause.ts';
 

@@ -1,9 +1,9 @@
+import { gistOf } from '../../../expectations/log-lines.ts';
 import type { BlockedLink, LinkPurpose } from '../../../model/event/places.ts';
 import { workloadOf } from '../../../model/kube/pod.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { authorityOf, busOffset, parseAddress } from '../../../redis/address.ts';
 import { admitPeers } from '../../../remedy/network.ts';
-import { gistOf } from '../../../rules/log-lines.ts';
 import { isName } from '../../../topology/host.ts';
 import { liveServerPods, podUidOf, type WorldState } from '../../../topology/state.ts';
 import { type Link, linksOf } from '../../diagnostics/links.ts';

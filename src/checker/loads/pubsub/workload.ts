@@ -1,7 +1,7 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { formatMs, lengthMs } from '../../../model/duration.ts';
 import { notHeard } from '../../../model/operation.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import { budgetOf, isBudgetKnown, setBudgetAdvice } from '../../availability/outage/budget.ts';
 import { servedAgainMs } from '../../availability/outage/served-again.ts';

@@ -1,6 +1,6 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { firstFrom } from '../../ascending.ts';
 import { wholeBudget } from '../../availability/outage/allowance.ts';
 import { budgetOf } from '../../availability/outage/budget.ts';

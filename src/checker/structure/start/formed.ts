@@ -1,9 +1,9 @@
+import { steadyMs } from '../../../expectations/observation-windows.ts';
+import { readySinceUs } from '../../../expectations/ready-since.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
 import { isShipped } from '../../../model/plan.ts';
 import { quantity } from '../../../model/text/quantity.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { steadyMs } from '../../../rules/observation-windows.ts';
-import { readySinceUs } from '../../../rules/ready-since.ts';
 import { livePods, type WorldState } from '../../../topology/state.ts';
 import { violationText } from '../../../topology/violation-text/violation-text.ts';
 import { noCoverage } from '../../guards/coverage.ts';

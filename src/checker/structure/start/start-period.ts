@@ -1,9 +1,10 @@
 /** The time in which a set-up has to form, and the findings about it. */
+
+import { steadyMs } from '../../../expectations/observation-windows.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { HostDependency } from '../../../model/verdict/host-dependency.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
-import { steadyMs } from '../../../rules/observation-windows.ts';
 import type { WorldState } from '../../../topology/state.ts';
 import { shortened } from '../../evidence.ts';
 import { spansWithin } from '../../guards/coverage.ts';

@@ -1,7 +1,8 @@
 /** bjw-s's app-template is generic: its values describe the objects, and no default names them. */
+
+import { mountAt } from '../../../kube/resolved/pod.ts';
 import { asMap, isMap } from '../../../model/json-value.ts';
 import type { Goal } from '../../../remedy/goal.ts';
-import { mountAt } from '../../../source/server/pod.ts';
 import type { Server } from '../../../source/server/server.ts';
 import type { ObjectEdit } from '../../edits.ts';
 import { type FieldChange, fieldChanges, guessAssignment } from './edit-guesses.ts';

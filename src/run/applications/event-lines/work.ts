@@ -1,5 +1,5 @@
+import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import type { EventLine, LineEvent } from '../../../model/application/event-lines/protocol.ts';
-import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import type { PendingFault } from '../watcher.ts';
 
 /** When a workload printed one kind of event. */

@@ -1,14 +1,14 @@
 /** When the run has seen enough of a probe's tries to go on. Pure. */
 
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
-import { type ProbePlan, podPeriodMs } from '../../../model/application/probes/probe.ts';
 import {
   endsWell,
   isOk,
   latest,
   steadyTries,
   triesAfterRelapse,
-} from '../../../rules/steady-tries.ts';
+} from '../../../expectations/steady-tries.ts';
+import type { ProbeTry } from '../../../model/application/probes/events.ts';
+import { type ProbePlan, podPeriodMs } from '../../../model/application/probes/probe.ts';
 import type { TryLoop } from './try-loop.ts';
 
 type Tried = Pick<TryLoop, 'tries' | 'triesByPod'>;

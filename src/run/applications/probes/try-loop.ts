@@ -1,3 +1,4 @@
+import { decisiveLine, probeLogFile } from '../../../expectations/probe-output.ts';
 import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
 import {
   maxProbedPods,
@@ -8,7 +9,6 @@ import { formatMs } from '../../../model/duration.ts';
 import { describeError } from '../../../model/errors.ts';
 import { hideSecretsOfUrls } from '../../../model/text/hidden-values.ts';
 import { printable } from '../../../model/text/printable.ts';
-import { decisiveLine, probeLogFile } from '../../../rules/probe-output.ts';
 import type { RunContext } from '../../context.ts';
 
 export interface TryResult extends Pick<ProbeTry, 'outcome' | 'status' | 'location'> {

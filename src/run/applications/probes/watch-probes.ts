@@ -1,10 +1,10 @@
 import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
+import { firstSuccessUs } from '../../../expectations/steady-tries.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import type { ProbePlan } from '../../../model/application/probes/probe.ts';
 import { stepsOf } from '../../../model/fault-step.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
-import { firstSuccessUs } from '../../../rules/steady-tries.ts';
 import { containerOf } from '../../../source/probe-targets.ts';
 import type { RunContext, TopologyContext } from '../../context.ts';
 import { podIdOf, probeContainer } from '../../setup/harness/probe-objects.ts';

@@ -8,7 +8,7 @@ import {
   missedDeadline,
   type WorkloadTimeline,
 } from '../../../checker/applications/workloads/timeline.ts';
-import { readinessProvenMs } from '../../../rules/liveness.ts';
+import { readinessProvenMs } from '../../../expectations/liveness.ts';
 import type { RunContext } from '../../context.ts';
 import type { ErrorCounts } from '../../profile/error-counts.ts';
 import { showWait } from '../../watch/shown-wait.ts';

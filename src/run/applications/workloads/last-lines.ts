@@ -4,10 +4,10 @@ import {
   isDown,
   type WorkloadTimeline,
 } from '../../../checker/applications/workloads/timeline.ts';
+import { mayHideKill } from '../../../expectations/liveness.ts';
+import { exitLines, withoutColours } from '../../../expectations/log-lines.ts';
+import { isRedisError } from '../../../expectations/workloads/redis-error.ts';
 import { asMap, asText } from '../../../model/json-value.ts';
-import { mayHideKill } from '../../../rules/liveness.ts';
-import { exitLines, withoutColours } from '../../../rules/log-lines.ts';
-import { isRedisError } from '../../../rules/workloads/redis-error.ts';
 import { type WorkloadContext, withTimeout } from './await-proof.ts';
 
 /** What the kubelet answers instead of a log when it has removed the container. */

@@ -1,15 +1,15 @@
 /** Finds the clients that keep running while Redis refuses them. Only a pod's own log ties a refusal to it. */
 import type { WorkloadTimeline } from '../../../checker/applications/workloads/timeline.ts';
-import { connectedPods } from '../../../model/application/connections.ts';
-import type { RunEvent } from '../../../model/event.ts';
-import { exitLines, withoutColours } from '../../../rules/log-lines.ts';
-import { serversIn, wasEverConnected } from '../../../rules/workloads/connected.ts';
+import { exitLines, withoutColours } from '../../../expectations/log-lines.ts';
+import { serversIn, wasEverConnected } from '../../../expectations/workloads/connected.ts';
 import {
   isLoginRefusal,
   noConnection,
   refusalIn,
   troubleIn,
-} from '../../../rules/workloads/redis-error.ts';
+} from '../../../expectations/workloads/redis-error.ts';
+import { connectedPods } from '../../../model/application/connections.ts';
+import type { RunEvent } from '../../../model/event.ts';
 import type { ErrorCounts } from '../../profile/error-counts.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { type WorkloadContext, withTimeout } from './await-proof.ts';

@@ -10,9 +10,9 @@ import {
   isJob,
   type WorkloadTimeline,
 } from '../../../checker/applications/workloads/timeline.ts';
+import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { describeError } from '../../../model/errors.ts';
-import { startAllowance } from '../../../rules/start-allowance.ts';
 import type { TopologyContext } from '../../context.ts';
 import { countErrors } from '../../profile/error-counts.ts';
 import type { ApplicationWatcher, HealedFault } from '../watcher.ts';

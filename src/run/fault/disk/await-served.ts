@@ -3,7 +3,7 @@ import {
   applicationBudgetMs,
   applicationGraceMs,
   longestApplicationWaitMs,
-} from '../../../rules/application-budget.ts';
+} from '../../../expectations/application-budget.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { RunContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';

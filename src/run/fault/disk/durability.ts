@@ -1,7 +1,7 @@
+import { syncedWithinMs } from '../../../expectations/durability.ts';
 import { type Asker, readDurability } from '../../../fault/server/persistence.ts';
 import { UnsuitableFaultError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
-import { syncedWithinMs } from '../../../rules/durability.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { AimedFault } from '../../injected-fault.ts';
 import { requireDiskWrites, save } from './save.ts';

@@ -1,5 +1,12 @@
 /** The clients' side of a fault that refuses them: who they are, their new pods, and their return. */
 import { isInBackOff } from '../../../checker/applications/workloads/timeline.ts';
+import {
+  isStillReturning,
+  longestRetryMs,
+  longestReturnMs,
+} from '../../../expectations/client-return.ts';
+import { startAllowance } from '../../../expectations/start-allowance.ts';
+import { wasEverConnected } from '../../../expectations/workloads/connected.ts';
 import type { Hold, Injection, RefusedClients } from '../../../fault/fault.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
@@ -9,9 +16,6 @@ import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { type PodState, restartsOf, workloadOf } from '../../../model/kube/pod.ts';
 import type { DisturbanceProof } from '../../../provider/disturbance.ts';
 import { inNamespace } from '../../../provider/in-namespace.ts';
-import { isStillReturning, longestRetryMs, longestReturnMs } from '../../../rules/client-return.ts';
-import { startAllowance } from '../../../rules/start-allowance.ts';
-import { wasEverConnected } from '../../../rules/workloads/connected.ts';
 import { podSpecOf } from '../../../source/select/source-index.ts';
 import { hasAddress } from '../../applications/connections/ask-server.ts';
 import type { TopologyContext } from '../../context.ts';

@@ -1,7 +1,7 @@
+import { holdAfterPromotionMs } from '../../../expectations/hold-after-promotion.ts';
+import { minimumDowntimeMs } from '../../../expectations/outage-budget.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
-import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
-import { minimumDowntimeMs } from '../../../rules/outage-budget.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
 import type { Load } from '../../load/recorded-load.ts';

@@ -1,9 +1,9 @@
+import { minimumDowntimeMs } from '../../../expectations/outage-budget.ts';
 import { usualHoldMs } from '../../../fault/dose.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
 import { numberOf, overlappingNumbers } from '../../../model/fault-step.ts';
-import { minimumDowntimeMs } from '../../../rules/outage-budget.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';

@@ -1,10 +1,10 @@
 import { isHandoverOf } from '../../../checker/availability/timeline.ts';
 import { indexFaults } from '../../../checker/index-faults.ts';
+import { holdAfterHandoverMs, stableAfterHandoverMs } from '../../../expectations/handover.ts';
+import { holdAfterPromotionMs } from '../../../expectations/hold-after-promotion.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { masteredShard } from '../../../model/fault.ts';
 import { areTogether } from '../../../model/fault-step.ts';
-import { holdAfterHandoverMs, stableAfterHandoverMs } from '../../../rules/handover.ts';
-import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';

@@ -1,12 +1,12 @@
 import { mustRecoverWhileHeld } from '../../../checker/availability/outage/rescued.ts';
 import { applies } from '../../../checker/expectations.ts';
-import { DeadlineError } from '../../../model/errors.ts';
-import type { Plan } from '../../../model/plan.ts';
 import {
   applicationBudgetMs,
   applicationGraceMs,
   longestApplicationWaitMs,
-} from '../../../rules/application-budget.ts';
+} from '../../../expectations/application-budget.ts';
+import { DeadlineError } from '../../../model/errors.ts';
+import type { Plan } from '../../../model/plan.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { RunContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';

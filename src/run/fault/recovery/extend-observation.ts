@@ -6,8 +6,8 @@ import {
 } from '../../../checker/guards/shortfall.ts';
 import { indexEvidence } from '../../../checker/index-evidence.ts';
 import type { Evidence, RunIndex } from '../../../checker/run-index.ts';
+import { maxExtensionMs } from '../../../expectations/observation-windows.ts';
 import { formatMs } from '../../../model/duration.ts';
-import { maxExtensionMs } from '../../../rules/observation-windows.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { Load } from '../../load/recorded-load.ts';
 import { topologyNow } from '../../setup/start/detect-topology.ts';

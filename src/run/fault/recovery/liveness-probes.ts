@@ -1,12 +1,12 @@
-import { asMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import {
   livenessAttemptMs,
   type PendingProbe,
   type ProbedPeriod,
   pendingLiveness,
   unreportedLiveness,
-} from '../../../rules/liveness.ts';
+} from '../../../expectations/liveness.ts';
+import { asMap } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { RunContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
 import { showWait } from '../../watch/shown-wait.ts';

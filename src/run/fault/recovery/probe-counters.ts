@@ -1,5 +1,5 @@
 /** Where the kubelet has dropped a pod's Events, its counters still tell how a liveness probe does. */
-import { type PendingProbe, type ProbeTally, updateTally } from '../../../rules/liveness.ts';
+import { type PendingProbe, type ProbeTally, updateTally } from '../../../expectations/liveness.ts';
 import type { RunContext } from '../../context.ts';
 
 type CounterContext = Pick<RunContext, 'provider' | 'clock' | 'signal' | 'state'>;

@@ -1,8 +1,8 @@
 import { wantsFailure } from '../../../checker/expected-failure.ts';
 import { permanentCodes } from '../../../checker/structure/judgement.ts';
 import { hasMissedDeadline } from '../../../checker/structure/missed-deadline.ts';
+import { transferMs } from '../../../expectations/transfer.ts';
 import type { RunEvent } from '../../../model/event.ts';
-import { transferMs } from '../../../rules/transfer.ts';
 import type { CheckViolation } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
 import { lastGapEndUs, type SharedDeadline } from '../../setup/start/settle.ts';

@@ -1,9 +1,9 @@
+import { formedWithinMs } from '../../../expectations/green-within.ts';
+import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { workloadOf } from '../../../model/kube/pod.ts';
-import { formedWithinMs } from '../../../rules/green-within.ts';
-import { startAllowance } from '../../../rules/start-allowance.ts';
 import { nameOf, replicasOf } from '../../../source/upgrade/rollout.ts';
 import type { TopologyContext } from '../../context.ts';
 import { endOf } from '../../setup/chart/hooks.ts';

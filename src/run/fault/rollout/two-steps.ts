@@ -1,8 +1,8 @@
 import { isMostlyStalled } from '../../../checker/structure/first-step.ts';
 import { clientsInStep } from '../../../checker/structure/first-step-clients.ts';
+import { longestApplicationWaitMs } from '../../../expectations/application-budget.ts';
 import { withRestartAnnotation } from '../../../fault/pods/rolling-restart.ts';
 import type { FirstStepEvent } from '../../../model/event/fault.ts';
-import { longestApplicationWaitMs } from '../../../rules/application-budget.ts';
 import { changedFiles, noticedWithinMs } from '../../../source/upgrade/changed-files.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
 import type { Expectation } from '../../../topology/topology.ts';

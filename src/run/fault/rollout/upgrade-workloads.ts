@@ -1,3 +1,5 @@
+import { formedWithinMs } from '../../../expectations/green-within.ts';
+import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { findFault } from '../../../fault/catalogue.ts';
 import { restartAnnotation } from '../../../fault/pods/rolling-restart.ts';
 import { podState } from '../../../kube/pod-state.ts';
@@ -5,8 +7,6 @@ import type { FirstStepEvent } from '../../../model/event/fault.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { type PodState, restartsOf, workloadOf } from '../../../model/kube/pod.ts';
-import { formedWithinMs } from '../../../rules/green-within.ts';
-import { startAllowance } from '../../../rules/start-allowance.ts';
 import { nameOf, replicasOf } from '../../../source/upgrade/rollout.ts';
 import { lateObjects } from '../../../source/upgrade/sync-waves.ts';
 import type { TopologyContext } from '../../context.ts';

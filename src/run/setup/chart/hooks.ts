@@ -1,3 +1,4 @@
+import { reportedFailureKind } from '../../../expectations/start-timeouts.ts';
 import { hookEvents, hooksFor } from '../../../kube/helm/chart-hooks.ts';
 import { type Release, timeoutSeconds } from '../../../kube/helm/release.ts';
 import { withSourceOf } from '../../../kube/manifest-source.ts';
@@ -6,7 +7,6 @@ import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
 import type { SetupFailure } from '../../../model/event/lifecycle.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import { reportedFailureKind } from '../../../rules/start-timeouts.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { throwIfStepBlocked, watchStuckPods } from '../steps/stuck-pods.ts';

@@ -1,3 +1,4 @@
+import { reportedFailureKind } from '../../../expectations/start-timeouts.ts';
 import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
 import { type HelmResult, networkTrouble } from '../../../kube/helm/helm-program.ts';
 import { templateWithLookup } from '../../../kube/helm/lookup-api.ts';
@@ -12,7 +13,6 @@ import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { waitFor } from '../../../platform/wait.ts';
-import { reportedFailureKind } from '../../../rules/start-timeouts.ts';
 import { rememberChartOrigins } from '../../../source/helm/chart-origin.ts';
 import { chartError, type RenderedChart, renderedChart } from '../../../source/render/chart.ts';
 import { type ChartContext, hookFailure, watchBlockedPods } from './hooks.ts';

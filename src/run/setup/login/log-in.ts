@@ -1,9 +1,9 @@
+import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { AskReply } from '../../../pod/observer/observer-protocol.ts';
 import { isServerWord } from '../../../redis/outcome.ts';
 import { tlsProblemOf } from '../../../redis/tls.ts';
-import { startAllowance } from '../../../rules/start-allowance.ts';
 import type { Candidates } from '../../../source/login/candidates.ts';
 import {
   type Credentials,

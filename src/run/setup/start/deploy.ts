@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
+import { startAllowance } from '../../../expectations/start-allowance.ts';
 import type { Target } from '../../../pod/observer/observer-protocol.ts';
 import { hideSecretForms } from '../../../redact/secret-lines.ts';
 import { authorityOf } from '../../../redis/address.ts';
-import { startAllowance } from '../../../rules/start-allowance.ts';
 import { declaredFacts } from '../../../source/declared-facts.ts';
 import { preStopHooks } from '../../../source/parts/pre-stop-hooks.ts';
 import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';

@@ -1,4 +1,6 @@
 import { unsettledSymptoms } from '../../../checker/structure/start/start-symptoms.ts';
+import { formedWithinMs } from '../../../expectations/green-within.ts';
+import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError, InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { domainOf } from '../../../model/kube/placement.ts';
@@ -6,8 +8,6 @@ import type { StartSymptom } from '../../../model/verdict/symptom.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';
 import { type Address, authorityOf } from '../../../redis/address.ts';
 import { cliTlsArguments, tlsFilesQuestion } from '../../../redis/cli-tls.ts';
-import { formedWithinMs } from '../../../rules/green-within.ts';
-import { startAllowance } from '../../../rules/start-allowance.ts';
 import { owningResource } from '../../../source/parts/operators.ts';
 import { formsItself, workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { type Former, formerOf } from '../../../topology/form.ts';

@@ -1,4 +1,6 @@
 import { unreadySymptoms } from '../../../checker/structure/start/start-symptoms.ts';
+import { neverStarts } from '../../../expectations/never-starts.ts';
+import { loadAllowanceMs, startAllowance } from '../../../expectations/start-allowance.ts';
 import {
   DeadlineError,
   describeError,
@@ -9,8 +11,6 @@ import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
 import { quantity } from '../../../model/text/quantity.ts';
 import type { PollResult } from '../../../platform/wait.ts';
-import { neverStarts } from '../../../rules/never-starts.ts';
-import { loadAllowanceMs, startAllowance } from '../../../rules/start-allowance.ts';
 import { partOf } from '../../../source/parts/part.ts';
 import { wantedPods, workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { liveServerPods } from '../../../topology/state.ts';

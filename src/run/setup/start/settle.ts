@@ -1,13 +1,13 @@
 import { coverageOf, spansWithin } from '../../../checker/guards/coverage.ts';
 import { permanentCodes } from '../../../checker/structure/judgement.ts';
 import { unsettledSymptoms } from '../../../checker/structure/start/start-symptoms.ts';
+import { formedWithinMs } from '../../../expectations/green-within.ts';
+import { steadyMs } from '../../../expectations/observation-windows.ts';
+import { readySinceUs } from '../../../expectations/ready-since.ts';
+import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';
-import { formedWithinMs } from '../../../rules/green-within.ts';
-import { steadyMs } from '../../../rules/observation-windows.ts';
-import { readySinceUs } from '../../../rules/ready-since.ts';
-import { startAllowance } from '../../../rules/start-allowance.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { type CheckViolation, isOfServers, livePods } from '../../../topology/state.ts';
 import type { Expectation } from '../../../topology/topology.ts';

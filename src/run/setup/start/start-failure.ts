@@ -1,4 +1,10 @@
 import { crashSymptom } from '../../../checker/structure/start/start-symptoms.ts';
+import {
+  isRateLimited,
+  kubeletRetryMs,
+  pullFailure,
+  reportedFailureKind,
+} from '../../../expectations/start-timeouts.ts';
 import { parseImageName } from '../../../kube/image-name.ts';
 import { ImageGoneError, InfrastructureError, podSubjects } from '../../../model/errors.ts';
 import type { SetupFailure } from '../../../model/event/lifecycle.ts';
@@ -6,12 +12,6 @@ import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
 import type { ProviderName } from '../../../model/plan.ts';
 import { providerTraits } from '../../../model/provider-traits.ts';
 import { quantity } from '../../../model/text/quantity.ts';
-import {
-  isRateLimited,
-  kubeletRetryMs,
-  pullFailure,
-  reportedFailureKind,
-} from '../../../rules/start-timeouts.ts';
 
 /** Why a pod does not start. */
 export interface StartFailure {

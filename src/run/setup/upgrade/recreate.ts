@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { refusedChange } from '../../../expectations/refused-change.ts';
 import { removableKinds } from '../../../kube/client/resource.ts';
 import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
 import { runLabel } from '../../../kube/labels.ts';
@@ -9,7 +10,6 @@ import { isAlwaysRecreated, isRecreatable, runsAtSync } from '../../../kube/sync
 import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import { refusedChange } from '../../../rules/refused-change.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import type { ChartContext } from '../chart/hooks.ts';

@@ -1,10 +1,10 @@
 /** Chooses the Service for a client with one address, by what the manifests show. */
 
+import { isMasterServiceName } from '../../../expectations/master-service.ts';
 import { isHeadless } from '../../../kube/service-ports.ts';
 import { asMap } from '../../../model/json-value.ts';
 import { compareNames, type KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceLabels } from '../../../model/kube/label-selector.ts';
-import { isMasterServiceName } from '../../../rules/master-service.ts';
 import { podTexts } from '../../select/pod-texts.ts';
 import { indexSource, podLabelsOf } from '../../select/source-index.ts';
 import { serversOf, settingValue } from '../../server/server.ts';

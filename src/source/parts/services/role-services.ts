@@ -1,8 +1,8 @@
+import { isMasterServiceName } from '../../../expectations/master-service.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceLabels, serviceSelects } from '../../../model/kube/label-selector.ts';
 import { type PodState, workloadOf } from '../../../model/kube/pod.ts';
-import { isMasterServiceName } from '../../../rules/master-service.ts';
 import type { Route, Routing } from '../../routes/route.ts';
 import { partOf, type ServerChoice } from '../part.ts';
 import { leadsToServers } from '../redis-service.ts';

@@ -8,9 +8,9 @@ import {
 } from '../../../../src/checker/applications/connections/rows.ts';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
+import { connectedWorkloads } from '../../../../src/expectations/workloads/connected.ts';
 import type { ServerConnections } from '../../../../src/model/application/connections.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { connectedWorkloads } from '../../../../src/rules/workloads/connected.ts';
 import { check } from '../judging.ts';
 import { podState } from '../script-cluster.ts';
 import { evidenceOf, runOfFiles } from '../stored/stored-run.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { transferMs } from '../../../../src/expectations/transfer.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { size } from '../../../../src/plan/codec/codec.ts';
 import { DataSet } from '../../../../src/pod/data/data-set.ts';
 import { parseInfo } from '../../../../src/redis/info.ts';
 import { encodeCommands } from '../../../../src/redis/resp.ts';
-import { transferMs } from '../../../../src/rules/transfer.ts';
 import { RewriteLog } from '../../../../src/run/data/churn.ts';
 import { TransferTracker, transferIn } from '../../../../src/run/data/transfers.ts';
 

@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { neverStarts } from '../../../../src/expectations/never-starts.ts';
 import type { ContainerState, PodState } from '../../../../src/model/kube/pod.ts';
 import type { ProviderName } from '../../../../src/model/plan.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
-import { neverStarts } from '../../../../src/rules/never-starts.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
 import { throwIfNeverStarts } from '../../../../src/run/setup/start/ready.ts';
 import { startFailureOf } from '../../../../src/run/setup/start/start-failure.ts';

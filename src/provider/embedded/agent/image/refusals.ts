@@ -1,5 +1,5 @@
-import { modulesFolder } from '../../../../rules/image-modules.ts';
-import { unresolvedDirectives } from '../../../../rules/log-lines.ts';
+import { modulesFolder } from '../../../../expectations/image-modules.ts';
+import { unresolvedDirectives } from '../../../../expectations/log-lines.ts';
 import { isBefore, knows, type ServerVersion, youngerOptions } from './younger-options.ts';
 
 /** A local server and its redis-cli in the place of an image's. */

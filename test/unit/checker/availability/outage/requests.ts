@@ -1,10 +1,10 @@
 import type { RunIndex } from '../../../../../src/checker/run-index.ts';
+import type { HostStall } from '../../../../../src/expectations/host-stall.ts';
 import type { Span } from '../../../../../src/model/duration.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { FaultTarget } from '../../../../../src/model/fault.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
 import type { Finding } from '../../../../../src/model/verdict/finding.ts';
-import type { HostStall } from '../../../../../src/rules/host-stall.ts';
 import { loadKeys, ranges, victim } from '../../script-plan.ts';
 import { at, initial, request, runIndexOf } from '../../small-index.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { hostStalls } from '../../../../../src/expectations/host-stall.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
-import { hostStalls } from '../../../../../src/rules/host-stall.ts';
 import { sentinelView, unreachable } from '../../../topology/replication-world.ts';
 import { at } from '../../small-index.ts';
 import { promotionFinding } from '../../verdict/weighed-checks.ts';

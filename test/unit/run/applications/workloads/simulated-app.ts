@@ -7,10 +7,10 @@ import {
   faultAccounts,
 } from '../../../../../src/checker/availability/fault-account.ts';
 import { joinEvidence } from '../../../../../src/checker/evaluate.ts';
+import { hostStalls } from '../../../../../src/expectations/host-stall.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
-import { hostStalls } from '../../../../../src/rules/host-stall.ts';
 import type { WorkloadContext } from '../../../../../src/run/applications/workloads/await-proof.ts';
 import { followWorkloads } from '../../../../../src/run/applications/workloads/watch-workloads.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { predictPromotion } from '../../../../../src/rules/prediction.ts';
+import { predictPromotion } from '../../../../../src/expectations/prediction.ts';
 import { holdAfterPromotion } from '../../../../../src/run/fault/inject/hold-after-promotion.ts';
 import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
 import { plan } from '../../../checker/script-plan.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { applicationGraceMs } from '../../../../../src/expectations/application-budget.ts';
 import { findFault } from '../../../../../src/fault/catalogue.ts';
 import type { FaultName } from '../../../../../src/model/fault.ts';
 import type { Clock } from '../../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
-import { applicationGraceMs } from '../../../../../src/rules/application-budget.ts';
 import type { PendingFault } from '../../../../../src/run/applications/watcher.ts';
 import type { RunContext } from '../../../../../src/run/context.ts';
 import { awaitServed } from '../../../../../src/run/fault/disk/await-served.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { mayHideKill, pendingLiveness } from '../../../src/expectations/liveness.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
-import { mayHideKill, pendingLiveness } from '../../../src/rules/liveness.ts';
 
 /**
  * Goal: the run waits for liveness probes that have not looked yet or whose last look failed, and

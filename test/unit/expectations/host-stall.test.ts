@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { EventBody, RunEvent } from '../../../src/model/event.ts';
-import type { NodeView } from '../../../src/model/view.ts';
 import {
   deadlineAfterStallsUs,
   type HostStall,
   hostStalls,
   stalledUs,
-} from '../../../src/rules/host-stall.ts';
+} from '../../../src/expectations/host-stall.ts';
+import type { EventBody, RunEvent } from '../../../src/model/event.ts';
+import type { NodeView } from '../../../src/model/view.ts';
 import { sentinelView } from '../topology/replication-world.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { loadAllowanceMs, startAllowance } from '../../../src/expectations/start-allowance.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
-import { loadAllowanceMs, startAllowance } from '../../../src/rules/start-allowance.ts';
 
 /** Goal: a deadline for a start follows from what the manifests allow. Method: made workloads. */
 const workload = (kind: string, spec: object, container: object): KubeObject =>

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
-import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
+import { podTemplatePath } from '../pod-template.ts';
 
 /** Where the manifests say something. */
 export interface Origin {

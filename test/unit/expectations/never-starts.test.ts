@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fatalRefusal, mayInputChange } from '../../../src/rules/never-starts.ts';
+import { fatalRefusal, mayInputChange } from '../../../src/expectations/never-starts.ts';
 
 const refused = (line: string, complaint = 'Bad directive or wrong number of arguments') =>
   `\n*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***\nReading the configuration file, at line 4\n>>> '${line}'\n${complaint}\n`;

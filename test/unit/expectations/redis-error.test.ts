@@ -4,7 +4,7 @@ import {
   mayExplainFailure,
   noConnection,
   troubleIn,
-} from '../../../src/rules/workloads/redis-error.ts';
+} from '../../../src/expectations/workloads/redis-error.ts';
 
 test.each([
   '{"redis": "connected", "failed": 0}',

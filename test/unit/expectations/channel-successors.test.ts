@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { successorsOf } from '../../../src/rules/channel-successors.ts';
+import { successorsOf } from '../../../src/expectations/channel-successors.ts';
 
 test.each([
   ['inbox:web-7d9f8b6c5-xkcbz', 'inbox:web-7d9f8b6c5-2m4qp', true],

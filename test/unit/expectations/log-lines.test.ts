@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { exitLines, syncLines, withoutPrefix } from '../../../src/rules/log-lines.ts';
+import { exitLines, syncLines, withoutPrefix } from '../../../src/expectations/log-lines.ts';
 
 const redis = (...lines: string[]) =>
   lines.map((line, index) => `1:M 02 Jan 2026 03:04:05.${100 + index} ${line}\n`).join('');
