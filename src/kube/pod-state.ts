@@ -1,6 +1,7 @@
 import { asList, asMap, asText, isMap, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { ContainerState, PodState } from '../model/kube/pod.ts';
+import { isNativeSidecar } from './resolved/containers.ts';
 
 const phases: readonly PodState['phase'][] = [
   'Pending',
@@ -21,7 +22,7 @@ export function podState(pod: KubeObject): PodState {
   const owner = owners.find((reference) => reference.controller === true) ?? owners[0];
   const sidecars = asList(spec.initContainers)
     .map(asMap)
-    .filter(({ restartPolicy }) => restartPolicy === 'Always')
+    .filter(isNativeSidecar)
     .map(({ name }) => name);
   return {
     name: pod.metadata.name,

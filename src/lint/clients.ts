@@ -1,5 +1,6 @@
 /** Applies the rules for clients to each address of a release's apps, deployed in a run or not. */
 import { objectName } from '../kube/manifest-source.ts';
+import type { SourceIndex } from '../kube/resolved/objects.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import {
   type Address,
@@ -9,7 +10,6 @@ import {
   type Routing,
 } from '../source/routes/route.ts';
 import { hasPods, routingOf } from '../source/routes/routing.ts';
-import type { SourceIndex } from '../source/select/source-index.ts';
 import type { LintedRelease, ReleaseProblem, ReleaseRule } from './rule.ts';
 import type { Subject } from './subject.ts';
 

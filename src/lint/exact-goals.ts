@@ -1,6 +1,6 @@
 /** Goals for the very place at which a rule found its mistake. */
 
-import type { Origin } from '../kube/resolved/pod.ts';
+import type { Origin } from '../kube/resolved/origin.ts';
 import { lineAt } from '../patch/edits.ts';
 import { type LineGoal, refTo, type ValueGoal } from '../remedy/goal.ts';
 

@@ -1,7 +1,7 @@
 import { ignoredIds, ignoreEntries, ignoreLine } from '../kube/ignore-annotation.ts';
 import { objectName } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
-import type { Origin } from '../kube/resolved/pod.ts';
+import type { Origin } from '../kube/resolved/origin.ts';
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
 import type { FixTask } from '../patch/written-fix.ts';

@@ -3,8 +3,9 @@
 import { posix } from 'node:path';
 import { claimTemplateNames, namedClaims } from '../kube/claims.ts';
 import { chartOriginOf, objectName } from '../kube/manifest-source.ts';
-import { containersIn, mountAt } from '../kube/resolved/pod.ts';
-import { asList, asMap } from '../model/json-value.ts';
+import { containersIn } from '../kube/resolved/containers.ts';
+import { mountAt, mountsOf } from '../kube/resolved/mounts.ts';
+import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { dataFolderOf } from '../source/server/server.ts';
 import type { LintedRelease, Predecessors } from './rule.ts';
@@ -98,8 +99,8 @@ export function claimsOf(workload: KubeObject, volume: unknown): readonly string
 
 export function mountedClaims(workload: KubeObject): readonly string[] {
   return containersIn(workload)
-    .flatMap(({ spec }) => asList(spec.volumeMounts))
-    .flatMap((mount) => claimsOf(workload, asMap(mount).name));
+    .flatMap((container) => mountsOf(container))
+    .flatMap(({ name }) => claimsOf(workload, name));
 }
 
 /** The claims of the data folder, by volume. Where a script hides the folder, any claim may hold it. */
@@ -126,12 +127,11 @@ export function sharedClaim(server: Subject, previous: Subject): string | undefi
  */
 export function folderInClaim(server: Subject, claim: string): string | null {
   const folder = dataFolderOf(server);
-  const [mount] = asList(server.container.spec.volumeMounts)
-    .map(asMap)
+  const [mount] = server.container.mounts
     .filter(({ name }) => claimsOf(server.workload, name).includes(claim))
-    .map(({ mountPath, subPath, subPathExpr }) => ({
-      root: String(subPath || subPathExpr || ''),
-      inner: folder === null ? '' : posix.relative(String(mountPath), folder),
+    .map(({ path, subPath }) => ({
+      root: subPath,
+      inner: folder === null ? '' : posix.relative(path, folder),
     }))
     .filter(({ inner }) => !inner.startsWith('..'))
     .toSorted((a, b) => a.inner.length - b.inner.length);

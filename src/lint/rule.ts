@@ -1,5 +1,5 @@
 import type { GeneralFix } from '../checker/fixes/advice.ts';
-import type { Origin } from '../kube/resolved/pod.ts';
+import type { Origin } from '../kube/resolved/origin.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Place, Snippet } from '../model/verdict/fix.ts';
 import type { Correction, Remedy } from '../remedy/remedy.ts';

@@ -3,6 +3,7 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import { hasLabels, serviceLabels } from '../model/kube/label-selector.ts';
 import { singleServer } from '../source/parts/data-loss.ts';
 import { namespacesIn, type Server, serversOf, settingValue } from '../source/server/server.ts';
+import { plainValues } from '../source/server/texts.ts';
 
 /** A server with its relations to the other objects, which rules look up in constant time. */
 export interface Subject extends Server {
@@ -153,7 +154,7 @@ function linkSentinels(subjects: readonly Subject[]): void {
     const beside = data.get(workload.metadata.name)?.filter((one) => one.workload === workload);
     const text = [
       beforeStart.text,
-      JSON.stringify(container.spec.env),
+      ...plainValues(container),
       ...settings.directives.flatMap(({ words }) => words),
     ].join(' ');
     const pods = (text.match(/[a-z\d-]+/g) ?? []).flatMap(

@@ -1,10 +1,10 @@
+import { textsByKey } from '../kube/resolved/objects.ts';
 import { cachedByText } from '../model/text/text-cache.ts';
 import { documentTexts, maxCachedLength } from '../model/yaml/document.ts';
 import type { Redact } from '../redact/redact.ts';
 import { isSecretLine, secretNodes } from '../redact/secret-lines.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
-import { contentOf } from '../source/select/pod-texts.ts';
-import { textsIn } from '../source/select/source-index.ts';
+import { textsIn } from '../source/select/object-facts.ts';
 import { alignment } from './alignment.ts';
 import type { FileChange } from './ports.ts';
 import { rootsOf } from './yaml-edit.ts';
@@ -47,7 +47,9 @@ type LineTest = (line: string) => boolean;
 function secretValuesOf({ objects, leftOut = [] }: SplitSource): LineTest {
   const all = [...objects, ...leftOut];
   const secrets = all.filter(({ kind }) => kind === 'Secret');
-  const hidden = textsIn(secrets.map((one) => [one.data, contentOf(one)])).join('\n');
+  const hidden = textsIn(secrets.map((one) => [one.data, [...textsByKey(one).values()]])).join(
+    '\n',
+  );
   const open = all.map((one) => (one.kind === 'Secret' ? one.metadata : one));
   return (line) => {
     const value = line

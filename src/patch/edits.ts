@@ -1,7 +1,9 @@
 /** The edits that goals are met with. Each is null where the manifests leave a doubt. */
 
 import { withSourceOf } from '../kube/manifest-source.ts';
-import { below, type Container, type Origin } from '../kube/resolved/pod.ts';
+import type { Origin } from '../kube/resolved/origin.ts';
+import { below } from '../kube/resolved/origin.ts';
+import type { Container } from '../kube/resolved/pod.ts';
 import { asList, asMap, fieldAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { YamlPath } from '../model/yaml/document.ts';

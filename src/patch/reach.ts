@@ -1,18 +1,21 @@
 /** Which workloads a change of the rendered objects reaches, also those that a run leaves out. */
+
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type Container, containersIn, type Origin } from '../kube/resolved/pod.ts';
+import type { SourceIndex } from '../kube/resolved/objects.ts';
+import { isWorkload } from '../kube/resolved/objects.ts';
+import type { Origin } from '../kube/resolved/origin.ts';
+import { type Container, resolvePod } from '../kube/resolved/pod.ts';
 import { isCustomResource } from '../kube/scope.ts';
 import { asList, asMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { selectorOf } from '../source/select/attached-objects.ts';
 import { indexWhole } from '../source/select/left-out.ts';
 import { namedObjects, podReferences } from '../source/select/named-objects.ts';
+import { isBatch, textsIn } from '../source/select/object-facts.ts';
 import { selectedExactlyBy } from '../source/select/pod-selectors.ts';
-import { variablesOf } from '../source/select/pod-texts.ts';
-import { isBatch, isWorkload, type SourceIndex, textsIn } from '../source/select/source-index.ts';
 import { serversOf } from '../source/server/server.ts';
-import { withoutComments } from '../source/server/texts.ts';
+import { revealedValues, withoutComments } from '../source/server/texts.ts';
 import type { Source } from '../source/source.ts';
 import { differences, fieldOf } from './side-effects.ts';
 
@@ -85,12 +88,8 @@ function mayReadKey(index: SourceIndex, user: KubeObject, { object, path }: Orig
   if (!isGiven || key === undefined || !(key in asMap(object[String(field)]))) return true;
   const isChanged = ({ origin }: { readonly origin: Origin }): boolean =>
     origin.object === object && origin.path.join() === path.join();
-  const lookup = (kind: string, name: string): KubeObject | undefined =>
-    index.named(user, kind, name).find((one) => one === object) ??
-    index.named(user, kind, name).at(-1);
-  return containersIn(user, lookup).some((container) => {
-    const variables = [...variablesOf(index, container).values()];
-    const values = variables.flatMap(({ value }) => value ?? []);
+  return resolvePod(index, user).some((container) => {
+    const [variables, values] = [[...container.variables.values()], revealedValues(container)];
     return (
       variables.some(isChanged) ||
       [...container.files].some(

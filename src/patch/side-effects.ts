@@ -1,7 +1,7 @@
 /** What a change of the files does to the rendered objects besides meeting its goal. */
 import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../kube/manifest-source.ts';
-import type { Origin } from '../kube/resolved/pod.ts';
+import type { Origin } from '../kube/resolved/origin.ts';
 import { asList, asMap, canonicalJson, isMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { YamlPath } from '../model/yaml/document.ts';

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { filesSet, withoutReplaced } from '../kube/helm/chart-values.ts';
+import { textsByKey } from '../kube/resolved/objects.ts';
 import { UsageError } from '../model/errors.ts';
 import type { HiddenChanges } from '../model/event/fault.ts';
 import { restartFault, upgradeFault } from '../model/fault.ts';
@@ -15,7 +16,6 @@ import { appliesToSuite } from '../plan/suite-fields.ts';
 import { pathKind } from '../platform/files.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { releaseName } from '../source/render/chart.ts';
-import { contentOf } from '../source/select/pod-texts.ts';
 import type { Setup } from '../source/setup.ts';
 import { untestedImages } from '../source/target/choose-provider.ts';
 import { checkPlan } from './check-plan.ts';
@@ -125,7 +125,7 @@ function restartOfBase({ probes = [], ...upgrade }: Plan, { from, to }: UpgradeS
 function mayChangePassword({ objects, password, upgrade }: Setup): boolean {
   if (upgrade?.password !== password) return true;
   const valuesIn = (some: readonly KubeObject[]): unknown[] =>
-    some.filter(({ kind }) => kind === 'Secret').flatMap((one) => Object.values(contentOf(one)));
+    some.filter(({ kind }) => kind === 'Secret').flatMap((one) => [...textsByKey(one).values()]);
   const old = valuesIn(objects);
   return valuesIn(upgrade?.objects ?? []).some((value) => !old.includes(value));
 }

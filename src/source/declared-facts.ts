@@ -1,4 +1,5 @@
 import { placeOf } from '../kube/place.ts';
+import { indexOf, indexSource, isWorkload, podSpecOf } from '../kube/resolved/objects.ts';
 import type { BlockedLink, DeclaredFacts, PodFeature } from '../model/event/places.ts';
 import { asList, asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
@@ -6,7 +7,6 @@ import { busOffset } from '../redis/address.ts';
 import { serversUnderTest } from './places.ts';
 import { blockingAt } from './select/blocking-policy.ts';
 import { podTexts } from './select/pod-texts.ts';
-import { indexSource, isWorkload, podSpecOf } from './select/source-index.ts';
 import { supportingWorkloads } from './select/supporting-workloads.ts';
 import { likelyNumber } from './server/likely.ts';
 import type { Server } from './server/server.ts';
@@ -73,7 +73,7 @@ function formingJobs(
   servers: readonly Server[],
   objects: readonly KubeObject[],
 ): readonly KubeObject[] {
-  const index = indexSource(objects, () => null);
+  const index = indexOf(objects);
   const core = { servers: servers.map(({ workload }) => workload), neighbours: [], ports: [] };
   return supportingWorkloads(index, core).filter(
     (one) => one.kind === 'Job' && !/\bkubectl\b.*\bexec\b/.test(podTexts(index, one).script),

@@ -1,9 +1,10 @@
 /** Finds what each probe names among the set-up's objects. */
 
 import { podTemplatePath } from '../kube/pod-template.ts';
+import { containersIn, keepsRunning } from '../kube/resolved/containers.ts';
 import { isHeadless, portsOf } from '../kube/service-ports.ts';
 import type { ExecTarget, ProbePlan, UrlTarget } from '../model/application/probes/probe.ts';
-import { asList, asMap, valueAt } from '../model/json-value.ts';
+import { asMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { hasRedactionMark, redactionMark } from '../model/text/hidden-values.ts';
 import { didYouMean } from '../model/text/suggestion.ts';
@@ -122,9 +123,11 @@ export function containerOf(
     throw probeError(probe, `${workload} has 0 replicas, so no pod could run the command`);
   }
   const pod = valueAt(found, podTemplatePath(found) ?? []);
-  const { containers, initContainers } = asMap(asMap(pod).spec);
-  const sidecars = asList(initContainers).filter((one) => asMap(one).restartPolicy === 'Always');
-  const names = [...asList(containers), ...sidecars].map((one) => String(asMap(one).name));
+  // kubectl's default is the first main container.
+  const names = containersIn(found)
+    .filter(keepsRunning)
+    .toSorted((a, b) => Number(b.role === 'main') - Number(a.role === 'main'))
+    .map(({ name }) => name);
   const annotated = valueAt(pod, ['metadata', 'annotations', defaultContainerAnnotation]);
   const wanted = container ?? names.find((name) => name === annotated) ?? names[0] ?? '';
   if (names.includes(wanted)) return wanted;

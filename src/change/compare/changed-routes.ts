@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import type { SetupPlan } from '../../model/plan.ts';
-import { secretEntries } from '../../source/login/secret.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import {
   type Client,
@@ -61,7 +61,7 @@ function digestOf({ routes }: Client, { objects }: Source): ReadonlySet<string> 
   const entries = objects
     .filter(({ kind }) => kind === 'Secret')
     .flatMap((secret) =>
-      [...secretEntries(secret)].map(([key, value]) => ({
+      [...textsByKey(secret)].map(([key, value]) => ({
         at: [secret.metadata.name, key],
         value,
       })),

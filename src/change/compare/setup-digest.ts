@@ -22,7 +22,7 @@ import { releasesIn } from '../../source/gitops/find-releases.ts';
 import { Repository } from '../../source/gitops/repository.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { destructiveWorkloads, relatedLeftOut } from '../../source/select/left-out.ts';
-import { textsIn } from '../../source/select/source-index.ts';
+import { textsIn } from '../../source/select/object-facts.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
 import { isEncryptedSecret } from '../../source/stand-ins/declared-secrets.ts';
 import { clusterReads } from './cluster-reads.ts';

@@ -1,6 +1,7 @@
 import { saidBy } from '../../checker/warnings/settings.ts';
 import type { IgnoreEntry } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
 import { isComparison, isOfClient, isOfRelease } from '../../lint/catalogue.ts';
 import { lintObjects } from '../../lint/findings.ts';
 import { failsOn } from '../../lint/gate.ts';
@@ -10,7 +11,6 @@ import { UsageError } from '../../model/errors.ts';
 import { allowingHelmfile, isReleaseFile } from '../../model/release-file.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
 import { allObjects } from '../../source/select/left-out.ts';
-import { isWorkload } from '../../source/select/source-index.ts';
 import type { Source } from '../../source/source.ts';
 import { inBase } from '../base/base-checkout.ts';
 import type { Comparison } from '../compare/compare-with-base.ts';

@@ -1,5 +1,7 @@
 /** The clients that a plan leaves out, and the settings that bring them along. */
 import { stringify } from 'yaml';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { isHeadless, portNumber, portsOf } from '../../kube/service-ports.ts';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -9,7 +11,6 @@ import { serverWorkloads } from '../../source/parts/workloads.ts';
 import type { Client } from '../../source/routes/route.ts';
 import { routingAround } from '../../source/routes/routing.ts';
 import { indexWhole, type SplitSource } from '../../source/select/left-out.ts';
-import { podSpecOf, type SourceIndex } from '../../source/select/source-index.ts';
 
 export interface LeftOutClient {
   /** `Deployment/web` */

@@ -1,7 +1,7 @@
 import { eachOnce } from '../../kube/manifest-text.ts';
+import { indexSource } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
-import { indexSource } from '../../source/select/source-index.ts';
 import { serversOf } from '../../source/server/server.ts';
 import { type Found, hasOnlySentinels, placeOf, withAdvice } from './found.ts';
 import { Nearest, type Place } from './nearest.ts';

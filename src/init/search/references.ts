@@ -1,10 +1,11 @@
 import { eachOnce } from '../../kube/manifest-text.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
 import { asList, asMap, asText } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { hasLabels } from '../../model/kube/label-selector.ts';
 import { accountOf } from '../../source/select/accounts.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
-import { isWorkload, podLabelsOf } from '../../source/select/source-index.ts';
+import { podLabelsOf } from '../../source/select/object-facts.ts';
 import { serversOf } from '../../source/server/server.ts';
 import { type Found, foldersAround, placeOf, withAdvice } from './found.ts';
 import { areSame, Nearest, type Place } from './nearest.ts';

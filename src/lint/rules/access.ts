@@ -1,5 +1,7 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { isMasterServiceName } from '../../expectations/master-service.ts';
+import { keepsRunning } from '../../kube/resolved/containers.ts';
+import { textOf } from '../../kube/resolved/value.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
@@ -13,6 +15,7 @@ import {
   unnamedPods,
 } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
+import { plainValues } from '../../source/server/texts.ts';
 import { exporterOf } from '../../source/server-facts.ts';
 import { valueGoal } from '../exact-goals.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
@@ -164,9 +167,8 @@ export const accessRules: readonly LintRule[] = [
       const exporter = exporterOf(server);
       if (!exporter || !getsNoPassword(exporter)) return null;
       // A mounted script may find the password.
-      const { command, args, env, volumeMounts } = exporter.spec;
-      const given = JSON.stringify([command, args, env, volumeMounts]);
-      if ([...exporter.files.keys()].some((path) => given.includes(`"${path}"`))) return null;
+      const given = [...exporter.argv.map(({ value }) => textOf(value)), ...plainValues(exporter)];
+      if (given.some((path) => exporter.files.has(path))) return null;
       return {
         origin: exporter.origin,
         message: `container ${exporter.name} cannot log in, and reports the server as down`,
@@ -187,11 +189,7 @@ export const accessRules: readonly LintRule[] = [
       const addresses = wordsOf(server, 'bind');
       const isLocal = addresses.every((one) => /^-?(127\.0\.0\.1|::1|localhost)$/.test(one ?? ''));
       // A mesh's proxy in the pod may pass connections on to the loopback address.
-      if (
-        addresses.length === 0 ||
-        !isLocal ||
-        server.containers.filter(({ isInit }) => !isInit).length > 1
-      )
+      if (addresses.length === 0 || !isLocal || server.containers.filter(keepsRunning).length > 1)
         return null;
       const [service] = servicesOf(server);
       if (!service) return null;

@@ -1,5 +1,5 @@
 import { largestShareOfEmptyMib } from '../../expectations/capacity.ts';
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import * as remedies from '../../remedy/remedies.ts';

@@ -1,12 +1,13 @@
 import { hasBundledModules } from '../../expectations/image-modules.ts';
-import { type Container, isPersistent, mountAt } from '../../kube/resolved/pod.ts';
+import { keepsRunning } from '../../kube/resolved/containers.ts';
+import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
 import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
-import { environmentOf } from '../../source/server/trace.ts';
+import { tracedVariable } from '../../source/server/trace.ts';
 import { asksForReload } from '../../source/upgrade/reloader.ts';
 import { isDefault, type LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
@@ -14,12 +15,6 @@ import type { Subject } from '../subject.ts';
 const reloadsOrRestarts = /\bconfig\W+set\W+tls-|\brollout\W+restart\b|\bdelete\W+pods?\b/i;
 const rewritesConfig = /\bconfig\W{1,3}rewrite\b/i;
 const reloadAnnotation = 'secret.reloader.stakater.com/reload';
-
-function mountsOf({ spec }: Container, volume: string) {
-  return asList(spec.volumeMounts)
-    .map(asMap)
-    .filter(({ name }) => name === volume);
-}
 
 /** The Secret as cert-manager writes it; null when no Certificate among the objects names it. */
 function renewedSecret(objects: readonly KubeObject[], name: string): KubeObject | null {
@@ -36,8 +31,8 @@ function mayReload(server: Subject, volume: string): boolean {
   const { containers, namespace, workload } = server;
   const hasWatcher = containers.some(
     (one) =>
-      (!one.isInit || one.spec.restartPolicy === 'Always') &&
-      mountsOf(one, volume).length > 0 &&
+      keepsRunning(one) &&
+      one.mounts.some(({ name }) => name === volume) &&
       !String(one.spec.image).includes('exporter') &&
       !namespace.servers.some(({ container }) => container === one),
   );
@@ -61,7 +56,7 @@ function getsModules({ container, launch, start }: Subject): boolean {
 /** Whether a restarted container finds the file as the server left it. */
 function keepsChanges({ container, start, launch }: Subject, file: string): boolean {
   const mount = mountAt(container, file);
-  if (!mount || mountsOf(container, mount.name).some(({ readOnly }) => readOnly)) return false;
+  if (!mount || mount.readOnly) return false;
   // Init containers do not run again when a container restarts, so only its own script counts.
   const mayEdit = start.steps
     .slice(1)
@@ -130,7 +125,7 @@ export const changedFileRules: readonly LintRule[] = [
       if (sentinels.length === 0 && !rewritesConfig.test(inPod.text)) return null;
       // A source-aware rewrite leaves out what came from the command line.
       const mayNotSave =
-        environmentOf(container).has('ENABLE_SOURCE_AWARE_CONFIG_REWRITE') ||
+        tracedVariable(container, 'ENABLE_SOURCE_AWARE_CONFIG_REWRITE') !== undefined ||
         !isDefault(server, 'config-rewrite-source-aware') ||
         settings.directives.some(
           ({ name, words }) => name === 'rename-command' && words[0]?.toLowerCase() === 'config',

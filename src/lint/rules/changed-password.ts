@@ -2,13 +2,15 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { placeholder } from '../../source/routes/settings.ts';
 import { indexWhole, suppliersOf } from '../../source/select/left-out.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
-import { contentOf, hasWord, podTexts } from '../../source/select/pod-texts.ts';
-import { isBatch, type SourceIndex, textsIn } from '../../source/select/source-index.ts';
+import { isBatch, textsIn } from '../../source/select/object-facts.ts';
+import { hasWord, podTexts } from '../../source/select/pod-texts.ts';
 import { isEncryptedSecret } from '../../source/stand-ins/declared-secrets.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { asksForReload } from '../../source/upgrade/reloader.ts';
@@ -53,7 +55,7 @@ export function oneSidedPasswords(
       );
       if (!use || !now.areNear(app, server)) return [];
       if (rolls(both, app, secret) === serverRolls) {
-        if (serverRolls || !values || isScripted || !use.path.includes('env')) return [];
+        if (serverRolls || !values || isScripted || use.variable === undefined) return [];
         // Open connections hide this from a run.
         return {
           origin: { object: server, path: ['metadata', 'name'] },
@@ -66,7 +68,7 @@ export function oneSidedPasswords(
       const isSure =
         values &&
         !isScripted &&
-        use.path.includes('env') &&
+        use.variable !== undefined &&
         !(old && release.objects.includes(app));
       return {
         origin: { object: stale, path: ['metadata', 'name'] },
@@ -95,7 +97,7 @@ function rotationsOf({ now, before }: Releases, { workload, container }: Subject
     const made = { ...asMap(valueAt(next, ['spec', 'target', 'template', 'metadata'])), name };
     const secret =
       next.kind === 'Secret' ? next : { apiVersion: 'v1', kind: 'Secret', metadata: made };
-    const ofWhole = isWhole ? Object.keys(contentOf(next)).filter(reads) : [];
+    const ofWhole = isWhole ? [...textsByKey(next).keys()].filter(reads) : [];
     return [...keys, ...ofWhole].filter(isPassword).flatMap((key): Rotation[] => {
       const [from, to] = [definitionOf(old, key), definitionOf(next, key)];
       if (!from || !to || isDeepStrictEqual(from, to)) return [];
@@ -116,7 +118,7 @@ function isPlain(source: KubeObject): boolean {
 
 /** A key's value, its ciphertext, or its place in a secret store. */
 function definitionOf(source: KubeObject, key: string): unknown {
-  if (source.kind === 'Secret') return contentOf(source)[key];
+  if (source.kind === 'Secret') return textsByKey(source).get(key);
   const { data, encryptedData } = asMap(source.spec);
   const fetched = asList(data).find((one) => asMap(one).secretKey === key);
   return asMap(fetched).remoteRef ?? asMap(encryptedData)[key];
@@ -134,6 +136,6 @@ export function rolls(
     return true;
   const changed = podReferences(workload)
     .flatMap(({ kind, name }) => now.named(workload, kind, name))
-    .filter((one) => !isDeepStrictEqual(contentOf(one), contentOf(counterpart(before, one))));
+    .filter((one) => !isDeepStrictEqual(textsByKey(one), textsByKey(counterpart(before, one))));
   return [source, ...changed].some((one) => asksForReload(workload, one, true));
 }

@@ -3,45 +3,28 @@
 import { posix } from 'node:path';
 import { replacementBeforeSave } from '../../checker/warnings/last-save.ts';
 import { objectName } from '../../kube/manifest-source.ts';
-import { below, type Container, mountAt } from '../../kube/resolved/pod.ts';
-import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import { keepsRunning } from '../../kube/resolved/containers.ts';
+import type { Mount } from '../../kube/resolved/mounts.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
+import { below } from '../../kube/resolved/origin.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { inContainer } from '../../remedy/forms.ts';
 import { movedData, waitForOldPod } from '../../remedy/storage.ts';
 import { recreate } from '../../remedy/workload.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
-import { isWorkload } from '../../source/select/source-index.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
+import { plainValues } from '../../source/server/texts.ts';
 import { takesSnapshots } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, type Namespace, type Subject } from '../subject.ts';
 
-interface VolumeMount {
-  readonly name: string;
-  readonly path: string;
-  /** In `volumeMounts`. */
-  readonly index: number;
-  readonly spec: JsonMap;
-}
-
-function mountsOf({ spec }: Container): readonly VolumeMount[] {
-  return asList(spec.volumeMounts)
-    .map(asMap)
-    .map((mount, index) => ({
-      name: String(mount.name),
-      path: posix.resolve('/', String(mount.mountPath)),
-      index,
-      spec: mount,
-    }));
-}
-
 /** The mounts of claims that the server may write to. */
-export function claimMounts({ container }: Server): readonly VolumeMount[] {
-  return mountsOf(container).filter(
-    ({ path, spec }) =>
-      !spec.readOnly && mountAt(container, path)?.source === 'persistentVolumeClaim',
+export function claimMounts({ container }: Server): readonly Mount[] {
+  return container.mounts.filter(
+    ({ readOnly, source }) => !readOnly && source === 'persistentVolumeClaim',
   );
 }
 
@@ -70,18 +53,20 @@ function otherUserOfClaims(
 }
 
 /** The one claim that nothing in the pod uses, while the server saves to a folder that is lost. */
-export function misplacedClaim(server: Subject): { mount: VolumeMount; folder: string } | null {
+export function misplacedClaim(server: Subject): { mount: Mount; folder: string } | null {
   const { container, containers, settings, inPod } = server;
   const folder = ephemeralFolder(server);
   const saves = settingValue(server, 'appendonly', 'no') === 'yes' || takesSnapshots(server);
   if (folder === null || !saves || isOnlyReplica(server) || !inPod.isComplete) return null;
   const text = [
     inPod.text,
-    JSON.stringify(container.spec.env),
+    ...plainValues(container),
     ...settings.directives.flatMap(({ words }) => words),
   ].join(' ');
   const saved = savedNames(server).map((name) => posix.resolve(folder, name ?? ''));
-  const inSidecars = containers.filter((one) => one !== container && !one.isInit).flatMap(mountsOf);
+  const inSidecars = containers
+    .filter((other) => other !== container && keepsRunning(other))
+    .flatMap(({ mounts }) => mounts);
   const [mount, another] = claimMounts(server).filter(
     ({ name, path }) =>
       !text.includes(path) &&
@@ -122,11 +107,8 @@ function accessModesOf({ spec }: KubeObject): readonly string[] {
 
 /** A claim of the server that only one node or one pod can have. */
 function exclusiveClaim(server: Subject): KubeObject | undefined {
-  const names = claimMounts(server).map(({ name }) => name);
-  return asList(server.container.pod.volumes)
-    .map(asMap)
-    .filter(({ name }) => names.includes(String(name)))
-    .map(({ persistentVolumeClaim }) => String(asMap(persistentVolumeClaim).claimName))
+  return claimMounts(server)
+    .map(({ volume }) => String(asMap(volume.persistentVolumeClaim).claimName))
     .flatMap((name) => claimsIn(server.namespace).get(name) ?? [])
     .find((claim) => {
       const modes = accessModesOf(claim);
@@ -151,7 +133,7 @@ export const claimRules: readonly LintRule[] = [
       const { mount, folder } = found;
       const user = otherUserOfClaims(server.workload, [...server.namespace.objects, ...leftOut]);
       return {
-        origin: below(server.container.origin, 'volumeMounts', mount.index, 'mountPath'),
+        origin: below(mount.entry, 'mountPath'),
         message: `the claim ${mount.name} is mounted at ${mount.path}, but the server saves its data to ${folder}, which is deleted with the pod`,
         correction: ({ server: facts }) => ({
           goals: [

@@ -1,7 +1,8 @@
 /** Rules about where a client connects, and what it expects there. */
 
-import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
+import { keepsRunning } from '../../kube/resolved/containers.ts';
+import { revealedText } from '../../kube/resolved/value.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { isHeadless, podPortOf, portNumber, portsOf } from '../../kube/service-ports.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
@@ -9,10 +10,10 @@ import { didYouMean } from '../../model/text/suggestion.ts';
 import { selects } from '../../source/parts/redis-service.ts';
 import { clusterDomain, hasEmptyHost } from '../../source/routes/hosts.ts';
 import type { Address, Route } from '../../source/routes/route.ts';
-import { variablesOf } from '../../source/select/pod-texts.ts';
-import { redisWord } from '../../source/select/source-index.ts';
+import { redisWord } from '../../source/select/object-facts.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { redisPort, sentinelPort } from '../../source/server/signs.ts';
+import { plainValueOf } from '../../source/server/texts.ts';
 import type { ClientProblem, ClientRule, Target } from '../clients.ts';
 import { isDefault } from '../rule.ts';
 import type { Subject } from '../subject.ts';
@@ -88,16 +89,17 @@ function mayBeReplaced({ client, container, before }: Target): boolean {
       !hasEmptyHost(one.setting) &&
       (one.unknown?.mayBeThisRedis !== false || one.before?.setting.value !== one.setting.value),
   );
-  const entriesOf = ({ spec }: Route['container']) =>
-    [...asList(spec.env), ...asList(spec.envFrom)].map(asMap);
-  const old = before ? entriesOf(before.container) : [];
-  const hasNewEntry = entriesOf(container).some(
-    (entry) =>
-      (entry.name === undefined || entry.value || entry.valueFrom) &&
-      !own.some(({ setting }) => setting.name === entry.name) &&
-      !old.some((one) => isDeepStrictEqual(one, entry)),
+  const old = before?.container;
+  const hasNewVariable = [...container.variables.values()].some(
+    ({ name, value }) =>
+      value.length > 0 &&
+      !own.some(({ setting }) => setting.name === name) &&
+      revealedText(value) !== revealedText(old?.variables.get(name)?.value ?? []),
   );
-  return hasOtherRoute || hasNewEntry;
+  const hasNewSource = container.unknownSources.some(
+    ({ name }) => !old?.unknownSources.some((source) => source.name === name),
+  );
+  return hasOtherRoute || hasNewVariable || hasNewSource;
 }
 
 function unknownHost(target: Target): ClientProblem | null {
@@ -147,7 +149,7 @@ function unknownHost(target: Target): ClientProblem | null {
   const namespace = services[names.indexOf(name)]?.metadata.namespace;
   const mayBeSecret =
     setting.origin.object.kind === 'Secret' ||
-    !variablesOf(index, container).get(setting.name)?.value?.includes(host);
+    !plainValueOf(container, setting.name)?.includes(host);
   return {
     ...problemOf(
       target,
@@ -160,14 +162,12 @@ function unknownHost(target: Target): ClientProblem | null {
 
 /** The ports of a server's pod; NaN stands for one that the manifests do not show. */
 function podPorts(server: Subject, behind: readonly Subject[]): number[] {
-  const declared = server.containers
-    .filter(({ isInit, spec }) => !isInit || spec.restartPolicy === 'Always')
-    .flatMap((container) => {
-      const ports = asList(container.spec.ports).map((one) => Number(asMap(one).containerPort));
-      return ports.length > 0 || behind.some((one) => one.container === container)
-        ? ports
-        : Number.NaN;
-    });
+  const declared = server.containers.filter(keepsRunning).flatMap((container) => {
+    const ports = asList(container.spec.ports).map((one) => Number(asMap(one).containerPort));
+    return ports.length > 0 || behind.some((one) => one.container === container)
+      ? ports
+      : Number.NaN;
+  });
   const set = ['port', 'tls-port'].map((name) =>
     Number(settingValue(server, name, '0') ?? Number.NaN),
   );

@@ -1,23 +1,39 @@
 /** Rules about what a client sends once it is connected: the master's name and the password. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
-import { below, type Container } from '../../kube/resolved/pod.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import { mayOnlyWait, otherHeirs } from '../../source/routes/route.ts';
+import { isEncrypted } from '../../kube/resolved/objects.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import { wholeReferences } from '../../kube/resolved/references.ts';
+import { asList, asMap } from '../../model/json-value.ts';
+import { mayOnlyWait, otherHeirs, type Setting } from '../../source/routes/route.ts';
 import { placeholder } from '../../source/routes/settings.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
-import { podTexts, type Variable, variablesOf } from '../../source/select/pod-texts.ts';
-import { isEncrypted, type SourceIndex, textsIn } from '../../source/select/source-index.ts';
+import { textsIn } from '../../source/select/object-facts.ts';
+import { podTexts } from '../../source/select/pod-texts.ts';
 import { isUnfilled } from '../../source/select/supporting-workloads.ts';
 import { mayBeInjected } from '../../source/server/file-tests.ts';
-import { commandOf } from '../../source/server/texts.ts';
+import {
+  commandOf,
+  plainValueOf,
+  revealedValueOf,
+  revealedValues,
+} from '../../source/server/texts.ts';
 import { namesPassword } from '../../source/stand-ins/secret-uses.ts';
 import { type ClientProblem, type ClientRule, routingIn, type Target } from '../clients.ts';
 import { isDefault, originOf, wordsOf } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 import { lacksKey } from './removed-sources.ts';
 
-type Given = Pick<Variable, 'value' | 'origin'>;
+type Given = Pick<Setting, 'value' | 'origin'>;
+
+function revealedVariables(container: Container): readonly (Given & { readonly name: string })[] {
+  return [...container.variables.values()].map(({ name, origin }) => ({
+    name,
+    origin,
+    value: revealedValueOf(container, name) ?? null,
+  }));
+}
 
 /** Whether the value reaches the pod as the source has it. */
 function isLiteral({ value, origin }: Given): boolean {
@@ -71,13 +87,11 @@ function wrongMasterName({
 
 /** A password's variable whose key is not in the Secret that the source creates. */
 function missingKey({ container, index, setting, related }: Target): ClientProblem | null {
-  const variables = variablesOf(index, container);
   const reader = container.origin.object;
-  const written = variables.get(setting.name)?.value ?? '';
-  for (const [position, entry] of asList(container.spec.env).map(asMap).entries()) {
-    const variable = String(entry.name);
-    const { name, key, optional } = asMap(valueAt(entry, ['valueFrom', 'secretKeyRef']));
-    if (typeof name !== 'string' || optional || variables.get(variable)?.value !== null) continue;
+  const written = plainValueOf(container, setting.name) ?? '';
+  for (const { name: variable, value, entry, from } of container.variables.values()) {
+    if (!entry || from?.kind !== 'Secret' || from.optional || value[0]?.kind !== 'hidden') continue;
+    const { name, key } = from;
     const isOfRoute =
       /redis|valkey/i.test(variable) ||
       written.includes(`$(${variable})`) ||
@@ -85,11 +99,11 @@ function missingKey({ container, index, setting, related }: Target): ClientProbl
     if (
       !isOfRoute ||
       !namesPassword(variable) ||
-      !lacksKey(index, { kind: 'Secret', name, reader }, String(key))
+      !lacksKey(index, { kind: 'Secret', name, reader }, key)
     )
       continue;
     return {
-      origin: below(container.origin, 'env', position),
+      origin: entry,
       severity: 'error',
       message: `variable ${variable} reads key ${key}`,
       // The name may hold a hash of the content.
@@ -100,7 +114,7 @@ function missingKey({ container, index, setting, related }: Target): ClientProbl
 }
 
 /** The only password that a server accepts; null when the source does not show it. */
-function passwordOf(server: Subject, index: SourceIndex): Given | null {
+function passwordOf(server: Subject): Given | null {
   const [value] = wordsOf(server, 'requirepass');
   if (value === undefined || !isDefault(server, 'user', 'aclfile')) return null;
   if (server.namespace.mentions(setsUser)) return null;
@@ -109,7 +123,7 @@ function passwordOf(server: Subject, index: SourceIndex): Given | null {
   const name = /requirepass\s+["']?\$[({]?(\w+)[)}]?["']?(?!\S)/.exec(text)?.[1] ?? '';
   return text.includes(`${name}=`)
     ? null
-    : (variablesOf(index, server.container).get(name) ?? null);
+    : (revealedVariables(server.container).find((variable) => variable.name === name) ?? null);
 }
 
 const setsUser = /\bacl\W+setuser\b/i;
@@ -129,13 +143,12 @@ function differentPassword(target: Target): ClientProblem | null {
     login: { password },
     setting,
     container,
-    index,
   } = target;
   const [server] = reached;
   if (!server || !password || reached.some(({ kind }) => kind !== 'data')) return null;
   // A URL may get its password from another variable.
   const isInAddress = password.label === setting.label;
-  const source = [...variablesOf(index, container).values()].find(
+  const source = revealedVariables(container).find(
     ({ value }) => isInAddress && value === password.value,
   );
   const first = { ...password, origin: (source ?? password).origin };
@@ -145,7 +158,7 @@ function differentPassword(target: Target): ClientProblem | null {
       ({ name, value }) => namesPassword(name) && value !== '' && !/sentinel/i.test(name),
     ),
   ];
-  const accepted = reached.flatMap((one) => passwordOf(one, index) ?? []);
+  const accepted = reached.flatMap((one) => passwordOf(one) ?? []);
   const all = [...sent, ...accepted];
   if (accepted.length < reached.length || !all.every(isLiteral)) return null;
   const forms = sent.map(({ value }) => String(value).trim());
@@ -155,7 +168,7 @@ function differentPassword(target: Target): ClientProblem | null {
     setting.kind !== 'variable' ||
     !(isInAddress || related.includes(password)) ||
     (first.origin.object.kind === 'ConfigMap' &&
-      asList(container.spec.envFrom).some((one) => asMap(one).secretRef));
+      wholeReferences(container).some(({ kind }) => kind === 'Secret'));
   // A Secret in a repository is often a sample that is replaced on the way to the cluster.
   const secrets = new Set(
     all.map(({ origin: { object } }) => (object.kind === 'Secret' ? object : null)),
@@ -167,9 +180,9 @@ function differentPassword(target: Target): ClientProblem | null {
   };
 }
 
-function brokenUrl({ defect, setting, isCertain }: Target): ClientProblem | null {
+function brokenUrl({ container, defect, setting, isCertain }: Target): ClientProblem | null {
   if (defect?.kind !== 'url') return null;
-  const isOutOfOrder = setting.unexpanded && setting.origin.path.includes('env');
+  const isOutOfOrder = setting.unexpanded && setting.origin.object === container.origin.object;
   return {
     origin: setting.origin,
     severity: isCertain ? 'error' : 'warning',
@@ -188,31 +201,31 @@ function cannotKnow({ container, index, before }: Target, server: Subject): bool
     spec.args,
     pod.serviceAccountName,
   ];
-  const namesOf = ({ spec }: Container): unknown[] =>
-    asList(spec.env).map((one) => asMap(one).name);
   if (!before || !isDeepStrictEqual(programOf(container), programOf(before.container)))
     return false;
-  const password = passwordOf(server, index);
+  const password = passwordOf(server);
   if (!password || password.value === '' || mayBeInjected(container)) return false;
   const hasHiddenSource = podReferences(container.origin.object).some((one) =>
     isUnfilled(index, container.origin.object, one),
   );
   const texts = [
-    ...[...variablesOf(index, container).values()].map(({ value }) => value ?? ''),
+    ...revealedValues(container),
     ...[...container.files.values()].map(({ text }) => text),
     commandOf(container),
   ];
   return (
     !hasHiddenSource &&
     !asList(container.pod.volumes).some((one) => asMap(one).csi) &&
-    namesOf(container).every((name) => namesOf(before.container).includes(name)) &&
+    [...container.variables.values()].every(
+      ({ name, entry }) => !entry || before.container.variables.has(name),
+    ) &&
     !texts.some((text) => password.value !== null && text.includes(password.value.trim()))
   );
 }
 
 /** An app may get its password from its image or a secret store, so only a change counts. */
 function noPassword(target: Target): ClientProblem | null {
-  const { reached, related, setting, container, index, isCertain } = target;
+  const { reached, related, setting, container, isCertain } = target;
   if (!isCertain || mayOnlyWait(target)) return null;
   const isOfRedis = (name: string) => /redis|valkey/i.test(name) && namesPassword(name);
   // A Sentinel's client also logs in to the master.
@@ -224,15 +237,14 @@ function noPassword(target: Target): ClientProblem | null {
       : [];
   const server = [...masters, ...reached].find((one) =>
     one.setting('requirepass').state === 'hidden'
-      ? [...variablesOf(index, one.container).keys()].some(isOfRedis)
+      ? [...one.container.variables.keys()].some(isOfRedis)
       : wordsOf(one, 'requirepass').some((word) => word !== ''),
   );
   const hasOne =
     target.login.password !== null ||
-    [
-      ...related,
-      ...[...variablesOf(index, container).values()].filter(({ name }) => isOfRedis(name)),
-    ].some(({ name, value }) => namesPassword(name) && value !== '' && value !== 'null');
+    [...related, ...revealedVariables(container).filter(({ name }) => isOfRedis(name))].some(
+      ({ name, value }) => namesPassword(name) && value !== '' && value !== 'null',
+    );
   if (!server || hasOne) return null;
   // An heir may have no use for the address, and a check of the port needs no login.
   const mayBeUnused =

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
-import { below, isPersistent, mountAt } from '../../kube/resolved/pod.ts';
+import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import {

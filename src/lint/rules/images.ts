@@ -1,12 +1,13 @@
 /** Images that work in a test, and fail on a new node or disk. */
+
 import { parseImageName } from '../../kube/image-name.ts';
 import { chartOriginOf } from '../../kube/manifest-source.ts';
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { runAsImageUser } from '../../remedy/storage.ts';
 import { plainImage } from '../../source/server/images.ts';
 import { dataFolderOf, type Server } from '../../source/server/server.ts';
-import { environmentOf } from '../../source/server/trace.ts';
+import { tracedVariable } from '../../source/server/trace.ts';
 import { hasRelease } from '../../source/server/version.ts';
 import { valueGoal } from '../exact-goals.ts';
 import type { LintRule } from '../rule.ts';
@@ -32,7 +33,7 @@ function dropsRoot(server: Server): boolean {
     ...asMap(securityContext),
   };
   const staysRoot =
-    lacks('SETUID') || lacks('SETGID') || environmentOf(container).get('SKIP_DROP_PRIVS');
+    lacks('SETUID') || lacks('SETGID') || tracedVariable(container, 'SKIP_DROP_PRIVS');
   return isEntered && !runAsUser && !runAsNonRoot && !staysRoot;
 }
 
@@ -50,7 +51,7 @@ export const imageRules: readonly LintRule[] = [
       const folder = dataFolderOf(server);
       // Only the root of a file system has lost+found.
       const isWholeDisk = claimMounts(server).some(
-        ({ path, spec }) => path === folder && !spec.subPath && !spec.subPathExpr,
+        ({ path, subPath }) => path === folder && subPath === '',
       );
       const ownGroup = String(container.spec.image).includes('alpine') ? 1000 : 999;
       if (!isWholeDisk || asMap(container.pod.securityContext).fsGroup === ownGroup) return null;
@@ -84,7 +85,7 @@ export const imageRules: readonly LintRule[] = [
           ? { container, image: `${product}:${tag}` }
           : [];
       });
-      const first = withdrawn.find(({ container }) => !container.isInit) ?? withdrawn[0];
+      const first = withdrawn.find(({ container }) => container.role === 'main') ?? withdrawn[0];
       if (!first) return null;
       const images = [...new Set(withdrawn.map(({ image }) => `bitnami/${image}`))].join(', ');
       return {

@@ -1,6 +1,6 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { failingSeconds } from '../../expectations/liveness.ts';
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';

@@ -1,5 +1,5 @@
 import { failingSeconds, fatalSilenceMs } from '../../expectations/liveness.ts';
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asMap } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { settingValue } from '../../source/server/server.ts';
@@ -77,7 +77,7 @@ function dialsMaster(server: Subject): boolean {
   const [master] = wordsOf(server, 'replicaof');
   return [...text.matchAll(/-cli\b[^\n|;&]* -h +"?([^\s"]+)[^\n|;&]* ping\b/gi)].some(
     ([, word = '']) => {
-      const host = withVariables(word, server.container.spec.env);
+      const host = withVariables(word, server.container);
       const isNamedSo = /^\$\{?\w*(MASTER|PRIMARY)_HOST\b/.test(word);
       return host === master || (isNamedSo && !/^(localhost|127\.)/.test(host));
     },

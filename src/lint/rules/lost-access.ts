@@ -42,7 +42,9 @@ export function removedServices(release: LintedRelease, previous: LintedRelease)
           const wasListed = portsOf(old).some((one) => one.port === port);
           // An init container that waits for this very name and port keeps its pod from starting.
           const waits =
-            route.container.isInit && route.setting.kind === 'command' && portSetting !== null;
+            route.container.role === 'init' &&
+            route.setting.kind === 'command' &&
+            portSetting !== null;
           const isSure = (route.isCertain || (waits && wasListed)) && !isOverridden(route, client);
           if (defect?.object === old)
             return problemAt(client.workload, isSure, `it still names ${gone}`);

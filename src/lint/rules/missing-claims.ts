@@ -3,10 +3,10 @@
 import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { allObjects } from '../../source/select/left-out.ts';
-import { isWorkload, podSpecOf } from '../../source/select/source-index.ts';
 import { claimsOf, mountedClaims, namespaceMatcher } from '../predecessors.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
 

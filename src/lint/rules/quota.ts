@@ -1,5 +1,6 @@
 import { objectName } from '../../kube/manifest-source.ts';
-import { below } from '../../kube/resolved/pod.ts';
+import { keepsRunning } from '../../kube/resolved/containers.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -26,9 +27,7 @@ function podUsage({ containers, workload }: Subject, entry: string): number {
   // Kubernetes takes the limit where no request is given.
   const own = ({ resources }: JsonMap): number =>
     amount(valueAt(resources, [side, resource]) ?? valueAt(resources, ['limits', resource]));
-  const lasting = containers.filter(
-    ({ isInit, spec }) => !isInit || spec.restartPolicy === 'Always',
-  );
+  const lasting = containers.filter(keepsRunning);
   return Math.max(
     sum(lasting.map(({ spec }) => own(spec))),
     ...containers.map(({ spec }) => own(spec)),

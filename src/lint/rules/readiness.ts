@@ -1,6 +1,6 @@
 /** Rules for a pod that loses its readiness with the master, while the other pods need its Sentinel. */
 
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import * as remedies from '../../remedy/remedies.ts';

@@ -2,11 +2,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { allObjects, destructiveWorkloads, indexWhole } from '../../source/select/left-out.ts';
+import { isBatch } from '../../source/select/object-facts.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
-import { isBatch } from '../../source/select/source-index.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
 import { refusedUpdates } from '../../source/upgrade/refused-updates.ts';
 import {

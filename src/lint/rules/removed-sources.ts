@@ -1,14 +1,15 @@
 /** Finds the Secrets and ConfigMaps that a release takes from under their readers. */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { referencesTo } from '../../source/login/secret-references.ts';
 import { indexWhole, suppliersOf } from '../../source/select/left-out.ts';
-import { contentOf } from '../../source/select/pod-texts.ts';
-import { isBatch, type SourceIndex, textsIn } from '../../source/select/source-index.ts';
+import { isBatch, textsIn } from '../../source/select/object-facts.ts';
 import { makersOf } from '../../source/select/supporting-workloads.ts';
 import { declaredSecrets } from '../../source/stand-ins/declared-secrets.ts';
 import { type SecretUse, secretUses } from '../../source/stand-ins/secret-uses.ts';
@@ -181,7 +182,7 @@ function declarationsOf(
     (source) =>
       declaredSecrets([source])[0] ?? {
         source,
-        entries: new Map(Object.entries(contentOf(source))),
+        entries: textsByKey(source),
         isOpen: indirect.includes(source),
       },
   );

@@ -1,11 +1,11 @@
 /** What a server loses when another one takes over its job, as when a team replaces its chart. */
 
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { chartContent, subchartFiles } from '../../source/helm/chart-content.ts';
-import { podLabelsOf } from '../../source/select/source-index.ts';
+import { podLabelsOf } from '../../source/select/object-facts.ts';
 import { memoryLimitBytes } from '../../source/server/facts.ts';
 import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
 import { settingValue } from '../../source/server/server.ts';

@@ -1,5 +1,7 @@
 import { advisedClaimGib, diskNeed } from '../../expectations/claim-size.ts';
-import { below, mountAt, type Origin } from '../../kube/resolved/pod.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { fieldAt, valueAt } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';

@@ -1,6 +1,7 @@
 /** What stands between the clients and the servers. */
 
-import { containersIn } from '../../kube/resolved/pod.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
@@ -9,7 +10,6 @@ import { type ProxyLine, type Section, sectionsOf } from '../../source/routes/pr
 import { isProxyProgram } from '../../source/routes/proxy-program.ts';
 import { likelyNumber } from '../../source/server/likely.ts';
 import { settingValue } from '../../source/server/server.ts';
-import { containersOf } from '../../source/server/texts.ts';
 import { isDefault, type LintRule } from '../rule.ts';
 import { hasSeveralPods, type Namespace } from '../subject.ts';
 import { servicesOf } from './access.ts';

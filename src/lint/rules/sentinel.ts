@@ -1,4 +1,4 @@
-import { isPersistent } from '../../kube/resolved/pod.ts';
+import { isPersistent } from '../../kube/resolved/mounts.ts';
 import { valueAt } from '../../model/json-value.ts';
 import { majorityOf, writeFenceCost } from '../../model/server-facts.ts';
 import * as remedies from '../../remedy/remedies.ts';

@@ -1,5 +1,5 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
-import type { MountedFile } from '../../kube/resolved/pod.ts';
+import type { MountedFile } from '../../kube/resolved/files.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { shell } from '../../model/verdict/fix.ts';
@@ -17,7 +17,6 @@ import {
 } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
-import { environmentOf } from '../../source/server/trace.ts';
 import { replacementGoals, valueGoal } from '../exact-goals.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { whenScriptStartsContainer, whenValueIsUnusable } from '../severity.ts';
@@ -37,7 +36,7 @@ function passedAsFlags(server: Server, facts: ServerFacts): Correction | null {
   const goals = unexpanded.flatMap(({ name: directive, words: [first, ...rest] }) => {
     const [, name = '', suffix] = /^\$[({]?(\w+)[)}]?(\.[\w.-]+)?$/.exec(first ?? '') ?? [];
     const line = [directive, `${variableMark}${suffix ?? ''}`, ...rest].join(' ');
-    return environmentOf(server.container).has(name) && rest.every((word) => Number(word) > 0)
+    return server.container.variables.has(name) && rest.every((word) => Number(word) > 0)
       ? settingGoal(facts, line, { name, fieldPath: null })
       : [];
   });

@@ -1,4 +1,5 @@
-import { below, mountAt } from '../../kube/resolved/pod.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asMap } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { mayKeepData } from '../../source/parts/data-loss.ts';

@@ -1,7 +1,7 @@
 /** Rules that compare a server with its predecessor. They are silent without one. */
 
 import { objectName } from '../../kube/manifest-source.ts';
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { cliFor, inNamedContainer, loginNote, quoted } from '../../remedy/forms.ts';

@@ -1,6 +1,6 @@
 /** Edits one command of a shell script. */
 
-import type { Origin } from '../../kube/resolved/pod.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
 import { asText, fieldAt } from '../../model/json-value.ts';
 import { parseShell } from '../../source/server/shell.ts';
 import type { Step, Trace } from '../../source/server/trace.ts';

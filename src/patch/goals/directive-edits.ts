@@ -1,6 +1,7 @@
 /** The places in which a directive can be set. The caller reads the result to see which one works. */
 
-import { below, linesBelow, type Origin } from '../../kube/resolved/pod.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { below, linesBelow } from '../../kube/resolved/origin.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import { defaultSaveLines } from '../../model/server-facts.ts';
 import { type SettingGoal, type Variable, variableMark } from '../../remedy/goal.ts';

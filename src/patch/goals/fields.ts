@@ -1,4 +1,5 @@
-import { below, type Origin } from '../../kube/resolved/pod.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asList, asMap, asText, canonicalJson, fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { FieldGoal, LineGoal, ValueGoal } from '../../remedy/goal.ts';

@@ -1,8 +1,9 @@
+import { isWorkload } from '../../kube/resolved/objects.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { blocksAmong } from '../../source/declared-facts.ts';
-import { isWorkload, podLabelsOf } from '../../source/select/source-index.ts';
+import { podLabelsOf } from '../../source/select/object-facts.ts';
 import { likelyLines } from '../../source/server/likely.ts';
 import type { Server } from '../../source/server/server.ts';
 import { type Reading, stateOf } from './reading.ts';

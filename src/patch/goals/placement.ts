@@ -1,5 +1,5 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';

@@ -1,4 +1,4 @@
-import type { Origin } from '../../kube/resolved/pod.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
 import type { ObjectEdit } from '../edits.ts';
 
 /** How some rendered objects stand to a goal. */

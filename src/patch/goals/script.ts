@@ -1,4 +1,4 @@
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asList } from '../../model/json-value.ts';
 import { passSignalLines, scriptedStart, wrapperScript } from '../../remedy/script-forms.ts';
 import type { RewriteGoal, ScriptGoal, StartGoal } from '../../remedy/script-goal.ts';

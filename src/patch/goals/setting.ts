@@ -1,4 +1,6 @@
-import { below, type Origin } from '../../kube/resolved/pod.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { below } from '../../kube/resolved/origin.ts';
+import { fieldOf, isPlain } from '../../kube/resolved/value.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import { type SettingGoal, variableMark } from '../../remedy/goal.ts';
 import { type Line, likelyLines, linesIn } from '../../source/server/likely.ts';
@@ -6,7 +8,7 @@ import { nodesConfOf } from '../../source/server/mistakes.ts';
 import type { Server } from '../../source/server/server.ts';
 import { printedText } from '../../source/server/settings.ts';
 import { computed, podAddress } from '../../source/server/shell.ts';
-import { environmentOf } from '../../source/server/trace.ts';
+import { tracedVariable } from '../../source/server/trace.ts';
 import type { Edit } from '../edits.ts';
 import { waysToSet } from './directive-edits.ts';
 import type { Reading } from './reading.ts';
@@ -26,13 +28,14 @@ function printedLines({ inPod }: Server, name: string): readonly Line[] {
 
 /** Bitnami's entry point writes this variable over the line of the file. Only a flag overrides it. */
 function decidingVariable({ name }: SettingGoal, server: Server): Origin | null {
-  const { spec, origin } = server.container;
   if (name !== 'appendonly' || server.launch || server.start.text.includes('--appendonly'))
     return null;
-  const at = asList(spec.env).findIndex((one) =>
-    /^(REDIS|VALKEY)_AOF_ENABLED$/.test(String(asMap(one).name)),
+  const [found] = ['REDIS_AOF_ENABLED', 'VALKEY_AOF_ENABLED'].flatMap(
+    (variable) => server.container.variables.get(variable) ?? [],
   );
-  return at < 0 ? null : below(origin, 'env', at, 'value');
+  if (found === undefined || (found.from && !isPlain(found.value))) return null;
+  const { object, path } = found.from ? found.origin : below(found.origin, 'value');
+  return { object, path };
 }
 
 /** The line that decides. The first word of some directives says which user or master is meant. */
@@ -47,7 +50,7 @@ function lineFor({ name, value }: SettingGoal, server: Server): Line | undefined
 
 function stateIn(goal: SettingGoal, server: Server): Reading['state'] {
   const { name, value, variable } = goal;
-  const filled = environmentOf(server.container).get(variable?.name ?? '') ?? computed;
+  const filled = tracedVariable(server.container, variable?.name ?? '') ?? computed;
   const wanted = value.split(' ').map((word) => word.replace(variableMark, () => filled));
   const { words = [] } = lineFor(goal, server) ?? {};
   const fits = (word: string, at: number) =>
@@ -64,10 +67,8 @@ function stateIn(goal: SettingGoal, server: Server): Reading['state'] {
 function variableEdits({ variable }: SettingGoal, { container }: Server): readonly Edit[] | null {
   if (!variable?.fieldPath) return [];
   const { name, fieldPath } = variable;
-  const known = asList(container.spec.env)
-    .map(asMap)
-    .find((one) => one.name === name);
-  if (known) return asMap(asMap(known.valueFrom).fieldRef).fieldPath === fieldPath ? [] : null;
+  const known = container.variables.get(name);
+  if (known) return fieldOf(known.value) === fieldPath ? [] : null;
   const item = { name, valueFrom: { fieldRef: { fieldPath } } };
   return [{ kind: 'append', origin: below(container.origin, 'env'), item }];
 }
@@ -130,7 +131,7 @@ export function readSetting(goal: SettingGoal, server: Server, judge: Judge): Re
     state,
     edits: state === 'unmet' ? editsFor(goal, server, judge) : [],
     mayChange: server.containers
-      .filter((one) => one.isInit || one === server.container)
+      .filter((one) => one.role !== 'main' || one === server.container)
       .flatMap(({ origin, files }) => [
         ...['command', 'args', 'env'].map((field) => below(origin, field)),
         ...[...files.values()].map((file) => file.origin),

@@ -1,10 +1,8 @@
-import {
-  below,
-  type Container,
-  type Mount,
-  mountAt,
-  type Origin,
-} from '../../kube/resolved/pod.ts';
+import type { Mount } from '../../kube/resolved/mounts.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { below } from '../../kube/resolved/origin.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
 import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';

@@ -1,6 +1,6 @@
 /** The steps from which the procedures are made. test/e2e/migration.test.ts runs them as printed. */
 
-import { mountAt } from '../../kube/resolved/pod.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
 import { asText } from '../../model/json-value.ts';
 import { passwordInShell } from '../../remedy/forms.ts';
 import { shellWord } from '../../report/replay.ts';

@@ -1,6 +1,6 @@
 import { chartOriginOf, positionOf } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
-import type { Origin } from '../../kube/resolved/pod.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';

@@ -2,9 +2,10 @@
 import { join } from 'node:path';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { isFile } from '../../kube/place.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import { mapTexts } from '../../source/gitops/values.ts';
-import { isWorkload, podLabelsOf } from '../../source/select/source-index.ts';
+import { podLabelsOf } from '../../source/select/object-facts.ts';
 import type { Candidate, WriterTask } from '../ports.ts';
 import { blockYaml } from '../yaml-splices.ts';
 import { otherRelease, renderAsOtherRelease } from './values/values.ts';

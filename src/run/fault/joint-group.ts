@@ -1,5 +1,6 @@
 import { unreadyAfterMs } from '../../expectations/liveness.ts';
 import { isJoint } from '../../fault/together.ts';
+import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError } from '../../model/errors.ts';
 import { attemptId } from '../../model/event/fault.ts';
@@ -8,7 +9,6 @@ import { masteredShards } from '../../model/fault.ts';
 import { type FaultStep, overlappingNumbers, stepOfNumber } from '../../model/fault-step.ts';
 import { asMap } from '../../model/json-value.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
-import { podSpecOf } from '../../source/select/source-index.ts';
 import { livePods, liveServerPods } from '../../topology/state.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import type { InjectedFault } from '../injected-fault.ts';

@@ -77,7 +77,7 @@ function planRoute(
 }
 
 function dialOf(
-  { index, services }: Routing,
+  { services }: Routing,
   deployed: Deployed,
   route: Route,
   { host, service, pod, port, proxy, reached, defect }: Address,
@@ -104,9 +104,7 @@ function dialOf(
       ({ password }) => password?.value !== own,
     );
     const held =
-      own !== null && !login.password && isUnassigned && holdsPassword(index, route, own)
-        ? own
-        : null;
+      own !== null && !login.password && isUnassigned && holdsPassword(route, own) ? own : null;
     const password = login.password?.value ?? held;
     // Production's password cannot be held against a made-up one.
     const isMadeUp =
@@ -118,7 +116,7 @@ function dialOf(
       login.password?.kind === 'file' &&
       own !== null &&
       password !== own &&
-      holdsPassword(index, route, own);
+      holdsPassword(route, own);
     if (password !== null && !isMadeUp && !lacksUser && !mayBeFilled) {
       // An app strips the line end of a mounted password.
       const isOwn = login.password?.kind === 'file' && password.trim() === own?.trim();

@@ -3,13 +3,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
 import { routeChanges, seenAtMaster } from '../../expectations/route-changes.ts';
 import { withSourceOf } from '../../kube/manifest-source.ts';
+import { isWorkload, textsByKey } from '../../kube/resolved/objects.ts';
 import { bestOf, type RouteTry, type TriedClient } from '../../model/application/routes.ts';
 import { DeadlineError, InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { secretEntries } from '../../source/login/secret.ts';
 import type { Routing } from '../../source/routes/route.ts';
 import { routingAround } from '../../source/routes/routing.ts';
-import { isWorkload } from '../../source/select/source-index.ts';
 import type { ClientSource } from '../../source/setup.ts';
 import { nameOf } from '../../source/upgrade/rollout.ts';
 import { isOfServers } from '../../topology/state.ts';
@@ -105,7 +104,7 @@ async function readClients(context: TopologyContext, source: ClientSource, base?
     : [];
   const objects = source.objects.map((object) => {
     const now = isSecret(object) && live.find((one) => nameOf(one) === nameOf(object));
-    if (!now || isDeepStrictEqual(secretEntries(now), secretEntries(object))) return object;
+    if (!now || isDeepStrictEqual(textsByKey(now), textsByKey(object))) return object;
     return withSourceOf({ ...now, metadata: object.metadata }, object);
   });
   const madeUp = objects
@@ -114,7 +113,7 @@ async function readClients(context: TopologyContext, source: ClientSource, base?
         isSecret(one) &&
         setup.standIns?.some(({ kind, name }) => kind === 'secret' && name === one.metadata.name),
     )
-    .flatMap((one) => [...secretEntries(one).values()]);
+    .flatMap((one) => [...textsByKey(one).values()]);
   const routing = routingAround({ ...source, objects }, base);
   const login = (base && setup.upgrade) || setup;
   return { routing, clients: planTries(routing, { ...login, tls: setup.tls, objects, madeUp }) };

@@ -1,12 +1,13 @@
 /** What a server's start does with the keys of Secrets that are blank in the source. */
 
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { argvOf } from '../../kube/resolved/pod.ts';
+import { asList } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { surePasswordWord } from '../../model/text/password-names.ts';
 import { printedText } from '../server/settings.ts';
 import { fileAt, type Step, serverProgram, traceStart } from '../server/trace.ts';
-import { secretEntries } from './secret.ts';
 
 export interface BlankKey {
   readonly secret: KubeObject;
@@ -23,34 +24,45 @@ export function blankKeysIn(objects: readonly KubeObject[]): readonly BlankKey[]
   return objects
     .filter(({ kind }) => kind === 'Secret')
     .flatMap((secret) =>
-      [...secretEntries(secret)].flatMap(([key, value]) => (value === '' ? { secret, key } : [])),
+      [...textsByKey(secret)].flatMap(([key, value]) => (value === '' ? { secret, key } : [])),
     );
 }
 
 /** A key that has a password. It shows that no installer fills in this Secret. */
 export function filledPasswordKey(secret: KubeObject): string | undefined {
-  return [...secretEntries(secret)].find(
+  return [...textsByKey(secret)].find(
     ([key, value]) => value !== '' && passwordName.test(key),
   )?.[0];
 }
 
 /** The container with its readings of the key as empty variables, which a trace can follow. */
 export function withBlank(container: Container, { secret, key }: BlankKey): Container {
-  const { spec, files } = container;
-  const variables = variablesOf(container, secret.metadata.name, key);
+  const { spec, files, origin } = container;
+  const variables = holdersOf(container, { secret, key });
   const inScript = (text: string) =>
     text.replaceAll(fileContent, (whole, path: string) => {
       const file = fileAt(container, path);
       return file?.origin.object === secret && file.key === key ? `\${${fileVariable}}` : whole;
     });
   const inList = (list: unknown) => asList(list).map((word) => inScript(String(word)));
-  const env = [
-    ...asList(spec.env),
-    ...[...variables, fileVariable].map((name) => ({ name, value: '' })),
-  ];
-  return {
+  const emptied = [...variables, fileVariable].map((name) => ({
+    name,
+    value: [],
+    origin,
+    entry: null,
+    from: null,
+  }));
+  const blanked = {
     ...container,
-    spec: { ...spec, env, command: inList(spec.command), args: inList(spec.args) },
+    spec: { ...spec, command: inList(spec.command), args: inList(spec.args) },
+    variables: new Map([
+      ...container.variables,
+      ...emptied.map((blank) => [blank.name, blank] as const),
+    ]),
+  };
+  return {
+    ...blanked,
+    argv: argvOf(blanked),
     files: new Map(
       [...files].map(([path, file]) => [path, { ...file, text: inScript(file.text) }]),
     ),
@@ -60,7 +72,7 @@ export function withBlank(container: Container, { secret, key }: BlankKey): Cont
 /** Whether the start demands this password, or leaves `requirepass` without an argument. */
 export function failsIfBlank(container: Container, blank: BlankKey): boolean {
   const { secret, key } = blank;
-  const variables = variablesOf(container, secret.metadata.name, key);
+  const variables = holdersOf(container, { secret, key });
   const isMounted = [...container.files.values()].some(({ origin }) => origin.object === secret);
   if (variables.length === 0 && !isMounted) return false;
   const { steps } = traceStart(withBlank(container, blank));
@@ -85,19 +97,14 @@ export function failsIfBlank(container: Container, blank: BlankKey): boolean {
 }
 
 /** The container's variables that hold this key of a Secret. */
-function variablesOf({ spec }: Container, secret: string, key: string): readonly string[] {
-  const env = asList(spec.env).map(asMap);
-  const named = env.flatMap(({ name, valueFrom }) => {
-    const reference = asMap(asMap(valueFrom).secretKeyRef);
-    return reference.name === secret && reference.key === key ? String(name) : [];
-  });
-  const ofWhole = asList(spec.envFrom)
-    .map(asMap)
-    .flatMap(({ secretRef, prefix = '' }) =>
-      asMap(secretRef).name === secret ? `${prefix}${key}` : [],
+function holdersOf({ variables }: Container, { secret, key }: BlankKey): readonly string[] {
+  return [...variables.values()]
+    .filter(
+      ({ from }) =>
+        from?.kind === 'Secret' && from.name === secret.metadata.name && from.key === key,
     )
-    .filter((variable) => !env.some(({ name }) => name === variable));
-  return [...named, ...ofWhole].filter((variable) => /^\w+$/.test(variable));
+    .map(({ name }) => name)
+    .filter((name) => /^\w+$/.test(name));
 }
 
 function lacksArgument(step: Step): boolean {

@@ -1,10 +1,10 @@
-import { containersIn } from '../../kube/resolved/pod.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { textsByKey } from '../../kube/resolved/objects.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { valuesByPattern } from '../../model/text/secret-patterns.ts';
 import { spelledPasswords } from '../server/passwords.ts';
-import { commandOf, mountedFiles, withoutComments } from '../server/texts.ts';
-import { secretEntries } from './secret.ts';
+import { commandOf, mountedFiles, revealedValueOf, withoutComments } from '../server/texts.ts';
 import { secretReferences } from './secret-references.ts';
 
 /** A text in a Secret that may be a password or a CA. */
@@ -39,7 +39,7 @@ export function secretTexts(objects: readonly KubeObject[]): readonly SecretText
   return objects
     .filter(({ kind }) => kind === 'Secret')
     .flatMap((secret) =>
-      [...secretEntries(secret)].flatMap(([key, text]) =>
+      [...textsByKey(secret)].flatMap(([key, text]) =>
         // A script's `$(cat FILE)` drops the last line break.
         [text, text.replace(/\r?\n$/, ''), ...valuesByPattern(withoutComments(text))].map(
           (value, index) => ({ name: secret.metadata.name, key, index, value }),
@@ -63,16 +63,14 @@ export function candidatesOf(
   ]
     .filter(({ value }) => /^[^\n]{1,512}\n?$/.test(value))
     .filter(({ value }, at, list) => list.findIndex((one) => one.value === value) === at);
-  const variables = workloads
-    .flatMap((workload) => containersIn(workload))
-    .flatMap(({ spec }) => asList(spec.env).map(asMap));
+  const containers = workloads.flatMap((workload) => containersOf(objects, workload));
   const users = [
     ...workloads.flatMap((workload) => aclUsers(objects, workload)),
-    ...variables.flatMap(({ name, value, valueFrom }) => {
-      if (!/user/i.test(String(name))) return [];
-      const from = asMap(asMap(valueFrom).secretKeyRef);
-      return value ?? given.find((one) => one.name === from.name && one.key === from.key)?.value;
-    }),
+    ...containers.flatMap((container) =>
+      [...container.variables.keys()]
+        .filter((name) => /user/i.test(name))
+        .map((name) => revealedValueOf(container, name)),
+    ),
     // A key is often named after its user: `app`, `app-password`.
     ...given.map(({ key, value }) =>
       /user(name)?$/i.test(key) ? value : key.replace(/[-_.]?pass(word)?$/i, ''),

@@ -1,9 +1,10 @@
 import { objectError, objectName } from '../../kube/manifest-source.ts';
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { containersIn } from '../../kube/resolved/pod.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import type { Reference } from '../../kube/resolved/references.ts';
+import { keysOf, referencesOf } from '../../kube/resolved/references.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
@@ -19,46 +20,22 @@ export interface SecretReference {
   readonly optional: boolean;
 }
 
-/** The fields that name an object of each kind: in `env`, in `envFrom` and in a volume. */
-const fieldsOf = {
-  Secret: { variable: 'secretKeyRef', variables: 'secretRef', volume: 'secret' },
-  ConfigMap: { variable: 'configMapKeyRef', variables: 'configMapRef', volume: 'configMap' },
-} as const;
-
-type ReferredKind = keyof typeof fieldsOf;
+type ReferredKind = Reference['kind'];
 
 export function secretReferences(workload: KubeObject): readonly SecretReference[] {
   return referencesTo('Secret', workload);
 }
 
 export function referencesTo(kind: ReferredKind, workload: KubeObject): readonly SecretReference[] {
-  const fields = fieldsOf[kind];
-  const path = podTemplatePath(workload);
-  if (path === null) return [];
-  const containers = containersIn(workload).map(({ spec }) => spec);
-  const variables = containers.flatMap(({ env, envFrom }) => [
-    ...asList(env).map((entry) => asMap(asMap(entry).valueFrom)[fields.variable]),
-    ...asList(envFrom).map((entry) => asMap(entry)[fields.variables]),
-  ]);
-  const mounted = containers.flatMap(({ volumeMounts }) =>
-    asList(volumeMounts).map((mount) => asMap(mount).name),
-  );
-  const files = asList(valueAt(workload, [...path, 'spec', 'volumes']))
-    .map(asMap)
-    .filter(({ name }) => mounted.includes(name))
-    .flatMap((volume) => [volume, ...asList(asMap(volume.projected).sources)])
-    .map((source) => asMap(source)[fields.volume]);
-  return [...variables, ...files].map(asMap).flatMap(referenceOf);
-}
-
-function referenceOf({ name, secretName = name, key, items, optional }: JsonMap) {
-  if (typeof secretName !== 'string') return [];
-  const keys = key === undefined ? asList(items).map((item) => asMap(item).key) : [key];
-  return {
-    name: secretName,
-    keys: keys.length > 0 ? keys.map(String) : null,
-    optional: optional === true,
-  };
+  return containersIn(workload)
+    .flatMap(referencesOf)
+    .filter((reference) => reference.kind === kind)
+    .toSorted((a, b) => Number(a.via === 'volume') - Number(b.via === 'volume'))
+    .map((reference) => ({
+      name: reference.name,
+      keys: keysOf(reference),
+      optional: reference.optional,
+    }));
 }
 
 /** The names that a workload or pod requires and that are not among the objects. */

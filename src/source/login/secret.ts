@@ -1,6 +1,7 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import { UsageError } from '../../model/errors.ts';
-import { asMap, changeAt } from '../../model/json-value.ts';
+import { changeAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 
 /**
@@ -19,20 +20,11 @@ export function secretValueOf(
       `${where}: the manifests contain no Secret ${name}; ${secretsText(objects)}`,
     );
   }
-  const value = secretEntries(secret).get(key);
+  const value = textsByKey(secret).get(key);
   if (value) return value;
   throw new UsageError(
     `${where}: the Secret has no such key, or it is empty; it has ${keysText(secret)}`,
   );
-}
-
-/** A Secret's values as text, by key. */
-export function secretEntries({ data, stringData }: KubeObject): ReadonlyMap<string, string> {
-  const texts = (map: unknown, encoding: BufferEncoding) =>
-    Object.entries(asMap(map)).flatMap(([key, value]) =>
-      typeof value === 'string' ? [[key, Buffer.from(value, encoding).toString()] as const] : [],
-    );
-  return new Map([...texts(data, 'base64'), ...texts(stringData, 'utf8')]);
 }
 
 /** The Secrets that there are, with their keys, for a message about one that is not. */
@@ -44,7 +36,7 @@ export function secretsText(objects: readonly KubeObject[]): string {
 }
 
 function keysText(secret: KubeObject): string {
-  return [...secretEntries(secret).keys()].join(', ') || 'no keys';
+  return [...textsByKey(secret).keys()].join(', ') || 'no keys';
 }
 
 /** A variable for our own pods, and its key in our Secret. */

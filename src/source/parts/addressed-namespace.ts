@@ -1,4 +1,4 @@
-import { containersIn } from '../../kube/resolved/pod.ts';
+import { resolvePod } from '../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { addressesIn, clusterDomain, mentionOf } from '../routes/hosts.ts';
 import { settingsOf } from '../routes/settings.ts';
@@ -17,7 +17,7 @@ export function addressedNamespace(
     kind === 'Service' ? metadata.name : [],
   );
   const named = servers
-    .flatMap((one) => containersIn(one, (kind, name) => index.named(one, kind, name).at(-1)))
+    .flatMap((one) => resolvePod(index, one))
     .flatMap((container) => settingsOf(index, container, mentionOf(services)))
     .filter(({ value, origin }) => value?.includes('.svc') && origin.object.kind !== 'Secret')
     .flatMap(addressesIn)

@@ -4,7 +4,7 @@
  */
 
 import { objectName } from '../../kube/manifest-source.ts';
-import { containersIn } from '../../kube/resolved/pod.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { evictionPolicy, isCacheWithNodesConf } from '../server/cache.ts';
@@ -56,7 +56,7 @@ export function singleServer(
   const mayHaveReplica = objects
     .filter((one) => one !== only && !one.kind.endsWith('Job') && asMap(one.spec).replicas !== 0)
     .flatMap((one) => containersIn(one))
-    .filter(({ isInit, spec }) => !isInit && !runsOtherProgram(spec))
+    .filter(({ role, spec }) => role === 'main' && !runsOtherProgram(spec))
     .some(
       ({ spec }) =>
         declaredPorts(spec).includes(redisPort) ||

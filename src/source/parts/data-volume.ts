@@ -1,5 +1,6 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
-import { containersIn, isPersistent } from '../../kube/resolved/pod.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { isPersistent, mountsOf } from '../../kube/resolved/mounts.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 
 /**
@@ -13,5 +14,7 @@ export function outlivesPod(
   folder: string,
 ): boolean | null {
   if (!workload || podTemplatePath(workload) === null) return null;
-  return containersIn(workload).some((one) => one.name === container && isPersistent(one, folder));
+  return containersIn(workload).some(
+    (one) => one.name === container && isPersistent({ mounts: mountsOf(one) }, folder),
+  );
 }

@@ -1,11 +1,11 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import { asList, asMap, changeAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { likelyNumber } from '../server/likely.ts';
 import { isScriptedClient, type Recognised, recognise, startsOf } from '../server/recognise.ts';
 import { type Server, serverIn } from '../server/server.ts';
 import { servicePortsIn } from '../server/service-ports.ts';
-import { containersOf } from '../server/texts.ts';
 import {
   redisContainer,
   selectedContainer,

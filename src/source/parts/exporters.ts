@@ -1,5 +1,5 @@
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { containersIn, keepsRunning } from '../../kube/resolved/containers.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { exporterImage, exporterPort } from '../server/signs.ts';
 
@@ -7,14 +7,12 @@ import { exporterImage, exporterPort } from '../server/signs.ts';
 export function exporterPorts(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
   for (const object of objects) {
-    const path = podTemplatePath(object);
-    if (path === null) continue;
-    for (const container of asList(valueAt(object, [...path, 'spec', 'containers'])).map(asMap)) {
-      const ports = asList(container.ports).map((port) => Number(asMap(port).containerPort));
-      const byImage = exporterImage.test(String(container.image));
+    for (const { name, spec } of containersIn(object).filter(keepsRunning)) {
+      const ports = asList(spec.ports).map((port) => Number(asMap(port).containerPort));
+      const byImage = exporterImage.test(String(spec.image));
       if (!byImage && !ports.includes(exporterPort)) continue;
       const port = ports.includes(exporterPort) ? exporterPort : (ports[0] ?? exporterPort);
-      found.set(`${object.metadata.name}/${String(container.name)}`, port);
+      found.set(`${object.metadata.name}/${name}`, port);
     }
   }
   return found;

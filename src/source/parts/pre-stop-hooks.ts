@@ -1,4 +1,5 @@
-import { containersIn, type Lookup } from '../../kube/resolved/pod.ts';
+import { containersIn, keepsRunning } from '../../kube/resolved/containers.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type Step, traceHandler } from '../server/trace.ts';
@@ -7,7 +8,10 @@ import { type Step, traceHandler } from '../server/trace.ts';
 export function preStopHooks(workloads: readonly KubeObject[]): readonly string[] {
   return workloads
     .flatMap((workload) => containersIn(workload))
-    .filter(({ isInit, spec }) => !isInit && asMap(spec.lifecycle).preStop !== undefined)
+    .filter(
+      (container) =>
+        keepsRunning(container) && asMap(container.spec.lifecycle).preStop !== undefined,
+    )
     .map(({ name }) => name);
 }
 
@@ -16,9 +20,7 @@ export function preStopHooks(workloads: readonly KubeObject[]): readonly string[
  * @param objects have the scripts that the pod mounts
  */
 export function failoverHooks(pod: KubeObject, objects: readonly KubeObject[]): readonly string[] {
-  const lookup: Lookup = (kind, name) =>
-    objects.find((one) => one.kind === kind && one.metadata.name === name);
-  return containersIn(pod, lookup)
+  return containersOf(objects, pod)
     .filter((one) => traceHandler(one, 'lifecycle', 'preStop')?.steps.some(asksForFailover))
     .map(({ name }) => name);
 }

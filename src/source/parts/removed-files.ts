@@ -1,9 +1,10 @@
 /** Which files the `rm` commands in a pod's scripts may remove. Pure. */
+
 import { posix } from 'node:path';
-import { type Container, mountAt } from '../../kube/resolved/pod.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { samePathsIn } from '../../kube/resolved/mounts.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
 import { computed, parseShell, variableMark } from '../server/shell.ts';
-import { environmentOf } from '../server/trace.ts';
+import { tracedVariable } from '../server/trace.ts';
 
 /** The values that each variable may have; `computed` for one that only running would tell. */
 type Variables = ReadonlyMap<string, readonly string[]>;
@@ -30,7 +31,7 @@ export function mayRemove(
 ): boolean {
   const operands = texts.flatMap(operandsOfRm);
   if (operands.length === 0) return false;
-  const variables = variablesOf(texts, pod);
+  const variables = possibleValues(texts, pod);
   const paths = files.flatMap((file) => pathsInPod(pod, owner, file)).flatMap(withFolders);
   return operands
     .flatMap((operand) => expansions(operand, variables))
@@ -48,11 +49,14 @@ function operandsOfRm(text: string): readonly string[] {
   });
 }
 
-function variablesOf(texts: readonly string[], pod: readonly Container[]): Variables {
+function possibleValues(texts: readonly string[], pod: readonly Container[]): Variables {
   const variables = new Map<string, string[]>();
   const add = (name: string, value: string) =>
     variables.set(name, [...(variables.get(name) ?? []), value]);
-  for (const [name, value] of pod.flatMap((one) => [...environmentOf(one)])) add(name, value);
+  for (const container of pod) {
+    for (const name of container.variables.keys())
+      add(name, tracedVariable(container, name) ?? computed);
+  }
   for (const { words, text } of texts.flatMap(parseShell)) {
     const [first = '', ...rest] = words;
     if (first === 'read') for (const name of rest) add(name, computed);
@@ -97,26 +101,7 @@ export function pathsInPod(
   file: string,
 ): readonly string[] {
   const container = pod.find(({ name }) => name === owner);
-  const volume = container && mountAt(container, file)?.name;
-  const mountsIn = ({ spec }: Container) =>
-    asList(spec.volumeMounts)
-      .map(asMap)
-      .filter(({ name }) => name === volume)
-      .map(({ mountPath, subPath, subPathExpr }) => ({
-        path: String(mountPath),
-        inVolume: posix.resolve('/', String(subPath ?? subPathExpr ?? '')),
-      }));
-  const moved = (path: string, from: string, to: string) => {
-    const inner = posix.relative(from, path);
-    return inner.startsWith('..') ? [] : [posix.join(to, inner)];
-  };
-  const inVolume = (container ? mountsIn(container) : []).flatMap((mount) =>
-    moved(file, mount.path, mount.inVolume),
-  );
-  const others = pod
-    .flatMap(mountsIn)
-    .flatMap((mount) => inVolume.flatMap((path) => moved(path, mount.inVolume, mount.path)));
-  return [file, ...others];
+  return [file, ...(container ? pod.flatMap((other) => samePathsIn(other, container, file)) : [])];
 }
 
 function withFolders(path: string): readonly string[] {

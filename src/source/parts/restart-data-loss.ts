@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { podTemplatePath } from '../../kube/pod-template.ts';
-import { containersIn } from '../../kube/resolved/pod.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import { asList, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { hasDataVolume, mayPersist, savesOnRequest } from '../server/persistence.ts';
@@ -49,13 +49,11 @@ export function mayLoseDataOnRestart(
   const files = mountedFiles(objects, workload).map(({ text }) => text);
   const texts = [...textsIn(pod), ...files].map(withoutComments);
   if (texts.some((text) => destroysData.test(text.replaceAll(forbiddenCommand, '')))) return true;
-  const containers = containersIn(workload);
+  const containers = containersOf(objects, workload);
   // Without the server's word, its data may be in any of its volumes.
   const folders =
     dataFolder === null
-      ? asList(containers.find(({ name }) => name === container)?.spec.volumeMounts).map((mount) =>
-          String(valueAt(mount, ['mountPath'])),
-        )
+      ? (containers.find(({ name }) => name === container)?.mounts ?? []).map(({ path }) => path)
       : [dataFolder];
   const data = folders.flatMap((folder) => aofFiles(disk).map((file) => posix.join(folder, file)));
   return mayRemove(texts, containers, container, data);

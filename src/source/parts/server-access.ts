@@ -1,7 +1,7 @@
 import { objectError } from '../../kube/manifest-source.ts';
-import { containersIn } from '../../kube/resolved/pod.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { referencesOf } from '../../kube/resolved/references.ts';
 import type { UsageError } from '../../model/errors.ts';
-import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
 import {
@@ -130,14 +130,10 @@ function refusal({ origin: { object, path } }: Line, message: string): UsageErro
  * from a Secret.
  */
 export function authFlag(server: KubeObject): string {
-  const words = 'pass|auth|secret';
-  for (const { spec } of containersIn(server)) {
-    for (const entry of asList(spec.env)) {
-      const { name, valueFrom } = asMap(entry);
-      const { name: secret, key } = asMap(asMap(valueFrom).secretKeyRef);
-      if (secret !== undefined && new RegExp(words, 'i').test(String(name)))
-        return `--auth secret:${secret}/${key}`;
-    }
+  for (const reference of containersIn(server).flatMap(referencesOf)) {
+    if (reference.kind !== 'Secret' || reference.via !== 'key') continue;
+    if (/pass|auth|secret/i.test(reference.variable))
+      return `--auth secret:${reference.name}/${reference.key}`;
   }
   const [only, ...more] = secretReferences(server).flatMap(({ name, keys }) =>
     (keys ?? []).map((key) => `${name}/${key}`),

@@ -1,5 +1,9 @@
+import type { Container } from '../../kube/resolved/pod.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
+import { asList } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import {
+  declaredPorts,
   hasSentinelPort,
   listeningContainer,
   listensAsServer,
@@ -14,13 +18,21 @@ export { redisPort, sentinelPort };
 /** The distance from a node's client port to its bus port. */
 const busOffset = 10_000;
 
-interface ContainerSpec {
-  readonly name: string;
-  readonly image?: string;
-  readonly command?: readonly string[];
-  readonly args?: readonly string[];
-  readonly env?: readonly { readonly name: string; readonly value?: string }[];
-  readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
+interface DeclaredPort {
+  readonly name?: string;
+  readonly containerPort: number;
+}
+
+function portsOf({ spec }: Container): readonly DeclaredPort[] {
+  return asList(spec.ports) as readonly DeclaredPort[];
+}
+
+const noObjects: readonly KubeObject[] = [];
+
+/** A pod template has no kind. What a ConfigMap adds is recognised by `recognise`. */
+function mainContainers({ metadata, spec }: KubeObject): readonly Container[] {
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata }, spec };
+  return containersOf(noObjects, pod).filter(({ role }) => role === 'main');
 }
 
 /**
@@ -33,29 +45,24 @@ export function redisContainer(
   recognised: ReadonlySet<string> = new Set(),
   servicePorts: readonly number[] = [],
 ): { readonly name: string; readonly port: number } | null {
-  const containers = containersOf(pod);
-  const declares = (container: ContainerSpec) =>
-    container.ports?.some((port) => port.containerPort === redisPort) ?? false;
+  const containers = mainContainers(pod);
+  const declares = (container: Container) => declaredPorts(container.spec).includes(redisPort);
   const named = containers.filter((one) => namesServer(one) || recognised.has(one.name));
   const found = named.find(declares) ?? named[0] ?? listeningContainer(containers, servicePorts);
   return found ? { name: found.name, port: portOf(found) } : null;
 }
 
-function containersOf(pod: KubeObject): readonly ContainerSpec[] {
-  return (pod.spec as { containers?: readonly ContainerSpec[] } | undefined)?.containers ?? [];
-}
-
 /** Whether the image or command shows that a pod runs a Redis server, and not only its port. */
 export function runsServer(pod: KubeObject): boolean {
-  return containersOf(pod).some(namesServer);
+  return mainContainers(pod).some(namesServer);
 }
 
 /**
  * The server's port among those declared: 6379; else one whose name suggests clients; else the first
  * that is not another one's bus (cluster.h: port + 10000).
  */
-function portOf(container: ContainerSpec): number {
-  const declared = container.ports ?? [];
+function portOf(container: Container): number {
+  const declared = portsOf(container);
   const numbers = declared.map(({ containerPort }) => containerPort);
   if (numbers.includes(redisPort)) return redisPort;
   const listening = listensAsServer(container);
@@ -70,15 +77,15 @@ export function sentinelContainer(
   pod: KubeObject,
   servicePorts: readonly number[] = [],
 ): { readonly name: string; readonly port: number } | null {
-  const containers = containersOf(pod);
+  const containers = mainContainers(pod);
   const found =
     containers.find(namesSentinel) ??
     containers.find(
       (one) => containers.length === 1 && !namesServer(one) && hasSentinelPort(one, servicePorts),
     );
   if (!found) return null;
-  const named = found.ports?.find(({ name }) => name !== undefined && /sentinel/.test(name));
-  const [only, ...more] = found.ports ?? [];
+  const named = portsOf(found).find(({ name }) => name !== undefined && /sentinel/.test(name));
+  const [only, ...more] = portsOf(found);
   const single = only !== undefined && more.length === 0 ? only.containerPort : sentinelPort;
   const declared = hasSentinelPort(found) ? sentinelPort : (named?.containerPort ?? single);
   return { name: found.name, port: declared };
@@ -91,10 +98,9 @@ export function sentinelContainer(
 export function selectedContainer(
   pod: KubeObject,
 ): { readonly name: string; readonly port: number } | null {
-  const spec = pod.spec as { containers?: readonly ContainerSpec[] } | undefined;
-  const [first] = spec?.containers ?? [];
+  const [first] = mainContainers(pod);
   if (!first) return null;
   return (
-    redisContainer(pod) ?? { name: first.name, port: first.ports?.[0]?.containerPort ?? redisPort }
+    redisContainer(pod) ?? { name: first.name, port: portsOf(first)[0]?.containerPort ?? redisPort }
   );
 }

@@ -1,4 +1,4 @@
-import { containersIn } from '../../kube/resolved/pod.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { declaredServer, serverContainers, servicePortsOf } from './declared-servers.ts';
 import { exporterPorts } from './exporters.ts';
@@ -11,7 +11,7 @@ export function sidecarOwners(
   objects: readonly KubeObject[],
   workload: KubeObject,
 ): readonly string[] {
-  const containers = containersIn(workload).filter(({ isInit }) => !isInit);
+  const containers = containersIn(workload).filter(({ role }) => role === 'main');
   const server = containers.length > 1 ? declaredServer(objects, workload, false) : null;
   if (server === null || servicePortsOf(objects, workload).includes(server.port)) return [];
   const image = containers.find(({ name }) => name === server.name)?.spec.image;

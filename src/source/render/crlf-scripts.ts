@@ -1,8 +1,8 @@
 import { objectName } from '../../kube/manifest-source.ts';
-import { type Container, containersIn, type MountedFile } from '../../kube/resolved/pod.ts';
+import type { MountedFile } from '../../kube/resolved/files.ts';
+import { type Container, containersOf } from '../../kube/resolved/pod.ts';
 import { asList, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { lookupIn } from '../server/server.ts';
 import { baseName } from '../server/trace.ts';
 
 /** A script with Windows line ends that a container runs. */
@@ -30,9 +30,8 @@ const runFields = [
  * configuration with CRLF correctly, and so do most other interpreters.
  */
 export function crlfScripts(objects: readonly KubeObject[]): readonly CrlfScript[] {
-  const lookup = lookupIn(objects);
   return objects.flatMap((workload) =>
-    containersIn(workload, lookup(workload)).flatMap((container) =>
+    containersOf(objects, workload).flatMap((container) =>
       crlfFiles(container).map(({ key, origin }) => ({
         workload: workload.metadata.name,
         container: container.name,

@@ -1,13 +1,13 @@
 import { glob } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { type Parsing, parseManifests } from '../../kube/manifest-text.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
 import { checkedObjects } from '../../kube/validate.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
 import { inputLabel, readInputText, standardInput } from '../../platform/input-text.ts';
-import { isWorkload } from '../select/source-index.ts';
 import { buildKustomization } from './kustomization.ts';
 import type { ProgramSearch } from './kustomize-program.ts';
 import { kustomizationNames } from './kustomize-words.ts';

@@ -3,7 +3,7 @@ import type { FileTexts } from '../../kube/helm/chart-files.ts';
 import { chartOriginOf } from '../../kube/manifest-source.ts';
 import { isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { textsIn } from '../select/source-index.ts';
+import { textsIn } from '../select/object-facts.ts';
 
 /** A named template or a file whose name is computed may be any. */
 const computesName = /\b(include|template)\s+(?!["`\s]|\(\s*print\s+\S*BasePath\s+"[^"]+"\s*\))/;

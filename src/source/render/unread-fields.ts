@@ -1,21 +1,22 @@
 /** The fields of Redis's objects in which a placeholder changes nothing about Redis. */
 
-import { containersIn } from '../../kube/resolved/pod.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { contentOf } from '../select/pod-texts.ts';
-import { textsIn } from '../select/source-index.ts';
+import { textsIn } from '../select/object-facts.ts';
 import { plainImage } from '../server/images.ts';
 import { serversOf } from '../server/server.ts';
 
 /** A copy for comparisons, without the variables and annotations that nothing reads. */
 export function withoutUnreadFields(given: readonly KubeObject[]): readonly KubeObject[] {
   const objects = structuredClone(given);
-  const texts = textsIn(objects.map((one) => [one.spec, contentOf(one)]));
+  const texts = textsIn(objects.map((one) => [one.spec, [...textsByKey(one).values()]]));
   const isMentioned = (name: string) =>
     texts.some((text) => text !== name && text.split(/\W/).includes(name));
   // Any other image, or a script that the source lacks, may read any variable.
-  const transparent = serversOf(objects)
+  // The list is copied, because a list's pods stay resolved after the changes below.
+  const transparent = serversOf([...objects])
     .filter(
       ({ container, start }) => start.isComplete && plainImage.test(String(container.spec.image)),
     )

@@ -4,7 +4,7 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList } from '../../model/json-value.ts';
 import { serviceLabels } from '../../model/kube/label-selector.ts';
-import { redisWord } from '../select/source-index.ts';
+import { redisWord } from '../select/object-facts.ts';
 import type { Server } from '../server/server.ts';
 import { exporterPort, redisPort, sentinelPort } from '../server/signs.ts';
 import {

@@ -1,6 +1,8 @@
 /** Follows a host through its Service and a proxy to the servers, without DNS. */
+
 import { objectName } from '../../kube/manifest-source.ts';
-import { containersIn } from '../../kube/resolved/pod.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { resolvePod } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { isHeadless, podPortOf, portsOf, serviceSpecOf } from '../../kube/service-ports.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -8,7 +10,7 @@ import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { serverContainers } from '../parts/declared-servers.ts';
 import { maySelect, selects } from '../parts/redis-service.ts';
 import { blockingLookups, blockingPolicy } from '../select/blocking-policy.ts';
-import { podLabelsOf, redisWord, type SourceIndex } from '../select/source-index.ts';
+import { podLabelsOf, redisWord } from '../select/object-facts.ts';
 import { likelyNumber } from '../server/likely.ts';
 import type { Server } from '../server/server.ts';
 import { declaredPorts, redisPort, sentinelPort } from '../server/signs.ts';
@@ -95,7 +97,7 @@ function workloadsByLabel(
 }
 
 function mayBeProxy(index: SourceIndex, service: KubeObject, workload: KubeObject): boolean {
-  const pod = containersIn(workload, (kind, name) => index.named(workload, kind, name).at(-1));
+  const pod = resolvePod(index, workload);
   const listens = portsOf(service).some(
     (entry) =>
       [entry.port, entry.targetPort].includes(redisPort) || listenerOf(pod, entry) === 'proxy',

@@ -1,11 +1,12 @@
 /** The one reader of addresses: which hosts a setting names, and in which form. */
 
-import { containersIn } from '../../kube/resolved/pod.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { indexOf } from '../../kube/resolved/objects.ts';
+import { resolvePod } from '../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { indexSource, type SourceIndex } from '../select/source-index.ts';
 import { partOfName } from './connection.ts';
 import type { Setting } from './route.ts';
-import { settingsOf, withVariables } from './settings.ts';
+import { settingsOf, withSettings } from './settings.ts';
 import { keysIn } from './text-keys.ts';
 
 export interface WrittenHost {
@@ -135,14 +136,12 @@ export function namesHost(
   counts: (setting: Setting) => boolean = () => true,
 ): boolean {
   const mention = mentionOf(names);
-  return containersIn(workload, (kind, name) => index.named(workload, kind, name).at(-1))
+  return resolvePod(index, workload)
     .flatMap((container) => settingsOf(index, container, mention))
     .some(
       (setting) => counts(setting) && mention.test(setting.value ?? '') && hasHost(setting, names),
     );
 }
-
-const indexes = new WeakMap<readonly KubeObject[], SourceIndex>();
 
 /** As `namesHost`, for a part of Redis. Two set-ups may inherit each other's addresses from one ConfigMap. */
 export function isConfiguredWith(
@@ -150,8 +149,7 @@ export function isConfiguredWith(
   workload: KubeObject | undefined,
   names: readonly string[],
 ): boolean {
-  const index = indexes.get(objects) ?? indexSource(objects, () => null);
-  indexes.set(objects, index);
+  const index = indexOf(objects);
   return (
     workload !== undefined && namesHost(index, workload, names, ({ isInherited }) => !isInherited)
   );
@@ -160,7 +158,7 @@ export function isConfiguredWith(
 export function scriptNamesHost(script: string, name: string): boolean {
   return (
     script.includes(name) &&
-    keysIn(withVariables(script, new Map()), false).some((key) =>
+    keysIn(withSettings(script, new Map()), false).some((key) =>
       hasHost({ ...key, kind: 'file' }, [name]),
     )
   );

@@ -1,8 +1,9 @@
 /** The one reader of a proxy's configuration. */
 
-import { type Container, linesBelow, type Origin } from '../../kube/resolved/pod.ts';
-import { asList, asMap } from '../../model/json-value.ts';
-import { commandOf, withVariables } from '../server/texts.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { linesBelow } from '../../kube/resolved/origin.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import { commandOf, plainValues, withVariables } from '../server/texts.ts';
 
 export interface ProxyLine {
   readonly words: readonly string[];
@@ -28,22 +29,18 @@ export interface Listener {
 
 /** The configuration may be in a mounted file, in a variable, or in the script that writes the file. */
 export function sectionsOf(container: Container): readonly Section[] {
-  const {
-    spec: { env },
-    origin,
-    files,
-  } = container;
-  const inline = [commandOf(container), ...asList(env).map((entry) => String(asMap(entry).value))];
+  const { origin, files } = container;
+  const inline = [commandOf(container), ...plainValues(container)];
   return [...inline.map((text) => ({ text, origin })), ...files.values()].flatMap((one) =>
-    sectionsIn(one.text, one.origin, env),
+    sectionsIn(one.text, one.origin, container),
   );
 }
 
-function sectionsIn(text: string, origin: Origin, env: unknown): readonly Section[] {
+function sectionsIn(text: string, origin: Origin, container: Container): readonly Section[] {
   const sections: Section[] = [{ head: { words: [], origin }, lines: [] }];
   for (const [line, content] of text.split('\n').entries()) {
     const own = {
-      words: withVariables(content.replace(/#.*/, ''), env).trim().split(/\s+/),
+      words: withVariables(content.replace(/#.*/, ''), container).trim().split(/\s+/),
       origin: linesBelow(origin, line),
     };
     const [keyword = ''] = own.words;

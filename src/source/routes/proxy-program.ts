@@ -1,5 +1,7 @@
 /** Which container of a pod is a proxy, and which ports of a Service are its own. */
 
+import type { DeclaredContainer } from '../../kube/resolved/containers.ts';
+import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import { imageWords, redisPort } from '../server/signs.ts';
@@ -20,14 +22,14 @@ interface PortOfService {
 }
 
 /** Whether a container runs a proxy that can follow the Sentinels' master. */
-export function isProxyProgram({ spec }: Container): boolean {
+export function isProxyProgram({ spec }: DeclaredContainer): boolean {
   const name = imageWords(spec).join('-');
   return followingProxy.test(name) && !name.includes('exporter');
 }
 
 /** Whether a pod has a proxy of any kind, and at most an exporter or a reloader beside it. */
 export function runsOnlyProxy(pod: readonly Container[]): boolean {
-  const images = running(pod).map(({ spec }) => String(spec.image));
+  const images = pod.filter(keepsRunning).map(({ spec }) => String(spec.image));
   const rest = images.filter((image) => !anyProxy.test(image));
   return rest.length < images.length && rest.every((image) => /exporter|reloader/.test(image));
 }
@@ -42,7 +44,7 @@ export function listenerOf(
   { port, targetPort = port }: PortOfService,
   hasServer = false,
 ): 'proxy' | 'other' | 'undecided' {
-  const proxies = running(pod).filter(isProxyProgram);
+  const proxies = pod.filter(keepsRunning).filter(isProxyProgram);
   if (proxies.length === 0) return 'other';
   const listeners = listenersIn(pod);
   const target = Number(declaredPort(pod, targetPort)?.containerPort ?? targetPort);
@@ -51,7 +53,7 @@ export function listenerOf(
   if (declaredPort(proxies, targetPort) || runsOnlyProxy(pod)) return 'proxy';
   const ports = listeners.filter(({ isLocal }) => !isLocal).map((one) => one.port);
   if (ports.includes(Number(targetPort))) return 'proxy';
-  if (hasServer || declaredPort(running(pod), targetPort)) return 'other';
+  if (hasServer || declaredPort(pod.filter(keepsRunning), targetPort)) return 'other';
   // Nobody claims the target, so the Service is meant for the proxy and misses it.
   if ([redisPort, ...ports].includes(Number(port)) || declaredPort(proxies, port)) return 'proxy';
   return listeners.length === 0 || ports.includes(Number.NaN) ? 'undecided' : 'other';
@@ -89,14 +91,9 @@ function declaredPort(containers: readonly Container[], port: unknown): JsonMap 
     .find(({ name, containerPort }) => port === name || port === containerPort);
 }
 
-/** An init container that always restarts is a sidecar. */
-function running(pod: readonly Container[]): readonly Container[] {
-  return pod.filter(({ isInit, spec }) => !isInit || spec.restartPolicy === 'Always');
-}
-
 /** An init container may write the proxy's configuration. An app's own `--bind` is not the proxy's. */
 function listenersIn(pod: readonly Container[]): readonly Listener[] {
   const known = pod.filter(isProxyProgram);
-  const own = (known.length > 0 ? known : running(pod)).flatMap(listenersOf);
-  return own.length > 0 ? own : pod.filter(({ isInit }) => isInit).flatMap(listenersOf);
+  const own = (known.length > 0 ? known : pod.filter(keepsRunning)).flatMap(listenersOf);
+  return own.length > 0 ? own : pod.filter(({ role }) => role !== 'main').flatMap(listenersOf);
 }

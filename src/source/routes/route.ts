@@ -1,8 +1,9 @@
 /** Who reaches Redis, and how. Lint, `init`, the run and the required check all ask this model. */
 
-import type { Container, Origin } from '../../kube/resolved/pod.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { SourceIndex } from '../select/source-index.ts';
 import type { Server } from '../server/server.ts';
 
 /** A variable, a flag, a key of a mounted file, or a line of a script. */
@@ -161,5 +162,8 @@ export function asksSentinels({ routes }: Client): boolean {
 
 /** Whether the container may only wait for the port, as an init container or `wait-for kv:6379` does. */
 export function mayOnlyWait({ container, setting, scheme }: Route): boolean {
-  return container.isInit || (setting.kind === 'command' && setting.name === '' && scheme === '');
+  return (
+    container.role === 'init' ||
+    (setting.kind === 'command' && setting.name === '' && scheme === '')
+  );
 }

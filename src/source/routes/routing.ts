@@ -1,6 +1,8 @@
 /** Works out the clients of a source and their routes. */
 
-import { type Container, containersIn } from '../../kube/resolved/pod.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
+import { type Container, resolvePod } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import { compareNames, type KubeObject } from '../../model/kube/kube-object.ts';
 import { declaredServer, serverContainers } from '../parts/declared-servers.ts';
@@ -8,11 +10,12 @@ import { servesNeighbours } from '../parts/neighbours.ts';
 import { partOf, type ServerChoice } from '../parts/part.ts';
 import { markedPart, podOf } from '../parts/redis-service.ts';
 import { indexWhole, type SplitSource } from '../select/left-out.ts';
-import { podTexts, variablesOf } from '../select/pod-texts.ts';
-import { isBatch, isWorkload, redisWord, type SourceIndex } from '../select/source-index.ts';
+import { isBatch, redisWord } from '../select/object-facts.ts';
+import { podTexts } from '../select/pod-texts.ts';
 import { administration } from '../select/supporting-workloads.ts';
 import { type Server, serversOf } from '../server/server.ts';
 import { imageWords } from '../server/signs.ts';
+import { revealedValues } from '../server/texts.ts';
 import { containerRoutes } from './container-routes.ts';
 import { networkOf } from './follow.ts';
 import { mentionOf } from './hosts.ts';
@@ -44,9 +47,7 @@ export function routingOf<S extends Server>(
     const name = `${workload.kind}/${workload.metadata.name}`;
     const before = base?.clients.find((one) => one.name === name)?.routes ?? [];
     const reading = { network, names, mention, base: { network: baseNetwork, routes: before } };
-    const containers = containersIn(workload, (kind, named) =>
-      index.named(workload, kind, named).at(-1),
-    );
+    const containers = resolvePod(index, workload);
     const routes = containers.flatMap((container) => containerRoutes(reading, container));
     const isOtherRedis = (): boolean =>
       routes.every(({ unknown }) => unknown) &&
@@ -92,11 +93,11 @@ export function routingOfSetup(
 }
 
 /** Whether a variable or a mounted key of the route's container is this password. */
-export function holdsPassword(index: SourceIndex, { container }: Route, password: string): boolean {
+export function holdsPassword({ container }: Route, password: string): boolean {
   return [
-    ...[...variablesOf(index, container).values()].map(({ value }) => value),
+    ...revealedValues(container),
     ...[...container.files.values()].map(({ text }) => text),
-  ].some((value) => value?.trim() === password.trim());
+  ].some((value) => value.trim() === password.trim());
 }
 
 export function hasPods({ spec }: KubeObject): boolean {
@@ -113,7 +114,7 @@ function roleOf(
   containers: readonly Container[],
 ): Client['role'] {
   const isTool = containers.every(
-    ({ isInit, spec }) => isInit || imageWords(spec).some((word) => tool.test(word)),
+    ({ role, spec }) => role !== 'main' || imageWords(spec).some((word) => tool.test(word)),
   );
   if (isTool || administration.test(podTexts(index, workload).script)) return 'tool';
   return isBatch(workload) ? 'job' : 'app';

@@ -1,13 +1,14 @@
 /** A container's variables, flags and mounted files, as one list of settings. */
 
-import { type Container, linesBelow } from '../../kube/resolved/pod.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { isEncrypted } from '../../kube/resolved/objects.ts';
+import { linesBelow } from '../../kube/resolved/origin.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import type { Part } from '../../kube/resolved/value.ts';
 import { isHeadless, portsOf } from '../../kube/service-ports.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { cachedByText } from '../../model/text/text-cache.ts';
-import { variablesOf } from '../select/pod-texts.ts';
-import { isEncrypted, redisWord, type SourceIndex, textsIn } from '../select/source-index.ts';
-import { commandOf } from '../server/texts.ts';
+import { redisWord } from '../select/object-facts.ts';
+import { commandOf, fillVariables, handlerTexts, revealedValueOf } from '../server/texts.ts';
 import type { Setting } from './route.ts';
 import { keysIn } from './text-keys.ts';
 
@@ -25,11 +26,9 @@ const keysOfFile = cachedByText(1_000_000, (text) => keysIn(text, false));
 /** @param mention only the scripts and files that match are read */
 export function settingsOf(index: SourceIndex, container: Container, mention: RegExp): Setting[] {
   const variables = variableSettings(index, container);
-  const { lifecycle, readinessProbe, livenessProbe, startupProbe } = container.spec;
-  const handlers = [lifecycle, readinessProbe, livenessProbe, startupProbe];
   const commands = Object.entries({
     'the command': commandOf(container),
-    'a probe or hook': handlers.map((handler) => textsIn(handler).join(' ')).join('\n'),
+    'a probe or hook': handlerTexts(container).join('\n'),
   }).map(([what, text]) => ({
     kind: 'command' as const,
     label: `${what} of container ${container.name}`,
@@ -61,7 +60,7 @@ export function settingsOf(index: SourceIndex, container: Container, mention: Re
         name === '' || (value?.includes('@') && !value.includes('://'))
           ? label
           : `${name} in ${label}`,
-      value: value === null ? null : withVariables(value, variables),
+      value: value === null ? null : withSettings(value, variables),
       origin: linesBelow(origin, line),
       within: { text: label, line },
     }));
@@ -70,88 +69,71 @@ export function settingsOf(index: SourceIndex, container: Container, mention: Re
 }
 
 /** A shell, or the app that reads a file, knows all variables. An unknown one stays a placeholder. */
-export function withVariables(text: string, variables: ReadonlyMap<string, Setting>): string {
-  return text.replaceAll(
-    /\$(?:\((\w+)\)|\{(\w+)(?::-?([^}]*))?\}|(\w+))/g,
-    (_, inParentheses, inBraces, fallback, bare) => {
-      const name = inParentheses ?? inBraces ?? bare;
-      return (variables.has(name) ? variables.get(name)?.value : fallback) ?? `\${${name}}`;
-    },
+export function withSettings(text: string, variables: ReadonlyMap<string, Setting>): string {
+  return fillVariables(
+    // Spring writes a default without the dash.
+    text.replaceAll(/(\$\{\w+:)(?!-)/g, '$1-'),
+    (name, fallback) =>
+      (variables.has(name) ? variables.get(name)?.value : fallback) ?? `\${${name}}`,
   );
 }
 
-/** The kubelet expands `$(NAME)` only in `env[].value`, from `envFrom` and from earlier entries. */
 function variableSettings(index: SourceIndex, container: Container): ReadonlyMap<string, Setting> {
-  const {
-    spec,
-    origin: { object: workload },
-  } = container;
-  const env = asList(spec.env).map(asMap);
-  const variables = variablesOf(index, container);
-  const hasHiddenSource = asList(spec.envFrom)
-    .map(asMap)
-    .some(({ configMapRef, secretRef }) => {
-      const { name } = asMap(configMapRef ?? secretRef);
-      return index.named(workload, configMapRef ? 'ConfigMap' : 'Secret', name).length === 0;
-    });
-  const settings = new Map<string, Setting>();
-  const entries = new Map(env.map((entry) => [entry.name, entry]));
-  const inOrder = [...variables.values()]
-    .map((variable) => ({
-      ...variable,
-      position: env.findLastIndex(({ name }) => name === variable.name),
-    }))
-    .sort((a, b) => a.position - b.position);
-  for (const { name, value: given, origin } of inOrder) {
-    const entry = entries.get(name);
-    if (given === null && isUnset(index, workload, entry)) continue;
-    const isNamespace =
-      valueAt(entry, ['valueFrom', 'fieldRef', 'fieldPath']) === 'metadata.namespace';
-    const written = isNamespace ? workload.metadata.namespace || 'default' : given;
+  const settings = [...container.variables.values()].map((variable): Setting => {
+    const { name, origin, entry } = variable;
     let unexpanded: string | undefined;
-    const value = written?.replaceAll(/\$\$|\$\((\w+)\)/g, (whole, used?: string) => {
-      const isExpanded = entry?.value != null;
-      if (used === undefined) return isExpanded ? '$' : whole;
-      const linked = isExpanded && !variables.has(used) && serviceLink(index, container, used);
-      if (linked && (linked.exists || !hasHiddenSource)) return linked.value;
-      const mayBeInherited = hasHiddenSource || variables.get(used)?.isInEnvFrom === true;
-      const isDefined = isExpanded && (settings.has(used) || mayBeInherited);
-      if (!isDefined && variables.has(used)) unexpanded = used;
-      return (isDefined ? settings : variables).get(used)?.value ?? `\${${used}}`;
+    const meantBy = (used: string): string => {
+      if (container.variables.has(used)) unexpanded = used;
+      return revealedValueOf(container, used) ?? `\${${used}}`;
+    };
+    const texts = variable.value.map((part) => {
+      if (part.kind === 'unexpanded') return meantBy(part.variable);
+      const text = knownText(index, container, part);
+      // The kubelet expands nothing in a ConfigMap or a Secret.
+      const isOfObject = 'origin' in part && part.origin.object !== container.origin.object;
+      return isOfObject ? text?.replaceAll(/\$\((\w+)\)/g, (_, used) => meantBy(used)) : text;
     });
-    // A blank key of a Secret is filled on the way to the cluster.
-    const isHidden =
-      isEncrypted(origin.object) || (value === '' && origin.object.kind === 'Secret');
-    settings.set(name, {
+    const [first] = variable.value;
+    const isHidden = texts[0] === undefined && first !== undefined && nameOf(first) === name;
+    const value = variable.value.map((part, at) => texts[at] ?? `\${${nameOf(part)}}`).join('');
+    return {
       kind: 'variable',
       name,
       label: `variable ${name}`,
-      value: isHidden ? null : (value ?? null),
-      origin,
-      isInherited: entry === undefined,
+      value: isHidden ? null : value,
+      origin: { object: origin.object, path: origin.path },
+      isInherited: entry === null,
       ...(unexpanded && { unexpanded }),
-    });
-  }
-  return settings;
+    };
+  });
+  return new Map(settings.map((setting) => [setting.name, setting]));
+}
+
+function nameOf(part: Part): string {
+  return part.kind === 'text' ? '' : part.variable;
+}
+
+/** What a part amounts to in an address; undefined when the source does not show it. */
+function knownText(index: SourceIndex, container: Container, part: Part): string | undefined {
+  if (part.kind === 'text') return part.text;
+  // A blank key of a Secret is filled on the way to the cluster.
+  if (part.kind === 'secret') return part.reveal() || undefined;
+  if (part.kind === 'service') return serviceLink(index, container, part.variable);
+  const isNamespace = part.kind === 'field' && part.fieldPath === 'metadata.namespace';
+  return isNamespace ? container.origin.object.metadata.namespace || 'default' : undefined;
 }
 
 /** The kubelet gives a pod NAME_SERVICE_HOST and NAME_SERVICE_PORT for each Service of its namespace. */
 function serviceLink(
   index: SourceIndex,
-  { origin, pod }: Container,
+  { origin, pod, unknownSources }: Container,
   variable: string,
-): { readonly value: string; readonly exists: boolean } | null {
+): string | undefined {
   const [, prefix, part] = /^([A-Z\d_]+)_SERVICE_(HOST|PORT)$/.exec(variable) ?? [];
-  if (!prefix || pod.enableServiceLinks === false) return null;
+  if (!prefix || pod.enableServiceLinks === false) return undefined;
   const name = prefix.toLowerCase().replaceAll('_', '-');
-  const service = index.named(origin.object, 'Service', name).at(-1);
-  if (service && isHeadless(service)) return null;
+  const service = index.find(origin.object, 'Service', name);
+  if (service ? isHeadless(service) : unknownSources.length > 0) return undefined;
   const value = part === 'HOST' ? name : service && portsOf(service)[0]?.port;
-  return value ? { value: String(value), exists: service !== undefined } : null;
-}
-
-/** An optional key that a ConfigMap of the source lacks sets no variable. */
-function isUnset(index: SourceIndex, workload: KubeObject, entry: unknown): boolean {
-  const { name, optional } = asMap(valueAt(entry, ['valueFrom', 'configMapKeyRef']));
-  return optional === true && index.named(workload, 'ConfigMap', name).length > 0;
+  return value ? String(value) : undefined;
 }

@@ -1,7 +1,7 @@
 import { objectName } from '../../kube/manifest-source.ts';
+import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { asList, asMap, asText } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { podSpecOf } from '../select/source-index.ts';
 
 /** The warnings for a server's volumes that production supplies and a test cluster does not. */
 export function missingVolumes(objects: readonly KubeObject[], workload: KubeObject): string[] {

@@ -1,9 +1,13 @@
 /** What acts on a kept workload without being named by it: Services, policies, budgets and rights. */
+
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { namesHost, scriptNamesHost } from '../routes/hosts.ts';
 import { bindingsOf } from './accounts.ts';
+import { isBatch, ownNameOf, redisWord } from './object-facts.ts';
 import {
   declaredPorts,
   selectedBy,
@@ -13,7 +17,6 @@ import {
   targetsOf,
 } from './pod-selectors.ts';
 import { podTexts } from './pod-texts.ts';
-import { isBatch, ownNameOf, podSpecOf, redisWord, type SourceIndex } from './source-index.ts';
 
 /** The label selector by which an object applies to pods; null when it has none. */
 export function selectorOf(object: KubeObject): unknown {

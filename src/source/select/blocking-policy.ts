@@ -1,9 +1,12 @@
 /** Evaluates NetworkPolicies on manifests. What only a cluster knows counts as allowed. */
+
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { portNumber } from '../../kube/service-ports.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { expressionsOf, matchesSelector, satisfies } from '../../model/kube/label-selector.ts';
-import { groupOf, podLabelsOf, podSpecOf, type SourceIndex } from './source-index.ts';
+import { groupOf, podLabelsOf } from './object-facts.ts';
 
 interface Connection {
   readonly from: KubeObject;

@@ -1,4 +1,6 @@
 import { objectName } from '../../kube/manifest-source.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { isEncrypted, isWorkload } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -13,8 +15,8 @@ import {
   unattachedObjects,
 } from './attached-objects.ts';
 import { namedObjects, needsDriver, podReferences } from './named-objects.ts';
+import { isBatch, textsIn } from './object-facts.ts';
 import { selectedExactlyBy } from './pod-selectors.ts';
-import { isBatch, isEncrypted, isWorkload, type SourceIndex, textsIn } from './source-index.ts';
 import { type Core, isUnfilled, makersOf, supportingWorkloads } from './supporting-workloads.ts';
 
 export interface ClosureOptions {

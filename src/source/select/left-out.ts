@@ -1,4 +1,7 @@
 /** What can change Redis in production although `--only-redis` does not deploy it. */
+
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { indexSource, isWorkload } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -6,9 +9,9 @@ import { serverWorkloads } from '../parts/workloads.ts';
 import { selectorOf } from './attached-objects.ts';
 import { suppliesSecret } from './closure.ts';
 import { namedObjects, podReferences } from './named-objects.ts';
+import { textsIn } from './object-facts.ts';
 import { selectedBy, selectsPodsOf } from './pod-selectors.ts';
 import { hasWord, podTexts } from './pod-texts.ts';
-import { indexSource, isWorkload, type SourceIndex, textsIn } from './source-index.ts';
 import { clientProgram, hostsOf } from './supporting-workloads.ts';
 
 export interface SplitSource {

@@ -1,12 +1,14 @@
 /** What an object needs, because it names it. */
 
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, isMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { accountOf } from './accounts.ts';
+import { groupOf, textsIn } from './object-facts.ts';
 import { hasWord, podTexts } from './pod-texts.ts';
-import { groupOf, isWorkload, podSpecOf, type SourceIndex, textsIn } from './source-index.ts';
 
 export interface Reference {
   readonly kind: string;

@@ -3,6 +3,7 @@
 import { findFault } from '../../fault/catalogue.ts';
 import { hookEvents, skippedHookRemark } from '../../kube/helm/chart-hooks.ts';
 import { objectName, withSourceOf } from '../../kube/manifest-source.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
 import { checkedObjects } from '../../kube/validate.ts';
 import { UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
@@ -17,8 +18,8 @@ import type { RenderedChart } from '../render/chart.ts';
 import { refuseUnsupported } from '../server/unsupported.ts';
 import { isCalled } from './closure.ts';
 import { podReferences } from './named-objects.ts';
+import { groupOf, textsIn } from './object-facts.ts';
 import { type SelectOptions, selectRedis } from './select-redis.ts';
-import { groupOf, isWorkload, textsIn } from './source-index.ts';
 
 /** What exists before a set-up is applied. */
 export interface Surroundings {

@@ -1,3 +1,4 @@
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { containerPortsOf, portsOf } from '../../kube/service-ports.ts';
 import { asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -7,7 +8,7 @@ import {
   satisfies,
   serviceLabels,
 } from '../../model/kube/label-selector.ts';
-import { podLabelsOf, type SourceIndex } from './source-index.ts';
+import { podLabelsOf } from './object-facts.ts';
 
 const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 /** Kubernetes adds these labels to a workload's pods. */

@@ -1,4 +1,6 @@
 import { objectName } from '../../kube/manifest-source.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { indexSource, isEncrypted } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -6,14 +8,7 @@ import { redisPort, sentinelPort } from '../parts/server-container.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
 import { type ClosureOptions, closureOf } from './closure.ts';
-import {
-  groupOf,
-  indexSource,
-  isEncrypted,
-  ownNameOf,
-  redisWord,
-  type SourceIndex,
-} from './source-index.ts';
+import { groupOf, ownNameOf, redisWord } from './object-facts.ts';
 import type { Core } from './supporting-workloads.ts';
 
 export interface SelectOptions extends ClosureOptions {

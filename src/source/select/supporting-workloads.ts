@@ -1,6 +1,9 @@
 /** The workloads without a server that make a set-up work. */
+
 import { imagesOf } from '../../kube/pod-template.ts';
-import { containersIn } from '../../kube/resolved/pod.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { textsByKey } from '../../kube/resolved/objects.ts';
+import { resolvePod } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -8,16 +11,9 @@ import { isForWrites, listenerOf, runsOnlyProxy } from '../routes/proxy-program.
 import { mayWrite, rulesOf } from './accounts.ts';
 import { backendsOf } from './attached-objects.ts';
 import { podReferences, type Reference } from './named-objects.ts';
+import { groupOf, isBatch, ownNameOf, redisWord, textsIn } from './object-facts.ts';
 import { selectedBy, selectedExactlyBy, serviceSelector, targetsOf } from './pod-selectors.ts';
-import { contentOf, hasWord, podTexts } from './pod-texts.ts';
-import {
-  groupOf,
-  isBatch,
-  ownNameOf,
-  redisWord,
-  type SourceIndex,
-  textsIn,
-} from './source-index.ts';
+import { hasWord, podTexts } from './pod-texts.ts';
 
 /** The servers under test, or the resources from which an operator makes them. */
 export interface Core {
@@ -117,7 +113,7 @@ function changesServers(script: string, { servers }: Core): boolean {
 
 /** An app may have a proxy beside it, but no Service leads to that one. */
 function servesAsProxy(index: SourceIndex, workload: KubeObject): boolean {
-  const pod = containersIn(workload, (kind, name) => index.named(workload, kind, name).at(-1));
+  const pod = resolvePod(index, workload);
   return (
     runsOnlyProxy(pod) ||
     index
@@ -153,7 +149,7 @@ function mayForm(
 function withoutMountedNames(index: SourceIndex, job: KubeObject, script: string): string {
   return podReferences(job)
     .flatMap(({ kind, name }) => index.named(job, kind, name))
-    .flatMap((object) => Object.keys(contentOf(object)))
+    .flatMap((object) => [...textsByKey(object).keys()])
     .reduce((text, key) => text.replaceAll(key, ''), script);
 }
 
@@ -179,8 +175,8 @@ function operates(
 export function isUnfilled(index: SourceIndex, near: KubeObject, reference: Reference): boolean {
   const { kind, name, key } = reference;
   if (kind !== 'Secret' && kind !== 'ConfigMap') return false;
-  const content = contentOf(index.named(near, kind, name).at(-1));
-  return key === undefined ? Object.keys(content).length === 0 : !content[key];
+  const content = textsByKey(index.find(near, kind, name));
+  return key === undefined ? content.size === 0 : !content.get(key);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The signs of a cache that init and lint share. */
 
-import { mountAt } from '../../kube/resolved/pod.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
 import { maxmemoryBytes } from './facts.ts';
 import { nodesConfOf } from './mistakes.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';

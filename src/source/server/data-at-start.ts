@@ -1,6 +1,7 @@
 /** What the commands before a server's start may do to its data files. */
 import { posix } from 'node:path';
-import { type Container, isPersistent, mountAt } from '../../kube/resolved/pod.ts';
+import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
 import { mayRemove, pathsInPod } from '../parts/removed-files.ts';
 import { likelyLines } from './likely.ts';
 import type { Server } from './server.ts';
@@ -71,6 +72,6 @@ export function mayRestoreData(server: Server, folder: string): boolean {
     volume !== undefined && folders.some((path) => mountAt(one, path)?.name === volume);
   return (
     beforeStart.steps.some(mayBring) ||
-    containers.some((one) => one.isInit && sharesVolume(one) && mayFetch(one))
+    containers.some((one) => one.role !== 'main' && sharesVolume(one) && mayFetch(one))
   );
 }

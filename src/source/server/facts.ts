@@ -1,7 +1,10 @@
-import { type Container, isPersistent, mountAt } from '../../kube/resolved/pod.ts';
+import { keepsRunning } from '../../kube/resolved/containers.ts';
+import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import { fieldOf } from '../../kube/resolved/value.ts';
 import { portNumber, portsOf } from '../../kube/service-ports.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
-import { asList, asMap, asText, fieldAt, type JsonMap, valueAt } from '../../model/json-value.ts';
+import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import {
   configBytes,
@@ -17,9 +20,7 @@ import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
 import { probesOf, probeWords } from './probe-facts.ts';
 import { scriptFacts } from './script-facts.ts';
 import { type Server, settingValue } from './server.ts';
-import { podAddress } from './shell.ts';
 import { fileName, hasShell, passwordFacts, plainWord, startFacts } from './start-facts.ts';
-import { environmentOf } from './trace.ts';
 import { hasRelease, needsSaveFlags } from './version.ts';
 
 const requiredAntiAffinity = [
@@ -110,7 +111,7 @@ export function factsOf(
       exporter && exporterName
         ? {
             container: exporterName,
-            hasEnv: exporter.spec.env !== undefined,
+            hasEnv: 'env' in exporter.spec,
             hasPassword: !getsNoPassword(exporter),
           }
         : null,
@@ -129,11 +130,8 @@ export function maxmemoryBytes(server: Server): number | null {
 
 /** The container's variable that has status.podIP. */
 export function podIpVariableOf(container: Container): string | null {
-  const env = environmentOf(container);
-  const known = asList(container.spec.env)
-    .map(asMap)
-    .find(({ name, valueFrom }) => valueFrom && env.get(String(name)) === podAddress);
-  return asText(known?.name);
+  const all = [...container.variables.values()];
+  return all.find(({ value }) => fieldOf(value) === 'status.podIP')?.name ?? null;
 }
 
 function spreadKeysOf(pod: JsonMap): readonly string[] {
@@ -162,15 +160,16 @@ function claimNames({ container, workload }: Server): readonly string[] {
 
 function claimsOf(server: Server): readonly string[] {
   const { container, containers } = server;
-  const mountsOf = ({ spec }: Container) => asList(spec.volumeMounts).map(asMap);
-  const inSidecars = containers.filter((one) => one !== container && !one.isInit).flatMap(mountsOf);
+  const inSidecars = containers
+    .filter((other) => other !== container && keepsRunning(other))
+    .flatMap(({ mounts }) => mounts);
   return claimNames(server)
     .filter((claim) => !inSidecars.some(({ name, readOnly }) => name === claim && !readOnly))
     .filter(
       (claim) =>
-        mountsOf(container).some(
+        container.mounts.some(
           ({ name, readOnly, subPath }) => name === claim && !readOnly && !subPath,
-        ) || !containers.flatMap(mountsOf).some(({ name }) => name === claim),
+        ) || !containers.flatMap(({ mounts }) => mounts).some(({ name }) => name === claim),
     );
 }
 
@@ -262,12 +261,12 @@ function masterNameOf(server: Server): string | null {
 }
 
 function dataOf(server: Server): DataFacts | null {
-  const { container, workload } = server;
+  const { container } = server;
   const folder = plainWord(likelyDataFolder(server));
   if (!folder?.startsWith('/')) return null;
   const mount = mountAt(container, folder);
   const name = plainWord(mount?.name);
-  const size = mount && asMap(asMap(fieldAt(workload, mount.origin.path)).emptyDir).sizeLimit;
+  const size = mount && asMap(mount.volume.emptyDir).sizeLimit;
   return {
     folder,
     isPersistent: isPersistent(container, folder),

@@ -1,7 +1,8 @@
 /** Decides from the mounts whether a container has a file. */
 import { posix } from 'node:path';
-import { type Container, mountAt } from '../../kube/resolved/pod.ts';
-import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import { asMap, fieldAt } from '../../model/json-value.ts';
 import { imageLacks } from './images.ts';
 import { computed, type ShellCommand } from './shell.ts';
 
@@ -12,10 +13,12 @@ export function fileTest(
   container: Container,
   words: readonly string[],
   before: readonly Command[],
+  left: readonly string[],
 ): boolean | null {
   const [, not, flag, path] =
     /^(?:\[\[?|test) (! )?-([defrs]) (\/[\w./-]+)(?: \]\]?)?$/.exec(words.join(' ')) ?? [];
   if (path === undefined) return null;
+  if (left.includes(path)) return mayChange(before, path) ? null : (flag !== 'd') === !not;
   const file = container.files.get(path);
   const isFolder = [...container.files.keys()].some((one) => one.startsWith(posix.join(path, '/')));
   if (flag === 'd' ? isFolder : file && (flag !== 's' || file.text !== '')) return !not;
@@ -27,9 +30,7 @@ export function isAbsent(container: Container, given: string, before: readonly C
   if (!/^\/[\w./-]+$/.test(given)) return false;
   const path = posix.resolve(given);
   const files = [...container.files.keys()];
-  const mounts = asList(container.spec.volumeMounts).map((one) =>
-    posix.resolve('/', String(asMap(one).mountPath)),
-  );
+  const mounts = container.mounts.map((mount) => mount.path);
   if ([...files, ...mounts].some((one) => `${one}/`.startsWith(`${path}/`))) return false;
   const mount = mountAt(container, path);
   // A ConfigMap is read-only, and the manifests show all of its keys or none.
@@ -38,8 +39,12 @@ export function isAbsent(container: Container, given: string, before: readonly C
       mount.source === 'configMap' &&
       files.some((one) => mountAt(container, one)?.name === mount.name)
     );
-  if (mayBeInjected(container)) return false;
-  const mayWrite = ({ words: [program = '', ...operands], output }: Command): boolean => {
+  return !mayBeInjected(container) && imageLacks(container, path) && !mayChange(before, path);
+}
+
+/** Whether one of the commands may write or remove a path. */
+function mayChange(commands: readonly Command[], path: string): boolean {
+  return commands.some(({ words: [program = '', ...operands], output }) => {
     const writesOperands = !/^(\[\[?|test|echo|printf|cat)$/.test(program);
     return [output ?? '', ...(writesOperands ? operands : [])].some(
       (word) =>
@@ -49,8 +54,7 @@ export function isAbsent(container: Container, given: string, before: readonly C
             (word.length > 1 && path.startsWith(word.split(computed)[0] ?? '')))) ||
         word === posix.basename(path),
     );
-  };
-  return imageLacks(container, path) && !before.some(mayWrite);
+  });
 }
 
 /** Whether the pod asks a webhook, such as Vault's, which may add volumes and variables. */

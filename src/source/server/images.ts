@@ -1,7 +1,9 @@
 /** What is known of the servers' images: their files, and how Bitnami's starts. */
 
-import { below, type Container, type Origin } from '../../kube/resolved/pod.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { below } from '../../kube/resolved/origin.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import { asList } from '../../model/json-value.ts';
 
 /** Images whose entry point only starts the server, in /data. */
 export const plainImage =
@@ -40,25 +42,29 @@ export interface BitnamiStart {
 
 /** Null unless Bitnami's entry point starts the server, with the image's own configuration. */
 export function bitnamiStart(
-  { spec, origin }: Container,
-  env: ReadonlyMap<string, string>,
+  container: Container,
+  lookUp: (name: string) => string | undefined,
 ): BitnamiStart | null {
+  const { spec, origin, variables, unknownSources } = container;
   const family = bitnamiServer.exec(String(spec.image))?.[1];
   const [program = '/run.sh', ...args] = asList(spec.args).map(String);
   if (!family || asList(spec.command).length > 0 || !program.endsWith('/run.sh')) return null;
-  const mounts = asList(spec.volumeMounts).map((mount) => String(asMap(mount).mountPath));
+  const mounts = container.mounts.map(({ path }) => path);
   const overrides = `/opt/bitnami/${family}/mounted-etc/overrides.conf`;
   const variable = (name: string): Written | null => {
     const full = `${family.toUpperCase()}_${name}`;
-    const at = asList(spec.env).findLastIndex((entry) => asMap(entry).name === full);
-    const text = env.get(full);
-    return text ? { text, origin: { ...below(origin, 'env', at, 'value'), line: 0 } } : null;
+    const [text, { entry, from, origin: written = origin } = {}] = [
+      lookUp(full),
+      variables.get(full),
+    ];
+    if (!text) return null;
+    return { text, origin: entry && !from ? { ...below(entry, 'value'), line: 0 } : written };
   };
   const hasOwnFiles = mounts.some(
     (path) =>
       path !== overrides && /^\/opt\/bitnami(?!.*\/(tmp|logs|secrets|certs)\b)|run\.sh$/.test(path),
   );
-  if (hasOwnFiles || asList(spec.envFrom).length > 0 || variable('OVERRIDES_FILE')) return null;
+  if (hasOwnFiles || unknownSources.length > 0 || variable('OVERRIDES_FILE')) return null;
   const appendOnly = variable('AOF_ENABLED') ?? { text: 'yes', origin };
   const isMaster = /^(master|primary)$/.test(variable('REPLICATION_MODE')?.text ?? 'master');
   return {

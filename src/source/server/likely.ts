@@ -3,7 +3,9 @@
  * before it can ask the server. What the model knows for sure always goes first.
  */
 
-import { linesBelow, type MountedFile, type Origin } from '../../kube/resolved/pod.ts';
+import type { MountedFile } from '../../kube/resolved/files.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { linesBelow } from '../../kube/resolved/origin.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import { dataFolderOf, type Server } from './server.ts';
 import { canonical, type Directive, wordsOf } from './settings.ts';
@@ -57,7 +59,7 @@ export function likelyLines(server: Server, name: string): readonly Line[] {
 /** The numbers that flags of the server's launch, or else of the container's command, give a setting. */
 export function flagNumbers({ container, launch }: Server, name: string): number[] {
   const launched = numbersIn([launch?.words.join(' ') ?? ''], `--${name}`).slice(-1);
-  const command = withVariables(commandOf(container), container.spec.env);
+  const command = withVariables(commandOf(container), container);
   return launched.length > 0 ? launched : numbersIn([command], `--${name}`);
 }
 
@@ -65,7 +67,7 @@ export function flagNumbers({ container, launch }: Server, name: string): number
 export function likelyNumber(server: Server, name: string): number | 'computed' | null {
   const { state } = server.setting(name);
   if (state === 'default') return null;
-  const filled = (text: string) => withVariables(text, server.container.spec.env);
+  const filled = (text: string) => withVariables(text, server.container);
   const word = filled(likelyLines(server, name).at(-1)?.words[0] ?? '');
   const written = /^\d+$/.test(word) ? Number(word) : null;
   if (state === 'set' && written !== null) return written;
@@ -84,7 +86,7 @@ export function likelyDataFolder(server: Server): string | null {
   const stated = dataFolderOf(server) ?? likelyLines(server, 'dir').at(-1)?.words[0];
   if (stated !== undefined || server.setting('dir').state !== 'hidden') return stated ?? null;
   const { container, containers } = server;
-  const readers = [container, ...containers.filter(({ isInit }) => isInit)];
+  const readers = [container, ...containers.filter(({ role }) => role !== 'main')];
   const texts = readers.flatMap((one) => [
     commandOf(one),
     ...namedFiles(one, containers).map(({ text }) => text),

@@ -4,19 +4,18 @@
  */
 
 import { posix } from 'node:path';
-import {
-  type Container,
-  isPersistent,
-  type MountedFile,
-  mountAt,
-  type Origin,
-} from '../../kube/resolved/pod.ts';
+import type { MountedFile } from '../../kube/resolved/files.ts';
+import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import { isPlain } from '../../kube/resolved/value.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { majorityOf } from '../../model/server-facts.ts';
 import { meantDirective } from './directive-names.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import type { Directive } from './settings.ts';
+import { commandOf, plainValues } from './texts.ts';
 import { fileAt, type Step } from './trace.ts';
 
 export function misspeltDirectives({
@@ -119,17 +118,8 @@ export function failingReadOfNodesConf(server: Server): Step | null {
   return null;
 }
 
-/** The kubelet mounts these read-only, whatever the mount says. */
-const readOnlySources = ['configMap', 'secret', 'projected', 'downwardAPI'];
-
 export function isConfigReadOnly({ container, settings: { file } }: Server): boolean {
-  const mount = file?.startsWith('/') ? mountAt(container, file) : null;
-  if (mount === null) return false;
-  const mounts = asList(container.spec.volumeMounts).map(asMap);
-  return (
-    readOnlySources.includes(mount.source) ||
-    mounts.every(({ name, readOnly }) => name !== mount.name || readOnly === true)
-  );
+  return file?.startsWith('/') === true && mountAt(container, file)?.readOnly === true;
 }
 
 /** Whether the start may ask another pod who the master is. */
@@ -171,10 +161,20 @@ export function needsEverySentinel(quorum: number, sentinels: number): boolean {
 }
 
 /** Whether an exporter's container names no password, Secret or credentials. */
-export function getsNoPassword({ spec }: Container): boolean {
-  const { command, args, env, envFrom, volumeMounts } = spec;
-  const given = JSON.stringify([command, args, env, volumeMounts]);
-  return !envFrom && !/pass|pwd|auth|secret|cred|@|KeyRef/i.test(given);
+export function getsNoPassword(container: Container): boolean {
+  const { variables, unknownSources, mounts } = container;
+  const given = [
+    commandOf(container),
+    ...variables.keys(),
+    ...plainValues(container),
+    ...mounts.flatMap(({ name, path, subPath }) => [name, path, subPath]),
+  ];
+  const hasHiddenValue = [...variables.values()].some(({ from, value }) => from && !isPlain(value));
+  return (
+    unknownSources.length === 0 &&
+    !hasHiddenValue &&
+    !/pass|pwd|auth|secret|cred|@/i.test(given.join(' '))
+  );
 }
 
 export interface RoleRule {

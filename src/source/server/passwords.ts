@@ -1,13 +1,12 @@
 /** The passwords that a workload's manifests spell out, outside any Secret. */
 
 import { objectName } from '../../kube/manifest-source.ts';
-import { type Container, containersIn, type Lookup } from '../../kube/resolved/pod.ts';
+import { type Container, containersOf } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { surePasswordWord } from '../../model/text/password-names.ts';
 import { proseWord } from '../../model/text/secret-patterns.ts';
-import { lookupIn } from './server.ts';
-import { withoutComments } from './texts.ts';
+import { plainValueOf, withoutComments } from './texts.ts';
 
 /** A value that may be a password. Only a running server can tell. */
 export interface SpelledPassword {
@@ -52,14 +51,10 @@ export function spelledPasswords(
   objects: readonly KubeObject[],
   workloads: readonly KubeObject[] = objects,
 ): SpelledPassword[] {
-  const lookupFor = lookupIn(objects);
-  return workloads.flatMap((workload) => {
-    const lookup = lookupFor(workload);
-    return containersIn(workload, lookup).flatMap((one) => passwordsOf(one, lookup));
-  });
+  return workloads.flatMap((workload) => containersOf(objects, workload).flatMap(passwordsOf));
 }
 
-function passwordsOf(container: Container, lookup: Lookup): SpelledPassword[] {
+function passwordsOf(container: Container): SpelledPassword[] {
   const { spec, files, origin } = container;
   const own = `${objectName(origin.object)}, container ${container.name}`;
   const lists = [
@@ -75,7 +70,7 @@ function passwordsOf(container: Container, lookup: Lookup): SpelledPassword[] {
       value: text,
       place: `${objectName(object)}, key ${key}`,
     }));
-  const environment = variablesOf(container, lookup);
+  const environment = spelledVariables(container);
   const texts = [
     ...lists.flat().map((value) => ({ value, place: own })),
     ...mounted,
@@ -125,33 +120,13 @@ function passwordsOf(container: Container, lookup: Lookup): SpelledPassword[] {
 }
 
 /** The variables with a value in the pod's spec or in a ConfigMap. */
-function variablesOf({ spec, origin }: Container, lookup: Lookup): Variable[] {
-  const entriesOf = (name: unknown) =>
-    Object.entries(asMap(lookup('ConfigMap', String(name))?.data)).map(([key, value]) => ({
-      after: key,
-      value: String(value),
-      place: `ConfigMap ${name}, key ${key}`,
-    }));
-  const imported = asList(spec.envFrom)
-    .map(asMap)
-    .flatMap(({ configMapRef, prefix = '' }) =>
-      entriesOf(asMap(configMapRef).name).map((one) => ({
-        ...one,
-        variable: `${prefix}${one.after}`,
-      })),
-    );
-  const listed = asList(spec.env)
-    .map(asMap)
-    .flatMap(({ name, value, valueFrom }): Variable[] => {
-      const after = String(name);
-      const place = `${objectName(origin.object)}, variable ${name}`;
-      if (value !== undefined && value !== null) return [{ after, value: String(value), place }];
-      const from = asMap(asMap(valueFrom).configMapKeyRef);
-      return entriesOf(from.name)
-        .filter((one) => one.after === from.key)
-        .map((one) => ({ ...one, variable: after }));
-    });
-  return [...listed, ...imported];
+function spelledVariables(container: Container): Variable[] {
+  return [...container.variables.values()].flatMap(({ name, from, origin }) => {
+    const value = plainValueOf(container, name);
+    const where = from ? `key ${from.key}` : `variable ${name}`;
+    const place = `${objectName(origin.object)}, ${where}`;
+    return value === undefined ? [] : { after: from?.key ?? name, variable: name, value, place };
+  });
 }
 
 /** In a list of arguments the entry after the option is the password, whatever it contains. */

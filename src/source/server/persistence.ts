@@ -1,17 +1,12 @@
 /** Whether a server may keep its data beyond its pod. What the manifests leave open counts as yes. */
 
-import { isPersistent } from '../../kube/resolved/pod.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { isPersistent } from '../../kube/resolved/mounts.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
-import { takesExtraFlags } from './settings.ts';
 
 export function hasDataVolume(server: Server, folder = dataFolderOf(server)): boolean {
   const { container } = server;
   // A data directory that is not known may be in any volume.
-  const folders =
-    folder === null
-      ? asList(container.spec.volumeMounts).map((mount) => String(asMap(mount).mountPath))
-      : [folder];
+  const folders = folder === null ? container.mounts.map(({ path }) => path) : [folder];
   return folders.some((one) => isPersistent(container, one));
 }
 
@@ -33,7 +28,6 @@ export function mayPersist(server: Server): boolean {
   return (
     !hasNoSnapshots ||
     settingValue(server, 'appendonly', 'no')?.toLowerCase() !== 'no' ||
-    savesOnRequest(server) ||
-    (takesExtraFlags(server.container) && asList(server.container.spec.envFrom).length > 0)
+    savesOnRequest(server)
   );
 }

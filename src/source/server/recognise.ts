@@ -1,6 +1,7 @@
 /** Decides which containers of a declared pod run a data server or a Sentinel, for every command. */
 
-import type { Container, MountedFile } from '../../kube/resolved/pod.ts';
+import type { MountedFile } from '../../kube/resolved/files.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import { plainImage } from './images.ts';
 import {
@@ -48,7 +49,7 @@ export function startsOf(containers: readonly Container[], plain?: string): Star
 /** The servers among all the containers of one pod. */
 export function recognise(starts: readonly Start[], servicePorts: readonly number[]): Recognised[] {
   const pod = starts.map(({ container }) => container);
-  const running = starts.filter(({ container }) => !container.isInit);
+  const running = starts.filter(({ container }) => container.role === 'main');
   // Only in a pod with one container is it sure where a Service leads.
   const ports = running.length === 1 ? servicePorts : [];
   const found = running.flatMap((start): Recognised | [] => {
@@ -65,10 +66,9 @@ export function recognise(starts: readonly Start[], servicePorts: readonly numbe
     if (kind !== null) add({ ...start, kind });
   }
   for (const start of running) {
-    const { spec } = start.container;
-    const kind = namesServer(spec) ? 'data' : namesSentinel(spec) ? 'sentinel' : null;
-    if (kind !== null && !isScriptedClient(start.container, pod))
-      add({ ...start, kind, isGuess: true });
+    const { container } = start;
+    const kind = namesServer(container) ? 'data' : namesSentinel(container) ? 'sentinel' : null;
+    if (kind !== null && !isScriptedClient(container, pod)) add({ ...start, kind, isGuess: true });
   }
   return found;
 }
@@ -106,14 +106,16 @@ function declaredKind(
   ports: readonly number[],
   pod: readonly Container[],
 ): ServerKind | null {
-  const { spec } = start.container;
+  const { container } = start;
   // The image starts the server, unless overridden by a command, which may be any script or client.
-  const isImagesOwn = !start.trace.isComplete && asList(spec.command).length === 0;
-  if (namesServer(spec)) {
-    if (!isImagesOwn && listensAsServer(spec, ports) === null) return null;
+  const isImagesOwn = !start.trace.isComplete && asList(container.spec.command).length === 0;
+  if (namesServer(container)) {
+    if (!isImagesOwn && listensAsServer(container, ports) === null) return null;
     return scriptedKind(start, pod) ?? 'data';
   }
-  return (isImagesOwn && namesSentinel(spec)) || hasSentinelPort(spec, ports) ? 'sentinel' : null;
+  return (isImagesOwn && namesSentinel(container)) || hasSentinelPort(container, ports)
+    ? 'sentinel'
+    : null;
 }
 
 /** The kind by the text of scripts that the trace cannot follow, such as one that is copied first. */
@@ -137,18 +139,15 @@ function scriptedKind({ container, trace }: Start, pod: readonly Container[]): S
  * `areSentinels` has an entry for each command that starts a server. Where one script starts either
  * kind, as its environment says, the container's ports and name tell which.
  */
-function startedKind(
-  { name, spec }: Container,
-  areSentinels: readonly boolean[],
-): ServerKind | null {
+function startedKind(container: Container, areSentinels: readonly boolean[]): ServerKind | null {
   if (areSentinels.length === 0) return null;
   if (!areSentinels.includes(false)) return 'sentinel';
-  const ports = declaredPorts(spec);
+  const ports = declaredPorts(container.spec);
   if (ports.includes(redisPort)) return 'data';
   // `--sentinel` may come from a variable that the manifests do not decide.
   if (!areSentinels.includes(true))
     return ports.length === 1 && ports[0] === sentinelPort ? 'sentinel' : 'data';
-  return namesSentinel(spec) || name.includes('sentinel') ? 'sentinel' : 'data';
+  return namesSentinel(container) || container.name.includes('sentinel') ? 'sentinel' : 'data';
 }
 
 /** Whether a container's command or scripts use `redis-cli`. */

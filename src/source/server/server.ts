@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { type Container, containersIn, type Lookup } from '../../kube/resolved/pod.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { type Container, containersOf } from '../../kube/resolved/pod.ts';
+import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { plainImage } from './images.ts';
 import {
@@ -57,15 +57,6 @@ export function namespacesIn(objects: readonly KubeObject[]): (object: KubeObjec
   return ({ metadata }) => metadata.namespace || usual;
 }
 
-/** For each workload, how to find what it mounts. */
-export function lookupIn(objects: readonly KubeObject[]): (workload: KubeObject) => Lookup {
-  const namespaceOf = namespacesIn(objects);
-  const byName = new Map(
-    objects.map((one) => [`${namespaceOf(one)}/${one.kind}/${one.metadata.name}`, one]),
-  );
-  return (workload) => (kind, name) => byName.get(`${namespaceOf(workload)}/${kind}/${name}`);
-}
-
 /**
  * The servers and Sentinels that the objects run. Pure, and linear in their size. `selected` names
  * the data server's container in workloads that the user says have one.
@@ -74,12 +65,11 @@ export function serversOf(
   objects: readonly KubeObject[],
   selected: ReadonlyMap<KubeObject, string> = new Map(),
 ): Server[] {
-  const lookup = lookupIn(objects);
   const servicePortsOf = servicePortsIn(objects);
   const pods = objects
     .filter(({ kind }) => serverKinds.includes(kind))
     .map((workload) => {
-      const containers = containersIn(workload, lookup(workload));
+      const containers = containersOf(objects, workload);
       const ports = servicePortsOf(workload);
       const starts = startsOf(containers);
       return { workload, containers, ports, starts, found: recognise(starts, ports) };
@@ -100,13 +90,13 @@ export function serversOf(
   return kept.flatMap((pod) => {
     const { workload, containers, ports, starts, found } = pod;
     const named = modelsOf(workload, starts, found);
-    const specs = containers
-      .filter((one) => !one.isInit && !named.some(({ container }) => container === one))
-      .map(({ spec }) => spec);
+    const others = containers.filter(
+      (other) => other.role === 'main' && !named.some(({ container }) => container === other),
+    );
     const name =
-      selected.get(workload) ?? (isAnyNamed ? undefined : listeningContainer(specs, ports)?.name);
+      selected.get(workload) ?? (isAnyNamed ? undefined : listeningContainer(others, ports)?.name);
     if (name === undefined || hasData(pod)) return named;
-    return [...knownIn(workload, starts, { name: String(name), kind: 'data' }), ...named];
+    return [...knownIn(workload, starts, { name, kind: 'data' }), ...named];
   });
 }
 
@@ -160,7 +150,7 @@ function modelsOf(
     ['postStart', 'preStop'].flatMap((hook) => traceHandler(container, 'lifecycle', hook) ?? []),
   );
   const inits = starts
-    .filter(({ container }) => container.isInit)
+    .filter(({ container }) => container.role !== 'main')
     .map(({ container, trace }) => {
       const isRead = trace.steps.length > 1 || volumeTools.includes(trace.steps[0]?.program ?? '');
       return { container, trace: { ...trace, isComplete: trace.isComplete && isRead } };
@@ -203,10 +193,8 @@ function joined(traces: readonly Trace[]): Trace {
   };
 }
 
-function sharesVolume(one: Container, other: Container): boolean {
-  const names = ({ spec }: Container) =>
-    asList(spec.volumeMounts).map((mount) => asMap(mount).name);
-  return names(one).some((name) => names(other).includes(name));
+function sharesVolume({ mounts }: Container, other: Container): boolean {
+  return mounts.some(({ name }) => other.mounts.some((mount) => mount.name === name));
 }
 
 /** A setting's first word, or `fallback` where it has its default; null when that is not known. */

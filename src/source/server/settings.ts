@@ -1,8 +1,12 @@
-import { type Container, linesBelow, mountAt, type Origin } from '../../kube/resolved/pod.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
+import { isEncrypted } from '../../kube/resolved/objects.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { linesBelow } from '../../kube/resolved/origin.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import { bitnamiStart } from './images.ts';
 import { computed, podAddress } from './shell.ts';
-import { baseName, environmentOf, fileAt, type Step, type Trace } from './trace.ts';
+import { baseName, fileAt, type Step, type Trace, tracedVariable } from './trace.ts';
 
 /** A line of redis.conf or sentinel.conf, or a flag of the server. */
 export interface Directive {
@@ -123,7 +127,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     const file = fileAt(reader, path);
     if (seen.has(path)) return;
     seen.add(path);
-    if (seen.size > maxFiles) blind();
+    if (seen.size > maxFiles || (file && isEncrypted(file.origin.object))) blind();
     else if (file) {
       fileOrigin ??= file.origin;
       // In a template, a variable that is a whole line may become any directive.
@@ -203,7 +207,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
       if (words.join() !== 'sentinel') add(words, origin, true, isVerbatim);
   }
 
-  const bitnami = bitnamiStart(container, environmentOf(container));
+  const bitnami = bitnamiStart(container, (name) => tracedVariable(container, name));
   const [first, ...rest] = launch?.words.slice(1) ?? [];
   const file = first !== undefined && !first.startsWith('--') ? first : null;
   if (bitnami) {
@@ -229,7 +233,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     if (rest.includes('-') || traces.at(-1)?.trace.isComplete === false) blind();
   }
   if (!bitnami && takesExtraFlags(container)) {
-    const extra = environmentOf(container).get('VALKEY_EXTRA_FLAGS') ?? '';
+    const extra = tracedVariable(container, 'VALKEY_EXTRA_FLAGS') ?? '';
     for (const [flag] of extra.matchAll(/--\S+/g)) mention(flag, container.origin);
     // A variable that is not a flag's first value may hold further flags.
     if (extra.includes('--include') || isComputed(extra.replaceAll(/--\S+\s+\S+/g, ''))) blind();

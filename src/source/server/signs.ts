@@ -4,9 +4,10 @@
  */
 
 import { parseImageName } from '../../kube/image-name.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { parseShell } from './shell.ts';
-import { withVariables } from './texts.ts';
+import { commandOf, withVariables } from './texts.ts';
 
 /** The client port when the manifests name no other. */
 export const redisPort = 6379;
@@ -20,7 +21,6 @@ export interface ContainerSpec {
   readonly image?: unknown;
   readonly command?: unknown;
   readonly args?: unknown;
-  readonly env?: unknown;
   readonly ports?: unknown;
   readonly startupProbe?: unknown;
   readonly readinessProbe?: unknown;
@@ -43,8 +43,8 @@ const packaging =
 const otherPrograms =
   /^(\w*proxy(v2)?|envoy|nutcracker|predixy|codis|camellia|twem|nginx|traefik|stunnel|ghostunnel|socat|gateway|\w*exporter|metrics|\w*insight|\w*commander|phpredisadmin|webdis|ui|gui|webui|dashboard|operator|controller|cli|client|tools|benchmark|backup|shake|dragonfly(db)?)$/;
 
-export function commandLineOf({ command, args, env }: ContainerSpec): string {
-  return withVariables([...asList(command), ...asList(args)].join(' '), env);
+export function commandLineOf(container: Container): string {
+  return withVariables(commandOf(container), container);
 }
 
 function wordsIn(name: unknown): readonly string[] {
@@ -91,7 +91,7 @@ function programsOf(script: string): readonly string[] {
  * Clients often use the server's image: a command with `redis-cli` and no server is a client, and
  * so is an idle debug pod (`sleep infinity`).
  */
-function runsClient(container: ContainerSpec): boolean {
+function runsClient(container: Container): boolean {
   const commandLine = commandLineOf(container);
   return (
     (/\b(redis|valkey)-(cli|benchmark)\b/.test(commandLine) || onlyIdles(commandLine)) &&
@@ -120,9 +120,9 @@ export function declaredPorts({ ports }: ContainerSpec): readonly number[] {
 }
 
 /** The ports at which a probe runs the command-line client against its own pod. */
-function pingedPorts(container: ContainerSpec): readonly number[] {
-  return probesOf(container).flatMap(({ exec }) => {
-    const text = withVariables(asList(asMap(exec).command).join(' '), container.env);
+function pingedPorts(container: Container): readonly number[] {
+  return probesOf(container.spec).flatMap(({ exec }) => {
+    const text = withVariables(asList(asMap(exec).command).join(' '), container);
     const options = /\b(?:redis|valkey)-cli\b([^|;&\n]*)/.exec(text)?.[1];
     if (options === undefined) return [];
     const host = /\s-[hus]\s+["']?(\S+)/.exec(options)?.[1] ?? 'localhost';
@@ -133,50 +133,48 @@ function pingedPorts(container: ContainerSpec): readonly number[] {
 }
 
 /** The ports that a container declares or is probed at. */
-function ownPorts(container: ContainerSpec): readonly number[] {
-  const probed = probesOf(container).map(({ tcpSocket }) => asMap(tcpSocket).port);
+function ownPorts(container: Container): readonly number[] {
+  const probed = probesOf(container.spec).map(({ tcpSocket }) => asMap(tcpSocket).port);
   return [
-    ...declaredPorts(container),
+    ...declaredPorts(container.spec),
     ...probed.filter((port) => typeof port === 'number'),
     ...pingedPorts(container),
   ];
 }
 
 /** Falls back to the Services' ports if the container shows none. */
-function portsOf(container: ContainerSpec, servicePorts: readonly number[]): readonly number[] {
+function portsOf(container: Container, servicePorts: readonly number[]): readonly number[] {
   const own = ownPorts(container);
   return own.length > 0 ? own : servicePorts;
 }
 
 /** A container with Sentinel's port and no data port runs a Sentinel, whatever its script is called. */
 export function hasSentinelPort(
-  container: ContainerSpec,
+  container: Container,
   servicePorts: readonly number[] = [],
 ): boolean {
-  const declared = declaredPorts(container);
+  const declared = declaredPorts(container.spec);
   const ports = declared.length > 0 ? declared : portsOf(container, servicePorts);
-  const isOther = imageProgram(container) !== 'redis' && runsOtherProgram(container);
+  const isOther = imageProgram(container.spec) !== 'redis' && runsOtherProgram(container.spec);
   return ports.includes(sentinelPort) && !ports.includes(redisPort) && !isOther;
 }
 
 /** Whether port, command or image shows a Sentinel. */
-export function namesSentinel(container: ContainerSpec): boolean {
+export function namesSentinel(container: Container): boolean {
   return (
     hasSentinelPort(container) ||
     sentinelCommand.test(commandLineOf(container)) ||
-    (/^(redis|valkey)-sentinel$/.test(imageProgram(container)) && !runsClient(container))
+    (/^(redis|valkey)-sentinel$/.test(imageProgram(container.spec)) && !runsClient(container))
   );
 }
 
 /** Whether command or image shows a data server, or the container's name with its port. */
-export function namesServer(container: ContainerSpec): boolean {
+export function namesServer(container: Container): boolean {
   const commandLine = commandLineOf(container);
   if (sentinelCommand.test(commandLine) || hasSentinelPort(container)) return false;
   if (serverCommand.test(commandLine)) return true;
-  if (/^(redis|valkey|keydb)$/.test(imageProgram(container))) return !runsClient(container);
-  return (
-    /^(redis|valkey)(-server)?$/.test(String(container.name)) && listensAsServer(container) !== null
-  );
+  if (/^(redis|valkey|keydb)$/.test(imageProgram(container.spec))) return !runsClient(container);
+  return /^(redis|valkey)(-server)?$/.test(container.name) && listensAsServer(container) !== null;
 }
 
 /**
@@ -185,36 +183,36 @@ export function namesServer(container: ContainerSpec): boolean {
  * same, so this decides only where nothing is named as a server.
  */
 export function listensAsServer(
-  container: ContainerSpec,
+  container: Container,
   servicePorts: readonly number[] = [],
 ): number | null {
-  if (runsOtherProgram(container) || namesSentinel(container)) return null;
-  const declares = declaredPorts(container).includes(redisPort);
+  if (runsOtherProgram(container.spec) || namesSentinel(container)) return null;
+  const declares = declaredPorts(container.spec).includes(redisPort);
   // A start script may use the client before it starts a server that we do not know.
   if (runsClient(container) && !declares) return null;
   // An app may list the port that it connects to. A server speaks no HTTP.
-  const isProbedByHttp = probesOf(container).some(({ httpGet }) => {
+  const isProbedByHttp = probesOf(container.spec).some(({ httpGet }) => {
     const { port } = asMap(httpGet);
-    return typeof port === 'string' || declaredPorts(container).includes(Number(port));
+    return typeof port === 'string' || declaredPorts(container.spec).includes(Number(port));
   });
   if (isProbedByHttp) return null;
   if (portsOf(container, servicePorts).includes(redisPort)) return redisPort;
-  const named = asList(container.ports)
+  const named = asList(container.spec.ports)
     .map(asMap)
     .find(({ name }) => /^(tcp-)?(redis|valkey)$/.test(String(name)));
   return named ? Number(named.containerPort) : (pingedPorts(container)[0] ?? null);
 }
 
 /** The container of a pod that listens as a server. Its own ports and probes go before a Service. */
-export function listeningContainer<T extends ContainerSpec>(
-  containers: readonly T[],
+export function listeningContainer(
+  containers: readonly Container[],
   servicePorts: readonly number[] = [],
-): T | undefined {
+): Container | undefined {
   const own = containers.find((one) => listensAsServer(one) !== null);
   // The Service may lead to a proxy or a Sentinel in the same pod.
   const free = servicePorts.filter((port) => !containers.flatMap(ownPorts).includes(port));
   const served = containers.filter((one) => listensAsServer(one, free) !== null);
-  const isCalledSo = (one: T) =>
-    [...wordsIn(one.name), ...imageWords(one)].some((word) => /^(redis|valkey)$/.test(word));
+  const isCalledSo = ({ name, spec }: Container) =>
+    [...wordsIn(name), ...imageWords(spec)].some((word) => /^(redis|valkey)$/.test(word));
   return own ?? served.find(isCalledSo) ?? (containers.length === 1 ? served[0] : undefined);
 }

@@ -1,7 +1,8 @@
 /** How a server is started and gets its password, in words that a snippet may quote. */
 import { parseImageName } from '../../kube/image-name.ts';
-import type { Container, Origin } from '../../kube/resolved/pod.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import { asList } from '../../model/json-value.ts';
 import type { PasswordFacts, StartFacts } from '../../model/server-facts.ts';
 import { meantDirective } from './directive-names.ts';
 import { plainImage } from './images.ts';
@@ -110,35 +111,34 @@ function isQuotable(words: readonly string[]): boolean {
 export function passwordFacts(server: Server): PasswordFacts | null {
   const { container, beforeStart } = server;
   const setting = server.setting('requirepass');
-  const env = asList(container.spec.env).map(asMap);
+  const { variables, unknownSources } = container;
   const given = ['command', 'args'].flatMap((field) => asList(container.spec[field])).join(' ');
   const [, named] =
     /requirepass\s+(?:\\?["'])?\$[({]?(\w+)/.exec(`${given}\n${beforeStart.text}`) ?? [];
   // A variable that the container's own start uses and never sets comes from its envFrom.
   const isInherited =
-    asList(container.spec.envFrom).length > 0 &&
+    unknownSources.length > 0 &&
     /^[A-Z]/.test(named ?? '') &&
     server.start.isComplete &&
     `${given}\n${server.start.text}`.includes(String(named)) &&
     !new RegExp(`${named}:?=|\\bread\\b`).test(server.start.text);
-  if (isInherited) env.push({ name: named });
   const usual = ['REDIS_PASSWORD', 'VALKEY_PASSWORD'];
-  const source = [named, 'REDISCLI_AUTH', ...usual]
-    .map((name) => env.find((one) => one.name === name))
-    .find((one) => one !== undefined);
+  const source = [named, 'REDISCLI_AUTH', ...usual].find(
+    (name) => name !== undefined && (variables.has(name) || (isInherited && name === named)),
+  );
   const isAbsent =
     setting.state === 'default' ||
     (setting.state === 'set' ? setting.words[0] === '' : setting.origin === null && !source);
   if (isAbsent) return null;
-  const reference = asMap(asMap(source?.valueFrom).secretKeyRef);
-  const [name, key] = [plainWord(reference.name), plainWord(reference.key)];
+  const from = variables.get(source ?? '')?.from;
+  const [name, key] = from?.kind === 'Secret' ? [plainWord(from.name), plainWord(from.key)] : [];
   const fileVariable = source
     ? null
     : ((named ? [named] : usual).map((one) => passwordFileVariable(server, one)).find(Boolean) ??
       null);
   return {
     ...(fileVariable && { fileVariable }),
-    variable: /^\w+$/.exec(String(source?.name ?? ''))?.[0] ?? null,
+    variable: /^\w+$/.exec(source ?? '')?.[0] ?? null,
     secret: name && key ? { name, key } : null,
   };
 }
@@ -149,6 +149,5 @@ function passwordFileVariable({ container, start }: Server, holder: string): str
   const name = new RegExp(String.raw`(?:requirepass\s+|\b${holder}=)${content}`).exec(
     start.text,
   )?.[1];
-  const isGiven = asList(container.spec.env).some((one) => asMap(one).name === name);
-  return name && isGiven && !start.text.includes(`${name}=`) ? name : null;
+  return name && container.variables.has(name) && !start.text.includes(`${name}=`) ? name : null;
 }

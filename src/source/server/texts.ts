@@ -1,8 +1,12 @@
 /** A pod's commands and files as text, for where the trace cannot follow them. */
 
-import { type Container, containersIn, type MountedFile } from '../../kube/resolved/pod.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import type { DeclaredContainer } from '../../kube/resolved/containers.ts';
+import type { MountedFile } from '../../kube/resolved/files.ts';
+import { type Container, containersOf } from '../../kube/resolved/pod.ts';
+import { isPlain, revealedText, textOf } from '../../kube/resolved/value.ts';
+import { asList } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { textsIn } from '../select/object-facts.ts';
 
 /** A script or a configuration file without the lines that are comments. */
 export function withoutComments(text: string): string {
@@ -19,19 +23,12 @@ export function isScript(text: string): boolean {
   return text.startsWith('#!') || shellSyntax.test(withoutComments(text));
 }
 
-/** A workload's containers with their files, among objects that all go to one namespace. */
-export function containersOf(objects: readonly KubeObject[], workload: KubeObject): Container[] {
-  return containersIn(workload, (kind, name) =>
-    objects.findLast((one) => one.kind === kind && one.metadata.name === name),
-  );
-}
-
 /** The files that any container of a workload mounts. */
 export function mountedFiles(objects: readonly KubeObject[], workload: KubeObject): MountedFile[] {
   return containersOf(objects, workload).flatMap(({ files }) => [...files.values()]);
 }
 
-export function commandOf({ spec }: Container): string {
+export function commandOf({ spec }: DeclaredContainer): string {
   return [...asList(spec.command), ...asList(spec.args)].join(' ');
 }
 
@@ -56,16 +53,57 @@ export function namedFiles(container: Container, pod: readonly Container[]): Mou
     return [...found.values()];
   };
   const own = namedBy([container]);
-  return own.length > 0 ? own : namedBy(pod.filter(({ isInit }) => isInit));
+  return own.length > 0 ? own : namedBy(pod.filter(({ role }) => role !== 'main'));
+}
+
+/** The commands of a container's probes and hooks, each as one line. */
+export function handlerTexts({ spec }: DeclaredContainer): readonly string[] {
+  const { lifecycle, readinessProbe, livenessProbe, startupProbe } = spec;
+  return [lifecycle, readinessProbe, livenessProbe, startupProbe].map((handler) =>
+    textsIn(handler).join(' '),
+  );
 }
 
 /** `$(NAME)`, `$NAME`, `${NAME}` or `${NAME:-DEFAULT}`. */
-const variable = /\$(?:\((\w+)\)|\{(\w+)(?::?-[^}]*)?\}|(\w+))/g;
+const variable = /\$(?:\((\w+)\)|\{(\w+)(?::?-([^}]*))?\}|(\w+))/g;
 
-/** A text with those variables replaced to which a container's `env` gives a value. */
-export function withVariables(text: string, env: unknown): string {
-  const values = new Map(asList(env).map((entry) => [asMap(entry).name, asMap(entry).value]));
-  return text.replaceAll(variable, (whole: string, ...[first, second, third]: unknown[]) =>
-    String(values.get(first ?? second ?? third) ?? whole),
+/** Replaces the variables of a script or a file. One for which `lookUp` gives nothing stays. */
+export function fillVariables(
+  text: string,
+  lookUp: (name: string, fallback: string | undefined) => string | undefined,
+): string {
+  return text.replaceAll(
+    variable,
+    (whole, inParentheses, inBraces, fallback, bare) =>
+      lookUp(inParentheses ?? inBraces ?? bare, fallback) ?? whole,
   );
+}
+
+/** A text with those variables replaced whose values are no secrets. */
+export function withVariables(text: string, container: Container): string {
+  return fillVariables(text, (name) => plainValueOf(container, name));
+}
+
+/** The value of a variable, unless all of it is secret or hidden. Such a part stays `$(NAME)`. */
+export function plainValueOf({ variables }: Container, name: string): string | undefined {
+  const value = variables.get(name)?.value;
+  const isOpaque = value?.length === 1 && !isPlain(value);
+  return value && !isOpaque ? textOf(value) : undefined;
+}
+
+/** The values of all variables that are no secrets. */
+export function plainValues(container: Container): readonly string[] {
+  return [...container.variables.keys()].flatMap((name) => plainValueOf(container, name) ?? []);
+}
+
+/** As `plainValueOf`, but also of a Secret. Only for comparisons: the result must not be printed. */
+export function revealedValueOf(container: Container, name: string): string | undefined {
+  const value = container.variables.get(name)?.value ?? [];
+  return value.some(({ kind }) => kind === 'secret')
+    ? revealedText(value)
+    : plainValueOf(container, name);
+}
+
+export function revealedValues(container: Container): readonly string[] {
+  return [...container.variables.keys()].flatMap((name) => revealedValueOf(container, name) ?? []);
 }

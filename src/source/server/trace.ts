@@ -1,11 +1,12 @@
 import { posix } from 'node:path';
-import {
-  below,
-  type Container,
-  linesBelow,
-  type MountedFile,
-  type Origin,
-} from '../../kube/resolved/pod.ts';
+import type { MountedFile } from '../../kube/resolved/files.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { below, linesBelow } from '../../kube/resolved/origin.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import type { Value } from '../../kube/resolved/value.ts';
+import { textOf } from '../../kube/resolved/value.ts';
+import type { Environment } from '../../kube/resolved/variables.ts';
+import { valueNamed } from '../../kube/resolved/variables.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { fileTest } from './file-tests.ts';
 import { bitnamiLibrary } from './images.ts';
@@ -57,49 +58,43 @@ const maxScripts = 64;
 /** Bounds a variable that a script doubles again and again. */
 const maxValueLength = 4096;
 
-/** The value of each of a container's variables. */
-export function environmentOf({ spec }: Container): Map<string, string> {
-  const values = new Map<string, string>();
-  for (const { name, value = '', valueFrom } of asList(spec.env).map(asMap)) {
-    const isAddress = asMap(asMap(valueFrom).fieldRef).fieldPath === 'status.podIP';
-    const given = isAddress ? podAddress : valueFrom ? computed : String(value);
-    values.set(
-      String(name),
-      bounded(given.replaceAll(reference, (_, one) => values.get(one) ?? computed)),
-    );
-  }
-  return values;
+/** A value as the trace sees it. A Secret's text counts as computed, so that no finding quotes it. */
+function tracedText(value: Value): string {
+  return textOf(value, (part) =>
+    part.kind === 'field' && part.fieldPath === 'status.podIP' ? podAddress : computed,
+  );
 }
 
-/** The kubelet defines these variables for each Service of the namespace, and expands them too. */
-const serviceVariable = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;
-/** `$(NAME)`, which the kubelet replaces in a container's command. */
-const reference = /(?<!\$)\$\(([A-Za-z_]\w*)\)/g;
+/** The same for a variable; undefined when the container surely has none of this name. */
+export function tracedVariable(container: Environment, name: string): string | undefined {
+  const value = valueNamed(container, name);
+  const isUnset = !container.variables.has(name) && value[0]?.kind === 'unexpanded';
+  if (isUnset) return undefined;
+  // A script may run what the kubelet has left, as a command substitution.
+  const parts = value.map((part) => (part.kind === 'unexpanded' ? computed : tracedText([part])));
+  return bounded(parts.join(''));
+}
 
 function bounded(value: string): string {
   return value.length > maxValueLength ? computed : value;
 }
 
-/** Follows a container's command and arguments. `entrypoint` stands for a missing command. */
-export function traceStart(container: Container, entrypoint: readonly string[] = []): Trace {
-  const { spec, origin } = container;
-  const env = environmentOf(container);
-  const given = ['command', 'args'].flatMap((field) =>
-    asList(spec[field]).map((word, index) => ({
-      word: String(word).replaceAll(
-        reference,
-        (whole, name) =>
-          env.get(name) ?? (spec.envFrom || serviceVariable.test(name) ? computed : whole),
-      ),
-      origin: { ...below(origin, field, index), line: 0 },
-    })),
-  );
-  const all = [...entrypoint.map((word) => ({ word, origin })), ...given];
+/**
+ * Follows a container's command and arguments.
+ * @param entrypoint stands for a missing command
+ * @param left the files that an earlier start has left
+ */
+export function traceStart(
+  container: Container,
+  entrypoint: readonly string[] = [],
+  left: readonly string[] = [],
+): Trace {
+  const { argv, origin } = container;
   return trace(
     container,
-    all.map(({ word }) => word),
-    all.map((one) => one.origin),
-    true,
+    [...entrypoint, ...argv.map(({ value }) => tracedText(value))],
+    [...entrypoint.map(() => origin), ...argv.map((word) => ({ ...word.origin, line: 0 }))],
+    left,
   );
 }
 
@@ -135,15 +130,20 @@ interface Scope {
   stopsOnError: boolean;
 }
 
-/** @param isStart a probe or a hook also finds the files that the container has written by then */
+/** @param left null for a probe or a hook, which finds any file that the container has written */
 function trace(
   container: Container,
   argv: readonly string[],
   origins: readonly Origin[],
-  isStart = false,
+  left: readonly string[] | null = null,
 ): Trace {
   const steps: Step[] = [];
-  const env = environmentOf(container);
+  const env = new Map(
+    [...container.variables.keys()].map((name) => [
+      name,
+      tracedVariable(container, name) ?? computed,
+    ]),
+  );
   let isComplete = argv.length > 0;
   let scripts = 0;
 
@@ -235,8 +235,8 @@ function trace(
       );
       // The test of an `if` counts as a part of the block.
       const isDecidable =
-        isStart && isComplete && within === null && !met.slice(0, -1).includes(null);
-      results.set(index, isDecidable ? fileTest(container, words, steps) : null);
+        left !== null && isComplete && within === null && !met.slice(0, -1).includes(null);
+      results.set(index, isDecidable ? fileTest(container, words, steps, left) : null);
       const assigned = isConditional ? undefined : assignment.exec(words.at(-1) ?? '')?.[1];
       if (assigned && isAssignedOnce(assigned, text)) constants.add(assigned);
       if (words[0] === 'return') alwaysCalled.delete(within ?? '');
@@ -316,14 +316,14 @@ function expanded(
   word: string,
   scope: Scope,
   isKnown: (name: string) => boolean,
-  { spec }: Container,
+  container: Container,
 ): string {
   if (!word.includes('\ue002')) return word;
   return word.replaceAll(variableMark, (_, name: string, fallback?: string) => {
     if (!isKnown(name) || scope.unsettled.has(name)) return computed;
     if (/^\d+$/.test(name)) return scope.operands[Number(name) - 1] ?? computed;
     const value = scope.variables.get(name);
-    if (value === undefined) return spec.envFrom ? computed : (fallback ?? computed);
+    if (value === undefined) return tracedVariable(container, name) ?? fallback ?? computed;
     if (value.startsWith(arrayMark)) return computed;
     return value || (fallback ?? '');
   });

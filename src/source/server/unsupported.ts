@@ -1,5 +1,6 @@
 import { objectError } from '../../kube/manifest-source.ts';
-import { containersIn } from '../../kube/resolved/pod.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serversOf } from './server.ts';
@@ -16,7 +17,9 @@ export function unsupportedServers(objects: readonly KubeObject[]): UnsupportedS
   return objects.flatMap((object) => {
     // What --only-redis left out has not been validated.
     const isResource = isCustomResource({ apiVersion: String(object.apiVersion) });
-    const product = isResource ? productOfResource(object) : productOfPods(object);
+    const product = isResource
+      ? productOfResource(object)
+      : productOfPods(containersOf(objects, object), object);
     return product === null ? [] : { product, object };
   });
 }
@@ -64,11 +67,14 @@ function productOfResource({ apiVersion, kind }: KubeObject): UnsupportedServer[
   return /^keydb(cluster)?$/i.test(kind) ? 'KeyDB' : null;
 }
 
-function productOfPods(workload: KubeObject): UnsupportedServer['product'] | null {
+function productOfPods(
+  pod: readonly Container[],
+  workload: KubeObject,
+): UnsupportedServer['product'] | null {
   if (['Job', 'CronJob'].includes(workload.kind)) return null;
-  const specs = containersIn(workload).flatMap(({ isInit, spec }) => (isInit ? [] : [spec]));
-  if (specs.some(runsDragonfly)) return 'Dragonfly';
-  return specs.some(runsKeydb) ? 'KeyDB' : null;
+  const main = pod.filter(({ role }) => role === 'main');
+  if (main.some(({ spec }) => runsDragonfly(spec))) return 'Dragonfly';
+  return main.some(runsKeydb) ? 'KeyDB' : null;
 }
 
 /** The images of dragonflyoss are a file distribution system of the same name. */
@@ -79,10 +85,10 @@ function runsDragonfly(container: ContainerSpec): boolean {
   );
 }
 
-function runsKeydb(container: ContainerSpec): boolean {
+function runsKeydb(container: Container): boolean {
   const commandLine = commandLineOf(container);
   if (/(^|[\s/])keydb-server(\s|$)/.test(commandLine)) return true;
-  const words = imageWords(container);
+  const words = imageWords(container.spec);
   return (
     words.includes('keydb') &&
     !words.some((word) => ['operator', 'exporter'].includes(word)) &&

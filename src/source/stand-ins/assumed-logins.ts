@@ -1,16 +1,15 @@
 /** Every stand-in holds the same password, which hides a client that reads a wrong one. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { containersIn } from '../../kube/resolved/pod.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { indexOf, textsByKey } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import type { AssumedLogin } from '../../model/application/assumed-login.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { secretEntries } from '../login/secret.ts';
 import { serverContainers } from '../parts/declared-servers.ts';
 import { maySelect } from '../parts/redis-service.ts';
 import { namesHost } from '../routes/hosts.ts';
-import { indexSource } from '../select/source-index.ts';
 import { type DeclaredSecret, declarationsFor, originOf } from './declared-secrets.ts';
 import type { StandInPassword } from './password.ts';
 import { passwordTemplate } from './secret-templates.ts';
@@ -46,7 +45,7 @@ const redisWord = /redis|valkey/i;
 export function assumedLogins(source: Source): readonly AssumedLogin[] {
   const { objects, servers } = source;
   if (source.secrets.length === 0) return [];
-  const index = indexSource(objects, () => null);
+  const index = indexOf(objects);
   const owners = servers.length > 0 ? servers : objects.filter(isCustomResource);
   const accepted = owners.flatMap((owner) => serverPasswords(source, owner));
   if (accepted.length === 0) return [];
@@ -95,7 +94,7 @@ function serverPasswords(source: Source, owner: KubeObject): readonly Password[]
   const names = [
     ...serverContainers(source.objects, owner, 'data'),
     ...serverContainers(source.objects, owner, 'sentinel'),
-    ...containersIn(owner).flatMap(({ name, isInit }) => (isInit ? name : [])),
+    ...containersIn(owner).flatMap(({ name, role }) => (role !== 'main' ? name : [])),
   ];
   const all = passwordsOf(source, owner);
   const own = all.filter(({ container = '' }) => names.includes(container));
@@ -112,7 +111,7 @@ function passwordsOf(
       ({ kind, metadata }) => kind === 'Secret' && metadata.name === name,
     );
     const sources = declarationsFor(declared, name, reader);
-    return [...(secret ? secretEntries(secret).keys() : [])]
+    return [...(secret ? textsByKey(secret).keys() : [])]
       .filter((key) => use.isWhole || use.keys.includes(key))
       .flatMap<{ key: string; field?: string }>(
         (key) =>

@@ -1,9 +1,9 @@
 /** Stand-ins for passwords that are blank in the source, because an installer fills them in. */
 import { withSourceOf } from '../../kube/manifest-source.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { blankKeysIn, failsIfBlank, filledPasswordKey } from '../login/blank-keys.ts';
-import { containersOf } from '../server/texts.ts';
 import type { StandInPassword } from './password.ts';
 import type { SecretStandIn } from './secrets.ts';
 

@@ -1,7 +1,8 @@
 /** What the source says of Secrets whose values it does not hold in the clear. */
+
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import { asList, asMap, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { secretEntries } from '../login/secret.ts';
 
 export interface DeclaredSecret {
   readonly name: string;
@@ -22,7 +23,7 @@ const sopsCiphertext = 'ENC[AES256_GCM,';
 
 export function isEncryptedSecret(object: KubeObject): boolean {
   if (object.kind !== 'Secret') return false;
-  const values = [...Object.values(asMap(object.data)), ...secretEntries(object).values()];
+  const values = [...Object.values(asMap(object.data)), ...textsByKey(object).values()];
   return isMap(object.sops) || values.some((value) => String(value).includes(sopsCiphertext));
 }
 
@@ -179,6 +180,6 @@ function sopsEntries(secret: KubeObject): ReadonlyMap<string, string | null> {
   const isEncrypted = (key: string, text: string): boolean =>
     [text, asMap(secret.data)[key]].some((value) => String(value).includes(sopsCiphertext));
   return new Map(
-    [...secretEntries(secret)].map(([key, text]) => [key, isEncrypted(key, text) ? null : text]),
+    [...textsByKey(secret)].map(([key, text]) => [key, isEncrypted(key, text) ? null : text]),
   );
 }

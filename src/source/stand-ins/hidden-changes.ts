@@ -1,12 +1,12 @@
 /** What the stand-ins keep an upgrade from showing. The lines name objects and never values. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { textsByKey } from '../../kube/resolved/objects.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import type { HiddenChanges } from '../../model/event/fault.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
-import { secretEntries } from '../login/secret.ts';
-import { containersOf } from '../server/texts.ts';
 import { nameOf } from '../upgrade/rollout.ts';
 import { declarationsFor, originOf } from './declared-secrets.ts';
 import { secretUses } from './secret-uses.ts';
@@ -58,7 +58,7 @@ function keysRead(side: Completed, reader: KubeObject): readonly ReadKey[] {
   return secretUses(side.objects, reader).flatMap(({ name, keys, isWhole, container }) => {
     const entriesIn = (objects: readonly KubeObject[]): ReadonlyMap<string, string> => {
       const secret = objects.find((one) => nameOf(one) === `Secret ${name}`);
-      return secret ? secretEntries(secret) : new Map();
+      return secret ? textsByKey(secret) : new Map();
     };
     const sources = declarationsFor(side.declared, name, reader);
     const given = [entriesIn(side.given), ...sources.map(({ entries }) => entries)];

@@ -1,11 +1,11 @@
 import { createHmac, randomBytes } from 'node:crypto';
+import { textsByKey } from '../../kube/resolved/objects.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import { UsageError } from '../../model/errors.ts';
-import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
 import { passwordOf } from '../login/password.ts';
-import { secretEntries } from '../login/secret.ts';
-import { commandOf, containersOf, withoutComments, withVariables } from '../server/texts.ts';
+import { commandOf, plainValueOf, withoutComments, withVariables } from '../server/texts.ts';
 import { secretUses } from './secret-uses.ts';
 
 export interface StandInPassword {
@@ -39,14 +39,14 @@ export function givenPassword(
     objects.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === name);
   if (auth !== null) {
     const secret = auth.kind === 'env' ? undefined : secretOf(auth.name);
-    const isGiven = auth.kind === 'env' || (secret && secretEntries(secret).get(auth.key) !== '');
+    const isGiven = auth.kind === 'env' || (secret && textsByKey(secret).get(auth.key) !== '');
     const value = isGiven ? passwordOf(auth, objects, process.env) : null;
     return value === null ? null : { value, called: 'the password of --auth' };
   }
   const uses = servers.flatMap((server) => secretUses(objects, server));
   const ofSecrets = uses.flatMap((use) => {
     const secret = secretOf(use.name);
-    return [...(secret ? secretEntries(secret) : [])]
+    return [...(secret ? textsByKey(secret) : [])]
       .filter(([key]) => (use.isWhole || use.keys.includes(key)) && use.isPassword(key))
       .map(([, value]) => value.replace(/\r?\n$/, ''));
   });
@@ -68,13 +68,12 @@ const requirepass = /\brequirepass[ \t]+["']?([^\s"'$`{<%\\]+)(?=["'\s]|$)/g;
 function spelledOut(objects: readonly KubeObject[], server: KubeObject): readonly string[] {
   return containersOf(objects, server).flatMap((container) => {
     const texts = [
-      withVariables(commandOf(container), container.spec.env),
+      withVariables(commandOf(container), container),
       ...[...container.files.values()].map(({ text }) => withoutComments(text)),
     ];
-    const variables = asList(container.spec.env)
-      .map(asMap)
-      .filter(({ name }) => /^(REDIS|VALKEY)_PASSWORD$/.test(String(name)))
-      .flatMap(({ value }) => (typeof value === 'string' && !value.includes('$(') ? value : []));
+    const variables = ['REDIS_PASSWORD', 'VALKEY_PASSWORD']
+      .flatMap((name) => plainValueOf(container, name) ?? [])
+      .filter((value) => !value.includes('$('));
     const directives = texts.flatMap((text) => [...text.matchAll(requirepass)]);
     return [...variables, ...directives.map(([, value = '']) => value)];
   });

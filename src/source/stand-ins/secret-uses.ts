@@ -2,15 +2,22 @@
 
 import { posix } from 'node:path';
 import type { Container } from '../../kube/resolved/pod.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
+import type {
+  KeyReference,
+  Reference,
+  VolumeReference,
+  WholeReference,
+} from '../../kube/resolved/references.ts';
+import { referencesOf } from '../../kube/resolved/references.ts';
+import { isPlain, textOf } from '../../kube/resolved/value.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { asList, asMap, isMap, type JsonMap } from '../../model/json-value.ts';
+import { asMap, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { surePasswordWord } from '../../model/text/password-names.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { aclUsers } from '../login/candidates.ts';
-import { contentOf } from '../select/pod-texts.ts';
-import { textsIn } from '../select/source-index.ts';
-import { commandOf, containersOf, withoutComments } from '../server/texts.ts';
+import { commandOf, handlerTexts, withoutComments } from '../server/texts.ts';
 
 export interface SecretUse {
   readonly name: string;
@@ -70,15 +77,21 @@ export function secretUses(
   if (containers.length === 0) return [];
   const users = ['default', ...aclUsers(objects, reader)];
   return containers.flatMap((container) => {
-    const pod = { objects, reader, container, users, text: containerText(container) };
-    const uses = [...variableUses(pod), ...environmentUses(pod), ...fileUses(pod)];
-    return uses.map((use) => ({ ...use, container: container.name }));
+    const reading = { container, users, text: containerText(container) };
+    return referencesOf(container)
+      .filter(({ kind }) => kind === 'Secret')
+      .map((reference) => ({
+        name: reference.name,
+        reader,
+        path: reference.origin.path,
+        optional: reference.optional,
+        container: container.name,
+        ...readingOf(reference, reading),
+      }));
   });
 }
 
 interface Reading {
-  readonly objects: readonly KubeObject[];
-  readonly reader: KubeObject;
   readonly container: Container;
   /** A key is often named after the ACL user whose password it holds. */
   readonly users: readonly string[];
@@ -87,11 +100,12 @@ interface Reading {
 }
 
 function containerText(container: Container): string {
-  const { env, lifecycle, readinessProbe, livenessProbe, startupProbe } = container.spec;
   return [
     commandOf(container),
-    textsIn([lifecycle, readinessProbe, livenessProbe, startupProbe]).join(' '),
-    ...asList(env).flatMap((entry) => textsIn(asMap(entry).value)),
+    handlerTexts(container).join(' '),
+    ...[...container.variables.values()].flatMap(({ from, value }) =>
+      from && !isPlain(value) ? [] : textOf(value),
+    ),
     ...[...container.files.values()].map(({ text }) => withoutComments(text)),
   ].join('\n');
 }
@@ -104,97 +118,68 @@ function passwordVariables(text: string): readonly string[] {
   return [...text.matchAll(passwordPlace)].map(([, name = '']) => name);
 }
 
-function variableUses({ reader, container, text }: Reading): readonly SecretUse[] {
-  return asList(container.spec.env).flatMap((entry, index) => {
-    const variable = String(asMap(entry).name);
-    const { name, key, optional } = asMap(asMap(asMap(entry).valueFrom).secretKeyRef);
-    if (typeof name !== 'string') return [];
-    return {
-      name,
-      reader,
-      variable,
-      path: [...container.origin.path, 'env', index, 'valueFrom', 'secretKeyRef'],
-      optional: optional === true,
-      isWhole: false,
-      keys: [String(key)],
-      isPassword: (one: string) =>
-        passwordVariables(text).includes(variable) ||
-        namesPassword(variable) ||
-        namesPassword(variable, one),
-      reads: () => true,
-    };
-  });
+type KeysRead = Pick<SecretUse, 'variable' | 'isWhole' | 'keys' | 'isPassword' | 'reads'>;
+
+function readingOf(reference: Reference, reading: Reading): KeysRead {
+  if (reference.via === 'key') return keyRead(reference, reading);
+  return reference.via === 'whole'
+    ? variablesRead(reference, reading)
+    : filesRead(reference, reading);
+}
+
+function keyRead({ variable, key }: KeyReference, { text }: Reading): KeysRead {
+  return {
+    variable,
+    isWhole: false,
+    keys: [key],
+    isPassword: (name) =>
+      passwordVariables(text).includes(variable) ||
+      namesPassword(variable) ||
+      namesPassword(variable, name),
+    reads: () => true,
+  };
 }
 
 /** The servers' images read these themselves. */
 const imageVariable = /^(REDIS|VALKEY)_\w*(ARGS|FLAGS|TLS|ACL)/;
 
-function environmentUses({ objects, reader, container, text }: Reading): readonly SecretUse[] {
-  const sources = asList(container.spec.envFrom).map(asMap);
+function variablesRead({ prefix }: WholeReference, { container, text }: Reading): KeysRead {
   const defined = [
-    ...asList(container.spec.env).map((entry) => asMap(entry).name),
+    ...container.variables.keys(),
     ...[...text.matchAll(/(?:^|[\s;])(\w+)=(?!["']?\$\{?\1\b)/gm)].map(([, name]) => name),
-    ...sources.flatMap(({ configMapRef, secretRef, prefix = '' }) => {
-      const [kind, { name }] = configMapRef
-        ? ['ConfigMap', asMap(configMapRef)]
-        : ['Secret', asMap(secretRef)];
-      const object = objects.find((one) => one.kind === kind && one.metadata.name === name);
-      return Object.keys(contentOf(object)).map((key) => `${prefix}${key}`);
-    }),
   ];
   const used = [...text.matchAll(/\$[({]?(\w+)/g)].map(([, name = '']) => name);
   const isPassword = (variable: string): boolean =>
     passwordVariables(text).includes(variable) || namesPassword(variable);
-  return sources.flatMap((source, index) => {
-    const { name, optional } = asMap(source.secretRef);
-    if (typeof name !== 'string') return [];
-    const prefix = String(source.prefix ?? '');
-    return {
-      name,
-      reader,
-      path: [...container.origin.path, 'envFrom', index, 'secretRef'],
-      optional: optional === true,
-      isWhole: true,
-      keys: used
-        .filter((one) => one.startsWith(prefix) && !defined.includes(one) && isPassword(one))
-        .map((one) => one.slice(prefix.length)),
-      isPassword: (key: string) => isPassword(prefix + key),
-      reads: (key: string) => used.includes(prefix + key) || imageVariable.test(prefix + key),
-    };
-  });
+  return {
+    isWhole: true,
+    keys: used
+      .filter((name) => name.startsWith(prefix) && !defined.includes(name) && isPassword(name))
+      .map((name) => name.slice(prefix.length)),
+    isPassword: (key) => isPassword(prefix + key),
+    reads: (key) => used.includes(prefix + key) || imageVariable.test(prefix + key),
+  };
 }
 
-function fileUses({ reader, container, users, text }: Reading): readonly SecretUse[] {
-  const volumes = asList(container.pod.volumes).map(asMap);
-  return asList(container.spec.volumeMounts).flatMap((mount) => {
-    const { name: volume, mountPath, subPath } = asMap(mount);
-    const index = volumes.findIndex(({ name }) => name === volume);
-    const { secret, projected } = volumes[index] ?? {};
-    const sources = [secret, ...asList(asMap(projected).sources).map((one) => asMap(one).secret)];
-    const shown = subPath
-      ? [String(subPath)]
-      : filesBelow(String(mountPath), text).filter(
-          (file) => !container.files.has(posix.join(String(mountPath), file)),
-        );
-    return sources.map(asMap).flatMap(({ name, secretName = name, items, optional }) => {
-      if (typeof secretName !== 'string') return [];
-      const files = new Map(asList(items).map((one) => [String(asMap(one).key), asMap(one).path]));
-      return {
-        name: secretName,
-        reader,
-        path: [...container.podOrigin.path, 'volumes', index],
-        optional: optional === true,
-        isWhole: files.size === 0,
-        keys: files.size > 0 ? [...files.keys()] : shown,
-        isPassword: (key: string) => {
-          const file = posix.basename(String(subPath ? mountPath : (files.get(key) ?? key)));
-          return users.includes(key) || namesPassword(key, file);
-        },
-        reads: (key: string) =>
-          subPath ? key === subPath : text.includes(key) || /\.(crt|key|pem|acl|conf)$/.test(key),
-      };
-    });
-  });
+function filesRead(
+  { mount, items }: VolumeReference,
+  { container, users, text }: Reading,
+): KeysRead {
+  // Only the resolved mount has its subPathExpr expanded.
+  const { path, subPath } = container.mounts.find((own) => own.path === mount.path) ?? mount;
+  const shown = subPath
+    ? [subPath]
+    : filesBelow(path, text).filter((file) => !container.files.has(posix.join(path, file)));
+  return {
+    isWhole: items.length === 0,
+    keys: items.length > 0 ? items.map(({ key }) => key) : shown,
+    isPassword: (key) => {
+      const file = subPath ? path : (items.find((item) => item.key === key)?.path ?? key);
+      return users.includes(key) || namesPassword(key, posix.basename(file));
+    },
+    reads: (key) =>
+      subPath ? key === subPath : text.includes(key) || /\.(crt|key|pem|acl|conf)$/.test(key),
+  };
 }
 
 /** The names of the files in a folder that a text spells out. */

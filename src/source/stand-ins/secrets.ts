@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { objectError, objectName } from '../../kube/manifest-source.ts';
+import { indexOf, podSpecOf, textsByKey } from '../../kube/resolved/objects.ts';
 import type { UsageError } from '../../model/errors.ts';
 import { asList } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -9,12 +10,11 @@ import type { SetupPlan } from '../../model/plan.ts';
 import type { StandIn } from '../../model/report.ts';
 import { closestName } from '../../model/text/suggestion.ts';
 import { shellWord } from '../../report/replay.ts';
-import { secretEntries } from '../login/secret.ts';
 import { secretReferences } from '../login/secret-references.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
 import { mayWrite, rulesOf } from '../select/accounts.ts';
+import { isBatch, textsIn } from '../select/object-facts.ts';
 import { hasWord, podTexts } from '../select/pod-texts.ts';
-import { indexSource, isBatch, podSpecOf, textsIn } from '../select/source-index.ts';
 import { makersOf } from '../select/supporting-workloads.ts';
 import {
   type DeclaredSecret,
@@ -82,7 +82,7 @@ export function secretStandIns(input: SecretsInput): readonly SecretStandIn[] {
 
 /** Whether a program that is deployed creates the Secret; a stand-in would hide its failure. */
 function hasMaker(objects: readonly KubeObject[], reader: KubeObject, name: string): boolean {
-  const index = indexSource(objects, () => null);
+  const index = indexOf(objects);
   if (makersOf(index, reader, { kind: 'Secret', name }).length > 0) return true;
   return index.workloads.some((workload) => {
     const hasInit = asList(podSpecOf(workload).initContainers).length > 0;
@@ -155,7 +155,7 @@ function standInFor(
     ({ metadata }) => metadata.name === name,
   );
   const known = new Map([
-    ...(before ? secretEntries(before) : []),
+    ...(before ? textsByKey(before) : []),
     ...[...declared].flatMap(([key, value]) =>
       value !== null && wanted.includes(key) ? [[key, value] as const] : [],
     ),
@@ -232,7 +232,7 @@ function misspelt(
     ...declaredSecrets(all),
     ...all
       .filter(({ kind }) => kind === 'Secret')
-      .map((source) => ({ name: source.metadata.name, source, entries: secretEntries(source) })),
+      .map((source) => ({ name: source.metadata.name, source, entries: textsByKey(source) })),
   ].filter((one) => one.name !== name && closestName(name, [one.name]) !== null);
   const found = candidates.find(
     (one) =>

@@ -2,10 +2,10 @@
 
 import { findFault } from '../../fault/catalogue.ts';
 import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
-import { containersIn, mountAt } from '../../kube/resolved/pod.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
 import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
-import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan, type ProviderName } from '../../model/plan.ts';
 import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
@@ -140,7 +140,7 @@ function missingClaimTemplate({ servers, objects }: DeclaredFacts): string | nul
   for (const workload of servers.filter((one) => declaredPodCount(objects, [one]) !== 0)) {
     const server = dataServerOf(objects, workload);
     if (server === null) return null;
-    const mounts = asList(server.container.spec.volumeMounts).map((one) => asMap(one).name);
+    const mounts = server.container.mounts.map(({ name }) => name);
     const mountsTemplate = claimTemplateNames(workload).some((name) => mounts.includes(name));
     const folder = likelyDataFolder(server);
     const lost = mountsTemplate ? [folder && mountAt(server.container, folder)?.name] : mounts;

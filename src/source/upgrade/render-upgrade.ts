@@ -1,4 +1,5 @@
 /** Renders the chart to upgrade to as `helm upgrade` would, where Helm does not upgrade it. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { chartFiles } from '../../kube/helm/chart-files.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
@@ -9,14 +10,14 @@ import {
   objectName,
   rememberChartOrigin,
 } from '../../kube/manifest-source.ts';
+import { isEncrypted, textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { notTestedPrefix } from '../../model/report.ts';
 import { rememberChartOrigins } from '../helm/chart-origin.ts';
 import { chartError, type RenderedChart, renderedChart } from '../render/chart.ts';
 import { readsCluster } from '../render/template-inputs.ts';
+import { textsIn } from '../select/object-facts.ts';
 import type { Surroundings } from '../select/plan-selection.ts';
-import { contentOf } from '../select/pod-texts.ts';
-import { isEncrypted, textsIn } from '../select/source-index.ts';
 
 type Previous = NonNullable<Surroundings['previous']>;
 
@@ -120,7 +121,7 @@ export async function upgradeRefusal(
  */
 async function drawsSecrets(objects: readonly KubeObject[], origin: ChartOrigin): Promise<boolean> {
   const secrets = (all: readonly KubeObject[]) =>
-    all.filter(({ kind }) => kind === 'Secret').map(contentOf);
+    all.filter(({ kind }) => kind === 'Secret').map(textsByKey);
   return !isDeepStrictEqual(secrets(objects), secrets((await origin.renderWith({})) ?? []));
 }
 

@@ -8,6 +8,7 @@ import {
   isRewrittenHook,
 } from '../../kube/helm/chart-hooks.ts';
 import { immutableChanges } from '../../kube/immutable-fields.ts';
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import { portsOf } from '../../kube/service-ports.ts';
 import {
   asReplacingExpired,
@@ -24,7 +25,6 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { declaredPodNames } from '../parts/declared-pods.ts';
 import { partLabel } from '../parts/part.ts';
 import { sentinelContainer } from '../parts/server-container.ts';
-import { contentOf } from '../select/pod-texts.ts';
 import type { SetupChart } from '../source.ts';
 import { asksForReload } from './reloader.ts';
 
@@ -104,7 +104,7 @@ export function rolloutBetween(
   // A chart's labels change with every version, and no pod reads those.
   const sources = changed.filter(
     (one) =>
-      isConfiguration(one) && !isDeepStrictEqual(contentOf(old.get(nameOf(one))), contentOf(one)),
+      isConfiguration(one) && !isDeepStrictEqual(textsByKey(old.get(nameOf(one))), textsByKey(one)),
   );
   const changedContent = [...sources.map(nameOf), ...deleted];
   const unrolled = objects.filter((object) => old.has(nameOf(object)) && !getsNewPods(object));

@@ -1,6 +1,6 @@
 /** bjw-s's app-template is generic: its values describe the objects, and no default names them. */
 
-import { mountAt } from '../../../kube/resolved/pod.ts';
+import { mountAt } from '../../../kube/resolved/mounts.ts';
 import { asMap, isMap } from '../../../model/json-value.ts';
 import type { Goal } from '../../../remedy/goal.ts';
 import type { Server } from '../../../source/server/server.ts';

@@ -1,6 +1,7 @@
 /** What the manifests say about the user's workloads. */
 import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
 import { placeOf } from '../../../kube/place.ts';
+import { indexSource, podSpecOf } from '../../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../../kube/scope.ts';
 import type { DeclaredWorkload } from '../../../model/application/workload.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
@@ -9,7 +10,7 @@ import { neighboursOf } from '../../../source/parts/neighbours.ts';
 import { markedPart, selects } from '../../../source/parts/redis-service.ts';
 import { redisPort, sentinelPort } from '../../../source/parts/server-container.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
-import { groupOf, indexSource, isBatch, podSpecOf } from '../../../source/select/source-index.ts';
+import { groupOf, isBatch } from '../../../source/select/object-facts.ts';
 import { supportingWorkloads } from '../../../source/select/supporting-workloads.ts';
 import type { Setup } from '../../../source/setup.ts';
 import { type DescribedRollout, nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';

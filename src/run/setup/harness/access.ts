@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
+import { textsByKey } from '../../../kube/resolved/objects.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { ProviderPlan } from '../../../model/plan.ts';
-import { secretEntries, withSecret } from '../../../source/login/secret.ts';
+import { withSecret } from '../../../source/login/secret.ts';
 import { markedPart } from '../../../source/parts/redis-service.ts';
 import type { Access } from '../../../source/setup.ts';
 import { mayExpose } from './exposure.ts';
@@ -72,7 +73,7 @@ export function observerTokenIn(applied: readonly KubeObject[]): string {
   const [token] = applied
     // Beside an existing set-up the name ends with the run's id.
     .filter(({ kind, metadata }) => kind === 'Secret' && metadata.name.startsWith(secretName))
-    .flatMap((secret) => secretEntries(secret).get(observerKey) ?? []);
+    .flatMap((secret) => textsByKey(secret).get(observerKey) ?? []);
   if (token === undefined) throw new InfrastructureError(`the set-up has no Secret ${secretName}`);
   return token;
 }

@@ -1,6 +1,7 @@
 /** The ports to which our pods connect, so that our NetworkPolicies open no others. */
 
 import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { podSpecOf, textsByKey } from '../../../kube/resolved/objects.ts';
 import { portsOf } from '../../../kube/service-ports.ts';
 import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
@@ -12,8 +13,8 @@ import { proxyService } from '../../../source/parts/services/proxy.ts';
 import type { ServerWorkloads } from '../../../source/parts/workloads.ts';
 import { probedObjects } from '../../../source/probe-targets.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
-import { contentOf, hasWord } from '../../../source/select/pod-texts.ts';
-import { podSpecOf, textsIn } from '../../../source/select/source-index.ts';
+import { textsIn } from '../../../source/select/object-facts.ts';
+import { hasWord } from '../../../source/select/pod-texts.ts';
 import { defaultAppService } from './app-under-load.ts';
 import type { Openings } from './network-policies.ts';
 import { podIdOf } from './probe-objects.ts';
@@ -105,7 +106,7 @@ function configurationOf(workloads: readonly KubeObject[], objects: readonly Kub
     ({ kind, metadata }) =>
       (kind === 'ConfigMap' || kind === 'Secret') && own.includes(metadata.name),
   );
-  return [...own, ...textsIn(files.map(contentOf))].join('\n');
+  return [...own, ...files.flatMap((file) => [...textsByKey(file).values()])].join('\n');
 }
 
 function containerPorts(workload: KubeObject): readonly JsonMap[] {

@@ -1,3 +1,4 @@
+import { containersOf } from '../../../kube/resolved/pod.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { isShipped, type Plan, type SetupPlan } from '../../../model/plan.ts';
 import {
@@ -10,10 +11,7 @@ import type { Credentials, OpenQuestions } from '../../../source/login/credentia
 import { secretReferences } from '../../../source/login/secret-references.ts';
 import { mountedCa } from '../../../source/parts/mounted-tls.ts';
 import { markedPart } from '../../../source/parts/redis-service.ts';
-import { variablesOf } from '../../../source/select/pod-texts.ts';
-import { indexSource } from '../../../source/select/source-index.ts';
 import { type SpelledPassword, spelledPasswords } from '../../../source/server/passwords.ts';
-import { containersOf } from '../../../source/server/texts.ts';
 
 /**
  * What to find out once the servers run; null when the credentials are final. Those of a chart
@@ -114,10 +112,9 @@ function movedPlace(
 
 /** The Secrets' keys that the pods get, each with its variable's name or its file's path. */
 function secretsBySlot(objects: readonly KubeObject[], part: Part): (Place & { slot: string })[] {
-  const index = indexSource(objects, () => null);
   return workloadsIn(objects, part)
     .flatMap((workload) => containersOf(objects, workload))
-    .flatMap((container) => [...variablesOf(index, container), ...container.files])
+    .flatMap((container) => [...container.variables, ...container.files])
     .filter(([, { origin }]) => origin.object.kind === 'Secret')
     .map(([slot, { origin }]) => ({
       slot,

@@ -1,13 +1,13 @@
 /** Names the workload that held a run up, where that is none of Redis's servers. */
 import { objectName } from '../../../kube/manifest-source.ts';
 import { placeOf } from '../../../kube/place.ts';
+import { isWorkload } from '../../../kube/resolved/objects.ts';
 import { type ErrorSubject, InfrastructureError } from '../../../model/errors.ts';
 import type { BlockingWorkload } from '../../../model/event/lifecycle.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { markedPart } from '../../../source/parts/redis-service.ts';
 import { wouldLeaveOut } from '../../../source/select/plan-selection.ts';
-import { isWorkload } from '../../../source/select/source-index.ts';
 import type { Setup } from '../../../source/setup.ts';
 import { SetupBroken } from '../../context.ts';
 

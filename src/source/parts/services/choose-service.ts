@@ -1,12 +1,13 @@
 /** Chooses the Service for a client with one address, by what the manifests show. */
 
 import { isMasterServiceName } from '../../../expectations/master-service.ts';
+import { indexOf } from '../../../kube/resolved/objects.ts';
 import { isHeadless } from '../../../kube/service-ports.ts';
 import { asMap } from '../../../model/json-value.ts';
 import { compareNames, type KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceLabels } from '../../../model/kube/label-selector.ts';
+import { podLabelsOf } from '../../select/object-facts.ts';
 import { podTexts } from '../../select/pod-texts.ts';
-import { indexSource, podLabelsOf } from '../../select/source-index.ts';
 import { serversOf, settingValue } from '../../server/server.ts';
 import { declaredPorts, redisPort } from '../../server/signs.ts';
 import { dataPort, maySelect, redisService, type ServicePort } from '../redis-service.ts';
@@ -149,7 +150,7 @@ const replicaWord = /(^|-)(replica|slave|follower|secondary)s?(-|$)/;
 function masterWorkloads({ objects, redis }: ClientSource): readonly KubeObject[] {
   if (redis.length === 1) return redis;
   const servers = serversOf(objects).filter(({ kind }) => kind === 'data');
-  const index = indexSource(objects, () => null);
+  const index = indexOf(objects);
   const namesOf = (workload: KubeObject): string[] =>
     [workload.metadata.name, ...Object.values(podLabelsOf(workload))].map(String);
   const signs: readonly ((workload: KubeObject) => boolean)[] = [
@@ -174,7 +175,7 @@ function masterWorkloads({ objects, redis }: ClientSource): readonly KubeObject[
 const clusterBusPort = redisPort + 10_000;
 
 function declaresCluster({ objects, redis }: ClientSource): boolean {
-  const index = indexSource(objects, () => null);
+  const index = indexOf(objects);
   return serversOf(objects).some((server) => {
     if (server.kind !== 'data' || !redis.includes(server.workload)) return false;
     const enabled = settingValue(server, 'cluster-enabled', 'no');

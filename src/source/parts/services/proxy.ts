@@ -1,13 +1,13 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { podSpecOf } from '../../../kube/resolved/objects.ts';
+import { containersOf } from '../../../kube/resolved/pod.ts';
 import { isHeadless, portsOf } from '../../../kube/service-ports.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import { type KubeObject, sortedByName } from '../../../model/kube/kube-object.ts';
 import { endsTls, isForWrites, isProxyProgram, listenerOf } from '../../routes/proxy-program.ts';
 import { asksSentinels } from '../../routes/route.ts';
 import { routingAround } from '../../routes/routing.ts';
-import { podSpecOf } from '../../select/source-index.ts';
 import { declaredPorts } from '../../server/signs.ts';
-import { containersOf } from '../../server/texts.ts';
 import type { Setup } from '../../setup.ts';
 import { namesServers, neighboursOf, servesNeighbours } from '../neighbours.ts';
 import { partOf } from '../part.ts';

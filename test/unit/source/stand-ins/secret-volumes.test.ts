@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
+import { podSpecOf, textsByKey } from '../../../../src/kube/resolved/objects.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
-import { secretEntries } from '../../../../src/source/login/secret.ts';
-import { podSpecOf } from '../../../../src/source/select/source-index.ts';
 import { hiddenChanges } from '../../../../src/source/stand-ins/hidden-changes.ts';
 import { type Completed, withStandIns } from '../../../../src/source/stand-ins/stand-ins.ts';
 
@@ -33,9 +32,7 @@ function complete(container: object, leftOut = [store()], before = {}): Complete
 }
 
 const keysOf = ({ objects }: Completed) =>
-  objects.flatMap((one) =>
-    [...secretEntries(one).keys()].map((key) => `${one.metadata.name}/${key}`),
-  );
+  objects.flatMap((one) => [...textsByKey(one).keys()].map((key) => `${one.metadata.name}/${key}`));
 const volumesOf = ({ servers }: Completed) => servers.flatMap((one) => podSpecOf(one).volumes);
 const secretVolume = (optional: boolean) => [
   { name: 'v', secret: { secretName: 'vault-csi-volume', optional } },

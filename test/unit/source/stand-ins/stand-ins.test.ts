@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { textsByKey } from '../../../../src/kube/resolved/objects.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
-import { secretEntries } from '../../../../src/source/login/secret.ts';
 import { requireConfigMaps } from '../../../../src/source/login/secret-references.ts';
 import { requireAccess } from '../../../../src/source/parts/server-access.ts';
 import { selectRedis } from '../../../../src/source/select/select-redis.ts';
@@ -40,7 +40,7 @@ function complete(objects: KubeObject[], leftOut: KubeObject[] = [], plan = plan
 function valuesOf(completed: ReturnType<typeof complete>): Record<string, string> {
   return Object.fromEntries(
     (completed?.secrets ?? []).flatMap(({ name, secret }) =>
-      [...secretEntries(secret)].map(([key, value]) => [`${name}/${key}`, value]),
+      [...textsByKey(secret)].map(([key, value]) => [`${name}/${key}`, value]),
     ),
   );
 }
@@ -240,7 +240,7 @@ test.each([
       [object('v1', 'Secret', 'login', { data: { pw, other: '' } }), kv],
       [kv],
       () => ({ value: 'new', called: 'one' }),
-    ).map(({ secret }) => Object.fromEntries(secretEntries(secret)));
+    ).map(({ secret }) => Object.fromEntries(textsByKey(secret)));
   expect(filled('')).toEqual(isFilled ? [{ pw: 'new', other: '' }] : []);
   expect(filled(btoa('given'))).toEqual([]);
 });

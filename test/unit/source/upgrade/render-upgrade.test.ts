@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { textsByKey } from '../../../../src/kube/resolved/objects.ts';
 import { remarkTexts } from '../../../../src/model/remark.ts';
 import { findOnPath } from '../../../../src/platform/find-on-path.ts';
 import { privateFolder } from '../../../../src/platform/private-folder.ts';
 import { renderChart } from '../../../../src/source/render/chart.ts';
-import { contentOf } from '../../../../src/source/select/pod-texts.ts';
 import {
   renderedAsUpgrade,
   upgradeRefusal,
@@ -67,7 +67,8 @@ describe.skipIf(programs.length === 0).each(programs.length ? programs : [''])('
     if (asksRefusal)
       return { refusal: await upgradeRefusal(previous, AbortSignal.timeout(60_000)) };
     const next = await renderedAsUpgrade(await render(), previous);
-    const content = ({ objects }, kind) => contentOf(objects.find((one) => one.kind === kind));
+    const content = ({ objects }, kind) =>
+      Object.fromEntries(textsByKey(objects.find((one) => one.kind === kind)));
     return {
       old: content(chart, 'Secret').password,
       ...content(next, 'Secret'),

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { textsByKey } from '../../../../../src/kube/resolved/objects.ts';
 import { valueAt } from '../../../../../src/model/json-value.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
 import { formatPlan } from '../../../../../src/plan/format.ts';
@@ -13,7 +14,6 @@ import { probeSecrets } from '../../../../../src/redact/probe-secrets.ts';
 import { redactor } from '../../../../../src/redact/redact.ts';
 import { secretsOf } from '../../../../../src/redact/secrets.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
-import { secretEntries } from '../../../../../src/source/login/secret.ts';
 import { wantedPods } from '../../../../../src/source/parts/wanted-pods.ts';
 import { loadManifests } from '../../../../../src/source/render/manifests.ts';
 import type { Setup } from '../../../../../src/source/setup.ts';
@@ -92,7 +92,7 @@ test('URLs go to their Service in the namespace, at the port that leads to its p
   const { applied } = await prepare(planOf(['"http://web.shop/a"', '"http://pods"']));
   const requests = applied
     .filter(({ metadata }) => metadata.name === 'rkc-probe-requests')
-    .flatMap((secret) => [...secretEntries(secret)])
+    .flatMap((secret) => [...textsByKey(secret)])
     .flatMap(([key, json]) => (key.startsWith('request-') ? JSON.parse(json) : []));
   expect(requests).toMatchObject([
     { host: 'web.shop.svc', port: 8080, path: '/a', headers: { host: 'web.shop' } },

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { podTemplatePath } from '../../../../../src/kube/pod-template.ts';
+import { textsByKey } from '../../../../../src/kube/resolved/objects.ts';
 import { asList, asMap, valueAt } from '../../../../../src/model/json-value.ts';
 import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { ProviderName } from '../../../../../src/model/plan.ts';
@@ -16,7 +17,6 @@ import { prepareClients } from '../../../../../src/run/clients/prepare-clients.t
 import { observerTokenIn } from '../../../../../src/run/setup/harness/access.ts';
 import { generatorJob } from '../../../../../src/run/setup/harness/generator-job.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
-import { secretEntries } from '../../../../../src/source/login/secret.ts';
 
 /** Goal: only the observer's pod has the token that directs it. Method: every pod's variables. */
 const planText = `{workload: {clients: [ioredis]}, faults: {name: master-delete},
@@ -59,7 +59,7 @@ function heldBy(workload: KubeObject, objects: readonly KubeObject[]): Record<st
     variables.flatMap((variable) => {
       const { name, key } = asMap(valueAt(variable, ['valueFrom', 'secretKeyRef']));
       const secret = objects.find((one) => one.kind === 'Secret' && one.metadata.name === name);
-      return secret ? [[asMap(variable).name, secretEntries(secret).get(String(key))]] : [];
+      return secret ? [[asMap(variable).name, textsByKey(secret).get(String(key))]] : [];
     }),
   );
 }

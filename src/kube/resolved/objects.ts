@@ -1,7 +1,9 @@
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { isClusterScoped } from '../../kube/scope.ts';
+/** The one look-up of the objects that a pod names. */
 import { asMap, isMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { podTemplatePath } from '../pod-template.ts';
+import { isClusterScoped } from '../scope.ts';
+import type { Origin } from './origin.ts';
 
 /** The objects of a source, which nobody has validated yet, for look-ups within a namespace. */
 export interface SourceIndex {
@@ -13,15 +15,32 @@ export interface SourceIndex {
   ofKind(near: KubeObject, ...kinds: readonly string[]): readonly KubeObject[];
   /** Every definition of that object, so that a contradiction is still refused. */
   named(near: KubeObject, kind: string, name: unknown): readonly KubeObject[];
+  /** The definition that a pod of `near` gets: the last one, preferably of the same namespace. */
+  find(near: KubeObject, kind: string, name: unknown): KubeObject | undefined;
   /** The readable objects that are visible from the namespace of `near`. */
   around(near: KubeObject): readonly KubeObject[];
   /** Whether they may be in one namespace. */
   areNear(one: KubeObject, other: KubeObject): boolean;
 }
 
+const indexes = new WeakMap<readonly KubeObject[], SourceIndex>();
+
 /**
- * @param namespaceOf null for an object that may be in any namespace
+ * The index of objects that are deployed together. Objects of one namespace may be moved to
+ * another, so they are visible from everywhere.
  */
+export function indexOf(objects: readonly KubeObject[]): SourceIndex {
+  const known = indexes.get(objects);
+  if (known) return known;
+  const namespaces = new Set(objects.flatMap(({ metadata }) => metadata.namespace || []));
+  const index = indexSource(objects, ({ metadata }) =>
+    namespaces.size > 1 ? metadata.namespace || null : null,
+  );
+  indexes.set(objects, index);
+  return index;
+}
+
+/** @param namespaceOf null for an object that may be in any namespace */
 export function indexSource(
   all: readonly KubeObject[],
   namespaceOf: (object: KubeObject) => string | null,
@@ -36,19 +55,24 @@ export function indexSource(
     const [own, others] = [scopeOf(one), scopeOf(other)];
     return own === null || others === null || own === others;
   };
+  const named: SourceIndex['named'] = (near, kind, name) =>
+    typeof name === 'string'
+      ? (byName.get(`${kind}/${name}`) ?? []).filter((object) => areNear(near, object))
+      : [];
   return {
     objects,
     workloads: objects.filter(isWorkload),
     areNear,
     ofKind: (near, ...kinds) =>
-      kinds.flatMap((kind) => byKind.get(kind) ?? []).filter((one) => areNear(near, one)),
-    named: (near, kind, name) =>
-      typeof name === 'string'
-        ? (byName.get(`${kind}/${name}`) ?? []).filter((one) => areNear(near, one))
-        : [],
+      kinds.flatMap((kind) => byKind.get(kind) ?? []).filter((object) => areNear(near, object)),
+    named,
+    find(near, kind, name) {
+      const found = named(near, kind, name);
+      return found.findLast((object) => scopeOf(object) === scopeOf(near)) ?? found.at(-1);
+    },
     around(near) {
       const namespace = scopeOf(near);
-      const found = byNamespace.get(namespace) ?? objects.filter((one) => areNear(near, one));
+      const found = byNamespace.get(namespace) ?? objects.filter((other) => areNear(near, other));
       byNamespace.set(namespace, found);
       return found;
     },
@@ -59,44 +83,42 @@ export function isWorkload(object: KubeObject): boolean {
   return podTemplatePath(object) !== null;
 }
 
+export function podSpecOf(workload: KubeObject): JsonMap {
+  return asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'spec']));
+}
+
 /** SOPS encrypts values, so nothing can be read from such a ConfigMap or Secret. */
 export function isEncrypted({ kind, sops }: KubeObject): boolean {
   return isMap(sops) && (kind === 'Secret' || kind === 'ConfigMap');
 }
 
-/** Whether its pods end. */
-export function isBatch({ kind, metadata }: KubeObject): boolean {
-  const isHook = 'helm.sh/hook' in asMap(metadata.annotations);
-  return kind === 'Job' || kind === 'CronJob' || (kind === 'Pod' && isHook);
+/** A key of a ConfigMap or a Secret. */
+export interface Entry {
+  readonly key: string;
+  /** Decoded. The text of a Secret must not be printed. */
+  readonly text: string;
+  /** Has a line unless the text is encoded. */
+  readonly origin: Origin;
 }
 
-export function podSpecOf(workload: KubeObject): JsonMap {
-  return asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'spec']));
+export function entriesOf(object: KubeObject | undefined): ReadonlyMap<string, Entry> {
+  if (object === undefined) return new Map();
+  const [encoded, plain] =
+    object.kind === 'Secret' ? ['data', 'stringData'] : ['binaryData', 'data'];
+  const entries = [encoded, plain].flatMap((field) =>
+    Object.entries(asMap(object[field])).map(([key, value]): Entry => {
+      const [text, origin] = [String(value ?? ''), { object, path: [field, key] }];
+      return field === plain
+        ? { key, text, origin: { ...origin, line: 0 } }
+        : { key, text: Buffer.from(text, 'base64').toString('utf8'), origin };
+    }),
+  );
+  return new Map(entries.map((entry) => [entry.key, entry]));
 }
 
-export function podLabelsOf(workload: KubeObject): JsonMap {
-  return asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'metadata', 'labels']));
-}
-
-export const redisWord = /redis|valkey|sentinel/i;
-
-/** The name without that of its Helm release, which all objects of an application may share. */
-export function ownNameOf({ metadata }: KubeObject): string {
-  const labels = asMap(metadata.labels);
-  const release = labels['app.kubernetes.io/instance'] ?? labels.release;
-  const chart = labels['helm.sh/chart'] ?? labels.chart;
-  const isOfOtherChart = typeof chart === 'string' && !redisWord.test(chart);
-  return isOfOtherChart ? metadata.name.replace(`${release}-`, '') : metadata.name;
-}
-
-export function groupOf({ apiVersion }: KubeObject): string {
-  return /^(.*)\//.exec(apiVersion)?.[1] ?? '';
-}
-
-/** Every text within a value, however deep. */
-export function textsIn(value: unknown): string[] {
-  if (typeof value === 'string') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+/** The decoded values of a ConfigMap or a Secret, by key. */
+export function textsByKey(object: KubeObject | undefined): ReadonlyMap<string, string> {
+  return new Map([...entriesOf(object)].map(([key, { text }]) => [key, text]));
 }
 
 const workloadKind = /^(StatefulSet|Deployment|ReplicaSet|DaemonSet|Pod|Job|CronJob)$/;
