@@ -3,6 +3,7 @@ import { hideSecretsOfUrls, redactionMark } from '../model/text/hidden-values.ts
 import { escaped, redactByPattern } from '../model/text/secret-patterns.ts';
 import { hideRequestSecrets } from './command-secrets.ts';
 import { mapFields, sentenceFields } from './event-fields.ts';
+import { hidingLiterals } from './literals.ts';
 import { encodingsOf, escapesPattern } from './secret-encodings.ts';
 import type { Secrets } from './secrets.ts';
 import { redactWeak } from './weak-passwords.ts';
@@ -11,17 +12,21 @@ export type Redact = (text: string) => string;
 
 /** V8 refuses a literal of 32,768 characters, and quotes it. An encoding has up to 15 for one. */
 const maxPatternLength = 2000;
+/** A pattern would end a value at this punctuation or escape, and leave a rest that is not known. */
+const endsValue = /[\s"',;)}\]%\\+]/;
 
 /**
  * Redacts secrets in human-readable text, by pattern and by value in each encoding. Never use it on
  * what is judged (ids, addresses, roles, keys, op ids): a verdict must not depend on a password.
  */
-export function redactor({ anywhere: all, asWords, weak = [] }: Secrets): Redact {
+export function redactor({ anywhere: all, asWords, weak = [], unknown = [] }: Secrets): Redact {
   const anywhere = all.filter(({ length }) => length <= maxPatternLength);
-  const files = all
-    .filter(({ length }) => length > maxPatternLength)
-    .flatMap(encodingsOf)
-    .toSorted((a, b) => b.length - a.length);
+  const files = all.filter(({ length }) => length > maxPatternLength);
+  // The other unknown values come last, because one may be a part of a password.
+  const hideFirst = hidingLiterals(
+    [...files, ...unknown.filter((value) => endsValue.test(value))].flatMap(encodingsOf),
+  );
+  const hideLast = hidingLiterals(unknown.flatMap(encodingsOf));
   const pattern = alternatives([
     ...anywhere.flatMap((value) => encodingsOf(value).map(escaped)),
     ...asWords.flatMap((value) => [
@@ -33,16 +38,14 @@ export function redactor({ anywhere: all, asWords, weak = [] }: Secrets): Redact
   const punctuated = alternatives(
     anywhere.filter((value) => /[^a-z\d]/i.test(value)).map(escapesPattern),
   );
-  // A pattern would end a value at its punctuation or escape, and leave a rest that is not known.
-  const hideEarly: Redact = (found) => (/[\s"',;)}\]%\\+]/.test(found) ? redactionMark : found);
+  const hideEarly: Redact = (found) => (endsValue.test(found) ? redactionMark : found);
   const hideWeak = redactWeak(weak);
   return (given) => {
-    const text = files.reduce((rest, file) => rest.replaceAll(file, redactionMark), given);
+    const text = hideFirst(given);
     const whole = punctuated === null ? text : text.replace(punctuated, hideEarly);
     const byPattern = hideWeak(redactByPattern(whole));
-    return hideRequestSecrets(
-      pattern === null ? byPattern : byPattern.replace(pattern, redactionMark),
-    );
+    const byValue = pattern === null ? byPattern : byPattern.replace(pattern, redactionMark);
+    return hideLast(hideRequestSecrets(byValue));
   };
 }
 

@@ -4,6 +4,7 @@ import { valuesByPattern } from '../model/text/secret-patterns.ts';
 import { spelledPasswords } from '../source/server/passwords.ts';
 import { withoutComments } from '../source/server/texts.ts';
 import { scriptSecrets } from './command-secrets.ts';
+import { loggedValues } from './logged-values.ts';
 import type { WeakPassword } from './weak-passwords.ts';
 
 /** The values that a run must not reveal. */
@@ -17,6 +18,8 @@ export interface Secrets {
   readonly asWords: readonly string[];
   /** Passwords that are ordinary words or names; they are hidden only by their place. */
   readonly weak?: readonly WeakPassword[];
+  /** The apps' values that are not shown to be harmless. There may be thousands. */
+  readonly unknown?: readonly string[];
 }
 
 const minAnywhereLength = 4;
@@ -26,9 +29,9 @@ const minLineLength = 16;
 
 /**
  * Every secret value that a run knows: the servers' password, the values in the manifests' Secrets,
- * and passwords in their other objects (`requirepass X` in a ConfigMap). A value that equals a word
- * of the report or a name in the manifests does not count: hiding it everywhere would spoil the
- * report, and where it is used as a password it is hidden by its place.
+ * passwords in their other objects (`requirepass X` in a ConfigMap), and the apps' unknown values.
+ * A value that equals a word of the report or a name in the manifests does not count: hiding it
+ * everywhere would spoil the report, and where it is used as a password it is hidden by its place.
  */
 export function secretsOf(
   objects: readonly KubeObject[],
@@ -60,10 +63,12 @@ export function secretsOf(
     isNumber(value) ||
     [...names].some((name) => `-${name}-`.includes(`-${value}-`)) ||
     [...commonWords].some((word) => word.includes(value.toLowerCase()));
+  const unknown = loggedValues(objects).filter(isDistinct);
   return {
     anywhere: unique.filter((value) => !isWord(value)),
     asWords: unique.filter(isWord),
     ...(weak.length > 0 && { weak }),
+    ...(unknown.length > 0 && { unknown }),
   };
 }
 

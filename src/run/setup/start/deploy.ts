@@ -1,7 +1,6 @@
-import { stringify } from 'yaml';
 import { startAllowance } from '../../../expectations/start-allowance.ts';
 import type { Target } from '../../../pod/observer/observer-protocol.ts';
-import { hideSecretForms } from '../../../redact/secret-lines.ts';
+import { storedManifests } from '../../../redact/stored-manifests.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import { declaredFacts } from '../../../source/declared-facts.ts';
 import { preStopHooks } from '../../../source/parts/pre-stop-hooks.ts';
@@ -22,22 +21,11 @@ import { observerTokenIn } from '../harness/access.ts';
 import { awaitsLogin, withLiveSecrets } from '../login/log-in.ts';
 import { observerStarted } from './ready.ts';
 
-/** Applies all objects and saves them in the report, without the values of secrets. */
+/** Applies all objects and saves them in the report, without what may be a secret. */
 export async function deploy(context: RunContext): Promise<void> {
   const { setup, folder, redact } = context;
-  const shown = [...(setup.before ?? []), ...setup.applied].map((object) => {
-    if (object.kind === 'Secret')
-      return { ...object, data: '(left out)', stringData: '(left out)' };
-    if (object.kind === 'ConfigMap' && object.metadata.name.startsWith('hit-counter-app')) {
-      return {
-        ...object,
-        data: { 'pod.cjs': '(the hit-counter and observer program of this version)' },
-      };
-    }
-    return object;
-  });
-  const text = shown.map((object) => stringify(object, { lineWidth: 0 })).join('---\n');
-  folder.write('manifests.yaml', hideSecretForms(redact(text)));
+  const objects = [...(setup.before ?? []), ...setup.applied];
+  folder.write('manifests.yaml', storedManifests(objects, redact));
   context.recorder.record({
     kind: 'allowance',
     ...startAllowance(recoveringWorkloads(setup)),

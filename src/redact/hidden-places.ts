@@ -1,0 +1,149 @@
+/** Finds the values in manifests that are not shown to be harmless. Pure. */
+
+import { imagesOf } from '../kube/pod-template.ts';
+import type { Origin } from '../kube/resolved/pod.ts';
+import { asList, asMap, isMap, type JsonMap } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { hideUrlSecrets, redactionMark } from '../model/text/hidden-values.ts';
+import type { YamlPath } from '../model/yaml/document.ts';
+import { routingOf } from '../source/routes/routing.ts';
+import { redisWord, textsIn } from '../source/select/source-index.ts';
+import { isToolObject, type RedisParts, redisPartsOf } from './redis-parts.ts';
+import { isSecretName, type Known, shownArgument, shownFile, shownValue } from './shown-values.ts';
+import { vocabularyOf } from './words.ts';
+
+/** A text of an object that a report hides, whole or in part. */
+export interface HiddenPlace extends Origin {
+  /** A `file` is a ConfigMap's key, and a `request` a header or the path of an HTTP probe or hook. */
+  readonly kind: 'variable' | 'argument' | 'file' | 'request' | 'annotation';
+  /** Of the variable, header, key or annotation; for an argument the one before it. */
+  readonly name: string;
+  readonly value: string;
+  /** What stands there instead. */
+  readonly shown: string;
+}
+
+export interface Judged {
+  readonly places: readonly HiddenPlace[];
+  readonly known: Known;
+  /** The settings and scripts of Redis, which stay readable. */
+  readonly redisTexts: readonly string[];
+}
+
+/**
+ * The places that a report hides because of their value's kind. Secrets, and the passwords in
+ * Redis's own settings and scripts, are not among them: `secretsOf` finds those.
+ */
+export function hiddenPlaces(objects: readonly KubeObject[]): readonly HiddenPlace[] {
+  return judgeValues(objects).places;
+}
+
+export function judgeValues(objects: readonly KubeObject[]): Judged {
+  const parts = redisPartsOf(objects);
+  const known = knownIn(objects, parts);
+  const candidates = objects
+    .filter((object) => !isToolObject(object))
+    .flatMap((object) => valuesOf(object, parts, known).map((value) => ({ ...value, object })));
+  const readable = candidates.filter(({ isOfRedis, shown, value }) => isOfRedis && shown === value);
+  return {
+    places: candidates
+      .filter(({ value, shown }) => shown !== value)
+      .map(({ isOfRedis: _, ...place }) => place),
+    known,
+    redisTexts: readable.map(({ value }) => value),
+  };
+}
+
+function knownIn(objects: readonly KubeObject[], { servers }: RedisParts): Known {
+  const names = objects.flatMap(({ metadata }) => [metadata.name, metadata.namespace ?? []].flat());
+  const labels = objects.flatMap(({ metadata }) => textsIn(metadata.labels));
+  const vocabulary = vocabularyOf([...names, ...labels, ...objects.flatMap(imagesOf)]);
+  const ofRoutes = routingOf({ objects, servers })
+    .clients.flatMap(({ routes }) => routes)
+    .flatMap(({ addresses, masterName }) => [
+      ...addresses.map(({ host }) => host),
+      masterName?.value ?? '',
+    ]);
+  // A route is found by its setting's name, which may mislead.
+  return {
+    ...vocabulary,
+    names: new Set(['default', ...names, ...ofRoutes.filter(vocabulary.isName)]),
+  };
+}
+
+type Candidate = Omit<HiddenPlace, 'object'> & { readonly isOfRedis: boolean };
+
+/** Goes by the fields' names, so that it also covers the containers in an operator's resource. */
+function valuesOf(object: KubeObject, parts: RedisParts, known: Known): readonly Candidate[] {
+  const found: Candidate[] = [];
+  const shownVariable = (name: string, value: string, isOfRedis: boolean): string =>
+    isOfRedis && !isSecretName(name) && (redisWord.test(name) || known.isWords(value))
+      ? value
+      : shownValue(name, value, known);
+
+  function visit(node: unknown, path: YamlPath, isInRedis: boolean): void {
+    if (Array.isArray(node))
+      for (const [index, item] of node.entries()) visit(item, [...path, index], isInRedis);
+    if (!isMap(node)) return;
+    const isOfRedis = isInRedis || parts.containers.has(node);
+    const add = (kind: HiddenPlace['kind'], entry: Entry, shown: string): void => {
+      found.push({ ...entry, kind, path: [...path, ...entry.path], shown, isOfRedis });
+    };
+    for (const entry of entriesOf(node, 'env'))
+      add('variable', entry, shownVariable(entry.name, entry.value, isOfRedis));
+    for (const entry of entriesOf(node, 'httpHeaders'))
+      add('request', entry, shownValue(entry.name, entry.value, known));
+    if (path.at(-1) === 'httpGet' && typeof node.path === 'string') {
+      const bare = hideUrlSecrets(node.path);
+      const entry = { name: '', value: node.path, path: ['path'] };
+      add('request', entry, known.isWords(bare) ? bare : redactionMark);
+    }
+    for (const entry of argumentsOf(node)) {
+      const before = { argument: entry.name, isProgram: entry.path.join() === 'command,0' };
+      add('argument', entry, isOfRedis ? entry.value : shownArgument(entry.value, before, known));
+    }
+    // An annotation may repeat a whole manifest, or configure an agent.
+    for (const entry of entriesOf(node, 'annotations')) {
+      const isPlain = !/[{\n]/.test(entry.value) && known.isWords(entry.value);
+      add('annotation', entry, isPlain ? entry.value : redactionMark);
+    }
+    for (const [key, inner] of Object.entries(node)) visit(inner, [...path, key], isOfRedis);
+  }
+
+  visit(object, [], false);
+  if (object.kind !== 'ConfigMap') return found;
+  for (const entry of entriesOf(object, 'data')) {
+    const { name, value } = entry;
+    const [isFile, isVariable] = [parts.isFile(object, name), parts.isVariable(object, name)];
+    const isReadable = isFile || (isVariable && shownVariable(name, value, true) === value);
+    const shown = isReadable ? value : shownFile(name, value, known);
+    found.push({ ...entry, kind: 'file', shown, isOfRedis: isReadable });
+  }
+  for (const entry of entriesOf(object, 'binaryData'))
+    found.push({ ...entry, kind: 'file', shown: redactionMark, isOfRedis: false });
+  return found;
+}
+
+type Entry = Pick<HiddenPlace, 'name' | 'value' | 'path'>;
+
+/** The texts of a field that is a map, or a list of names and values. */
+function entriesOf(node: JsonMap, field: string): readonly Entry[] {
+  const entries = [
+    ...Object.entries(asMap(node[field])).map(([name, value]) => ({ name, value, at: [name] })),
+    ...asList(node[field])
+      .map(asMap)
+      .map(({ name, value }, index) => ({ name: String(name), value, at: [index, 'value'] })),
+  ];
+  return entries.flatMap(({ name, value, at }) =>
+    typeof value === 'string' ? { name, value, path: [field, ...at] } : [],
+  );
+}
+
+function argumentsOf(node: JsonMap): readonly Entry[] {
+  const all = ['command', 'args'].flatMap((field) =>
+    asList(node[field]).flatMap((value, index) =>
+      typeof value === 'string' ? { value, path: [field, index] } : [],
+    ),
+  );
+  return all.map((argument, index) => ({ ...argument, name: all[index - 1]?.value ?? '' }));
+}

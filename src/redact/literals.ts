@@ -1,0 +1,39 @@
+/** Hides any number of texts of any length in one pass. A regular expression has limits on both. */
+
+import { redactionMark } from '../model/text/hidden-values.ts';
+
+/** A shorter text is in a log by chance too often. */
+export const minLiteralLength = 8;
+
+/** After eight more characters, a character has left the 32 bits. */
+function rolled(hash: number, code: number): number {
+  return (hash << 4) ^ code;
+}
+
+/** Texts that overlap get one mark, so that no rest of either stays. */
+export function hidingLiterals(literals: readonly string[]): (text: string) => string {
+  const byStart = Map.groupBy(
+    new Set(literals.filter(({ length }) => length >= minLiteralLength)),
+    (literal) => {
+      let hash = 0;
+      for (let at = 0; at < minLiteralLength; at++) hash = rolled(hash, literal.charCodeAt(at));
+      return hash;
+    },
+  );
+  if (byStart.size === 0) return (text) => text;
+  return (text) => {
+    let [shown, doneTo, hash] = ['', 0, 0];
+    for (let at = 0; at < text.length; at++) {
+      hash = rolled(hash, text.charCodeAt(at));
+      const start = at + 1 - minLiteralLength;
+      const candidates = start < 0 ? undefined : byStart.get(hash);
+      if (candidates === undefined) continue;
+      for (const literal of candidates) {
+        if (!text.startsWith(literal, start)) continue;
+        if (start >= doneTo) shown += `${text.slice(doneTo, start)}${redactionMark}`;
+        doneTo = Math.max(doneTo, start + literal.length);
+      }
+    }
+    return shown + text.slice(doneTo);
+  };
+}

@@ -1,0 +1,40 @@
+/** Tells text that a person composed of words from text that may have been drawn at random. */
+
+const run = /[\p{L}\p{N}]+/gu;
+/** `8080`, `30s`, `512Mi`. A longer number may be an account's or a key. */
+const number = /^\d{1,12}(?:[a-zA-Z]{1,2}|[KMGT]iB)?$/;
+/** `k8s`, `python3`, `SHA256`, `Utf8`. */
+const shortWord = /^(?:[A-Za-z\d][a-z\d]{0,6}|[A-Z\d]{1,7})$/;
+const longWord = /^(?:[a-z]{1,15}|[A-Z]{1,15})$/;
+const hump = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g;
+const spokenHump = /^(?=.*[aeiouyAEIOU])[A-Za-z][a-z]{1,14}$/;
+const maxAcronymLength = 5;
+
+export interface Vocabulary {
+  /** Whether the text has only words and numbers between its punctuation. */
+  isWords(text: string): boolean;
+  /** Whether they are also joined as in a name, a host, a path or a phrase. */
+  isName(text: string): boolean;
+  /** The runs of letters and digits that are no words. */
+  otherRuns(text: string): readonly string[];
+}
+
+/** @param names texts that a report shows anyway, whose parts count as words */
+export function vocabularyOf(names: readonly string[]): Vocabulary {
+  const known = new Set(names.flatMap((name) => name.match(run) ?? []));
+  const otherRuns = (text: string): readonly string[] =>
+    (text.match(run) ?? []).filter((part) => !known.has(part) && !isWord(part));
+  const isWords = (text: string): boolean => otherRuns(text).length === 0;
+  return { otherRuns, isWords, isName: (text) => /^[\w ./:,-]*$/.test(text) && isWords(text) };
+}
+
+function isWord(text: string): boolean {
+  return [number, shortWord, longWord].some((form) => form.test(text)) || isCamelCase(text);
+}
+
+/** `JSONDecodeError`: words that can be spoken, and at most one acronym. */
+function isCamelCase(text: string): boolean {
+  if (!/^[A-Za-z]+$/.test(text)) return false;
+  const [acronym = '', ...more] = (text.match(hump) ?? []).filter((part) => !spokenHump.test(part));
+  return more.length === 0 && acronym.length <= maxAcronymLength;
+}
