@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
@@ -14,6 +14,8 @@ import {
   type StoredReport,
   type Workspace,
 } from '../../support/run-tool.ts';
+import { formsOf } from '../../support/secret-watch.ts';
+import { unknownValues } from '../../support/unknown-values.ts';
 
 /** Writes to the master with what the run puts into the pod's environment. */
 const writeWithCli = `
@@ -36,7 +38,7 @@ async function judged(
   args: readonly string[],
   exitCode: number,
   { needsRoom = false } = {},
-): Promise<StoredReport> {
+): Promise<StoredReport & { readonly output: string }> {
   const all = ['run', ...args, '--provider', 'embedded', '--failovers', '1', '--data', '0'];
   // One failure decides the exit code, so a run in which several checks must fail needs a calm machine.
   const run = needsRoom
@@ -46,7 +48,7 @@ async function judged(
   const stored = readReport(workspace.reportDir);
   const again = await runTool(workspace, ['check', workspace.reportDir, '--json']);
   expect(JSON.parse(again.stdout)).toEqual(stored.report);
-  return stored;
+  return { ...stored, output: run.stderr + run.stdout };
 }
 
 function verdicts(
@@ -94,10 +96,11 @@ test.concurrent('an application with timeouts survives a silent master at every 
 
 test.concurrent('a failed Job, a page that hangs and a worker on a dead socket each fail', async () => {
   using workspace = openWorkspace();
+  const unknown = unknownValues(96);
   const manifests = writeApplication(workspace.dir, 'fenced', [
     deployment('web', ['web', 'no-timeout']),
     service('web'),
-    job('tests', ['tests', 'no-retry']),
+    ...unknown.givenTo(job('tests', ['tests', 'no-retry'])),
     deployment('producer', ['producer']),
     deployment('worker', ['worker', 'no-timeout']),
   ]);
@@ -106,9 +109,14 @@ test.concurrent('a failed Job, a page that hangs and a worker on a dead socket e
     { name: 'page', url: 'http://web/', outageBudget: `${ownBudgetMs}ms` },
   ]);
   const flags = ['--fault', 'blackhole', '--outage-budget', '10s'];
-  const { report, events, file } = await judged(workspace, [plan, ...manifests, ...flags], 1, {
-    needsRoom: true,
-  });
+  const { report, events, file, output } = await judged(
+    workspace,
+    [plan, ...manifests, ...flags],
+    1,
+    {
+      needsRoom: true,
+    },
+  );
 
   expect(
     redChecks(report).filter((id) => id !== 'jobs-done'),
@@ -136,6 +144,19 @@ test.concurrent('a failed Job, a page that hangs and a worker on a dead socket e
   for (const name of ['Job/tests', 'Deployment/worker', 'probe page']) {
     expect(file('summary.md')).toContain(name);
   }
+
+  // The Job has logged its values last, so the failure quotes those lines.
+  for (const name of ['comment.md', 'summary.md', 'report.html', 'junit.xml'])
+    expect(file(name), name).toMatch(/settings: \*{6}/);
+  const written = readdirSync(workspace.reportDir, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => [name, readFileSync(join(parentPath, name), 'utf8')] as const);
+  const forms = unknown.values.flatMap(formsOf);
+  for (const [name, text] of [['the output', output] as const, ...written])
+    expect(
+      forms.filter((form) => text.includes(form)),
+      name,
+    ).toEqual([]);
 
   // The master's return would have rescued the page within its own, longer budget.
   const stageUs = (stage: string): number =>
