@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { refusedChange } from '../expectations/refused-change.ts';
-import { positionOf } from '../kube/manifest-source.ts';
+import { kustomizeOriginOf, positionOf } from '../kube/manifest-source.ts';
 import { podTemplatePath } from '../kube/pod-template.ts';
 import type { ProbePlan } from '../model/application/probes/probe.ts';
 import type { Position } from '../model/errors.ts';
@@ -26,7 +26,7 @@ const workloads: ReadonlySet<string> = new Set(['StatefulSet', 'Deployment', 'Da
 /**
  * Leads from each finding to what it is about, so that a pull request shows the annotation beside
  * the lines that it changed. For Redis that is the workload of the server that was hit, or without
- * a fault the first StatefulSet. An object that kustomize or a chart made has no place.
+ * a fault the first StatefulSet. An object that a chart made has no place.
  */
 export async function placesIn(plan: Plan, { faults }: Pick<Report, 'faults'>): Promise<PlaceOf> {
   const objects = await objectsOf(plan);
@@ -159,6 +159,8 @@ function behind(address: string, objects: readonly KubeObject[]): KubeObject | u
 }
 
 function positionInFile(object: KubeObject | undefined, path: YamlPath = []): Position | null {
+  const { file, line = 1 } = (object && kustomizeOriginOf(object)?.lineOf(path)) ?? {};
+  if (file !== undefined) return { file, line, column: 1 };
   const position = object === undefined ? null : positionOf(object, path);
   return position !== null && existsSync(position.file) ? position : null;
 }

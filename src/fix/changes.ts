@@ -3,6 +3,7 @@ import type { Finding } from '../model/verdict/finding.ts';
 import { answersCause } from '../patch/build.ts';
 import { changedWorkloads } from '../patch/migration/risks.ts';
 import type { LeftProposal, MadeChange } from '../patch/ports.ts';
+import { untestedOverlaysOf } from '../patch/written-fix.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { FixChange } from './result.ts';
 import { confirmSetting, settingGoals } from './settings.ts';
@@ -30,6 +31,7 @@ export function reviewChange(
   const { proposals, correction, written, sideEffects } = made;
   const [{ workload }] = proposals;
   const others = changedWorkloads(made).slice(1);
+  const untestedOverlays = untestedOverlaysOf([made]);
   const title = correction.title ?? proposals[0].title;
   const settings = last ? settingGoals(made).map((goal) => confirmSetting(goal, last.servers)) : [];
   const stays = ({ source, id, workload: own }: Proposal): boolean =>
@@ -69,6 +71,7 @@ export function reviewChange(
       findings: proposals.map(({ source, id, reason }) => ({ source, id, message: reason })),
       places: written.map(({ place }) => place),
       sideEffects: [...others.map((other) => `changes ${other} in the same way`), ...sideEffects],
+      ...(untestedOverlays.length > 0 && { untestedOverlays }),
       provedBy,
       settings: settings.map(({ isUnlisted: _, ...setting }) => setting),
     },

@@ -16,7 +16,7 @@ import type { FixResult } from './result.ts';
 import { restartNotes, reviewComparisons, strategyNotes } from './rollout-notes.ts';
 import type { FixContext } from './runs.ts';
 import { reviewWithObjection } from './trial.ts';
-import { generatedNotes, writeChanges } from './user-files.ts';
+import { generatedNotes, whyBaseStays, writeChanges } from './user-files.ts';
 import type { Verification } from './verify.ts';
 
 const [patchFile, cureFile] = ['fix.patch', 'cure.patch'];
@@ -140,6 +140,8 @@ export function writeIfAllowed(
   });
   if (!patch.isVerified) return refused('the patch is not verified');
   if (migrations.length > 0) return refused('the patch needs a migration');
+  const unnamed = whyBaseStays(result);
+  if (unnamed !== null) return refused(unnamed);
   const failure = writeChanges(draft.root, draft.changes());
   return failure === null
     ? { ...result, patch: { ...patch, isWritten: true } }

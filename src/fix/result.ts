@@ -29,6 +29,8 @@ export interface FixChange {
   readonly places: readonly Place[];
   /** Other effects on the servers' pods, and the other pods that the change restarts. */
   readonly sideEffects: readonly string[];
+  /** Only for an edit of a shared base: the other overlays that it reaches, which no run tested. */
+  readonly untestedOverlays?: readonly string[];
   /** What had the finding without the patch, and does not have it with the patch. */
   readonly provedBy: 'run' | 'lint' | 'nothing';
   /** Empty without a run. */

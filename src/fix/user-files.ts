@@ -14,8 +14,28 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeError } from '../model/errors.ts';
+import { answersCause } from '../patch/build.ts';
 import { plainText } from '../patch/draft-files.ts';
 import type { FileChange } from '../patch/ports.ts';
+import type { FixFinding, FixResult } from './result.ts';
+
+/** An edit of a shared base changes overlays that no run tested, so `--only` must name its finding. */
+export function whyBaseStays({
+  changes,
+  only,
+}: Pick<FixResult, 'changes' | 'only'>): string | null {
+  const isNamed = (finding: FixFinding): boolean =>
+    (only ?? []).some((id) => id === finding.id || answersCause(finding, id));
+  const unnamed = changes.filter(
+    ({ untestedOverlays, findings }) => untestedOverlays && !findings.some(isNamed),
+  );
+  if (unnamed.length === 0) return null;
+  const overlays = new Set(unnamed.flatMap(({ untestedOverlays = [] }) => untestedOverlays));
+  // Without --only, the same patch takes the ids of all its changes.
+  const needed = (only ? unnamed : changes).flatMap(({ findings }) => findings.map(({ id }) => id));
+  const ids = new Set([...(only ?? []), ...needed]);
+  return `the patch edits a base of these untested overlays: ${[...overlays].join(', ')}. To agree, give --only ${[...ids].join(',')}`;
+}
 
 /** The files that are no longer as the patch found them. */
 export function changedMeanwhile(root: string, changes: readonly FileChange[]): readonly string[] {

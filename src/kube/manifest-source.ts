@@ -10,6 +10,7 @@ interface Source {
   /** Where the object is within its document: `['items', 2]` in a List. */
   readonly prefix: YamlPath;
   readonly chart?: ChartOrigin;
+  readonly kustomization?: KustomizeOrigin;
 }
 
 /** Other contents for some of a chart's values, by the names that `--set` takes. Null removes one. */
@@ -54,6 +55,16 @@ export interface ChartOrigin {
   renderWith(changes: ValueChanges): Promise<readonly KubeObject[] | null>;
 }
 
+/** What the user wrote for an object that kustomize built. */
+export interface KustomizeOrigin {
+  /** The folder that was built. */
+  readonly folder: string;
+  /** Only that folder's kustomization where no local file has the field, as for a remote base. */
+  lineOf(path: YamlPath, textLine?: number): FileAndLine | null;
+  /** The name in the generator's entry; null for an object that no generator declares. */
+  generatorName(): string | null;
+}
+
 /** Stored next to the objects and not in them, because nothing of ours must be applied. */
 const sources = new WeakMap<KubeObject, Source>();
 
@@ -68,6 +79,15 @@ export function rememberChartOrigin(object: KubeObject, chart: ChartOrigin): voi
 
 export function chartOriginOf(object: KubeObject): ChartOrigin | null {
   return sources.get(object)?.chart ?? null;
+}
+
+export function rememberKustomizeOrigin(object: KubeObject, kustomization: KustomizeOrigin): void {
+  const source = sources.get(object);
+  if (source) sources.set(object, { ...source, kustomization });
+}
+
+export function kustomizeOriginOf(object: KubeObject): KustomizeOrigin | null {
+  return sources.get(object)?.kustomization ?? null;
 }
 
 /** Gives a changed copy of an object the position of its original. */

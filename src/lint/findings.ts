@@ -1,6 +1,6 @@
 import { ignoredIds, ignoreEntries, ignoreLine } from '../kube/ignore-annotation.ts';
 import { objectName } from '../kube/manifest-source.ts';
-import { placeOf } from '../kube/place.ts';
+import { annotationSpot, placeOf } from '../kube/place.ts';
 import type { Origin } from '../kube/resolved/pod.ts';
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
@@ -165,9 +165,10 @@ function selectedSubjects(objects: readonly KubeObject[], selector: string): rea
 }
 
 function suppression(object: KubeObject, id: string): Snippet {
+  const { where, keys } = annotationSpot(object);
   return yaml(
-    `# in ${objectName(object)}, to suppress this rule`,
-    'metadata:',
+    `# in ${where}, to suppress this rule`,
+    `${keys[0]}:`,
     '  annotations:',
     `    ${ignoreLine([...ignoreEntries(object), { id, reason: null }])}`,
   );

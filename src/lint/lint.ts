@@ -216,15 +216,10 @@ function kustomizationsOf({ setup }: Plan): readonly { folder: string; file: str
   });
 }
 
-/** A shipped manifest is named by its path in the package, and what kustomize built by its kustomization. */
+/** A shipped manifest is named by its path in the package. */
 function locatorOf(plan: Plan): NonNullable<LintContext['locate']> {
-  const kustomizations = kustomizationsOf(plan);
-  const shipped = isShipped(plan.setup);
   return ({ object, path, line }) => {
-    const position = shipped || kustomizations.length > 0 ? positionOf(object, path, line) : null;
-    if (position === null) return null;
-    if (shipped) return { file: position.file, line: position.line };
-    const built = kustomizations.find(({ folder }) => position.file.endsWith(` ${folder}`));
-    return built ? { file: built.file } : null;
+    const position = isShipped(plan.setup) ? positionOf(object, path, line) : null;
+    return position && { file: position.file, line: position.line };
   };
 }

@@ -41,8 +41,8 @@ export function sarifOf({ findings }: LintResult, root: string): object {
 
 /**
  * GitHub refuses the whole log for one result without a file and a line, but the file need not
- * exist. So a chart without a values file gets its template, and an object from standard input or
- * kustomize gets `no-file/KIND/NAME`.
+ * exist. So a chart without a values file gets its template, and an object from standard input
+ * gets `no-file/KIND/NAME`.
  */
 function locationOf({ object, template, file = template, line = 1 }: Place, root: string): object {
   const uri =

@@ -1,3 +1,4 @@
+import { kustomizeOriginOf, objectName } from '../kube/manifest-source.ts';
 import type { Files } from '../patch/draft-fixes.ts';
 import { type FixTask, renderedFix } from '../patch/written-fix.ts';
 import { redactor } from '../redact/redact.ts';
@@ -28,12 +29,15 @@ export async function lintWithFixes(
     files && due.length > 0
       ? await (await import('../patch/draft-fixes.ts')).draftFixes(files, () => due, redact)
       : null;
+  const built = new Set(objects.filter(kustomizeOriginOf).map(objectName));
   const withFix = (finding: LintFinding): LintFinding => {
     const task = tasks.get(finding);
     if (!task) return finding;
     const fix = written?.[due.indexOf(task)] ?? renderedFix(task, objects, redact);
     // Keep the original object, because findings are told apart by it.
-    const place = { ...fix.place, object: finding.fix.place.object };
+    const { object } = finding.fix.place;
+    // A kustomization's finding has the user's line already, and its snippet says where it goes.
+    const place = built.has(object) ? finding.fix.place : { ...fix.place, object };
     return { ...finding, fix: { ...fix, place } };
   };
   const { findings, suppressed } = result;

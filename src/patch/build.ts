@@ -31,7 +31,10 @@ export const rulesBehind: Readonly<Partial<Record<CauseId, readonly string[]>>> 
 };
 
 /** Whether the proposal corrects the mistake behind this cause of a failure. */
-export function answersCause({ source, id }: Proposal, cause: string): boolean {
+export function answersCause(
+  { source, id }: Pick<Proposal, 'source' | 'id'>,
+  cause: string,
+): boolean {
   return source === 'cause' ? id === cause : (rulesBehind[cause as CauseId] ?? []).includes(id);
 }
 

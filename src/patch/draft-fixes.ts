@@ -1,4 +1,5 @@
 /** Lets the writers make each fix by itself in a draft, for its place and its snippet. */
+import { kustomizeOriginOf } from '../kube/manifest-source.ts';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
@@ -8,10 +9,18 @@ import { summaryOf } from '../remedy/cautions.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { Where } from '../source/source.ts';
 import { openDraft } from './draft.ts';
+import { withOwnPathsIn } from './draft-paths.ts';
 import { makePatch } from './engine.ts';
 import { holds } from './goals/read-goal.ts';
 import type { Draft } from './ports.ts';
-import { type FixTask, isInForeignChart, renderedFix, writtenFix } from './written-fix.ts';
+import { targetsOf } from './snippet/related-objects.ts';
+import {
+  type FixTask,
+  isInForeignChart,
+  renderedFix,
+  withUntested,
+  writtenFix,
+} from './written-fix.ts';
 
 export interface Files {
   readonly plan: Plan;
@@ -35,7 +44,7 @@ export async function draftFixes(
     const fixes: Fix[] = [];
     for (const task of tasks)
       fixes.push(await fixIn(draft, task, { objects: source.objects, all, redact }));
-    return fixes;
+    return withOwnPathsIn(fixes);
   } catch (error) {
     // A finding stands without its best place, also when the disk has no room for the copy.
     const isOfSystem = error instanceof Error && 'syscall' in error;
@@ -78,7 +87,9 @@ async function fixIn(
   const [first] = changes;
   if (refused || !first) {
     const fix = renderedFix(task, objects, redact);
-    return refused && isInForeignChart(refused.proposal.correction.goals ?? [], objects)
+    const goals = refused?.proposal.correction.goals ?? [];
+    return refused &&
+      (isInForeignChart(goals, objects) || targetsOf(goals, objects).some(kustomizeOriginOf))
       ? { ...fix, summary: `${fix.summary}. ${refused.reason}` }
       : fix;
   }
@@ -96,5 +107,5 @@ async function fixIn(
   const fix = written.snippet
     ? task.fix
     : renderedFix({ ...task, proposals: made }, objects, redact);
-  return { ...fix, summary, ...written };
+  return { ...fix, summary: withUntested(summary, changes), ...written };
 }

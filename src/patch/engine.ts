@@ -127,8 +127,10 @@ async function attempt(
   proposal: Proposal,
   correction: Correction,
   depth: number,
+  prefersBase = false,
 ): Promise<readonly MadeChange[] | Refusal> {
   const { draft, earlier, findings, followUps } = work;
+  const { texts } = draft;
   const before = await rendered(draft);
   const kept = earlier.flatMap((change) => change.correction.goals ?? []);
   const steps: Step[] = [];
@@ -139,12 +141,18 @@ async function attempt(
   };
   for (const goal of correction.goals ?? []) {
     const isMet = holds(goal, await rendered(draft));
-    const step = isMet ? null : await meet(work, { proposal, goal, proposals }, kept);
+    const step = isMet ? null : await meet(work, { proposal, goal, proposals }, kept, prefersBase);
     if (typeof step === 'string') return step;
     if (step) steps.push(step);
     kept.push(goal);
   }
   if (steps.length === 0) return 'The files have this correction already';
+  const inBase = steps.filter(({ written }) => written.untestedOverlays).length;
+  // A script in the base must not need a variable or a volume that only one overlay has.
+  if (!prefersBase && inBase > 0 && inBase < steps.length) {
+    draft.keep(texts);
+    return attempt(work, proposal, correction, depth, true);
+  }
   const sideEffects = [...new Set(steps.flatMap((step) => step.sideEffects))];
   const made: [MadeChange, ...MadeChange[]] = [
     { proposals: [proposal], correction, written: steps.map((step) => step.written), sideEffects },
@@ -196,6 +204,7 @@ async function meet(
   { draft, writers, redact }: Work,
   purpose: Purpose,
   earlier: readonly Goal[],
+  prefersBase: boolean,
 ): Promise<Step | Refusal> {
   const source = await rendered(draft);
   const { goal } = purpose;
@@ -204,7 +213,7 @@ async function meet(
     return impactOf(purpose, source, edited, new Set()).bystanders.length === 0;
   });
   let refusal: Refusal | undefined;
-  const task = { draft, source, goal, edits };
+  const task = { draft, source, goal, edits, prefersBase };
   for (const writer of writers) {
     for await (const { texts, sideEffects: ofFiles = [], ...written } of writer(task)) {
       const after = await draft.render(texts);
@@ -229,10 +238,11 @@ async function meet(
         refusal ??= 'The patch would show a line with a secret';
       else {
         const place = usersPlace(draft, written.place);
+        const fieldPlace = written.fieldPlace && usersPlace(draft, written.fieldPlace);
         draft.keep(new Map([...draft.texts, ...texts]));
         const restarts = impact.restarted.map((one) => `restarts the pods of ${objectName(one)}`);
         return {
-          written: { ...written, place },
+          written: { ...written, place, ...(fieldPlace && { fieldPlace }) },
           sideEffects: [...accepted, ...restarts, ...ofFiles],
           shared: impact.shared,
         };

@@ -1,18 +1,28 @@
 /** Why no writer found a way to a goal. */
 import { join, relative } from 'node:path';
-import { chartOriginOf, positionOf } from '../kube/manifest-source.ts';
+import {
+  chartOriginOf,
+  kustomizeOriginOf,
+  objectName,
+  positionOf,
+} from '../kube/manifest-source.ts';
 import { isFile } from '../kube/place.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { kustomizationNames } from '../source/render/kustomize-words.ts';
+import { holderOf } from '../source/render/kustomize-origin.ts';
+import { kustomizationIn, pieceFinder } from '../source/render/kustomize-pieces.ts';
+import type { ObjectEdit } from './edits.ts';
 import { objectFor } from './goals/read-goal.ts';
 import type { Draft, WriterTask } from './ports.ts';
-import { overlayOf } from './writers/kustomize.ts';
+import { isSmall } from './writers/kustomize.ts';
 import { originOf } from './writers/manifests.ts';
 
 export function whyNoCandidate({ draft, source, goal, edits }: WriterTask): string {
   const subject = objectFor('server' in goal ? goal.server.workload : goal.object, source.objects);
   const objects = edits?.map((edit) => originOf(edit).object) ?? (subject ? [subject] : []);
-  const files = [...new Set(objects.flatMap((object) => filesOf(draft, object)))].filter(isFile);
+  const inBases = (edits && !isSmall(edits) ? edits : []).flatMap(baseOf);
+  const files = [
+    ...new Set([...objects.flatMap(filesOf), ...inBases.flatMap(({ file }) => file ?? [])]),
+  ].filter(isFile);
   const readOnly = files.flatMap((file) => {
     const why = draft.whyReadOnly(file);
     return why ? `${relative(draft.root, draft.originalOf(file))} ${why}, so it is not edited` : [];
@@ -21,12 +31,28 @@ export function whyNoCandidate({ draft, source, goal, edits }: WriterTask): stri
     const wasTried = files.length === 0 || readOnly.length < files.length;
     return [...(wasTried ? [whyNoValue(draft, objects)] : []), ...readOnly].join('. ');
   }
-  if (readOnly.length > 0) return readOnly.join('. ');
+  const remote = inBases.flatMap(({ name, file }) =>
+    file === null ? `${name} comes from a remote base or a chart, which is not edited` : [],
+  );
+  const closed = [...new Set([...readOnly, ...remote])];
+  if (closed.length > 0) return [...closed, ...(inBases.length > 0 ? [noCopy] : [])].join('. ');
   if (objects.some(({ kind }) => kind === 'Secret'))
     return 'The change belongs in a Secret, which is never edited';
   return edits
     ? 'No edit of the files was found that makes exactly this change'
     : 'The manifests do not show for certain where this change belongs';
+}
+
+const noCopy =
+  "An overlay could make this change only with a copy of the base's text or list, which would hide the base's later changes";
+
+/** The file of a kustomization that has an edit's field; null if no local file has it. */
+function baseOf(edit: ObjectEdit): readonly { name: string; file: string | null }[] {
+  const { object, path } = originOf(edit);
+  const folder = kustomizeOriginOf(object)?.folder;
+  if (folder === undefined || object.kind === 'Secret') return [];
+  const holder = holderOf(pieceFinder(folder)(object), object, path);
+  return [{ name: objectName(object), file: holder?.piece.file ?? null }];
 }
 
 function whyNoValue(draft: Draft, objects: readonly KubeObject[]): string {
@@ -40,7 +66,7 @@ function whyNoValue(draft: Draft, objects: readonly KubeObject[]): string {
 }
 
 /** The paths at which a change of the object could be written. */
-function filesOf(draft: Draft, object: KubeObject): readonly string[] {
+function filesOf(object: KubeObject): readonly string[] {
   const origin = chartOriginOf(object);
   if (origin) {
     const { release, declaration, templateFile } = origin;
@@ -52,7 +78,6 @@ function filesOf(draft: Draft, object: KubeObject): readonly string[] {
       ...(templateFile ? [templateFile] : []),
     ];
   }
-  const overlay = overlayOf(draft, object);
-  if (overlay !== undefined) return kustomizationNames.map((name) => join(overlay, name));
-  return [positionOf(object)?.file ?? []].flat();
+  const folder = kustomizeOriginOf(object)?.folder;
+  return [(folder === undefined ? positionOf(object)?.file : kustomizationIn(folder)) ?? []].flat();
 }

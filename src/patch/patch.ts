@@ -21,7 +21,7 @@ import { serverChanges } from './migration/servers.ts';
 import { migrationEntries, migrationFile, migrationMarkdown } from './migration/text.ts';
 import type { Draft } from './ports.ts';
 import { runProposals } from './run-proposals.ts';
-import { writtenFix } from './written-fix.ts';
+import { withUntested, writtenFix } from './written-fix.ts';
 
 export interface Patch {
   readonly report: PatchReport;
@@ -119,7 +119,7 @@ async function patchIn(
     const isOwn = own !== undefined && first.correction === change.correction;
     return {
       cause,
-      summary: redact(change.correction.title ?? first.title),
+      summary: redact(withUntested(change.correction.title ?? first.title, [change])),
       ...(isOwn && writtenFix([change], redact)),
     };
   });

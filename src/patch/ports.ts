@@ -52,6 +52,8 @@ export interface WriterTask {
   readonly goal: Goal;
   /** The edits of `source.objects` that meet the goal; null where none is known, as for a hidden setting. */
   readonly edits: readonly ObjectEdit[] | null;
+  /** Another goal of the correction edits a shared base, which must not get half a correction. */
+  readonly prefersBase?: boolean;
 }
 
 /** One way in which the files might meet a goal. */
@@ -59,6 +61,10 @@ export interface Candidate {
   /** Only the files that the candidate changes. */
   readonly texts: Texts;
   readonly place: Place;
+  /** The line that the user wrote for the field, where `place` may be a patch of it. */
+  readonly fieldPlace?: Place;
+  /** The other overlays that an edit of a shared base reaches. */
+  readonly untestedOverlays?: readonly string[];
   /** What to paste at `place`, if the remedy's own snippet does not fit there. */
   readonly snippet?: Snippet;
   /** Effects that the user should know of and that the rendered objects do not show. */
@@ -91,7 +97,7 @@ export interface MadeChange {
   readonly written: readonly Omit<Candidate, 'texts' | 'sideEffects'>[];
   /**
    * One line each for other changes to the servers' workloads, other pods that restart, and
-   * overlays that the change misses.
+   * overlays that the change misses or reaches untested.
    */
   readonly sideEffects: readonly string[];
 }

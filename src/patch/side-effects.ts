@@ -6,6 +6,7 @@ import { asList, asMap, canonicalJson, isMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import type { Goal, SettingGoal } from '../remedy/goal.ts';
+import { withoutHash } from '../source/render/kustomize-words.ts';
 import { serversOf } from '../source/server/server.ts';
 import type { Source } from '../source/source.ts';
 import { alignment } from './alignment.ts';
@@ -21,11 +22,6 @@ interface ValueDifference {
 
 type Difference = ValueDifference & Origin;
 type Objects = Pick<Source, 'objects' | 'leftOut'>;
-
-/** kustomize ends a generated object's name in a hash of its content. */
-export function withoutHash(name: string): string {
-  return name.replace(/-[24-9bcdfghkmt]{10}$/, '');
-}
 
 function idOf({ kind, metadata }: KubeObject): string {
   return `${kind === 'Deployment' ? 'StatefulSet' : kind} ${withoutHash(metadata.name)}`;

@@ -59,19 +59,23 @@ export function writtenFix(
   redact: Redact,
 ): Pick<Fix, 'place' | 'snippet'> {
   const written = changes.flatMap((change) => change.written);
-  const place = written[0]?.place;
-  if (place === undefined) return {};
+  const [first] = written;
+  if (first === undefined) return {};
+  const place = first.fieldPlace ?? first.place;
   // A part of the change must not pass for the whole.
   if (written.some(({ snippet }) => snippet === undefined)) return { place };
   const parts: Snippet[] = [];
-  for (const { snippet, place: at } of written) {
+  for (const { snippet, place: at, fieldPlace } of written) {
     if (snippet === undefined) continue;
     const last = parts.at(-1);
     const both = last && joined(last, snippet);
     if (both) parts.splice(-1, 1, both);
     else
       parts.push(
-        at.file === place.file ? snippet : { ...snippet, text: `# in ${at.file}\n${snippet.text}` },
+        // An overlay's patch names its file itself.
+        at.file === first.place.file || fieldPlace
+          ? snippet
+          : { ...snippet, text: `# in ${at.file}\n${snippet.text}` },
       );
   }
   if (parts.some(({ text }) => showsSecret(text, redact))) return { place };
@@ -87,6 +91,20 @@ export function writtenFix(
       changes.map(({ correction }) => correction),
     ),
   };
+}
+
+/** The other overlays that the changes reach through a shared base. */
+export function untestedOverlaysOf(changes: readonly Pick<MadeChange, 'written'>[]): string[] {
+  const written = changes.flatMap((change) => change.written);
+  return [...new Set(written.flatMap(({ untestedOverlays = [] }) => untestedOverlays))].sort();
+}
+
+/** A fix's summary, with the overlays that its changes reach untested. */
+export function withUntested(summary: string, changes: readonly MadeChange[]): string {
+  const overlays = untestedOverlaysOf(changes).join(', ');
+  return overlays
+    ? `${summary}. This edits a shared base, and so reaches these untested overlays: ${overlays}`
+    : summary;
 }
 
 /** Two maps with the same key cannot be pasted one after the other. */

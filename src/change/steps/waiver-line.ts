@@ -9,7 +9,7 @@ import {
   reasonPlaceholder,
 } from '../../kube/ignore-annotation.ts';
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
-import { placeOf } from '../../kube/place.ts';
+import { annotationSpot } from '../../kube/place.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { serverRules } from '../../lint/catalogue.ts';
@@ -57,7 +57,7 @@ export async function waiverLines(
       });
       continue;
     }
-    const { keys, path, place, note } = spot;
+    const { keys, path, place, note, where = place.object } = spot;
     const lines = [
       ...keys.map((key) => `${key}:`),
       ignoreLine([...entriesAt(object, path), ...added]),
@@ -66,7 +66,7 @@ export async function waiverLines(
       ? `, with a new reason in place of ${reasonPlaceholder}`
       : '';
     ways.push({
-      text: `${ways.length === 0 ? opening : 'Also'} set this in ${placeText(place)}${reason}.${note}`,
+      text: `${ways.length === 0 ? opening : 'Also'} set this in ${where === place.object ? placeText(place) : where}${reason}.${note}`,
       snippet: yaml(...lines.map((line, depth) => `${'  '.repeat(depth)}${line}`)),
       place,
     });
@@ -80,18 +80,14 @@ interface Spot {
   /** Where the annotation then is in the object. */
   readonly path: readonly string[];
   readonly place: Place;
+  readonly where?: string;
   readonly note: string;
 }
 
 /** Null where only a template of somebody else's chart could have the line. */
 async function spotFor(object: KubeObject): Promise<Spot | null> {
   const [own = [], ...ofPods] = annotationPaths(object);
-  const inObject = {
-    keys: own.slice(0, -1),
-    path: own,
-    place: placeOf(object, ['metadata']),
-    note: '',
-  };
+  const inObject = { ...annotationSpot(object), path: own, note: '' };
   const chart = chartOriginOf(object);
   if (chart === null) return inObject;
   const isEditable = chart.templateFile !== null;

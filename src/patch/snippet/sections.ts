@@ -1,6 +1,7 @@
 /** The difference between two states of an object, as text to paste. */
+import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { objectName } from '../../kube/manifest-source.ts';
+import { kustomizeOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { asMap, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Snippet } from '../../model/verdict/fix.ts';
@@ -48,6 +49,14 @@ export function objectSections(
   const sections: (Section | null)[] = [];
   const name = objectName(before);
 
+  /** A generated ConfigMap is in no file under its built name. */
+  function textName(key: string, scope: string, path: readonly string[]): string {
+    const origin = path[0] === 'data' ? kustomizeOriginOf(before) : null;
+    const file = origin?.generatorName() && origin.lineOf(path)?.file;
+    if (!file) return `${key} of ${scope}`;
+    return basename(file) === key ? file : `${key} of ${file}`;
+  }
+
   function addScope(old: unknown, now: unknown, scope: string, path: readonly string[]): void {
     const lines = mapLines(asMap(old), asMap(now), scope, path);
     if (lines.length > 0) sections.push({ language: 'yaml', where: `in ${scope}`, lines });
@@ -66,7 +75,7 @@ export function objectSections(
       const own = scopes[path.join('.')];
       if (own) addScope(old, now, `${own} of ${name}`, path);
       else if (typeof old === 'string' && (above[0] === 'data' || isScript(old)))
-        sections.push(...textSections(old, String(now), `${key} of ${scope}`, isSecret));
+        sections.push(...textSections(old, String(now), textName(key, scope, path), isSecret));
       else if (Array.isArray(old) && Array.isArray(now)) return listLines(old, now, scope, path);
       else if (isMap(old) && isMap(now)) return extended(key, mapLines(old, now, scope, path));
       else return yamlLines({ [key]: now });
@@ -127,7 +136,7 @@ function textSections(
     text.trim() ? text.trimEnd().split('\n') : [],
   );
   const conf = /^\s*sentinel /m.test(after) ? 'sentinel.conf' : 'redis.conf';
-  const language = /^\S+\.conf /.test(name) ? conf : 'shell';
+  const language = /^\S+\.conf( |$)/.test(name) ? conf : 'shell';
   return alignment(old, now).map(({ start, removed, newStart, added }) => {
     const gone = old
       .slice(start, start + removed)

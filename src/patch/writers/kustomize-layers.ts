@@ -1,3 +1,4 @@
+import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import { Repository } from '../../source/gitops/repository.ts';
@@ -12,9 +13,8 @@ export interface Layer {
   readonly file: string;
   readonly fields: JsonMap;
   readonly resources: readonly string[];
-  /** The patch with the highest precedence comes first. */
   readonly patches: readonly string[];
-  /** The files of the layer's generated ConfigMaps. */
+  /** The files and env files of the layer's generated ConfigMaps. */
   readonly generated: readonly string[];
 }
 
@@ -23,9 +23,9 @@ export interface Layers {
   readonly all: readonly Layer[];
   /** Whether a change of this file would reach an overlay that was not tested. */
   isShared(file: string): boolean;
-  /** Whether an overlay that builds on the tested one, or one of its patches, has this word. */
-  isNamedAbove(word: string): boolean;
-  /** The folders of the overlays that use one of these paths, but do not build on the tested one. */
+  /** Whether an overlay that builds on the tested one or uses one of `files` has this word, or its patch has. */
+  isNamedAbove(word: string, files: readonly string[]): boolean;
+  /** The folders of the overlays that use one of these files, but do not build on the tested one. */
   othersUsing(paths: readonly string[]): readonly string[];
 }
 
@@ -35,34 +35,31 @@ export async function layersOf(draft: Draft, folder: string): Promise<Layers> {
     if (file === path) all.push(layerIn(file));
   const own = (path: string) => draft.originalOf(path);
   const files = all.map(({ file }) => own(file));
-  const shared = new Set(
-    layersIn(draft).flatMap((one) => (files.includes(one.file) ? [] : pathsOf(one))),
-  );
+  const above = layersAbove(draft, own(folder));
   // What builds on the tested overlay is meant to get its changes.
-  shared.delete(own(folder));
-  const byFolder = new Map(all.map((one) => [own(dirname(one.file)), one]));
-  for (const path of shared) {
-    const layer = byFolder.get(path);
-    for (const inner of layer ? [layer.file, ...pathsOf(layer)] : []) shared.add(own(inner));
-  }
-  const isNamedAbove = (word: string) =>
-    [...layersAbove(draft, own(folder))]
-      .flatMap(({ file, patches }) => [file, ...patches])
-      .some((file) => plainText(file)?.includes(word));
-  const othersUsing = (paths: readonly string[]): readonly string[] => {
-    const above = layersAbove(draft, own(folder));
-    return [...new Set(paths.flatMap((path) => [...layersAbove(draft, own(path))]))]
-      .filter((one) => !above.has(one) && !files.includes(one.file))
-      .map(({ file }) => relative(draft.root, dirname(file)) || '.')
-      .sort();
+  const others = (paths: readonly string[]): readonly Layer[] =>
+    [...new Set(paths.flatMap((path) => [...layersAbove(draft, own(path))]))].filter(
+      (layer) => !above.has(layer) && !files.includes(layer.file),
+    );
+  return {
+    all,
+    isShared: (file) => others([file]).length > 0,
+    isNamedAbove: (word, shared) =>
+      [...above, ...others(shared)]
+        .flatMap(({ file, patches }) => [file, ...patches])
+        .some((file) => plainText(file)?.includes(word)),
+    othersUsing: (paths) =>
+      others(paths)
+        .map(({ file }) => relative(draft.root, dirname(file)) || '.')
+        .sort(),
   };
-  return { all, isShared: (file) => shared.has(own(file)), isNamedAbove, othersUsing };
 }
 
-function layersAbove(draft: Draft, folder: string): ReadonlySet<Layer> {
+/** The kustomizations that a change of a file or a folder reaches. */
+function layersAbove(draft: Draft, path: string): ReadonlySet<Layer> {
   const usersOf = (base: string) =>
-    layersIn(draft).filter(({ resources }) => resources.includes(base));
-  const above = new Set(usersOf(folder));
+    layersIn(draft).filter((layer) => pathsOf(layer).includes(base));
+  const above = new Set(usersOf(path));
   for (const { file } of above) for (const user of usersOf(dirname(file))) above.add(user);
   return above;
 }
@@ -79,8 +76,8 @@ function layersIn(draft: Draft): readonly Layer[] {
   return layers;
 }
 
-function pathsOf({ resources, patches, generated }: Layer): readonly string[] {
-  return [...resources, ...patches, ...generated];
+function pathsOf({ file, resources, patches, generated }: Layer): readonly string[] {
+  return [file, ...resources, ...patches, ...generated];
 }
 
 function layerIn(file: string): Layer {
@@ -90,12 +87,17 @@ function layerIn(file: string): Layer {
       .flatMap(asList)
       .flatMap((entry) => asText(asMap(entry).path ?? entry) ?? [])
       .filter((entry) => !entry.includes('\n'))
-      .map((entry) => resolve(dirname(file), entry.replace(/^[^/]*=/, '')));
+      .map((entry) => resolve(dirname(file), entry.replace(/^[^/]*=/, '')))
+      .map((path) => (existsSync(path) ? realpathSync(path) : path));
   return {
     file,
     fields,
     resources: paths(fields.resources, fields.bases, fields.components),
-    patches: paths(fields.patchesStrategicMerge, fields.patches).toReversed(),
-    generated: paths(...asList(fields.configMapGenerator).map((one) => asMap(one).files)),
+    patches: paths(fields.patchesStrategicMerge, fields.patches, fields.patchesJson6902),
+    generated: paths(
+      ...asList(fields.configMapGenerator)
+        .map(asMap)
+        .flatMap(({ files, envs, env }) => [files, envs, [env]]),
+    ),
   };
 }

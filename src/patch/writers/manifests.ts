@@ -70,7 +70,7 @@ export function withEdit(text: string, declared: Declared, edit: Edit): string |
 /** Null for a JSON file with one object, which can hold no second. */
 export function withObject(
   text: string,
-  { document, path }: Declared,
+  { document, path }: Omit<Declared, 'value'>,
   value: KubeObject,
 ): string | null {
   const documents = documentsOf(text) ?? [];

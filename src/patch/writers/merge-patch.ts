@@ -1,13 +1,5 @@
 import { asList, asMap, canonicalJson, isMap } from '../../model/json-value.ts';
-
-/** The lists of a pod that a strategic merge joins item by item. */
-export const mergeKeys: ReadonlyMap<unknown, string> = new Map([
-  ['containers', 'name'],
-  ['initContainers', 'name'],
-  ['env', 'name'],
-  ['volumes', 'name'],
-  ['volumeMounts', 'mountPath'],
-]);
+import { mergeKeys } from '../../source/render/kustomize-origin.ts';
 
 /** A strategic merge patch, extended by what turns `old` into `now`. */
 export function extendedPatch(patch: unknown, old: unknown, now: unknown, field = ''): unknown {

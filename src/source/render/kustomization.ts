@@ -9,6 +9,7 @@ import { type ProcessResult, runProcess } from '../../platform/process.ts';
 import { Repository } from '../gitops/repository.ts';
 import { copyKustomization } from './kustomize-copy.ts';
 import { kustomizeGuards } from './kustomize-guards.ts';
+import { rememberOrigins } from './kustomize-origin.ts';
 import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
 import { chartUsers, referencesOf } from './kustomize-tree.ts';
 import { namedPosition, wordsOf } from './kustomize-words.ts';
@@ -25,7 +26,8 @@ type Build = (folder: string, roots: readonly string[]) => Promise<ProcessResult
 /**
  * Builds a kustomization with the kustomize program. Charts in it are rendered if helm is on PATH.
  * No plugin or function runs: kustomize refuses them without flags that we never give.
- * The positions of its objects refer to the built text, which the program shows.
+ * The positions of its objects refer to the built text, which the program shows. Their places
+ * refer to the user's files.
  * @throws UsageError (exit 64) with the program's message and the file and line that it names;
  * InfrastructureError when there is no program, when it does not end, or when a remote base cannot
  * be reached
@@ -48,7 +50,11 @@ export async function buildKustomization(
       ? await inTurn(() => buildCopy(folder, build))
       : inPlace;
   const shown = `${program.shown} ${folder}`;
-  if (exitCode === 0) return parseManifests(stdout.toString('utf8'), shown);
+  if (exitCode === 0) {
+    const objects = parseManifests(stdout.toString('utf8'), shown);
+    rememberOrigins(objects, folder);
+    return objects;
+  }
   const words = wordsOf(stderr.toString('utf8'));
   const message = `${shown}: ${words || `ended with exit code ${exitCode} and no message`}`;
   if (networkTrouble.test(words)) throw new InfrastructureError(message);

@@ -11,6 +11,11 @@ export const kustomizationNames: readonly string[] = [
   'Kustomization',
 ];
 
+/** kustomize ends a generated object's name in a hash of its content. */
+export function withoutHash(name: string): string {
+  return name.replace(/-[24-9bcdfghkmt]{10}$/, '');
+}
+
 /**
  * The program's message without log prefixes. Literals of a generator and the login in a URL are left
  * out, because they may be passwords.

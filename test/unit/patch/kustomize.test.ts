@@ -27,7 +27,7 @@ const generated = {
     .replace('volumes: [', '$&{ name: conf, configMap: { name: conf } }, '),
 };
 const noClaim = { 'base/store.yaml': server.replace('"no"', '"yes"') };
-const newPatch = ['prod/kustomization.yaml', 'prod/store-deployment-patch.yaml'];
+const newPatch = ['prod/kustomization.yaml', 'prod/store-deployment-json-patch.yaml'];
 
 describe.skipIf(program === null)('a kustomization', () => {
   const targeting = `${overlay}patches:
@@ -73,20 +73,15 @@ describe.skipIf(program === null)('a kustomization', () => {
     ['a shared base', shared, newPatch],
     ['a patch that holds the field', { ...alone, ...patched }, ['prod/own.yaml']],
     ['a generated ConfigMap', { ...alone, ...generated }, ['base/redis.conf']],
-    [
-      'a shared generated ConfigMap',
-      { ...shared, ...generated },
-      ['prod/kustomization.yaml', 'prod/conf-configmap-patch.yaml'],
-    ],
+    ['a shared generated ConfigMap', { ...shared, ...generated }, newPatch],
     ['no claim in its own base', { ...alone, ...noClaim }, ['base/store.yaml']],
     [
       'no claim in a shared base',
       { ...shared, ...noClaim },
       ['prod/kustomization.yaml', 'prod/store-statefulset-patch.yaml'],
     ],
-  ])('with %s is cured where lint points', async (_, files, expected) => {
-    const { root, findings, patch } = drafted(files, 'prod');
-    expect((await findings())[0]?.fix.place.file).toBe(join(root, expected[0] ?? ''));
+  ])('with %s is cured in these files', async (_, files, expected) => {
+    const { findings, patch } = drafted(files, 'prod');
     const result = await patch();
     expect(result.files).toEqual(expected);
     expect(JSON.stringify(result.source.objects)).not.toContain('prod-prod');
