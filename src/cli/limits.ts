@@ -136,6 +136,10 @@ export const ruleLimits: LimitsById<string> = {
     "The rule must see the Service's name in the start script, after `-h` or `getent hosts`.",
     'Setting `publishNotReadyAddresses` also ends the warning. It is safe only if the script tries every address, because one of them is then its own pod.',
   ],
+  'servers-share-folder': [
+    'The rule needs the volumes among the manifests. It compares `hostPath`, `local` and `nfs` paths and the names of claims, and not the volumes of a CSI driver.',
+    'A folder of a node is no finding if a required anti-affinity, a host port or different node affinities keep the pods apart.',
+  ],
   'claim-too-small': [
     'The rule assumes that a copy of the data on disk is as large as `maxmemory`. Data that compresses needs less.',
   ],

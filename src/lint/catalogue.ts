@@ -20,6 +20,7 @@ import { releaseRules } from './rules/release.ts';
 import { resourceRules } from './rules/resources.ts';
 import { routingRules } from './rules/routing.ts';
 import { sentinelRules } from './rules/sentinel.ts';
+import { sharedFolderRule } from './rules/shared-folder.ts';
 import { startRules } from './rules/start.ts';
 import { storageRules } from './rules/storage.ts';
 import { upgradeRules } from './rules/upgrade.ts';
@@ -46,6 +47,7 @@ export const serverRules: readonly LintRule[] = [
   versionLabelRule,
   quotaRule,
   ...readinessRules,
+  sharedFolderRule,
   ...upgradeRules,
 ];
 

@@ -8,6 +8,7 @@ import type { FixTask } from '../patch/written-fix.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import { declaredServer } from '../source/parts/declared-servers.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
+import { hiddenVariableNotes } from '../source/server/hidden-variables.ts';
 import type { Source } from '../source/source.ts';
 import { clientRules, lintRules, serverRules } from './catalogue.ts';
 import { clientProblems } from './clients.ts';
@@ -137,6 +138,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     const finding = { id, ...problem, fix: { ...fix, snippet, place }, confirm };
     (isIgnored ? suppressed : findings).push(finding);
   }
+  const notes = [...new Set(subjects.flatMap(hiddenVariableNotes))];
   return {
     servers: subjects.map(({ workload, container, kind, settings }) => ({
       workload: `${workload.kind} ${workload.metadata.name}`,
@@ -146,6 +148,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     })),
     findings: findings.sort(errorsFirst),
     suppressed: suppressed.sort(errorsFirst),
+    ...(notes.length > 0 && { notes }),
   };
 }
 

@@ -155,6 +155,7 @@ export async function lintSource(
     ...selectionRemarks(remarks),
     ...unsupported,
     ...missingConfigMapNotes(plan, objects),
+    ...(result.notes ?? []),
   ];
   const whole: LintResult = {
     ...result,

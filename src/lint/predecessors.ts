@@ -5,8 +5,8 @@ import { claimTemplateNames, namedClaims } from '../kube/claims.ts';
 import { chartOriginOf, objectName } from '../kube/manifest-source.ts';
 import { containersIn } from '../kube/resolved/containers.ts';
 import { mountAt, mountsOf } from '../kube/resolved/mounts.ts';
-import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { declaredPodNames } from '../source/parts/declared-pods.ts';
 import { dataFolderOf } from '../source/server/server.ts';
 import type { LintedRelease, Predecessors } from './rule.ts';
 import { claimMounts } from './rules/claims.ts';
@@ -79,20 +79,10 @@ export function namespaceMatcher(
   };
 }
 
-/** The most that a cluster is meant to have; `replicas` may be any number in a manifest. */
-const maxPods = 1000;
-
-export function podNames(workload: KubeObject, atLeast = 0): readonly string[] {
-  const { replicas, ordinals } = asMap(workload.spec);
-  const start = Number(asMap(ordinals).start ?? 0);
-  const length = Math.min(Math.max(Number(replicas ?? 1), atLeast), maxPods);
-  return Array.from({ length }, (_, at) => `${workload.metadata.name}-${start + at}`);
-}
-
 /** The claims behind a volume. A template has one for each pod, and keeps the first at 0 replicas. */
 export function claimsOf(workload: KubeObject, volume: unknown): readonly string[] {
   if (claimTemplateNames(workload).includes(String(volume)))
-    return podNames(workload, 1).map((pod) => `${volume}-${pod}`);
+    return declaredPodNames(workload, 1).map((pod) => `${volume}-${pod}`);
   const name = namedClaims(workload).get(String(volume));
   return name === undefined ? [] : [name];
 }

@@ -31,7 +31,7 @@ export interface LintResult {
   readonly findings: readonly LintFinding[];
   /** The findings that an annotation suppresses. */
   readonly suppressed: readonly LintFinding[];
-  /** What `--only-redis` left out, and the servers that are not supported; one line each. */
+  /** What `--only-redis` left out, unsupported servers and hidden variables; one line each. */
   readonly notes?: readonly string[];
   /** No source was named, so the default shipped manifests were read. */
   readonly isDefaultSource?: true;

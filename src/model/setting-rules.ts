@@ -20,6 +20,7 @@ export const unseenRuleIds = [
   'entrypoint-skips-chown',
   'image-withdrawn',
   'proxy-cuts-idle',
+  'servers-share-folder',
 ] as const;
 
 export type RunRuleId = SettingRuleId | (typeof unseenRuleIds)[number];

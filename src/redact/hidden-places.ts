@@ -1,13 +1,13 @@
 /** Finds the values in manifests that are not shown to be harmless. Pure. */
 
 import { imagesOf } from '../kube/pod-template.ts';
-import type { Origin } from '../kube/resolved/pod.ts';
+import type { Origin } from '../kube/resolved/origin.ts';
 import { asList, asMap, isMap, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { hideUrlSecrets, redactionMark } from '../model/text/hidden-values.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import { routingOf } from '../source/routes/routing.ts';
-import { redisWord, textsIn } from '../source/select/source-index.ts';
+import { redisWord, textsIn } from '../source/select/object-facts.ts';
 import { isToolObject, type RedisParts, redisPartsOf } from './redis-parts.ts';
 import { isSecretName, type Known, shownArgument, shownFile, shownValue } from './shown-values.ts';
 import { vocabularyOf } from './words.ts';

@@ -1,15 +1,15 @@
 /** Which containers and files are Redis's own or the tool's. All others count as an app's. */
 
-import { type Container, containersIn } from '../kube/resolved/pod.ts';
-import { asList, asMap, type JsonMap, valueAt } from '../model/json-value.ts';
+import { type Container, containersOf } from '../kube/resolved/pod.ts';
+import { asMap, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { declaredServer } from '../source/parts/declared-servers.ts';
 import { markedPart } from '../source/parts/redis-service.ts';
 import { isProxyProgram } from '../source/routes/proxy-program.ts';
-import { isBatch, textsIn } from '../source/select/source-index.ts';
+import { isBatch } from '../source/select/object-facts.ts';
 import { administration, clientProgram } from '../source/select/supporting-workloads.ts';
 import { isCommonDirective } from '../source/server/directive-names.ts';
-import { lookupIn, type Server, serversOf } from '../source/server/server.ts';
+import { type Server, serversOf } from '../source/server/server.ts';
 import { commandOf, isSentinelConfig, namedFiles } from '../source/server/texts.ts';
 
 export interface RedisParts {
@@ -35,12 +35,11 @@ export function redisPartsOf(objects: readonly KubeObject[]): RedisParts {
     .map((workload) => [workload, declaredServer(objects, workload, true)?.name ?? ''] as const);
   const servers = serversOf(objects, new Map(selected));
   const serversByWorkload = Map.groupBy(servers, ({ workload }) => workload);
-  const lookup = lookupIn(objects);
   const containers = new Set<JsonMap>();
   const [ofRedis, ofApps] = [emptyUses(), emptyUses()];
   const named = new Set<string>();
   for (const workload of objects) {
-    const pod = containersIn(workload, lookup(workload));
+    const pod = containersOf(objects, workload);
     for (const container of pod) {
       const isOwn = servesRedis(container, serversByWorkload.get(workload) ?? []);
       addUses(isOwn ? ofRedis : ofApps, container);
@@ -50,7 +49,7 @@ export function redisPartsOf(objects: readonly KubeObject[]): RedisParts {
     }
   }
   const readsVariable = ({ variables }: Uses, configMap: KubeObject, key: string): boolean =>
-    variables.has(idOf(configMap, key)) || variables.has(idOf(configMap, anyKey));
+    variables.has(idOf(configMap, key));
   return {
     servers,
     containers,
@@ -78,7 +77,7 @@ function servesRedis(container: Container, inPod: readonly Server[]): boolean {
   const script = [commandOf(container), ...files.map(({ text }) => text)].join('\n');
   const manages = clientProgram.test(script) && administration.test(script);
   if (inPod.length === 0) return manages && isBatch(container.origin.object);
-  const writesConfig = container.isInit && /\.conf\b/.test(script);
+  const writesConfig = container.role !== 'main' && /\.conf\b/.test(script);
   const followsRole = clientProgram.test(script) && /\b(role|replication)\b/i.test(script);
   return manages || writesConfig || followsRole;
 }
@@ -93,8 +92,6 @@ interface Uses {
   readonly variables: Set<string>;
 }
 
-const anyKey = '*';
-
 function emptyUses(): Uses {
   return { files: new Set(), variables: new Set() };
 }
@@ -106,11 +103,6 @@ function idOf({ metadata }: KubeObject, key: string): string {
 
 function addUses({ files, variables }: Uses, container: Container): void {
   for (const { origin, key } of container.files.values()) files.add(idOf(origin.object, key));
-  for (const source of asList(container.spec.envFrom))
-    for (const name of textsIn(valueAt(source, ['configMapRef', 'name'])))
-      variables.add(`${name}/${anyKey}`);
-  for (const entry of asList(container.spec.env)) {
-    const { name, key } = asMap(valueAt(entry, ['valueFrom', 'configMapKeyRef']));
-    if (name !== undefined) variables.add(`${name}/${key}`);
-  }
+  for (const { from } of container.variables.values())
+    if (from?.kind === 'ConfigMap') variables.add(`${from.name}/${from.key}`);
 }

@@ -1,13 +1,15 @@
-import { hasBundledModules } from '../../expectations/image-modules.ts';
+import { hasBundledModules, modulesFolder } from '../../expectations/image-modules.ts';
 import { keepsRunning } from '../../kube/resolved/containers.ts';
-import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
 import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
+import { secondStart } from '../../source/server/second-start.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { tracedVariable } from '../../source/server/trace.ts';
+import { hasRelease } from '../../source/server/version.ts';
 import { asksForReload } from '../../source/upgrade/reloader.ts';
 import { isDefault, type LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
@@ -53,23 +55,18 @@ function getsModules({ container, launch, start }: Subject): boolean {
   return isDirect || text.includes('docker-entrypoint.sh');
 }
 
-/** Whether a restarted container finds the file as the server left it. */
-function keepsChanges({ container, start, launch }: Subject, file: string): boolean {
-  const mount = mountAt(container, file);
-  if (!mount || mount.readOnly) return false;
-  // Init containers do not run again when a container restarts, so only its own script counts.
-  const mayEdit = start.steps
-    .slice(1)
-    .some(
-      (step) =>
-        step !== launch &&
-        (step.text.includes('loadmodule') ||
-          (!step.isConditional &&
-            (step.program === 'cp' || [step.output, ...step.words].includes(file)) &&
-            !['[', '[[', 'test'].includes(step.program))),
+/** Whether CONFIG REWRITE saves the modules that the server got as arguments. */
+function savesModules(server: Subject): boolean {
+  const { settings, sentinels, inPod, container } = server;
+  // A source-aware rewrite leaves out what came from the command line.
+  const mayNotSave =
+    tracedVariable(container, 'ENABLE_SOURCE_AWARE_CONFIG_REWRITE') !== undefined ||
+    !isDefault(server, 'config-rewrite-source-aware') ||
+    settings.directives.some(
+      ({ name, words }) => name === 'rename-command' && words[0]?.toLowerCase() === 'config',
     );
-  const isWritable = mount.source === 'emptyDir' || isPersistent(container, file);
-  return isWritable && start.isComplete && !mayEdit;
+  const rewrites = sentinels.length > 0 || rewritesConfig.test(inPod.text);
+  return rewrites && !mayNotSave && hasRelease(server, [7, 0]);
 }
 
 export const changedFileRules: readonly LintRule[] = [
@@ -112,28 +109,41 @@ export const changedFileRules: readonly LintRule[] = [
     id: 'modules-loaded-twice',
     severity: 'warning',
     description:
-      'the entry point of redis:8 loads modules that CONFIG REWRITE has also saved in redis.conf',
+      'a restarted server gets a module both from its kept redis.conf and from its start',
     fix: {
-      summary: "Remove the image's modules from the file before each start",
+      summary: 'Remove the modules from the file before each start',
       remedy: remedies.dropSavedModules,
     },
     confirm: '--provider kind --fault container-restart --failovers 3',
     of: 'data',
     check(server) {
-      const { settings, launch, sentinels, inPod, container } = server;
-      if (!launch || !settings.file || !getsModules(server)) return null;
-      if (sentinels.length === 0 && !rewritesConfig.test(inPod.text)) return null;
-      // A source-aware rewrite leaves out what came from the command line.
-      const mayNotSave =
-        tracedVariable(container, 'ENABLE_SOURCE_AWARE_CONFIG_REWRITE') !== undefined ||
-        !isDefault(server, 'config-rewrite-source-aware') ||
-        settings.directives.some(
-          ({ name, words }) => name === 'rename-command' && words[0]?.toLowerCase() === 'config',
-        );
-      if (mayNotSave || !keepsChanges(server, settings.file)) return null;
+      const { settings, launch, sentinels } = server;
+      if (!launch || !settings.file) return null;
+      const flags = launch.words.filter((_, at) => launch.words[at - 1] === '--loadmodule');
+      const isSaved = (flags.length > 0 || getsModules(server)) && savesModules(server);
+      const written = settings.directives.find(({ name }) => name === 'loadmodule');
+      if (!isSaved && !written) return null;
+      const second = secondStart(server, settings.file, 'container');
+      if (second.file !== 'kept') return null;
+      // The remedy removes only the image's modules.
+      const ownFix = { remedy: null, snippet: null };
+      if (!isSaved) {
+        if (!second.appended.some((line) => /^\s*loadmodule\s/i.test(line))) return null;
+        return {
+          origin: written?.origin ?? launch.origin,
+          message:
+            "each start appends loadmodule to a file that outlives the container: at the container's next start the module is loaded twice, and the server aborts",
+          ...ownFix,
+        };
+      }
+      const [saved, again] =
+        flags.length > 0
+          ? ['the modules of --loadmodule', 'that flag']
+          : ["the image's modules", 'the entry point'];
       return {
         origin: launch.origin,
-        message: `CONFIG REWRITE${sentinels.length > 0 ? ', which Sentinel sends in a failover,' : ''} saves the image's modules in the configuration file: at the container's next start the entry point loads them again, and the server aborts`,
+        message: `CONFIG REWRITE${sentinels.length > 0 ? ', which Sentinel sends in a failover,' : ''} saves ${saved} in the configuration file: at the container's next start ${again} loads them again, and the server aborts`,
+        ...(flags.some((path) => !path.startsWith(modulesFolder)) && ownFix),
       };
     },
   },

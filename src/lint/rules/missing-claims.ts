@@ -1,19 +1,19 @@
 /** Finds the claims that a release mounts and production will not have. A run's stand-in hides that. */
 
-import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
+import { namedClaims } from '../../kube/claims.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { createdClaims } from '../../source/parts/declared-pods.ts';
 import { allObjects } from '../../source/select/left-out.ts';
-import { claimsOf, mountedClaims, namespaceMatcher } from '../predecessors.ts';
+import { mountedClaims, namespaceMatcher } from '../predecessors.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
 
+/** A StatefulSet keeps its first pod's claims at 0 replicas. */
 function creates(object: KubeObject, claim: string): boolean {
-  return object.kind === 'PersistentVolumeClaim'
-    ? object.metadata.name === claim
-    : claimTemplateNames(object).some((name) => claimsOf(object, name).includes(claim));
+  return createdClaims(object, 1).includes(claim);
 }
 
 /** The tools that are told to leave an object when a release no longer has it. Each reads only its own mark. */

@@ -1,8 +1,8 @@
-import { isPersistent } from '../../kube/resolved/mounts.ts';
 import { valueAt } from '../../model/json-value.ts';
 import { majorityOf, writeFenceCost } from '../../model/server-facts.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { asksPeers, needsEverySentinel, writeFenceOffBy } from '../../source/server/mistakes.ts';
+import { secondStart } from '../../source/server/second-start.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
 import type { Subject } from '../subject.ts';
@@ -85,12 +85,12 @@ export const sentinelRules: readonly LintRule[] = [
       const moves =
         announced.state === 'default' || (announced.state === 'set' && announced.isPodAddress);
       if (!moves || !isDefault(server, 'sentinel myid') || container.pod.hostNetwork) return null;
-      if (!settings.file?.startsWith('/') || isPersistent(container, settings.file)) return null;
-      if (namespace.mentions(resets)) return null;
+      if (!settings.file?.startsWith('/') || namespace.mentions(resets)) return null;
+      const second = secondStart(server, settings.file, 'pod');
+      if (second.file !== 'replaced') return null;
       return {
         origin: originOf(server, 'sentinel monitor'),
-        message:
-          'each restart leaves a stale entry in the other Sentinels, and those count towards the majority of later elections',
+        message: `${second.by ? 'the start replaces the file that has the id, so ' : ''}each restart leaves a stale entry in the other Sentinels, and those count towards the majority of later elections`,
         ...(!whenBesideServer.isError(server) && { confirm: '--fault sentinel-delete' }),
       };
     },
@@ -128,11 +128,12 @@ export const sentinelRules: readonly LintRule[] = [
     confirm: '--fault master-delete --hold none',
     of: 'data',
     check(server) {
-      const { sentinels, beforeStart, settings, container, launch } = server;
+      const { sentinels, beforeStart, settings, launch } = server;
       if (sentinels.length === 0 || settings.isOpaque || !beforeStart.isComplete || !launch)
         return null;
       // A configuration on a claim keeps the role, because Sentinel has it rewritten.
-      if (settings.file !== null && isPersistent(container, settings.file)) return null;
+      if (settings.file !== null && secondStart(server, settings.file, 'pod').file !== 'replaced')
+        return null;
       if (asksPeers(server) || server.setting('replicaof').state === 'set') return null;
       return {
         origin: launch.origin,

@@ -5,12 +5,13 @@ import { below } from '../../kube/resolved/origin.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { cliFor, inNamedContainer, loginNote, quoted } from '../../remedy/forms.ts';
+import { declaredPodNames } from '../../source/parts/declared-pods.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
 import { savesOnRequest } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
 import { imageVersionOf, refusesDataOf, takesSnapshots } from '../../source/server/version.ts';
 import { serverFacts } from '../../source/server-facts.ts';
-import { dataClaims, folderInClaim, isRenamed, podNames, sharedClaim } from '../predecessors.ts';
+import { dataClaims, folderInClaim, isRenamed, sharedClaim } from '../predecessors.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, isReplicated, type Subject } from '../subject.ts';
@@ -165,8 +166,8 @@ export const upgradeRules: readonly LintRule[] = [
     check(server, previous) {
       if (!previous?.isCluster || server.workload.kind !== 'StatefulSet') return null;
       if (isRenamed(server, previous)) return null;
-      const kept = new Set(podNames(server.workload));
-      const removed = podNames(previous.workload).filter((pod) => !kept.has(pod));
+      const kept = new Set(declaredPodNames(server.workload));
+      const removed = declaredPodNames(previous.workload).filter((pod) => !kept.has(pod));
       const isHandled = [server, previous].some(({ namespace }) => namespace.mentions(movesSlots));
       if (removed.length === 0 || isHandled) return null;
       return {

@@ -1,6 +1,6 @@
 /** Makes an edit in the text that holds the field: a resource, a patch or a generator's source. */
 import { isDeepStrictEqual } from 'node:util';
-import { below } from '../../kube/resolved/pod.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { asMap, asText, fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type Holder, mergeKeys } from '../../source/render/kustomize-origin.ts';

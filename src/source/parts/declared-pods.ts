@@ -1,4 +1,5 @@
 /** The servers' pods, where the manifests decide them. */
+import { claimTemplateNames } from '../../kube/claims.ts';
 import { objectName, positionOf } from '../../kube/manifest-source.ts';
 import { UsageError } from '../../model/errors.ts';
 import { valueAt } from '../../model/json-value.ts';
@@ -21,12 +22,16 @@ function replicasOf({ spec }: KubeObject): number {
   return Number(valueAt(spec, ['replicas']) ?? 1);
 }
 
+/** The most that a cluster is meant to have; `replicas` may be any number in a manifest. */
+const maxPods = 1000;
+
 /** The names that a workload's pods will have. A Deployment's are random, so it has none. */
-export function declaredPodNames(workload: KubeObject): readonly string[] {
+export function declaredPodNames(workload: KubeObject, atLeast = 0): readonly string[] {
   const { kind, metadata, spec } = workload;
   if (kind !== 'StatefulSet') return kind === 'Pod' ? [metadata.name] : [];
   const start = Number(valueAt(spec, ['ordinals', 'start']) ?? 0);
-  return Array.from({ length: replicasOf(workload) }, (_, at) => `${metadata.name}-${start + at}`);
+  const length = Math.min(Math.max(replicasOf(workload), atLeast), maxPods);
+  return Array.from({ length }, (_, at) => `${metadata.name}-${start + at}`);
 }
 
 /** @throws UsageError when every server is scaled to zero */
@@ -40,5 +45,13 @@ export function requireServerPods(
   throw new UsageError(
     `there is no Redis pod: ${objectName(first)} asks for none (replicas: 0); set replicas to the number to test`,
     { kind: 'no-server-pods', ...(position && { position }) },
+  );
+}
+
+/** The claims that an object declares. A template has one for each pod. */
+export function createdClaims(object: KubeObject, minPods = 0): readonly string[] {
+  if (object.kind === 'PersistentVolumeClaim') return [object.metadata.name];
+  return claimTemplateNames(object).flatMap((template) =>
+    declaredPodNames(object, minPods).map((pod) => `${template}-${pod}`),
   );
 }

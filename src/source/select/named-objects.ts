@@ -2,6 +2,7 @@
 
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
+import { classesFor, volumesFor } from '../../kube/resolved/volumes.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, isMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -92,35 +93,13 @@ function ofWorkload(index: SourceIndex, workload: KubeObject): readonly KubeObje
 
 /** The class of a claim, and the volumes that it may be bound to. */
 function ofClaim(index: SourceIndex, near: KubeObject, claim: JsonMap): readonly KubeObject[] {
-  const { storageClassName, volumeName, volumeAttributesClassName, dataSource } = asMap(claim.spec);
-  const wanted = storageClassName ?? annotationOf(claim, 'volume.beta.kubernetes.io/storage-class');
-  const classes = index
-    .ofKind(near, 'StorageClass')
-    .filter((one) =>
-      wanted === undefined
-        ? String(annotationOf(one, 'storageclass.kubernetes.io/is-default-class')) === 'true'
-        : one.metadata.name === wanted,
-    );
-  const classNames = [wanted ?? '', ...classes.map(({ metadata }) => metadata.name)];
-  const taken = index
-    .ofKind(near, 'PersistentVolumeClaim')
-    .map(({ spec }) => asMap(spec).volumeName);
-  const volumes = index.ofKind(near, 'PersistentVolume').filter(({ metadata, spec }) => {
-    const { claimRef, storageClassName: own = '' } = asMap(spec);
-    if (volumeName !== undefined) return metadata.name === volumeName;
-    if (claimRef !== undefined) return asMap(claimRef).name === asMap(claim.metadata).name;
-    return classNames.includes(String(own)) && !taken.includes(metadata.name);
-  });
+  const { volumeAttributesClassName, dataSource } = asMap(claim.spec);
   return [
-    ...classes,
-    ...volumes,
+    ...classesFor(index, near, claim),
+    ...volumesFor(index, near, claim),
     ...index.named(near, 'VolumeAttributesClass', volumeAttributesClassName),
     ...index.named(near, String(asMap(dataSource).kind), asMap(dataSource).name),
   ];
-}
-
-function annotationOf(object: JsonMap, name: string): unknown {
-  return valueAt(object, ['metadata', 'annotations', name]);
 }
 
 function ofOtherKinds(index: SourceIndex, object: KubeObject): readonly KubeObject[] {

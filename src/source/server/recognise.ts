@@ -74,7 +74,7 @@ export function recognise(starts: readonly Start[], servicePorts: readonly numbe
 }
 
 /** What the image runs in place of a missing command, before the arguments. */
-function entrypointOf({ spec }: Container, isPlain: boolean): readonly string[] {
+export function entrypointOf({ spec }: Container, isPlain: boolean): readonly string[] {
   if (asList(spec.command).length > 0) return [];
   if (!isPlain && !plainImage.test(String(spec.image))) return ['/entrypoint-of-the-image'];
   const [first] = asList(spec.args).map(String);

@@ -58,7 +58,7 @@ export interface SettingSources {
 }
 
 const maxFiles = 32;
-const copiers = ['cp', 'mv', 'install', 'ln'];
+export const copiers = ['cp', 'mv', 'install', 'ln'];
 const filters = ['cat', 'sed', 'awk', 'envsubst', 'grep'];
 /** Programs that add no setting to a file without naming the setting. */
 const harmless = [
@@ -300,7 +300,7 @@ export function wordsOf(line: string): string[] {
 }
 
 /** The files that `cp` with these operands copies to `path`. */
-function copiedTo(path: string, operands: readonly string[]): readonly string[] {
+export function copiedTo(path: string, operands: readonly string[]): readonly string[] {
   const target = operands.at(-1)?.replace(/\/$/, '');
   const sources = operands.slice(0, -1);
   if (target === path) return sources.slice(-1);

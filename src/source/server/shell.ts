@@ -33,6 +33,8 @@ export interface ShellCommand {
   readonly within: string | null;
   /** The file to which the command, or its group, redirects output. */
   readonly output: string | null;
+  /** Whether that redirection is `>>`. */
+  readonly appends: boolean;
   /** The command's here-document, which starts on the next line. */
   readonly input: string | null;
 }
@@ -109,6 +111,7 @@ export function parseShell(script: string): readonly ShellCommand[] {
       end: ';',
       within,
       output: null,
+      appends: false,
       input: null,
     };
   };
@@ -188,11 +191,13 @@ export function parseShell(script: string): readonly ShellCommand[] {
       const target = word();
       const isOutput = (arrow === '>' || arrow === '>>') && stream !== '2';
       if (closed) {
-        if (isOutput) for (const inner of commands.slice(closed.first)) inner.output ??= target;
+        const inner = isOutput ? commands.slice(closed.first) : [];
+        for (const command of inner.filter(({ output }) => output === null))
+          Object.assign(command, { output: target, appends: arrow === '>>' });
         continue;
       }
       current ??= begin(offset);
-      if (isOutput) current.output = target;
+      if (isOutput) Object.assign(current, { output: target, appends: arrow === '>>' });
       if (arrow === '>&' && stream !== '2') current.output = '/dev/stderr';
       if (arrow === '<') current.words = [...current.words, target];
       if (arrow === '<<' || arrow === '<<-') {

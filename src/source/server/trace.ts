@@ -48,7 +48,7 @@ export interface Trace {
   readonly isComplete: boolean;
 }
 
-const shells = /^(ba|da|a|z|k)?sh$/;
+export const shells = /^(ba|da|a|z|k)?sh$/;
 const wrappers = /^(exec|env|nohup|tini|dumb-init|gosu|su-exec|setpriv|docker-entrypoint\.sh)$/;
 export const serverProgram = /^(redis|valkey|keydb)-(server|sentinel)$|^redis-stack-server$/;
 const systemFolder = /^(\/usr(\/local)?)?\/s?bin\/[^/.]+$/;
@@ -253,6 +253,7 @@ function trace(
           isDecided: results.get(index) !== null,
           isAlwaysCalled: within !== null && !isGuarded && alwaysCalled.has(within),
           output: command.output === null ? caller.output : expand(command.output),
+          appends: command.output === null ? caller.appends : command.appends,
           input: command.input === null ? null : expand(command.input),
           origin: linesBelow(origin, command.line),
           isChild: !mayReplace,
@@ -267,7 +268,14 @@ function trace(
   const [origin = container.origin] = origins;
   // A script after `-c` is followed, and its comments are no part of the text.
   const text = argv.filter((word) => !word.includes('\n')).join(' ');
-  const fixed = { end: ';', isConditional: false, within: null, output: null, input: null };
+  const fixed = {
+    end: ';',
+    isConditional: false,
+    within: null,
+    output: null,
+    appends: false,
+    input: null,
+  };
   run(
     {
       ...fixed,

@@ -1,9 +1,10 @@
 /** Stand-ins for claims that only production has, such as one that an earlier release left. */
-import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
+
+import { namedClaims } from '../../kube/claims.ts';
 import { withSourceOf } from '../../kube/manifest-source.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { StandIn } from '../../model/report.ts';
-import { declaredPodNames } from '../parts/declared-pods.ts';
+import { createdClaims } from '../parts/declared-pods.ts';
 
 const kind = 'PersistentVolumeClaim';
 const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
@@ -20,8 +21,8 @@ export function withClaimStandIns(
   const hadStandIn = (name: string): boolean =>
     previous.some((one) => one.kind === 'claim' && one.name === name);
   const created = [
-    ...objects.flatMap(createdClaims),
-    ...others.flatMap(createdClaims).filter((name) => !hadStandIn(name)),
+    ...objects.flatMap((object) => createdClaims(object)),
+    ...others.flatMap((object) => createdClaims(object)).filter((name) => !hadStandIn(name)),
   ];
   const mounted = new Set(objects.flatMap((one) => [...namedClaims(one).values()]));
   const missing = [...mounted].filter((name) => !created.includes(name));
@@ -39,11 +40,4 @@ export function withClaimStandIns(
       text: `${kind} ${name} starts as an empty volume, because no file declares it`,
     })),
   };
-}
-
-function createdClaims(object: KubeObject): readonly string[] {
-  if (object.kind === kind) return [object.metadata.name];
-  return claimTemplateNames(object).flatMap((template) =>
-    declaredPodNames(object).map((pod) => `${template}-${pod}`),
-  );
 }

@@ -114,7 +114,7 @@ function containerText(container: Container): string {
 const passwordPlace =
   /(?:\b(?:requirepass|masterauth|primaryauth|sentinel-pass|auth-pass[ \t]+\S+)|-cli\b[^\n|;&]{0,200}?[ \t](?:-a|--pass))[ \t=]+\\?["']?\$[({]?(\w+)/g;
 
-function passwordVariables(text: string): readonly string[] {
+export function passwordVariables(text: string): readonly string[] {
   return [...text.matchAll(passwordPlace)].map(([, name = '']) => name);
 }
 
