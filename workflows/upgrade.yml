@@ -26,6 +26,8 @@ jobs:
       - name: Check out the first parent of the merge commit
         env:
           HEAD_SHA: ${{ github.event.pull_request.head.sha }}
+          # LFS files stay pointers, as in the checkout above: Git has no token to download them.
+          GIT_LFS_SKIP_SMUDGE: '1'
         run: |
           if ! git rev-parse -q --verify HEAD^2 || [ "$(git rev-parse HEAD)" = "$HEAD_SHA" ]; then
             echo "::error::HEAD must be the pull request merged into its base, with fetch-depth 2. For act, run: git switch --detach BASE && git merge --no-ff BRANCH"

@@ -79,6 +79,7 @@ function fetchSubmodules(steps: YAMLSeq): void {
     String(parent.get('run')).replace(/git worktree .*/, () => printParent),
   );
   parent.set('id', 'parent');
+  parent.deleteIn(['env', 'GIT_LFS_SKIP_SMUDGE']);
   base.delete('if');
   base.setIn(
     ['with', 'ref'],

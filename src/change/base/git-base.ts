@@ -10,6 +10,7 @@ import { findOnPath } from '../../platform/find-on-path.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
 import { type ProcessResult, runOrThrow, runProcess } from '../../platform/process.ts';
 import { shellWord } from '../../report/replay.ts';
+import { fillLfsFiles } from './lfs-files.ts';
 
 export interface GitBase extends AsyncDisposable {
   /** The counterpart of the working folder. */
@@ -164,6 +165,12 @@ async function writeTree(checkout: Checkout, commit: string, target: string): Pr
     [...(await fileSettings(checkout)), 'read-tree', '--reset', '-u', commit],
     options,
   );
+  const lfsStore = resolve(await gitPath(checkout, 'objects'), '../lfs/objects');
+  if (existsSync(lfsStore)) {
+    const listed = await runOrThrow('git', ['ls-files', '-z', ':(top,attr:filter=lfs)'], options);
+    const paths = listed.stdout.toString().split('\0').filter(Boolean);
+    await fillLfsFiles(paths, { base: target, head: checkout.root, store: lfsStore });
+  }
   // Readers find the root by `.git`, and the remotes in it. Those may hold a token, so they are not copied.
   await mkdir(join(target, '.git'));
   await symlink(await gitPath(checkout, 'config'), join(target, '.git/config'));

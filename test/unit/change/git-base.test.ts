@@ -6,6 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { parse } from 'yaml';
 import { resolveBaseDependencies } from '../../../src/change/base/base-dependencies.ts';
 import { openGitBase } from '../../../src/change/base/git-base.ts';
 import { describeError, UsageError } from '../../../src/model/errors.ts';
@@ -121,6 +122,20 @@ describe('the files', () => {
     expect(state()).toBe(before);
   });
 
+  test("in Git LFS have the clone's content, unless the head has a pointer too", async () => {
+    const [kept, missing] = ['ab'.repeat(32), 'cd'.repeat(32)];
+    const pointer = (id: string): string =>
+      `version https://git-lfs.github.com/spec/v1\noid sha256:${id}\nsize 8`;
+    sh(`put .gitattributes '*.bin filter=lfs'; put .git/lfs/objects/ab/ab/${kept} content
+      put app/a.bin '${pointer(kept)}'; cp app/a.bin app/skipped.bin; put app/b.bin '${pointer(missing)}'
+      chmod +x app/a.bin; save; put app/a.bin content; put app/b.bin other
+      git config --global filter.lfs.smudge false; git config --global filter.lfs.required true`);
+    enter('repo/app');
+    expect(await inBase('HEAD', 'test -x a.bin; cat a.bin skipped.bin b.bin')).toBe(
+      ['content', pointer(kept), pointer(missing)].join('\n'),
+    );
+  });
+
   test('are complete in a hook of a sparse, linked worktree', async () => {
     sh('git worktree add ../linked; cd ../linked; git sparse-checkout set other; mkdir other');
     enter('linked/other');
@@ -193,6 +208,30 @@ describe('a refusal', () => {
   });
 });
 
+describe('the recipe for GitLab', () => {
+  const page = join(import.meta.dirname, '../../../docs/reference/required-check.md');
+  const recipe = /^```yaml\n(redis-chaos:.*?)^```/ms.exec(readFileSync(page, 'utf8'))?.[1] ?? '';
+  const merge = (branch: string): string =>
+    `target=$(git rev-parse HEAD); git merge -q --no-ff -X theirs -m merge ${branch}`;
+
+  test.each([
+    ['a merge request pipeline', 'target=', 'base'],
+    ['a merged-results pipeline', `git checkout -q --detach main; ${merge('topic')}`, 'later'],
+    [
+      'a merge train',
+      `git checkout -qb ahead main; put app/file ahead; save
+      git checkout -q --detach main; ${merge('ahead')}; ${merge('topic')}`,
+      'ahead',
+    ],
+  ])('takes the commit on which %s builds', async (_, pipeline, content) => {
+    const [script] = parse(recipe)['redis-chaos'].script;
+    const ref = sh(`{ ${pipeline}; } >&2
+      CI_MERGE_REQUEST_TARGET_BRANCH_SHA=$target CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git merge-base main topic)
+      ${script.replace(/^redis-k8s-chaos run \S+ --base/, 'echo')}`);
+    expect(await inBase(ref)).toBe(content);
+  });
+});
+
 describe('a submodule', () => {
   const both = 'cat lib/file lib/inner/file';
   const bump = '(cd ../lib; put file new; save); git -C lib pull; save';
@@ -224,7 +263,12 @@ describe('a submodule', () => {
     enter('clone');
     expect(await inBase('HEAD', 'ls -A lib')).toBe('');
     sh('git rm lib');
-    expect(await refusal(inBase('HEAD'))).toContain('lib is only in the base');
+    const message = await refusal(inBase('HEAD'));
+    expect(message).toContain('lib is only in the base');
+    const [, add, update] = /\((git .*), then (git .*) there\)/.exec(message) ?? [];
+    expect(sh(`${add} -q --detach ../base HEAD; cd ../base; ${update} >&2; ${both}`)).toBe(
+      'old\ninner',
+    );
   });
 });
 
