@@ -13,6 +13,8 @@
 # the cure: it rewrites that one address before the server starts. When all pods come back at once (a node
 # pool is replaced, the power fails) every stored address of a peer is stale as well, and nobody can tell
 # the new ones: their names can. introduce.sh asks each peer, by its name, to meet this pod at its new address.
+#
+# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.
 apiVersion: v1
 kind: ConfigMap
 metadata:

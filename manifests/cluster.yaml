@@ -10,6 +10,8 @@
 # A pod that comes back has a new address. Its peers learn that by themselves; the pod itself does not:
 # Redis keeps the own address it once wrote to nodes.conf and hands it to clients. update-node.sh is
 # the cure: it rewrites that one address before the server starts.
+#
+# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -3,6 +3,8 @@
 # images of Redis 6, 7, 8 and Valkey 8 and newer.
 #
 #   kubectl apply -f standalone.yaml
+#
+# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -20,7 +20,7 @@ jobs:
         include:
           - { name: redis-6, image: 'redis:6.2' }
           - { name: redis-7, image: 'redis:7.4' }
-          - { name: redis-8, image: 'redis:8.0' }
+          - { name: redis-8, image: 'redis:8' }
           - { name: valkey-8, image: 'valkey/valkey:8.1' }
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2

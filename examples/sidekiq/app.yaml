@@ -26,7 +26,7 @@ spec:
       # The worker exits if it finds no master when it starts.
       initContainers:
         - name: wait-for-redis
-          image: redis:8.0
+          image: redis:8
           command: [sh, -c, 'until redis-cli -h redis-2.redis info | grep -q link_status:up; do sleep 1; done']
       containers:
         - name: worker

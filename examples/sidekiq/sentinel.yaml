@@ -30,7 +30,7 @@ spec:
     spec:
       containers:
         - name: redis
-          image: redis:8.0
+          image: redis:8
           command: [sh, -c]
           args:
             - |
@@ -80,7 +80,7 @@ spec:
     spec:
       containers:
         - name: sentinel
-          image: redis:8.0
+          image: redis:8
           command: [sh, -c]
           args:
             - |

@@ -12,7 +12,7 @@ import { finding, readReport, redChecks } from '../../support/run-tool.ts';
 import { root, toolProgram } from '../../support/tool-program.ts';
 
 const example = readFileSync(join(root, 'examples/sentinel.yaml'), 'utf8').replaceAll(
-  'redis:8.0',
+  'redis:8',
   'redis:7.0',
 );
 const moreReplicas = changeOf('service-of-one-server.yaml', 'replicas: 1', 'replicas: 3');
