@@ -6,6 +6,7 @@ import type { LintResult } from '../lint/result.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { buildPatch, type Proposer } from '../patch/build.ts';
 import { nullIfRefused } from '../patch/draft-files.ts';
+import { randomIn } from '../patch/engine.ts';
 import { type Migration, type MigrationInput, migrationFor } from '../patch/migration/procedure.ts';
 import type { Comparison } from '../patch/migration/risks.ts';
 import { type ServerChange, serverChanges } from '../patch/migration/servers.ts';
@@ -37,6 +38,7 @@ export class Patching {
   /** What the draft renders. */
   source: Source;
   cure: PatchResult | null = null;
+  #random: ReadonlySet<string> = new Set();
   readonly #runs: RunFindings[] = [];
   readonly #say: (line: string) => void;
   readonly #input: FixInput;
@@ -86,6 +88,7 @@ export class Patching {
     this.diff = built.diff;
     this.source = built.source;
     this.cure = built.cure;
+    if (built.diff) this.#random = await randomIn(this.draft);
     return isChanged;
   }
 
@@ -116,7 +119,9 @@ export class Patching {
       servers: this.servers(source),
       comparisons: this.comparisons(source),
       mayLoseData: this.mayLoseData,
-      namespace: source.chart?.release.namespace,
+      before: this.#input.source.read,
+      after: source,
+      random: this.#random,
       redact: this.redact,
     });
   }

@@ -255,7 +255,7 @@ function firstFew(all: readonly string[]): string {
 
 const randomOfDrafts = new WeakMap<Draft, ReadonlySet<string>>();
 
-async function randomIn(draft: Draft): Promise<ReadonlySet<string>> {
+export async function randomIn(draft: Draft): Promise<ReadonlySet<string>> {
   const source = await rendered(draft);
   const random =
     randomOfDrafts.get(draft) ??

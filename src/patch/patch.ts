@@ -15,6 +15,7 @@ import type { Source, Where } from '../source/source.ts';
 import { answersCause, buildPatch, rulesBehind } from './build.ts';
 import { costsOf } from './costs.ts';
 import { openDraft } from './draft.ts';
+import { randomIn } from './engine.ts';
 import { migrationFor } from './migration/procedure.ts';
 import type { Comparison } from './migration/risks.ts';
 import { serverChanges } from './migration/servers.ts';
@@ -139,7 +140,9 @@ async function patchIn(
     observed: [],
     isRolloutTested: false,
     mayLoseData: plan.assert.loss === 'any',
-    namespace: original.chart?.release.namespace,
+    before: original,
+    after: made.source,
+    random: await randomIn(draft),
     redact,
   });
   const costs = costsOf(servers);

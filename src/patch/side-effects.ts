@@ -27,7 +27,7 @@ export function withoutHash(name: string): string {
   return name.replace(/-[24-9bcdfghkmt]{10}$/, '');
 }
 
-function idOf({ kind, metadata }: KubeObject): string {
+export function idOf({ kind, metadata }: KubeObject): string {
   return `${kind === 'Deployment' ? 'StatefulSet' : kind} ${withoutHash(metadata.name)}`;
 }
 

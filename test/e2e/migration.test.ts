@@ -1,6 +1,14 @@
-/** Follows migration.md as an owner would: each command as printed, in one Bash, with kubectl. */
+/** Follows migration.md as an owner would: each command as printed, in one Bash, with kubectl or Helm. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -24,7 +32,7 @@ let folder: string;
 let sites = 0;
 
 /** A namespace with the set-up, and a home whose kubeconfig points at it. */
-function deploy({ manifest, pod, cli = 'redis-cli', oldPassword = password }) {
+function deploy({ manifest, chart, pod, cli = 'redis-cli', oldPassword = password }) {
   const namespace = `migration-${++sites}`;
   const home = join(folder, namespace);
   mkdirSync(home);
@@ -40,11 +48,18 @@ function deploy({ manifest, pod, cli = 'redis-cli', oldPassword = password }) {
   kubectl(`config set-context --current --namespace ${namespace}`);
   kubectl(`create namespace ${namespace}`);
   onTestFinished(() => kubectl(`delete namespace ${namespace} --wait=false`));
-  kubectl('apply -f -', manifest);
+  const helm = (...words) => spawnSync('helm', words, { ...options, cwd: home });
+  if (chart) {
+    cpSync(join(import.meta.dirname, '../fixtures/migration', chart), join(home, 'old/store'), {
+      recursive: true,
+    });
+    expect(helm('install', 'store', 'old/store')).toMatchObject({ status: 0 });
+  } else kubectl('apply -f -', manifest);
   const site = {
     home,
     env,
     kubectl,
+    helm,
     password: oldPassword,
     ask(commands, target = pod ?? 'service/kv') {
       const script = `read -r REDISCLI_AUTH; export REDISCLI_AUTH; ${cli} -c`;
@@ -80,7 +95,20 @@ function dataRows({ isCluster, hasFunctions = true }) {
 }
 
 /** With `causes`, the patch is that of a failed run. */
-async function patchOf({ manifest, causes, only }, home) {
+async function patchOf({ manifest, chart, causes, only }, home) {
+  if (chart) {
+    const root = join(home, 'new');
+    cpSync(join(home, 'old'), root, { recursive: true });
+    execFileSync('git', ['init', '-q', root]);
+    const reportDir = join(home, 'report');
+    const { procedure, patch } = await fix({
+      chart: join(root, 'store'),
+      lintOnly: true,
+      reportDir,
+    });
+    execFileSync('git', ['-C', root, 'apply', patch.path]);
+    return { markdown: readFileSync(procedure.path, 'utf8') };
+  }
   if (causes) {
     const { patch, applied } = await patchedRepository(
       { 'redis.yaml': manifest },
@@ -145,10 +173,19 @@ async function prepare(setup) {
   const paste = openTerminal(site.env);
   const { oldPassword = password } = setup;
   /** @returns the steps that did not end with their line, each with its output */
-  const follow = async (steps, { goesOn = false } = {}) => {
+  const follow = async (steps, { goesOn = false, helmFlags = [] } = {}) => {
     const failed = [];
     for (const { title, commands, expected, isWayBack } of steps) {
-      if (title.startsWith('Apply')) {
+      if (setup.chart && /^(Apply|Run the skipped hooks)/.test(title)) {
+        const flags = [...helmFlags, ...(title.endsWith('without hooks') ? ['--no-hooks'] : [])];
+        const { status, stderr } = site.helm(
+          'upgrade',
+          'store',
+          isWayBack ? 'old/store' : 'new/store',
+          ...flags,
+        );
+        if (status !== 0) return [...failed, { title, output: [stderr] }];
+      } else if (title.startsWith('Apply')) {
         site.kubectl('apply -f -', isWayBack ? setup.manifest : patched);
         site.password = isWayBack ? oldPassword : password;
       }
@@ -204,6 +241,8 @@ const underShell = {
 };
 const onEmptyDir = (image, ...config) =>
   singleServer({ kind: 'StatefulSet', image, volume: 'emptyDir', config });
+const noPods =
+  'apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: none}\nspec: {hard: {pods: 0}}\n';
 const [restore, turnOnAof] = ['Restore the copy', 'Turn on appendonly in the running servers'];
 
 /** `protection` is the step without which the data is lost, and `guard` the first check to notice. */
@@ -269,6 +308,17 @@ const setups = [
     guard: 'Check that appendonly is still on',
   },
 ];
+
+const configInSecret = {
+  name: 'a server with its configuration in a Secret gets appendonly',
+  manifest: singleServer({
+    kind: 'StatefulSet',
+    volume: 'claim',
+    config: ['# appendonly yes', 'save ""'],
+  })
+    .replace(/kind: ConfigMap\n(.*?name: )kv\ndata:/s, 'kind: Secret\n$1conf\nstringData:')
+    .replace(/configMap:\s+name: kv/, 'secret: {secretName: conf}'),
+};
 
 describe.skipIf(lab.missing !== null)(
   `a printed migration${lab.missing ? `: ${lab.missing}` : ''}`,
@@ -360,6 +410,92 @@ describe.skipIf(lab.missing !== null)(
       },
     );
 
+    const upTo = (steps, start) => steps.findIndex(({ title }) => title.startsWith(start));
+    const titles = (failed) => failed.map(({ title }) => title);
+    const arrival = 'Check that the patch has arrived';
+
+    test(
+      'with Helm, runs a hook that needs Redis after the restore, in both directions',
+      nightly,
+      async () => {
+        const { site, forward, back, follow, read, data } = await prepare({
+          chart: 'hook',
+          pod: 'service/store-redis',
+        });
+        const applied = upTo(forward, 'Apply');
+        expect(await follow(forward.slice(0, applied))).toEqual([]);
+        const withHooks = await follow([{ title: 'Apply the change' }]);
+        expect(withHooks[0].output.join()).toContain('pre-upgrade hooks failed');
+
+        for (const steps of [forward.slice(applied), back]) {
+          const skipped = upTo(steps, 'Run the skipped hooks');
+          expect(await follow(steps.slice(0, skipped))).toEqual([]);
+          expect(titles(await follow(steps.slice(skipped + 1)))).toEqual([
+            'Check that the hooks have run',
+          ]);
+          expect(site.ask(['GET schema'])).toEqual([]);
+          expect(await follow(steps.slice(skipped))).toEqual([]);
+          expect([site.ask(['GET schema']), read()]).toEqual([['migrated'], data]);
+        }
+        site.kubectl('rollout restart deployment/store-redis');
+        site.kubectl('rollout status deployment/store-redis');
+        const [restarted] = await follow([back.at(-2)]);
+        expect(restarted.output).toContain('Redis has restarted');
+      },
+    );
+
+    test(
+      'with Helm, stops where --reuse-values has dropped the patch, and its advice works',
+      nightly,
+      async () => {
+        const { site, forward, back, follow, read, data } = await prepare({
+          chart: 'claim',
+          pod: 'store-redis-0',
+          cli: 'valkey-cli',
+        });
+        const [reusing, resetting] = ['--reuse-values', '--reset-then-reuse-values'].map(
+          (flag) => ({ helmFlags: [flag] }),
+        );
+        const [missed] = await follow(forward, reusing);
+        expect(missed).toEqual({
+          title: arrival,
+          output: expect.arrayContaining([
+            expect.stringMatching(/^differs: .*volumeClaimTemplates/),
+          ]),
+        });
+
+        expect(
+          await follow([back[0], ...forward.slice(upTo(forward, 'Apply'))], resetting),
+        ).toEqual([]);
+        site.kubectl('delete pod store-redis-0');
+        await expect.poll(read, slowly).toEqual(data);
+
+        expect(titles(await follow(back, reusing))).toEqual([
+          'Check that the old files have arrived',
+        ]);
+        expect(await follow(back, resetting)).toEqual([]);
+        expect(read()).toEqual(data);
+      },
+    );
+
+    for (const setup of [...setups, configInSecret]) {
+      test(`tells the live old files from the patched ones: ${setup.name}`, nightly, async () => {
+        const site = deploy({ manifest: `${noPods}---\n${setup.manifest}` });
+        const { markdown, patched } = await patchOf(setup, site.home);
+        const [define, ...steps] = printedSteps(markdown);
+        const [isPatched, isOld] = steps.filter(({ title }) => title.endsWith('arrived'));
+        const paste = openTerminal(site.env);
+        await paste(define.commands);
+        const differs = expect.stringMatching(/^differs: /);
+        expect(await paste(isOld.commands)).toEqual([isOld.expected]);
+        expect((await paste(isPatched.commands)).at(-1)).toEqual(differs);
+        site.kubectl('delete statefulset,deployment --all');
+        site.kubectl('apply -f -', patched);
+        expect(await paste(isPatched.commands)).toEqual([isPatched.expected]);
+        expect((await paste(isOld.commands)).at(-1)).toEqual(differs);
+      });
+    }
+
     test('only takes a copy of each pod where no procedure fits', nightly, async () => {
       const manifest = sentinels.manifest.replace(
         'podManagementPolicy',
@@ -369,7 +505,7 @@ describe.skipIf(lab.missing !== null)(
         ...sentinels,
         manifest,
       });
-      expect(await follow(forward)).toEqual([]);
+      expect(titles(await follow(forward))).toEqual([arrival]);
       expect([back, read()]).toEqual([undefined, data]);
       expect(copies().map((copy) => copy.includes('binary'))).toEqual([true, true, true]);
     });

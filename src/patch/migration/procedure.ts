@@ -1,15 +1,27 @@
 /** Chooses the one procedure for all risks of a patch. */
 import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
-import type { Redact } from '../../redact/redact.ts';
+import { type Redact, redactor } from '../../redact/redact.ts';
+import { secretsOf } from '../../redact/secrets.ts';
 import type { Hazard } from '../../remedy/remedy.ts';
 import { namedNamespace } from '../../remedy/workload.ts';
 import { likelyLines } from '../../source/server/likely.ts';
 import { hasDataVolume } from '../../source/server/persistence.ts';
+import type { Source } from '../../source/source.ts';
 import type { MadeChange } from '../ports.ts';
+import { checkArrival } from './arrival.ts';
+import { type Evidence, evidenceOf, type Quoting } from './evidence.ts';
+import {
+  type Hooks,
+  hooksOf,
+  planWithoutHooks,
+  runSkippedHooks,
+  unseenHooks,
+  withoutHooks,
+} from './hooks.ts';
 import { type Comparison, emptiedServers, getsNewPods, type Risk, risksOf } from './risks.ts';
 import type { ServerChange } from './servers.ts';
-import { accessLines } from './shell.ts';
+import { accessLines, kubeLines } from './shell.ts';
 import type { Step } from './steps.ts';
 import * as steps from './steps.ts';
 
@@ -34,8 +46,10 @@ export interface MigrationInput {
   readonly observed: readonly Risk[];
   readonly isRolloutTested: boolean;
   readonly mayLoseData: boolean;
-  /** The default for objects that name no namespace. */
-  readonly namespace: string | undefined;
+  readonly before: Source;
+  readonly after: Source;
+  /** The fields that differ at each rendering. */
+  readonly random: ReadonlySet<string>;
   readonly redact: Redact;
 }
 
@@ -44,6 +58,13 @@ interface Scope {
   readonly servers: readonly [ServerChange, ...ServerChange[]];
   readonly connect: readonly Step[];
   has(kind: Hazard['kind'], server?: ServerChange): boolean;
+}
+
+/** How the owner deploys either version of the files, and what shows that it has arrived. */
+interface Deployment {
+  readonly evidence: Readonly<Record<steps.Way, Evidence>>;
+  readonly hooks: Hooks;
+  readonly isChart: boolean;
 }
 
 type Procedure = Pick<Migration, 'summary' | 'steps' | 'wayBack'>;
@@ -66,8 +87,9 @@ export function migrationFor(input: MigrationInput): Migration | null {
     !server || workloads.length === 0 || workloads.includes(server.name);
   const has: Scope['has'] = (kind, server) =>
     risks.some((risk) => risk.kind === kind && concerns(risk, server));
+  const defaultNamespace = input.after.chart?.release.namespace;
   const namespaceOf = ({ before }: ServerChange): string | null =>
-    namedNamespace(before.facts.workload.namespace ?? input.namespace);
+    namedNamespace(before.facts.workload.namespace ?? defaultNamespace);
   const atRisk = data.filter((one) => !one.isAlone || risks.some((risk) => concerns(risk, one)));
   const groups = Map.groupBy(atRisk, (one) => [namespaceOf(one), ...accessLines(one)].join());
   const scopes = [...groups.values()].flatMap(([first, ...rest]): Scope[] => {
@@ -85,7 +107,8 @@ export function migrationFor(input: MigrationInput): Migration | null {
   const touchesFiles = atRisk.some(({ before: { facts } }) => facts.data?.mayBeRestored);
   const [only] =
     groups.size === 1 && !touchesFiles && !rollsSentinels && risks.every(isCovered) ? scopes : [];
-  const tested = only && (replaceServer(only) ?? rollInPlace(only));
+  const deployment = deploymentOf(input);
+  const tested = only && (replaceServer(only, deployment) ?? rollInPlace(only, deployment));
   const traps = risks.flatMap(({ kind, trap }) => [trap, tested ? undefined : generalTraps[kind]]);
   if (touchesFiles)
     traps.push('The start may put a snapshot into the data folder, in place of your data');
@@ -94,7 +117,37 @@ export function migrationFor(input: MigrationInput): Migration | null {
     reasons: [...new Set(risks.map(({ reason }) => input.redact(reason)))],
     traps: [...new Set(traps.filter((trap) => trap !== undefined))],
     isTested: Boolean(tested),
-    ...(tested ?? copyOnly(scopes, scopes.length === groups.size && groups.size > 0)),
+    ...(tested ??
+      copyOnly(
+        scopes,
+        scopes.length === groups.size && groups.size > 0,
+        deployment,
+        namedNamespace(defaultNamespace),
+      )),
+  };
+}
+
+function deploymentOf({ before, after, changes, random, redact }: MigrationInput): Deployment {
+  const { chart } = after;
+  // A chart may have drawn other passwords for the patched files.
+  const redactNew = redactor(secretsOf(after.objects, []));
+  const assumedNamespace = chart?.release.namespace ? undefined : chart?.templating?.namespace;
+  const quoting: Quoting = {
+    random,
+    directives: changes
+      .flatMap(({ correction }) => correction.goals ?? [])
+      .flatMap((goal) => (goal.kind === 'setting' ? `${goal.name} ${goal.value}` : [])),
+    isQuotable: (text) =>
+      redactNew(redact(text)) === text &&
+      !(assumedNamespace && text.includes(`.${assumedNamespace}`)),
+  };
+  return {
+    evidence: {
+      forward: evidenceOf(before.objects, after.objects, quoting),
+      back: evidenceOf(after.objects, before.objects, quoting),
+    },
+    hooks: hooksOf(after),
+    isChart: chart !== undefined,
   };
 }
 
@@ -123,7 +176,6 @@ function canBeAsked(server: ServerChange): boolean {
 
 function safeCopy(server: ServerChange): readonly Step[] {
   return [
-    steps.suspend,
     steps.stopWriters,
     steps.save,
     steps.copyOut(server.before),
@@ -133,7 +185,10 @@ function safeCopy(server: ServerChange): readonly Step[] {
 }
 
 /** The workload is deleted in every case, so that two servers never share the files. */
-function replaceServer({ servers, connect, has }: Scope): Procedure | null {
+function replaceServer(
+  { servers, connect, has }: Scope,
+  { evidence, hooks, isChart }: Deployment,
+): Procedure | null {
   const [server, another] = servers;
   const { before, after, isAlone } = server;
   const { kind, spec } = before.server.workload;
@@ -150,29 +205,40 @@ function replaceServer({ servers, connect, has }: Scope): Procedure | null {
     !hasDataVolume(before.server) ||
     (has('append-only') && renames(server, 'config'));
   const addsAof = has('append-only') && !restores;
+  const hasHooks = hooks.running.length > 0;
+  const deploy = (usual: Step, way: steps.Way): Step[] => {
+    const text = isChart ? `${usual.text} ${unseenHooks}` : usual.text;
+    const apply = hasHooks ? withoutHooks(usual) : { ...usual, text };
+    const retry = `Then delete the server again with the first step of the way back, and repeat from "${apply.title}".`;
+    return [
+      apply,
+      checkArrival(evidence[way], way, isChart, retry),
+      steps.awaitServer(way === 'back' ? before : after),
+    ];
+  };
+  const finish = [steps.compare, ...(hasHooks ? runSkippedHooks(hooks) : []), steps.resume];
+  const changed = evidence.forward.probes.map(({ object }) => object);
   return {
     summary: `Stop the writers, save and copy the data, ${addsAof ? 'turn on appendonly, ' : ''}replace the server, ${restores ? 'restore the copy, ' : ''}and compare every database. Redis is down meanwhile.`,
     steps: [
       ...connect,
       ...steps.checkClasses(server),
       steps.checkAlone,
+      steps.suspend,
+      ...(hasHooks ? [planWithoutHooks(hooks, changed)] : []),
       ...safeCopy(server),
       ...(addsAof ? [steps.turnOnAof, steps.checkAof] : []),
-      steps.deleteServer(before, 'forward'),
-      steps.apply(servers),
-      steps.awaitServer,
+      steps.deleteServer(server, 'forward'),
+      ...deploy(steps.apply(servers), 'forward'),
       ...(restores ? [steps.checkEmpty, steps.restore(after)] : []),
-      steps.compare,
-      steps.resume,
+      ...finish,
     ],
     wayBack: [
-      steps.deleteServer(after, 'back'),
-      steps.applyOld,
-      steps.awaitServer,
+      steps.deleteServer(server, 'back'),
+      ...deploy(steps.applyOld, 'back'),
       ...(hasDataVolume(before.server) ? [steps.save, steps.keepCurrent(before)] : []),
       steps.restore(before),
-      steps.compare,
-      steps.resume,
+      ...finish,
     ],
   };
 }
@@ -181,7 +247,10 @@ function replaceServer({ servers, connect, has }: Scope): Procedure | null {
 const rollingUpdatePath = ['spec', 'updateStrategy', 'rollingUpdate'];
 
 /** For several servers whose files stay on their claims. */
-function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
+function rollInPlace(
+  { servers, connect, has }: Scope,
+  { evidence, isChart }: Deployment,
+): Procedure | null {
   if (has('files-left-behind') || has('pod-replaced') || has('new-password')) return null;
   const rolls = ({ before, after }: ServerChange): boolean =>
     before.facts.replicas === after.facts.replicas &&
@@ -203,6 +272,12 @@ function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
       if (has('immutable-field', one)) return steps.orphan(one.before, way);
       return getsNewPods(one) ? steps.holdRollout(one) : [];
     });
+  // Redis stays up meanwhile, so hooks can run as usual.
+  const deploy = (apply: Step, way: steps.Way): Step[] => {
+    const all = [...prepare(way), apply];
+    const retry = `Then repeat from "${all[0]?.title}".`;
+    return [...all, checkArrival(evidence[way], way, isChart, retry)];
+  };
   const rollout = [
     ...servers.map(steps.rollSlowly),
     ...(servers[0].after.facts.nodesConf ? [steps.awaitCluster] : []),
@@ -214,20 +289,31 @@ function rollInPlace({ servers, connect, has }: Scope): Procedure | null {
     steps: [
       ...connect,
       steps.checkRoles,
+      steps.suspend,
       ...safeCopy(servers[0]),
       ...(addsAof ? [steps.turnOnAof, steps.checkAof] : []),
-      ...prepare('forward'),
-      steps.apply(servers),
+      ...deploy(steps.apply(servers), 'forward'),
       ...rollout,
     ],
-    wayBack: [...prepare('back'), steps.applyOldInPlace, ...rollout],
+    wayBack: [...deploy(steps.applyOldInPlace, 'back'), ...rollout],
   };
 }
 
-function copyOnly(scopes: readonly Scope[], isComplete: boolean): Procedure {
+function copyOnly(
+  scopes: readonly Scope[],
+  isComplete: boolean,
+  { evidence, isChart }: Deployment,
+  namespace: string | null,
+): Procedure {
   const byHand: Step = {
     title: 'Take a copy',
     text: "The manifests do not show how to run commands in every server's pod. Take a snapshot of each master in the way of your backups, and keep it outside the cluster.",
+  };
+  const arrival = checkArrival(evidence.forward, 'forward', isChart, 'Then deploy again.');
+  const afterOwnSteps: Step = {
+    ...arrival,
+    text: `Run this after your own steps have deployed the patch, and before you restore anything or delete the copy. ${arrival.text}`,
+    commands: [...(scopes.length === 0 ? kubeLines(namespace) : []), ...(arrival.commands ?? [])],
   };
   return {
     summary:
@@ -239,6 +325,7 @@ function copyOnly(scopes: readonly Scope[], isComplete: boolean): Procedure {
         steps.copyOut(before),
       ]),
       ...(isComplete ? [] : [byHand]),
+      afterOwnSteps,
     ],
     wayBack: [],
   };

@@ -27,6 +27,15 @@ export function accessLines({ before, after }: ServerChange): readonly string[] 
   ];
 }
 
+export function kubeLines(namespace: string | null): readonly string[] {
+  return [
+    `namespace=${namespace === null ? "$(kubectl config view --minify -o jsonpath='{..namespace}')" : shellWord(namespace)}`,
+    'context=$(kubectl config current-context)',
+    '[ -n "$namespace" ] || namespace=default',
+    'kube() { kubectl --context "$context" -n "$namespace" "$@"; }',
+  ];
+}
+
 /** Pods are found by their owner, because a selector may match another workload's pods too. */
 export function functionLines(
   servers: readonly [ServerChange, ...ServerChange[]],
@@ -41,10 +50,7 @@ export function functionLines(
     );
   const owner = '{.metadata.ownerReferences[0].kind}/{.metadata.ownerReferences[0].name}';
   return [
-    `namespace=${namespace === null ? "$(kubectl config view --minify -o jsonpath='{..namespace}')" : shellWord(namespace)}`,
-    'context=$(kubectl config current-context)',
-    '[ -n "$namespace" ] || namespace=default',
-    'kube() { kubectl --context "$context" -n "$namespace" "$@"; }',
+    ...kubeLines(namespace),
     'password= copy=',
     'has_copy() { [ -n "$copy" ] && [ -s "$copy"/*.rdb ] || { echo "the variable copy names no copy"; return 1; }; }',
     'pods() {',

@@ -19,7 +19,12 @@ export interface Step {
 }
 
 /** Prints `expected` only if the last command succeeds. */
-function step(title: string, text: string, expected: string, ...lines: readonly string[]): Step {
+export function step(
+  title: string,
+  text: string,
+  expected: string,
+  ...lines: readonly string[]
+): Step {
   const commands = [...lines.slice(0, -1), `${lines.at(-1)} && echo '${expected}'`];
   return { title, text, expected, commands };
 }
@@ -136,7 +141,7 @@ export function copyOut(side: Side): Step {
 export function keepCurrent(side: Side): Step {
   return step(
     'Keep what the server has now',
-    'The claim may hold writes that the copy lacks, so its data goes into a folder of its own. If this is the data that you want, go straight to "Start the writers".',
+    'The claim may hold writes that the copy lacks, so its data goes into a folder of its own. If this is the data that you want, skip the restore and the comparison.',
     'kept',
     ...fetchLines(side, 'redis-replaced'),
     '  ls -lh "$into"/*.rdb && cat "$into"/*.keyspace',
@@ -209,19 +214,24 @@ export function orphan(side: Side, way: Way): Step {
   );
 }
 
-/** A retention policy would delete the claims with a StatefulSet, unless they are orphaned. */
-export function deleteServer(side: Side, way: Way): Step {
-  const { kind, name } = side.facts.workload;
+/**
+ * A retention policy would delete the claims with a StatefulSet, unless they are orphaned.
+ * The way back deletes both kinds of workload, because a deployment may have brought either.
+ */
+export function deleteServer({ before, after }: ServerChange, way: Way): Step {
+  const { name } = before.facts.workload;
+  const sides = way === 'back' ? [after, before] : [before];
+  const kinds = [...new Set(sides.map(({ facts }) => facts.workload.kind))];
+  const commands = kinds.flatMap((kind) =>
+    kind === 'StatefulSet'
+      ? [orphanCommand(before, way), `kube delete pod ${name}-0 --ignore-not-found ${timeout}`]
+      : [`kube delete deployment ${name} --cascade=foreground ${deleteFlags(way)}`],
+  );
   return step(
-    `Delete the ${kind} ${name}`,
+    `Delete the ${kinds.join(' or ')} ${name}`,
     'Redis is down from here until its next pod is ready. No claim is deleted.',
     'deleted',
-    ...(kind === 'StatefulSet'
-      ? [
-          `has_copy && ${orphanCommand(side, way)} &&`,
-          `  kube delete pod ${name}-0 --ignore-not-found ${timeout}`,
-        ]
-      : [`has_copy && kube delete deployment ${name} --cascade=foreground ${deleteFlags(way)}`]),
+    ...`has_copy && ${commands.join(' &&\n  ')}`.split('\n'),
   );
 }
 
@@ -293,12 +303,18 @@ export const awaitCluster = step(
   'await each serves',
 );
 
-export const awaitServer = step(
-  'Wait for the server',
-  'If this times out, kubectl describe pod and the log say why.',
-  'the server answers',
-  'await each shows loading:0',
-);
+/** After a second deployment, a pod of the first may still answer. */
+export function awaitServer({ facts: { workload } }: Side): Step {
+  const counts =
+    '{.metadata.generation}/1/1 {.status.observedGeneration}/{.status.replicas}/{.status.updatedReplicas}';
+  return step(
+    'Wait for the server',
+    'Its only pod must be of the current template. If this times out, kubectl describe pod and the log say why.',
+    'the server answers',
+    `current() { set -- $(kube get ${workload.kind.toLowerCase()} ${workload.name} -o jsonpath='${counts}'); [ -n "$1" ] && [ "$1" = "$2" ]; }`,
+    'await current && await each shows loading:0',
+  );
+}
 
 export const checkEmpty = step(
   'Check that the new server is empty',

@@ -276,7 +276,7 @@ describe('a migration', () => {
     const titles = titlesOf(result);
     expect(result.migrations).toHaveLength(2);
     expect(titles.map((title) => title.split(' ')[0]).join(' ')).toBe(
-      'Define Enter Check Check Suspend Stop Save Copy Check Check Delete Apply Wait Check Restore Compare Start',
+      'Define Enter Check Check Suspend Stop Save Copy Check Check Delete Apply Check Wait Check Restore Compare Start',
     );
     const inJson = result.migrations.flatMap(({ steps }) =>
       steps.map((step) => step.split('.')[0]),
@@ -308,7 +308,7 @@ describe('a migration', () => {
     expect(report.costs).toEqual([expect.stringMatching(/^kv gets/)]);
   });
 
-  test('without a tested procedure has its traps, a copy and no other step', async () => {
+  test('without a tested procedure has its traps, a copy and the check for the patch', async () => {
     const result = await fixed(fixture('sentinel-deployment.yaml'));
     expect(result.procedure.isTested).toBe(false);
     expect(readFileSync(result.procedure.path, 'utf8')).toContain(
@@ -317,6 +317,7 @@ describe('a migration', () => {
     expect(titlesOf(result).filter((title) => !/^(Define|Enter)/.test(title))).toEqual([
       'Save',
       'Copy the data out of the cluster',
+      'Check that the patch has arrived',
     ]);
   });
 });
