@@ -23,7 +23,7 @@ interface ValueDifference {
 type Difference = ValueDifference & Origin;
 type Objects = Pick<Source, 'objects' | 'leftOut'>;
 
-function idOf({ kind, metadata }: KubeObject): string {
+export function idOf({ kind, metadata }: KubeObject): string {
   return `${kind === 'Deployment' ? 'StatefulSet' : kind} ${withoutHash(metadata.name)}`;
 }
 
