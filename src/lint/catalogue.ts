@@ -41,13 +41,13 @@ export const serverRules: readonly LintRule[] = [
   ...resourceRules,
   ...handoverRules,
   ...changedFileRules,
+  sharedFolderRule,
   impatientLivenessRule,
   ...imageRules,
   ...routingRules,
   versionLabelRule,
   quotaRule,
   ...readinessRules,
-  sharedFolderRule,
   ...upgradeRules,
 ];
 

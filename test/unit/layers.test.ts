@@ -324,6 +324,51 @@ test('no code parses a message: causes match on symptoms', () => {
   ]);
 });
 
+/** The files below `source/`, `lint/` and `init/` whose code, without comments and texts, matches. */
+function readersOf(pattern: RegExp): string[] {
+  return sources()
+    .filter((file) => /^(source|lint|init)\//.test(file))
+    .filter((file) => {
+      const text = readFileSync(join(root, file), 'utf8');
+      return pattern.test(text.replaceAll(/^\s*(\/?\*|\/\/).*$|'[^'\n]* [^'\n]*'/gm, ''));
+    })
+    .sort();
+}
+
+test("only kube/resolved/ reads a container's variables and mounts", () => {
+  // A program's own environment, such as `process.env`, is not a container's.
+  const field =
+    /\b(envFrom|volumeMounts)\b|(?<!process|search|given|guards|\.\.)\.env\b|'env'\]|\benv\b[^=;()]*\} = \w*\.?(spec|container)\b|\b(asList|asMap|textsIn)\(env\)/;
+  expect(readersOf(field)).toEqual([
+    // These name the field in a finding or a snippet.
+    'lint/rules/claims.ts',
+    'lint/rules/release.ts',
+    'lint/rules/replacement.ts',
+    'lint/rules/upgrade.ts',
+    // A generator of kustomize has a field `env` too.
+    'source/gitops/flux/references.ts',
+    // This writes objects.
+    'source/login/secret.ts',
+    // A generator of kustomize has that field too.
+    'source/render/kustomize-pieces.ts',
+    // These write objects.
+    'source/render/unread-fields.ts',
+    'source/scheduling/lower-requests.ts',
+  ]);
+});
+
+test('only logins, routes and the search for clients reveal a variable from a Secret', () => {
+  expect(readersOf(/\breveal(ed\w+)?\(/)).toEqual([
+    'lint/rules/client-address.ts',
+    'lint/rules/client-login.ts',
+    'source/login/candidates.ts',
+    'source/routes/routing.ts',
+    'source/routes/settings.ts',
+    'source/select/pod-texts.ts',
+    'source/server/texts.ts',
+  ]);
+});
+
 test('the pure folders import no side effects', () => {
   const isPure = (file: string) =>
     pure.some((folder) => file.startsWith(`${folder}/`)) || pureTopology.test(file);

@@ -143,7 +143,9 @@ export const sharedFolderRule: LintRule = {
   check(server) {
     for (const uses of contestedFiles(server.namespace)) {
       for (const [at, own] of uses.entries()) {
-        const other = own.server === server && uses.slice(0, at).find((use) => clash(own, use));
+        const other =
+          own.server.container === server.container &&
+          uses.slice(0, at).find((use) => clash(own, use));
         if (other) return { origin: own.storage.origin, message: messageOf(own, other) };
       }
     }

@@ -4,7 +4,8 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { argoHookTypes } from '../../kube/sync-annotations.ts';
 import { asMap, asText, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { fieldOf, idOf, withoutHash } from '../side-effects.ts';
+import { withoutHash } from '../../source/render/kustomize-words.ts';
+import { fieldOf, idOf } from '../side-effects.ts';
 
 /** A claim about one field of a live object. */
 export interface Probe {

@@ -23,8 +23,21 @@ export function allObjects({ objects, leftOut = [] }: SplitSource): readonly Kub
   return [...objects, ...leftOut];
 }
 
-export function indexWhole(source: SplitSource): SourceIndex {
-  return indexSource(allObjects(source), ({ metadata }) => metadata.namespace || null);
+/** A run asks for the routes of one source many times, and an index keeps its resolved pods. */
+const wholes = new WeakMap<
+  SplitSource['objects'],
+  Pick<SplitSource, 'leftOut'> & { index: SourceIndex }
+>();
+
+export function indexWhole({ objects, leftOut }: SplitSource): SourceIndex {
+  const known = wholes.get(objects);
+  if (known && known.leftOut === leftOut) return known.index;
+  const index = indexSource(
+    allObjects({ objects, leftOut }),
+    ({ metadata }) => metadata.namespace || null,
+  );
+  wholes.set(objects, { leftOut, index });
+  return index;
 }
 
 /** The resources from which a controller or a driver makes this Secret. */

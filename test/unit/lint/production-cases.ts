@@ -1,5 +1,5 @@
 /** Inputs for the rules about what a short run on a test cluster does not meet. */
-import { mounts, type Parts, quota, shell } from './build.ts';
+import { mounts, onClaim, type Parts, quota, shell } from './build.ts';
 
 const entered = (more: object = {}): Parts => ({
   container: { command: [], args: ['/conf/redis.conf'], ...more },
@@ -72,7 +72,62 @@ const ofClass = (operator: string): object => ({
   scopeSelector: { matchExpressions: [{ scopeName: 'PriorityClass', operator, values: ['high'] }] },
 });
 
+const onVolumes = (...specs: object[]): Parts => ({
+  replicas: specs.length,
+  others: specs.map((spec, at) => ({
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: `disk-${at}` },
+    spec: { accessModes: ['ReadWriteOnce'], capacity: { storage: '1Gi' }, ...spec },
+  })),
+});
+const onHost = (path: string): object => ({ hostPath: { path } });
+const onNode = (node: string): object => ({
+  local: { path: '/srv/kv' },
+  nodeAffinity: {
+    required: {
+      nodeSelectorTerms: [
+        { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }] },
+      ],
+    },
+  },
+});
+const onNfs = (server: string): object => ({ nfs: { server, path: '/kv' } });
+const oneFolder = onVolumes(onHost('/srv/kv'), onHost('/srv/kv/'));
+const apart = {
+  affinity: {
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: [
+        { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'redis' } } },
+      ],
+    },
+  },
+};
+const byPodName = {
+  env: [{ name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }],
+  volumeMounts: [mounts[0], { name: 'data', mountPath: '/data', subPathExpr: '$(POD)' }],
+};
+
 export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }> = {
+  'servers-share-folder': {
+    wrong: [
+      oneFolder,
+      onVolumes(onNode('a'), onNode('a')),
+      { ...onVolumes(onNfs('nas'), onNfs('nas')), pod: apart },
+      { ...onClaim('shared'), replicas: 2 },
+    ],
+    right: [
+      onVolumes(onHost('/srv/a'), onHost('/srv/b')),
+      onVolumes(onNode('a'), onNode('b')),
+      onVolumes(onNfs('one'), onNfs('other')),
+      onVolumes(onHost('/srv/kv'), { ...onHost('/srv/kv'), storageClassName: 'other' }),
+      { ...oneFolder, replicas: 1 },
+      { ...oneFolder, pod: apart },
+      { ...oneFolder, container: byPodName },
+      { ...oneFolder, conf: ['save ""'] },
+      onClaim('own'),
+    ],
+  },
   'liveness-kills-slow': {
     wrong: [probed({ ...ping, failureThreshold: 1 }), probed({ ...ping, periodSeconds: 2 })],
     right: [
