@@ -8,7 +8,8 @@ import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { replayConditions, replayOf, shellWord } from './replay.ts';
 import { faultCell } from './tables/client-table.ts';
-import { routeLines } from './tables/route-table.ts';
+import { routeTable } from './tables/route-table.ts';
+import { sectionLines } from './tables/section-lines.ts';
 import { workloadsNote } from './tables/workload-table.ts';
 import { badgeText } from './text/badge.ts';
 import { shortCauseLines } from './text/cause-lines.ts';
@@ -50,7 +51,7 @@ export function resultLines(
     ...labelled('', environmentText(report)),
     ...caveats(report).flatMap((text) => labelled('NOTE  ', text, { tone: 'dim' })),
     ...shortWarningLines(report.warnings),
-    ...(report.routes ? ['', ...routeLines(report.routes)] : []),
+    ...(report.routes ? ['', ...sectionLines(routeTable(report.routes))] : []),
     '',
     ...labelled(`${mark}  `, rest.trimStart(), { tone }),
     ...shortCauseLines(report),

@@ -18,14 +18,11 @@ import { faultGantt, rateChart } from './mermaid.ts';
 import { mostRelevant } from './most-relevant.ts';
 import type { RateSlices } from './rate-slices.ts';
 import { checksMarkdown } from './summary-checks.ts';
-import { clientsMarkdown } from './tables/client-table.ts';
+import { applicationSections } from './tables/application-sections.ts';
 import { doseHeads, doseRows } from './tables/dose-rows.ts';
-import { eventLinesMarkdown } from './tables/event-line-table.ts';
-import { probesMarkdown } from './tables/probe-table.ts';
-import { routesMarkdown } from './tables/route-table.ts';
+import { sectionMarkdown } from './tables/section-markdown.ts';
 import { markdownTable } from './tables/tables.ts';
 import { signedText, sinceText, timelineRows } from './tables/timeline-rows.ts';
-import { workloadsMarkdown } from './tables/workload-table.ts';
 import { repeatSuffix } from './text/badge.ts';
 import { diagnosticsMarkdown, withDiagnostics } from './text/diagnostics-text.ts';
 import { environmentText } from './text/environment-text.ts';
@@ -88,14 +85,7 @@ export function evidenceBlocks(report: Report, hasCharts: boolean): readonly str
 }
 
 function subjectBlocks(report: Report): readonly string[] {
-  return [
-    patchMarkdown(report.patch),
-    clientsMarkdown(report.clients),
-    workloadsMarkdown(report.workloads, report.eventLines),
-    routesMarkdown(report.routes),
-    probesMarkdown(report.probes),
-    eventLinesMarkdown(report.eventLines),
-  ];
+  return [patchMarkdown(report.patch), ...applicationSections(report).map(sectionMarkdown)];
 }
 
 function recordBlocks(report: Report): readonly string[] {

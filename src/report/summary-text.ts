@@ -12,12 +12,9 @@ import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { replayOf } from './replay.ts';
 import { replayLines, reportFiles, verdictLine } from './result-text.ts';
-import { clientLines, clientsTitle } from './tables/client-table.ts';
+import { applicationSections } from './tables/application-sections.ts';
 import { doseRows } from './tables/dose-rows.ts';
-import { eventLineLines, eventLinesTitle } from './tables/event-line-table.ts';
-import { probeLines, probesTitle } from './tables/probe-table.ts';
-import { routeLines, routesTitle } from './tables/route-table.ts';
-import { workloadLines, workloadsTitle } from './tables/workload-table.ts';
+import { sectionLines } from './tables/section-lines.ts';
 import { diagnosticLines, withDiagnostics } from './text/diagnostics-text.ts';
 import { environmentText } from './text/environment-text.ts';
 import { faultName, modeName, shownPrediction } from './text/fault-text.ts';
@@ -65,7 +62,7 @@ export function summaryLines(
     ...lossLines(report),
     ...(report.statistics ? statisticsLines(report.statistics, report.checks) : []),
     ...(report.beside ? stopModeLines(report.beside) : []),
-    ...sectionLines(report),
+    ...titledLines(report),
     ...(report.patch ? ['', ...patchLines(report.patch, reportDir)] : []),
     '',
     { mark: environmentLine(report), tone: 'dim', rest: '' },
@@ -98,18 +95,13 @@ function verdictLines(report: Report, lastTime: Comparison | null): Line[] {
 }
 
 /** The tables of the application, and what lies beyond the run. */
-function sectionLines(report: Report): Line[] {
+function titledLines(report: Report): Line[] {
   return [
-    ...(report.clients ? ['', heading(clientsTitle)] : []),
-    ...clientLines(report.clients).map((line) => `  ${line}`.trimEnd()),
-    ...(report.workloads ? ['', heading(workloadsTitle)] : []),
-    ...workloadLines(report.workloads, report.eventLines),
-    ...(report.routes ? ['', heading(routesTitle)] : []),
-    ...routeLines(report.routes),
-    ...(report.probes ? ['', heading(probesTitle)] : []),
-    ...probeLines(report.probes).map((line) => `  ${line}`),
-    ...(report.eventLines ? ['', heading(eventLinesTitle)] : []),
-    ...eventLineLines(report.eventLines).map((line) => `  ${line}`),
+    ...applicationSections(report).flatMap((section) => [
+      '',
+      heading(section.title),
+      ...sectionLines(section),
+    ]),
     ...noteSections(report).flatMap(({ title, lines }) => [
       '',
       heading(title),
@@ -146,7 +138,7 @@ export function pastedText(report: Report, lastTime: Comparison | null): string 
     .flatMap(checkLines);
   return plainText([
     ...verdictLines(report, lastTime),
-    ...sectionLines(report),
+    ...titledLines(report),
     '',
     ...(seen.length > 0 ? [...seen, ''] : []),
     environmentLine(report),

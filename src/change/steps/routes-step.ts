@@ -13,7 +13,8 @@ import type { RunEvent } from '../../model/event.ts';
 import type { Plan } from '../../model/plan.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import { emptySource, type PlanSource } from '../../plan/plan-source.ts';
-import { routeLines } from '../../report/tables/route-table.ts';
+import { routeTable } from '../../report/tables/route-table.ts';
+import { sectionLines } from '../../report/tables/section-lines.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { openReportFolder } from '../../stored/report-folder.ts';
 import { inBase } from '../base/base-checkout.ts';
@@ -72,7 +73,8 @@ async function installHead({ plan, runner, state }: RunningContext): Promise<rea
   const events = await install({ ...plan, reportDir }, runner);
   const clients = triedClients(events);
   if (!clients) state.skipped(stage, `the set-up did not become healthy; see ${reportDir}`);
-  for (const line of routeLines(routeResults(events))) runner.say(line);
+  const results = routeResults(events);
+  for (const line of results ? sectionLines(routeTable(results)) : []) runner.say(line);
   const unjudged = (clients ?? []).flatMap(({ workload, routes }) =>
     routes.flatMap((route) => {
       if (!route.counts) return [];

@@ -8,24 +8,22 @@ import { attemptLines, attemptsTitle } from '../attempts.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { replayOf } from '../replay.ts';
+import { applicationSections } from '../tables/application-sections.ts';
+import type { Section } from '../tables/section.ts';
 import { badgeText } from '../text/badge.ts';
 import { plural } from '../text/plural.ts';
 import { timeText } from '../text/time-text.ts';
 import { anomalousRequests } from './anomalous-requests.ts';
+import { applicationSection } from './application-section.ts';
 import { checkList, failedCheckList } from './check-list.ts';
-import { clientSection } from './client-section.ts';
 import { documentOf } from './document.ts';
-import { eventLineSection } from './event-line-section.ts';
 import { anchorOf, faultSection } from './fault-section.ts';
 import { firstScreen, runNotes } from './first-screen.ts';
 import { load } from './load-section.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { type NodeFile, nodeFiles } from './node-files.ts';
 import { previousRunSection } from './previous-run-section.ts';
-import { probeSection } from './probe-section.ts';
-import { routeSection } from './route-section.ts';
 import { foldedSection, type LinkedSection, sectionLinks } from './section.ts';
-import { workloadSection } from './workload-section.ts';
 
 export interface PageInput {
   readonly report: Report;
@@ -62,11 +60,7 @@ export function htmlPage({ report, evidence, files, logs = [], lastTime }: PageI
     [firstDrawn ? anchorOf(firstDrawn) : '', 'Timeline', timelines],
     ['failed-checks', 'Failed checks', failedCheckList(report.checks)],
     ['notes', 'Recovery and notes', runNotes(report, lastTime, charts)],
-    ['probes', 'Probes', probeSection(report)],
-    ['workloads', 'Workloads', workloadSection(report)],
-    ['routes', 'Routes', routeSection(report)],
-    ['event-lines', 'Jobs and locks', eventLineSection(report)],
-    ['clients', 'Clients', clientSection(report)],
+    ...applicationTables(report),
     ['requests', 'Anomalies', anomalousRequests(accounts, run.history, run.events, report.checks)],
     ['repeats', 'Repeats', repeats(report)],
     ['checks', 'Checks', checkList(report.checks)],
@@ -79,6 +73,24 @@ export function htmlPage({ report, evidence, files, logs = [], lastTime }: PageI
   const main = html`${firstScreen(report, lastTime, sectionLinks(sections))}
 ${sections.map(([, , content]) => content)}`;
   return documentOf(`${badgeText(report)}: ${headline(report)}`, main);
+}
+
+/** The labels of the links to the application's tables, by id and in the page's order. */
+const applicationLabels = {
+  probes: 'Probes',
+  workloads: 'Workloads',
+  routes: 'Routes',
+  'event-lines': 'Jobs and locks',
+  clients: 'Clients',
+} satisfies Record<Section['id'], string>;
+
+function applicationTables(report: Report): readonly LinkedSection[] {
+  const sections = applicationSections(report);
+  return Object.entries(applicationLabels).flatMap(([id, label]) =>
+    sections
+      .filter((section) => section.id === id)
+      .map((section): LinkedSection => [id, label, applicationSection(section)]),
+  );
 }
 
 function logLinks(paths: readonly string[]): Markup {

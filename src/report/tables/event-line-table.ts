@@ -1,37 +1,12 @@
 import { formatMs } from '../../model/duration.ts';
 import type { EventLineResults, WorkResult } from '../../model/schema/event-line-results.ts';
-import { escapedCell as cell } from '../markdown.ts';
 import { plural } from '../text/plural.ts';
-import { markedVerdict } from '../verdict-marks.ts';
-import { markdownTable, terminalTable } from './tables.ts';
-
-/** What the event lines show, in words for every format. Its text is not escaped. */
-export interface EventLineTable {
-  readonly rows: readonly {
-    readonly workload: string;
-    readonly verdict: WorkResult['verdict'];
-    readonly cells: readonly string[];
-  }[];
-  /** The counts of jobs and locks. */
-  readonly totals: readonly string[];
-}
-
-export const eventLinesTitle = 'Your jobs and locks';
-export const eventLineHeads: readonly string[] = [
-  'workload',
-  'result',
-  'role',
-  'fault',
-  'stood still',
-  'with work waiting',
-  'Redis outage',
-];
+import type { Section } from './section.ts';
 
 const rank = { fail: 0, inconclusive: 1, pass: 2 } as const;
 
-/** One row for each workload and role, with its worst fault. Null when no pod printed a line. */
-export function eventLineTable(results: EventLineResults | undefined): EventLineTable | null {
-  if (!results) return null;
+/** One row for each workload and role, with its worst fault. */
+export function eventLineTable(results: EventLineResults): Section {
   const worstFirst = results.work.toSorted(
     (a, b) => rank[a.verdict] - rank[b.verdict] || b.outageMs - a.outageMs,
   );
@@ -39,7 +14,7 @@ export function eventLineTable(results: EventLineResults | undefined): EventLine
   const rows = [...groups.values()]
     .flatMap((group) => group.slice(0, 1))
     .map((work) => ({
-      workload: work.workload,
+      name: work.workload,
       verdict: work.verdict,
       cells: [
         work.role,
@@ -49,7 +24,23 @@ export function eventLineTable(results: EventLineResults | undefined): EventLine
         formatMs(work.redisOutageMs),
       ],
     }));
-  return { rows, totals: totalsOf(results) };
+  return {
+    id: 'event-lines',
+    title: 'Your jobs and locks',
+    caption:
+      'For each workload in its worst fault, the longest time without a job done, a job enqueued or a lock acquired.',
+    heads: [
+      'workload',
+      'result',
+      'role',
+      'fault',
+      'stood still',
+      'with work waiting',
+      'Redis outage',
+    ],
+    rows,
+    totals: totalsOf(results),
+  };
 }
 
 export function standstillText({ resumed, outageMs }: WorkResult): string {
@@ -74,28 +65,4 @@ function totalsOf({ jobs, locks, complete }: EventLineResults): readonly string[
       ? []
       : ['Event lines may be missing or malformed, so these figures may be wrong.']),
   ];
-}
-
-/** For a terminal, without the title. */
-export function eventLineLines(results: EventLineResults | undefined): readonly string[] {
-  const table = eventLineTable(results);
-  if (table === null) return [];
-  const rows = table.rows.map(({ workload, verdict, cells }) => [workload, verdict, ...cells]);
-  return [...(rows.length > 0 ? terminalTable(eventLineHeads, rows) : []), ...table.totals];
-}
-
-export function eventLinesMarkdown(results: EventLineResults | undefined): string {
-  const table = eventLineTable(results);
-  if (table === null) return '';
-  const rows = table.rows.map(({ workload, verdict, cells }) => [
-    cell(workload),
-    markedVerdict(verdict),
-    ...cells.map(cell),
-  ]);
-  return [
-    `### ${eventLinesTitle}`,
-    '',
-    ...(rows.length > 0 ? [...markdownTable(eventLineHeads, rows), ''] : []),
-    ...table.totals.map((line) => `- ${line}`),
-  ].join('\n');
 }

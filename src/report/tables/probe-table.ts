@@ -1,25 +1,30 @@
 import { formatMs } from '../../model/duration.ts';
 import type { Report } from '../../model/report.ts';
-import { escapedCell as cell } from '../markdown.ts';
-import { markedVerdict } from '../verdict-marks.ts';
-import { markdownTable, terminalTable } from './tables.ts';
+import type { Section } from './section.ts';
 
 export type ProbeResult = NonNullable<Report['probes']>[number];
 
-export const probesTitle = 'Probes';
-export const probesNote =
+const note =
   'Each row is the worst fault of a probe, without the attempts that a repeat decided. A probe shows availability only: it says nothing about lost data.';
-export const probeHeads = [
-  'probe',
-  'result',
-  'outage',
-  'budget',
-  'Redis outage',
-  'target',
-] as const;
-
 const maxTargetLength = 60;
 const nowAndThen = 'and failing now and then';
+
+export function probeTable(probes: readonly ProbeResult[]): Section {
+  return {
+    id: 'probes',
+    title: 'Probes',
+    caption: note,
+    note,
+    heads: ['probe', 'result', 'outage', 'budget', 'Redis outage', 'target'],
+    rows: probes.map((probe) => ({
+      name: probe.name,
+      verdict: probe.verdict,
+      isExcused: Boolean(probe.excused),
+      cells: probeCells(probe),
+      ...(probe.verdict !== 'pass' && { reason: probe.reason }),
+    })),
+  };
+}
 
 /** `4.0s to 6.1s`, `at least 49.0s`: tries show only bounds. */
 export function probeOutageText({ outageMs, outageAtMostMs, intermittent }: ProbeResult): string {
@@ -39,8 +44,8 @@ function allowedOutageText({ outageMs, outageAtMostMs, intermittent }: ProbeResu
   return intermittent ? `${text}, ${nowAndThen}` : text;
 }
 
-/** The cells after a probe's name and result. Their text is not escaped. */
-export function probeCells(result: ProbeResult): readonly string[] {
+/** The cells after a probe's name and result. */
+function probeCells(result: ProbeResult): readonly string[] {
   const { budgetMs, afterRedis, redisOutageMs, statuses, pods = [] } = result;
   const isAllowed =
     result.verdict === 'pass' &&
@@ -61,37 +66,4 @@ export function probeCells(result: ProbeResult): readonly string[] {
     redisOutageMs === null ? '–' : formatMs(redisOutageMs),
     seen.length > 0 ? `${shown} (${seen.join('; ')})` : shown,
   ];
-}
-
-export function excusedText({ excused }: ProbeResult): string {
-  return excused ? ' (expected)' : '';
-}
-
-export function probeLines(probes: readonly ProbeResult[] = []): readonly string[] {
-  if (probes.length === 0) return [];
-  const rows = probes.map((one) => [
-    one.name,
-    `${one.verdict}${excusedText(one)}`,
-    ...probeCells(one),
-  ]);
-  return [
-    ...terminalTable(probeHeads, rows),
-
-    probesNote,
-  ];
-}
-
-export function probesMarkdown(probes: readonly ProbeResult[] = []): string {
-  if (probes.length === 0) return '';
-  const rows = probes.map((one) => [
-    cell(one.name),
-    `${markedVerdict(one.verdict)}${excusedText(one)}`,
-    ...probeCells(one).map(cell),
-  ]);
-  const reasons = probes
-    .filter(({ verdict }) => verdict !== 'pass')
-    .map(({ name, reason }) => `- **${cell(name)}**: ${cell(reason)}`);
-  return [`### ${probesTitle}`, markdownTable(probeHeads, rows).join('\n'), probesNote]
-    .concat(reasons.length > 0 ? reasons.join('\n') : [])
-    .join('\n\n');
 }

@@ -2,9 +2,10 @@ import { expect, test } from 'vitest';
 import { compareRoutes } from '../../../../src/checker/compare-routes.ts';
 import type { TriedClient } from '../../../../src/model/application/routes.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { routeSection } from '../../../../src/report/html/route-section.ts';
+import { applicationSection } from '../../../../src/report/html/application-section.ts';
 import { resultText } from '../../../../src/report/result-text.ts';
-import { routesMarkdown } from '../../../../src/report/tables/route-table.ts';
+import { routeTable } from '../../../../src/report/tables/route-table.ts';
+import { sectionMarkdown } from '../../../../src/report/tables/section-markdown.ts';
 import { reportOf } from '../../action/report.ts';
 import { check, failedChecks, judge } from '../judging.ts';
 import { at } from '../small-index.ts';
@@ -87,8 +88,8 @@ test("the result has the table, and does not let the load's figures stand for a 
   const flat = text.replaceAll(/\s+/g, ' ');
   expect(flat).toContain('Deployment/web variable URL_0 kv writes reads');
   expect(flat.match(/not for Deployment\/web \(--through kv/g)).toHaveLength(2);
-  expect(routesMarkdown(routes)).toContain('| kv | writes | reads |');
-  expect(JSON.stringify(routeSection({ routes }))).toContain('>reads</td>');
+  expect(sectionMarkdown(routeTable(routes))).toContain('| kv | writes | reads |');
+  expect(applicationSection(routeTable(routes)).markup).toContain('>reads</td>');
 });
 
 const reader = { reason: 'only reads' };

@@ -7,11 +7,13 @@ import { judgeStored } from '../../../../src/cli/check-command.ts';
 import { clientFiles } from '../../../../src/model/event/client.ts';
 import { reportJsonSchema } from '../../../../src/model/schema/report.ts';
 import { compareWithPrevious } from '../../../../src/report/compare/previous-run.ts';
-import { clientSection } from '../../../../src/report/html/client-section.ts';
+import { applicationSection } from '../../../../src/report/html/application-section.ts';
 import { junitXml } from '../../../../src/report/junit-xml.ts';
 import { mergeReports } from '../../../../src/report/merge/merge.ts';
 import { summaryMarkdown } from '../../../../src/report/summary-markdown.ts';
 import { summaryText } from '../../../../src/report/summary-text.ts';
+import { applicationSections } from '../../../../src/report/tables/application-sections.ts';
+import { clientTable } from '../../../../src/report/tables/client-table.ts';
 import { openWorkspace } from '../../../support/run-tool.ts';
 import { clientsRun, says, scriptClient } from '../../checker/clients/script-client.ts';
 
@@ -24,6 +26,7 @@ const tuned = scriptClient({
   client: { id: 'ioredis-tuned', preset: 'tuned', options: { connectTimeout: 1000 } },
 });
 const { report, evidence } = clientsRun([slow, tuned]);
+const onPage = applicationSection(clientTable(report.clients ?? [])).markup;
 
 test('the terminal has a row for each client, and compares it with Redis', () => {
   const text = summaryText(report, 'report');
@@ -34,7 +37,7 @@ test('the terminal has a row for each client, and compares it with Redis', () =>
 
 test('a library’s message stays text in the summary and on the page', () => {
   expect(summaryMarkdown(report)).toContain('&lt;script&gt;a \\| b&lt;/script&gt;');
-  expect(clientSection(report).markup).toContain('&lt;script&gt;a | b&lt;/script&gt;');
+  expect(onPage).toContain('&lt;script&gt;a | b&lt;/script&gt;');
 });
 
 test("a failed client's fix is code in its language, in every format", () => {
@@ -48,14 +51,14 @@ test("a failed client's fix is code in its language, in every format", () => {
 
 test('the options that a client ran with are code too', () => {
   expect(summaryMarkdown(report)).toMatch(/```javascript\n.*new Redis.*\n +connectTimeout: 1000,/);
-  expect(clientSection(report).markup).toContain('connectTimeout: 1000,');
+  expect(onPage).toContain('connectTimeout: 1000,');
 });
 
 test('a run without clients has no table', () => {
   const plain = clientsRun([]).report;
   expect(plain).not.toHaveProperty('clients');
   expect(`${summaryText(plain, 'report')}${summaryMarkdown(plain)}`).not.toContain('Clients');
-  expect(clientSection(plain).markup).toBe('');
+  expect(applicationSections(plain)).toEqual([]);
 });
 
 test('JUnit fails for a named client and does not list an informational one', () => {

@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
 import type { WorkloadResult } from '../../../../src/model/application/workload.ts';
-import { workloadSection } from '../../../../src/report/html/workload-section.ts';
-import { workloadLines, workloadsMarkdown } from '../../../../src/report/tables/workload-table.ts';
+import { applicationSection } from '../../../../src/report/html/application-section.ts';
+import { applicationSections } from '../../../../src/report/tables/application-sections.ts';
+import { sectionLines } from '../../../../src/report/tables/section-lines.ts';
+import { sectionMarkdown } from '../../../../src/report/tables/section-markdown.ts';
+import { workloadTable } from '../../../../src/report/tables/workload-table.ts';
+import { reportOf } from '../../action/report.ts';
 
 const workloads: WorkloadResult[] = [
   {
@@ -16,18 +20,18 @@ const workloads: WorkloadResult[] = [
 ];
 
 test('lists the failed workload first, and the state of a Job that is not judged', () => {
-  const [, first, second] = workloadLines(workloads);
+  const [, first, second] = sectionLines(workloadTable(workloads));
   expect(first).toMatch(/Deployment\/worker +fail +3 +49\.0s/);
   expect(second).toMatch(/Job\/seed +not judged .*complete; not running/);
 });
 
 test('text stays text in the summary and the page', () => {
-  expect(workloadsMarkdown(workloads)).not.toContain('a | <b>');
-  expect(workloadSection({ workloads }).markup).toContain('a | &lt;b&gt;');
+  expect(sectionMarkdown(workloadTable(workloads))).not.toContain('a | <b>');
+  expect(applicationSection(workloadTable(workloads)).markup).toContain('a | &lt;b&gt;');
 });
 
 test('says nothing without workloads', () => {
-  expect([workloadLines(), workloadsMarkdown(), workloadSection({}).markup]).toEqual([[], '', '']);
+  expect(applicationSections(reportOf({}))).toEqual([]);
 });
 
 test('the row of a worker that stood still says so', () => {
@@ -42,7 +46,7 @@ test('the row of a worker that stood still says so', () => {
     redisOutageMs: 4000,
   } as const;
   const eventLines = { work: [work], complete: true };
-  const [, worker, job] = workloadLines(workloads, eventLines);
+  const [, worker, job] = sectionLines(workloadTable(workloads, eventLines));
   expect(worker).toContain('stood still for 13.3s');
   expect(job).not.toContain('stood still');
 });

@@ -86,7 +86,7 @@ test.each([
   ]);
   const symptoms = judged.clients?.[0]?.symptoms.map(({ id }) => id);
   expect(symptoms).toEqual(verdict === 'fail' ? ['consumer-stuck'] : []);
-  expect(clientTable(judged.clients)?.rows[0]?.cells[0]).toMatch(cell);
+  expect(clientTable(judged.clients ?? []).rows[0]?.cells[0]).toMatch(cell);
 });
 
 test("a library's job that Redis lost after it was processed fails, and no option is blamed", () => {
