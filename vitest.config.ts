@@ -35,8 +35,8 @@ const unit = {
 
 /** What `npm test` runs on real Redis: the tool's Redis client, and the default run. */
 const smoke = ['test/integration/redis/*.test.ts', 'test/integration/default-run.test.ts'];
-/** It packs and installs the package, which takes too long for `npm test`. */
-const pack = ['test/bundle/pack.test.ts'];
+/** They test the committed dist/, which work in progress leaves stale. */
+const pack = ['test/bundle/committed.test.ts', 'test/bundle/pack.test.ts'];
 const bundle = { expect, testTimeout: 300_000, sequence: { groupOrder: 1 } };
 const onEmbedded = {
   expect,
@@ -84,7 +84,7 @@ export default defineConfig({
     tags: [{ name: nightlyTag }],
     projects: [
       { test: { ...unit, name: 'unit', include: ['test/unit/**/*.test.ts'], exclude: slowUnit } },
-      { test: { ...unit, name: 'unit-slow', include: slowUnit } },
+      { test: { ...unit, name: 'unit-slow', include: slowUnit, globalSetup: [builtTool] } },
       { test: { ...bundle, name: 'bundle', include: ['test/bundle/*.test.ts'], exclude: pack } },
       { test: { ...bundle, name: 'pack', include: pack } },
       { test: { ...onEmbedded, name: 'smoke', include: smoke, sequence: { groupOrder: 7 } } },

@@ -1,6 +1,7 @@
 import { execFile, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -19,27 +20,16 @@ import { licenceNotices } from '../../scripts/licence-notices.ts';
 import { refuse, scriptedApi } from '../unit/kube/client/scripted-api.ts';
 
 /**
- * Goal: the committed bundles are what the source makes, small, and run with Node alone.
- * Method: build into a folder beside the committed one and compare byte by byte; run copies of them
- * far from any node_modules.
+ * Goal: the bundles that the source makes are small, and run with Node alone. Method: build them,
+ * and run copies far from any node_modules.
  */
 const root = join(import.meta.dirname, '..', '..');
-const committed = join(root, 'dist');
 let dir: string;
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'rkc-dist-'));
   await Promise.all([buildPod(dir), buildEntries(dir), buildApi(dir)]);
 }, 300_000);
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
-
-test('dist/ is what `npm run bundle` makes', () => {
-  expect(readdirSync(committed).sort()).toEqual(readdirSync(dir).sort());
-  for (const name of readdirSync(dir)) {
-    expect(readFileSync(join(committed, name)).equals(readFileSync(join(dir, name))), name).toBe(
-      true,
-    );
-  }
-});
 
 // Every job that uses the Action downloads dist/, which holds about 4.7 MiB. The limit leaves room for
 // the tool's own code to grow, and still catches a large package that is bundled whole by mistake.
@@ -90,16 +80,11 @@ describe('the licence notices', () => {
 describe('without node_modules', () => {
   let place: string;
   beforeAll(() => {
-    place = join(dir, 'elsewhere');
-    mkdirSync(join(place, 'dist'), { recursive: true });
-    mkdirSync(join(place, 'manifests'));
-    for (const from of ['dist', 'manifests']) {
-      for (const entry of readdirSync(join(root, from), { withFileTypes: true })) {
-        if (entry.isFile())
-          copyFileSync(join(root, from, entry.name), join(place, from, entry.name));
-      }
-    }
+    place = mkdtempSync(join(tmpdir(), 'rkc-elsewhere-'));
+    cpSync(dir, join(place, 'dist'), { recursive: true });
+    cpSync(join(root, 'manifests'), join(place, 'manifests'), { recursive: true });
     copyFileSync(join(root, 'package.json'), join(place, 'package.json'));
+    return () => rmSync(place, { recursive: true, force: true });
   });
   const cli = (...args: string[]) =>
     spawnSync(process.execPath, [join(place, 'dist', 'cli.cjs'), ...args], {

@@ -1,5 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkIds } from '../../src/model/verdict/finding.ts';
@@ -14,38 +13,25 @@ import {
   type ToolResult,
   type Workspace,
 } from '../support/run-tool.ts';
-import { checkedAgain } from './support/checked-again.ts';
-
-const root = join(import.meta.dirname, '..', '..');
-
 import { latestMs } from '../support/timelines.ts';
+import { checkedAgain } from './support/checked-again.ts';
 
 /**
  * Goal: the main job, as `npm start` does it, on the embedded provider: one held master delete under
- * load; and the committed bundle does it with Node alone. Method: run copies of dist/ and manifests/ once,
+ * load; and the bundle does it with Node alone. Method: run the tool that was built from the source once,
  * far from any node_modules, then read the report as a user would.
  */
-describe('the default run, of dist/cli.cjs without node_modules', () => {
-  const tool = mkdtempSync(join(tmpdir(), 'rkc-tool-'));
+describe('the default run, of the bundle without node_modules', () => {
   let workspace: Workspace;
   let result: ToolResult;
   let stored: StoredReport;
   beforeAll(async () => {
-    for (const name of ['dist', 'manifests', 'clients', 'package.json'])
-      cpSync(join(root, name), join(tool, name), { recursive: true });
-    workspace = {
-      ...openWorkspace(join(tool, 'dist', 'cli.cjs')),
-      withDefaultClient: true,
-      withDefaultOutput: true,
-    };
+    workspace = { ...openWorkspace(), withDefaultClient: true, withDefaultOutput: true };
     workspace.env.NODE_PATH = '';
     result = await runForVerdict(workspace, ['run', '--provider', 'embedded', '--seed', '7']);
     stored = readReport(workspace.reportDir);
   });
-  afterAll(() => {
-    workspace[Symbol.dispose]();
-    rmSync(tool, { recursive: true, force: true });
-  });
+  afterAll(() => workspace[Symbol.dispose]());
 
   test('passes, promoted, nothing lost', () => {
     expect(result.stderr + result.stdout).toContain('PASS');

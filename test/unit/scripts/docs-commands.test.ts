@@ -16,6 +16,7 @@ import { benchmarks } from '../../../scripts/bench.cjs';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { explainText } from '../../../src/cli/explain-command.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
+import { toolProgram } from '../../support/tool-program.ts';
 
 /**
  * Goal: no command of README and docs/ is one that does not work. Method: each is taken out of the text. A cheap
@@ -90,9 +91,8 @@ beforeAll(() => {
 }, 120_000);
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-// The bundle starts much faster than the source, and test/bundle shows that the two match.
 const cli = (...args: string[]) =>
-  spawnSync(process.execPath, [join(root, 'dist/cli.cjs'), ...args], {
+  spawnSync(process.execPath, [toolProgram(), ...args], {
     cwd: dir,
     encoding: 'utf8',
     env: {

@@ -7,11 +7,11 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { measuredExamples, withMeasuredExamples } from '../../../scripts/measure/example-table.ts';
 import { exampleFlags, examplePlans, examplesFolder } from '../../../scripts/measure/examples.ts';
 import type { Report } from '../../../src/model/report.ts';
+import { toolProgram } from '../../support/tool-program.ts';
 import { clientsRun, scriptClient } from '../checker/clients/script-client.ts';
 
 const run = promisify(execFile);
-// The bundle starts much faster than the source, and test/bundle shows that the two match.
-const cli = join(examplesFolder, '../dist/cli.cjs');
+const cli = toolProgram();
 const plans = examplePlans();
 
 test('each example has its defaults, and all but Sidekiq a cure', () => {
