@@ -29,6 +29,8 @@ const unit = {
   isolate: false,
   // vitest's default leaves one core idle, and the tests also wait for I/O
   maxWorkers: availableParallelism() + 1,
+  // helm spends a quarter of a short call on collecting garbage
+  env: { GOGC: '800' },
   unstubEnvs: true,
   restoreMocks: true,
 };
@@ -63,6 +65,8 @@ const long = [
   'campaign',
   'contract/embedded',
   'checker-scale',
+  'source/variations',
+  'git-base',
 ];
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

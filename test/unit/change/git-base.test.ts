@@ -1,11 +1,12 @@
 /** Goal: a Git base has the files that a checkout would have. Method: real repositories, git and helm. */
 import { execSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { resolveBaseDependencies } from '../../../src/change/base/base-dependencies.ts';
 import { openGitBase } from '../../../src/change/base/git-base.ts';
 import { describeError, UsageError } from '../../../src/model/errors.ts';
@@ -14,7 +15,8 @@ import { folderOf } from '../kube/manifest-files.ts';
 
 const { signal } = new AbortController();
 const gitConfig = `[user]\nname = Test\nemail = test@example.com\n[init]\ndefaultBranch = main
-[protocol "file"]\nallow = always\n[uploadpack]\nallowFilter = true\n`;
+[protocol "file"]\nallow = always\n[uploadpack]\nallowFilter = true
+[maintenance]\nauto = false\n`;
 const functions = String.raw`set -e
 save() { git add -A; git commit -q --allow-empty -m change; }
 put() { mkdir -p "$(dirname "$1")"; printf '%b\n' "$2" > "$1"; }
@@ -240,10 +242,19 @@ describe.skipIf(spawnSync('helm', ['version']).status !== 0)('chart dependencies
     return [...(sh(`helm template '${base.folder}/app'`).match(/(?<=says: ).*/g) ?? [])].sort();
   }
 
-  beforeEach(async () => {
-    sh(`put .gitignore '*.tgz'; chart lib 1.0.0; says lib old; mkdir app/charts; cd
+  // Helm starts slowly, so the charts are packed once.
+  let published: string;
+  beforeAll(() => {
+    published = mkdtempSync(join(tmpdir(), 'rkc-charts-'));
+    sh(`cd '${published}'
       for v in 1.0.0 1.1.0; do chart cache $v; says cache $v; helm package cache -d served; done
       helm repo index served`);
+    return () => rmSync(published, { recursive: true });
+  });
+
+  beforeEach(async () => {
+    sh(`put .gitignore '*.tgz'; chart lib 1.0.0; says lib old; mkdir app/charts
+      cp -R '${published}/.' ~`);
     const server = createServer((request, response) => {
       const file = join(home, 'served', request.url ?? '');
       if (existsSync(file)) response.end(readFileSync(file));
