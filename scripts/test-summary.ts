@@ -8,14 +8,13 @@ export interface PartResult {
   readonly seconds: number;
 }
 
-/** How long each part took, as lines of text. */
-export function timeTable(results: readonly PartResult[]): string {
-  const total = results.reduce((sum, { seconds }) => sum + seconds, 0);
+/** How long each part took, as lines of text. Parts may overlap, so the total is not their sum. */
+export function timeTable(results: readonly PartResult[], totalSeconds: number): string {
   const lines = results.map(
     ({ part, passed, failed, seconds }) =>
       `${part.padEnd(12)} ${clock(seconds).padStart(7)}  ${passed} passed, ${failed} failed`,
   );
-  return [...lines, `${'together'.padEnd(12)} ${clock(total).padStart(7)}`].join('\n');
+  return [...lines, `${'together'.padEnd(12)} ${clock(totalSeconds).padStart(7)}`].join('\n');
 }
 
 /** Minutes and seconds, `3:07`. */

@@ -27,7 +27,7 @@ export const parts = {
 } satisfies Record<string, Part>;
 export type PartName = keyof typeof parts;
 
-/** The parts of `npm test`, `test:full` and `test:nightly`, in the order in which they run. */
+/** The parts of `npm test`, `test:full` and `test:nightly`, in the order in which they report. */
 export const tiers: Readonly<Record<'quick' | 'full' | 'nightly', readonly PartName[]>> = {
   quick: ['checks', 'unit', 'bundle', 'smoke'],
   full: ['slow', 'integration', 'browser', 'e2e'],

@@ -1,16 +1,29 @@
 /**
  * `npm test` runs the quick tier, `test:full` and `test:nightly` the rest (test-tiers.ts). All take
- * `[PART…] [--no-skip] [--may-skip FILE] [VITEST ARGS]`, for example `--shard 1/3`, and end with the
- * line `N passed, N failed`. A part that this machine cannot run is skipped with the reason. With
- * `--no-skip`, for CI, a skipped part or test file is a failure; `--may-skip FILE` exempts a file.
+ * `[PART…] [--changed [REF]] [--no-skip] [--may-skip FILE] [VITEST ARGS]`, which CONTRIBUTING.md
+ * explains, and end with the line `N passed, N failed`. A part that this machine cannot run is
+ * skipped with the reason.
  */
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { once } from 'node:events';
+import {
+  closeSync,
+  existsSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { getPriority, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { describeError } from '../src/model/errors.ts';
 import { probeEmbedded } from '../src/provider/embedded/probe.ts';
 import { chromiumProgram } from '../test/browser/chromium-program.ts';
 import { turnsVariable } from '../test/support/machine/turns.ts';
+import { readArguments } from './test-arguments.ts';
+import { affectedTests, changedFiles, readModules } from './test-selection.ts';
+import { slowUnit } from './test-slow-unit.ts';
 import {
   failuresOf,
   type PartResult,
@@ -21,12 +34,39 @@ import {
 import { type Part, type PartName, parts, tiers, vitestArguments } from './test-tiers.ts';
 
 const root = join(import.meta.dirname, '..');
-const { chosen, noSkip, maySkip, rest } = readArguments(process.argv.slice(2));
+const { chosen, isNamed, changed, noSkip, maySkip, rest } = readArguments(process.argv.slice(2));
+/** Null without `--changed`. */
+const change = changed && readChange(changed.ref);
+/** Added to the nice value of what runs beside the default run, which then gets nine tenths of a contested processor. */
+const lowPriority = 10;
 
 interface Outcome extends Pick<PartResult, 'passed' | 'failed'> {
   readonly failures?: readonly string[];
   /** How many runs of the product it made, and how many at a time. */
   readonly turns?: string | null;
+  /** What it printed, when that was held back. */
+  readonly output?: string;
+}
+
+function readChange(ref: string | null) {
+  try {
+    const files = changedFiles(root, ref);
+    return { files, tests: affectedTests(readModules(root), files) };
+  } catch (error) {
+    console.error(
+      `--changed needs a Git clone that has ${ref ?? 'HEAD^'}: ${describeError(error)}`,
+    );
+    process.exit(64);
+  }
+}
+
+/**
+ * The test files that a part may run; null for all. Most changes reach most slow tests, so `slow`
+ * runs only those that import a changed file, unless the user names the part.
+ */
+function filesFor(part: PartName): readonly string[] | null {
+  if (change === null) return null;
+  return part === 'slow' && !isNamed ? change.tests.direct : change.tests.all;
 }
 
 function check(name: string, commandArgs: readonly string[]): boolean {
@@ -35,23 +75,43 @@ function check(name: string, commandArgs: readonly string[]): boolean {
   return status === 0;
 }
 
+function lintArguments(): readonly string[] {
+  const files = change?.files.filter((file) => existsSync(join(root, file))) ?? [];
+  if (files.length === 0 || files.some((file) => file.startsWith('biome.'))) return ['.'];
+  return ['--no-errors-on-unmatched', '--files-ignore-unknown=true', ...files];
+}
+
 function checks(): Outcome {
   const modules = join(root, 'node_modules');
+  // With the cache, tsc checks only the files that an edit can affect.
+  const cache = ['--incremental', '--tsBuildInfoFile', join(modules, '.cache', 'types.json')];
   const results = [
-    check('format and lint', [join(modules, '@biomejs', 'biome', 'bin', 'biome'), 'check', '.']),
-    check('types', [join(modules, 'typescript', 'bin', 'tsc'), '--noEmit']),
+    check('format and lint', [
+      join(modules, '@biomejs', 'biome', 'bin', 'biome'),
+      'check',
+      ...lintArguments(),
+    ]),
+    check('types', [join(modules, 'typescript', 'bin', 'tsc'), '--noEmit', ...cache]),
   ];
   const passed = results.filter(Boolean).length;
   return { passed, failed: results.length - passed };
 }
 
-function vitest(part: Part): Outcome {
+/** Starts vitest before it returns. */
+async function vitest(name: PartName, printing: 'live' | 'held' = 'live'): Promise<Outcome> {
+  const part: Part = parts[name];
   const { projects } = part;
+  const files = filesFor(name);
+  if (files?.length === 0) return { passed: 0, failed: 0 };
   const dir = mkdtempSync(join(tmpdir(), 'rkc-test-'));
   const file = join(dir, 'vitest.json');
   const turnsFile = join(dir, 'turns');
+  const outputFile = join(dir, 'output');
+  // A pipe would fill up while the checks block this process.
+  const held = openSync(outputFile, 'w');
+  const output = () => readFileSync(outputFile, 'utf8');
   try {
-    const { status } = spawnSync(
+    const child = spawn(
       process.execPath,
       [
         join(modulesOf('vitest'), 'vitest.mjs'),
@@ -64,10 +124,16 @@ function vitest(part: Part): Outcome {
         `--reporter=${join(root, 'scripts', 'progress-reporter.ts')}`,
         '--reporter=json',
         `--outputFile.json=${file}`,
+        ...(files ?? []),
         ...rest,
       ],
-      { cwd: root, stdio: 'inherit', env: { ...process.env, [turnsVariable]: turnsFile } },
+      {
+        cwd: root,
+        stdio: printing === 'live' ? 'inherit' : ['ignore', held, held],
+        env: { ...process.env, [turnsVariable]: turnsFile },
+      },
     );
+    const [status] = await once(child, 'close');
     const turns = existsSync(turnsFile) ? readFileSync(turnsFile, 'utf8') : null;
     const summary = JSON.parse(readFileSync(file, 'utf8')) as VitestSummary;
     const passed = summary.numPassedTests;
@@ -77,15 +143,23 @@ function vitest(part: Part): Outcome {
     if (failures.length === 0 && unclean > 0)
       failures.push(`${projects.join(', ')}: an error outside of a test; its text is above`);
     const skips = noSkip ? skippedFiles(summary, root, maySkip, part) : [];
-    failures.push(...skips.map((name) => `${name}: every test was skipped`));
-    return { passed, failed: summary.numFailedTests + unclean + skips.length, failures, turns };
+    failures.push(...skips.map((path) => `${path}: every test was skipped`));
+    return {
+      passed,
+      failed: summary.numFailedTests + unclean + skips.length,
+      failures,
+      turns,
+      output: output(),
+    };
   } catch (error) {
     return {
       passed: 0,
       failed: 1,
       failures: [`${projects.join(', ')}: vitest left no summary: ${String(error)}`],
+      output: output(),
     };
   } finally {
+    closeSync(held);
     rmSync(dir, { recursive: true, force: true });
   }
 }
@@ -156,26 +230,22 @@ async function missingFor({ needs }: Part): Promise<string | null> {
   return null;
 }
 
-/** Naming parts, of any tier, runs only those. Unknown arguments are vitest's. */
-function readArguments(args: readonly string[]) {
-  const named = new Set<PartName>();
-  const rest: string[] = [];
-  const maySkip: string[] = [];
-  let tier = tiers.quick;
-  let noSkip = false;
-  for (let at = 0; at < args.length; at++) {
-    const arg = args[at] ?? '';
-    if (Object.hasOwn(parts, arg)) named.add(arg as PartName);
-    else if (arg === '--full') tier = tiers.full;
-    else if (arg === '--nightly') tier = tiers.nightly;
-    else if (arg === '--no-skip') noSkip = true;
-    else if (arg === '--may-skip') maySkip.push(args[++at] ?? '');
-    else rest.push(arg);
-  }
-  // Arguments for vitest select tests, so lint and types are left out.
-  const ofTier = tier.filter((part) => part !== 'checks' || rest.length === 0);
-  return { chosen: named.size > 0 ? [...named] : ofTier, noSkip, maySkip, rest };
+/** Runs a part, and adds its duration. */
+async function timed(part: PartName, printing?: 'held'): Promise<Outcome & { seconds: number }> {
+  const startMs = performance.now();
+  const outcome = part === 'checks' ? checks() : await vitest(part, printing);
+  return { ...outcome, seconds: (performance.now() - startMs) / 1000 };
 }
+
+const startMs = performance.now();
+// The default run mostly waits, so the other parts of the quick tier run meanwhile. They inherit a
+// lower priority, which keeps them from starving it.
+const isBeside =
+  chosen.length > 1 &&
+  chosen.includes('smoke') &&
+  chosen.every((part) => tiers.quick.includes(part));
+const smoke = isBeside && (await missingFor(parts.smoke)) === null ? timed('smoke', 'held') : null;
+if (smoke) setPriority(Math.min(19, getPriority() + lowPriority));
 
 const results: PartResult[] = [];
 const failures: string[] = [];
@@ -184,7 +254,8 @@ const notes: string[] = [];
 for (const [index, part] of chosen.entries()) {
   // not beside the checks, which read this folder
   if (part !== 'checks' && chosen.includes('browser')) await browserPackages();
-  const missing = await missingFor(parts[part]);
+  const started = part === 'smoke' ? smoke : null;
+  const missing = started ? null : await missingFor(parts[part]);
   if (missing !== null) {
     skipped.push(`skipped ${part}: ${missing}`);
     console.log(`== ${index + 1} of ${chosen.length}: ${part}: skipped: ${missing}`);
@@ -195,22 +266,31 @@ for (const [index, part] of chosen.entries()) {
     continue;
   }
   console.log(`== ${index + 1} of ${chosen.length}: ${part}`);
-  const startMs = performance.now();
   const {
     passed,
     failed,
+    seconds,
     failures: messages = [],
     turns,
-  } = part === 'checks' ? checks() : vitest(parts[part]);
+    output = '',
+  } = await (started ?? timed(part));
+  process.stdout.write(output);
   if (turns) notes.push(`${part}: ${turns}`);
-  results.push({ part, passed, failed, seconds: (performance.now() - startMs) / 1000 });
+  results.push({ part, passed, failed, seconds });
   failures.push(...messages.map((failure) => `${part}: ${failure}`));
+}
+if (change && !isNamed && chosen.includes('slow')) {
+  const { all, direct } = change.tests;
+  const left = slowUnit.filter((file) => all.includes(file) && !direct.includes(file));
+  const command = `npm test -- slow --changed ${changed?.ref ?? ''}`.trimEnd();
+  if (left.length > 0)
+    notes.push(`slow: ${left.length} more files reach the change; ${command} runs them`);
 }
 const passed = results.reduce((sum, result) => sum + result.passed, 0);
 const failed = results.reduce((sum, result) => sum + result.failed, 0);
 // at the very end, where a log that was cut still has it
 for (const failure of failures) console.log(`\nFAILED ${failure}`);
-console.log(`\n${timeTable(results)}`);
+console.log(`\n${timeTable(results, (performance.now() - startMs) / 1000)}`);
 for (const line of [...notes, ...skipped]) console.log(line);
 if (passed + failed === 0) console.log('no test was run');
 console.log(`${passed} passed, ${failed} failed`);
