@@ -1,10 +1,17 @@
-import { readFileSync } from 'node:fs';
-import { cpus } from 'node:os';
+import { spawnSync } from 'node:child_process';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eachOnce, parseManifests } from '../src/kube/manifest-text.ts';
 import { validateManifests } from '../src/kube/validate.ts';
 import { lintObjects } from '../src/lint/findings.ts';
 import { lintText } from '../src/lint/text.ts';
+import { plural } from '../src/report/text/plural.ts';
+import { ownCli } from './beside-release.ts';
+import { release130, unpackRelease } from './release.ts';
+import { compare } from './target.ts';
+
+const maxRatio = 1.05;
 
 const setups = ['cluster', 'sentinel', 'standalone'].map((name) =>
   readFileSync(join(import.meta.dirname, `../manifests/${name}.yaml`), 'utf8'),
@@ -50,7 +57,36 @@ export function measure(count: number) {
   };
 }
 
+/** @throws Error unless lint lists servers, since a command that ends early is quick too */
+function commandMs(cli: string, file: string): number {
+  const startMs = performance.now();
+  const args = [cli, 'lint', '--manifests', file, '--json'];
+  const { stdout, stderr } = spawnSync(process.execPath, args, {
+    encoding: 'utf8',
+    maxBuffer: 2 ** 28,
+  });
+  if (!stdout.includes('"container"')) throw new Error(`${args.join(' ')}: ${stdout}${stderr}`);
+  return performance.now() - startMs;
+}
+
+function compareWithRelease(): void {
+  using release = unpackRelease(release130);
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'rkc-bench-lint-'));
+  const file = join(folder.path, 'manifests.yaml');
+  for (const count of [1, 200]) {
+    const files = manifestsWith(count);
+    writeFileSync(file, files.join('\n---\n'));
+    compare(
+      `lint / lint of ${release130}, ${plural(files.length, 'set-up')}`,
+      () => commandMs(ownCli, file),
+      () => commandMs(release.cli, file),
+      maxRatio,
+    );
+  }
+}
+
 // `npm run bench -- lint`: the CPU time of lint, relative to parsing alone and to a tenth of the input.
+// Then the whole command, relative to 1.3.0.
 if (import.meta.main) {
   measure(1000); // the compiler's warm-up belongs to neither size
   const [small, large] = [measure(1000), measure(10_000)] as const;
@@ -66,4 +102,5 @@ if (import.meta.main) {
   const growth = large.lintMs / small.lintMs;
   console.log(`ten times the input takes ${growth.toFixed(1)} times as long`);
   if (small.lintMs > 2 * small.parseMs || growth > 12) process.exitCode = 1;
+  compareWithRelease();
 }

@@ -26,6 +26,7 @@ const benchmarks = {
   scale: 'scale.ts',
   starved: 'starved.ts',
   suite: 'suite.ts',
+  tests: 'tests.ts',
   tilt: 'tilt.ts',
   trend: 'trend.ts',
   tutorial: 'tutorial.ts',

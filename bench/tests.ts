@@ -1,0 +1,90 @@
+/**
+ * `npm run bench -- tests`: the wall time of `npm test` at HEAD relative to 1.3.0, and that of
+ * `npm test -- --changed` after a typical commit. Needs an otherwise idle machine.
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { appendFileSync, chmodSync, existsSync, mkdtempDisposableSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { median } from '../test/support/performance/figure.ts';
+import { root } from '../test/support/tool-program.ts';
+import { lastRelease } from './beside-release.ts';
+import { release130 } from './release.ts';
+import { reportTarget } from './target.ts';
+
+const [maxRatio, maxChangedRatio] = [0.8, 0.5];
+const sampledCommits = 7;
+
+using folder = mkdtempDisposableSync(join(tmpdir(), 'rkc-bench-tests-'));
+chmodSync(folder.path, 0o755); // some tests run programs as a plain user
+
+function git(cwd: string, ...args: string[]): readonly string[] {
+  return execFileSync('git', args, { cwd, encoding: 'utf8' }).split('\n').filter(Boolean);
+}
+
+/** A fresh clone with its packages, so that neither side has the caches of earlier tests. */
+function cloneAt(revision: string): string {
+  const clone = join(folder.path, revision);
+  const [commit = revision] = git(root, 'rev-parse', revision);
+  git(root, 'clone', '--quiet', '--shared', '--no-checkout', '.', clone);
+  git(clone, 'checkout', '--quiet', '--detach', commit);
+  const install = ['-e', "require('./scripts/node24.cjs').ensureNodeModules()"];
+  execFileSync(process.execPath, install, { cwd: clone });
+  return clone;
+}
+
+/** @throws Error when a test fails or a part is skipped, since either may be quick too */
+function testSeconds(title: string, clone: string, ...args: string[]): number {
+  const startMs = performance.now();
+  const options = { cwd: clone, encoding: 'utf8', maxBuffer: 2 ** 28 } as const;
+  const { status, stdout, stderr } = spawnSync('npm', ['test', '--', ...args], options);
+  const seconds = (performance.now() - startMs) / 1000;
+  if (status !== 0 || /^skipped /m.test(stdout)) throw new Error(`${title}:\n${stdout}${stderr}`);
+  console.log(`${title}: ${seconds.toFixed(0)} s, ${stdout.trimEnd().split('\n').at(-1)}`);
+  return seconds;
+}
+
+/** Source commits of 1.3.0, evenly spaced. */
+function typicalCommits(): readonly string[] {
+  const range = `${lastRelease}..${release130}`;
+  const all = git(root, 'log', '--no-merges', '--format=%h', range, '--', 'src');
+  const step = all.length / sampledCommits;
+  return Array.from(
+    { length: sampledCommits },
+    (_, at) => all[Math.floor((at + 0.5) * step)] ?? '',
+  );
+}
+
+/** Changes the files of a commit, under their present names, and leaves what they do as it is. */
+function editFilesOf(commit: string, clone: string): void {
+  const renames = git(clone, 'diff', '--name-status', '-l0', '--diff-filter=R', commit, 'HEAD');
+  const renamed = new Map(renames.map((line) => line.split('\t').slice(1) as [string, string]));
+  for (const name of git(clone, 'show', '--name-only', '--format=', commit)) {
+    const file = join(clone, renamed.get(name) ?? name);
+    if (!existsSync(file)) continue;
+    if (file.endsWith('.ts')) appendFileSync(file, `// edited as in ${commit}\n`);
+    else chmodSync(file, statSync(file).mode ^ 0o100);
+  }
+}
+
+const releasedSeconds = testSeconds(release130, cloneAt(release130));
+const own = cloneAt('HEAD');
+const ownSeconds = testSeconds('HEAD', own);
+const changedSeconds = typicalCommits().map((commit) => {
+  git(own, 'reset', '--quiet', '--hard');
+  editFilesOf(commit, own);
+  return testSeconds(`--changed, the files of ${commit}`, own, '--changed');
+});
+
+const ratio = ownSeconds / releasedSeconds;
+const changedRatio = median(changedSeconds) / ownSeconds;
+reportTarget(
+  `npm test / ${release130}: ${ratio.toFixed(2)}`,
+  `at most ${maxRatio}`,
+  ratio <= maxRatio,
+);
+reportTarget(
+  `median of --changed / npm test: ${changedRatio.toFixed(2)}`,
+  `at most ${maxChangedRatio}`,
+  changedRatio <= maxChangedRatio,
+);
