@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 
 export const chunkBytes = 1 << 20;
@@ -32,9 +32,12 @@ export async function readTextOrNull(path: string): Promise<string | null> {
  * is read.
  */
 export function* chunksOf(path: string): Generator<Buffer> {
-  const chunk = Buffer.allocUnsafe(chunkBytes);
   const descriptor = openSync(path, 'r');
   try {
+    // A whole chunk for each small file keeps the garbage collector busy. A pipe has no size.
+    const chunk = Buffer.allocUnsafe(
+      Math.min(chunkBytes, fstatSync(descriptor).size || chunkBytes),
+    );
     for (let read = readSync(descriptor, chunk); read > 0; read = readSync(descriptor, chunk)) {
       yield chunk.subarray(0, read);
     }

@@ -13,8 +13,10 @@ export function latenciesOf(
   part: Part = { from: 0, to: history.size },
 ): OperationTotals['latencyUs'] {
   const byUpper = countHalves(history, part, null);
-  const total = byUpper.reduce((sum, count) => sum + count, 0);
-  const byLower = new Map<number, Float64Array>();
+  // Several times faster than `reduce` on 65,536 counts.
+  let total = 0;
+  for (let at = 0; at < half; at++) total += byUpper[at] ?? 0;
+  const byLower = new Map<number, Uint32Array>();
   const at = (share: number) => {
     const rank = Math.ceil(share * total);
     if (rank === 0) return null;
@@ -33,7 +35,7 @@ interface Part {
 }
 
 /** The position where the running sum reaches the rank, and the sum before it. */
-function placeOf(counts: Float64Array, rank: number): { at: number; before: number } {
+function placeOf(counts: Uint32Array, rank: number): { at: number; before: number } {
   let before = 0;
   for (let at = 0; at < counts.length; at++) {
     const count = counts[at] ?? 0;
@@ -48,8 +50,8 @@ function countHalves(
   { outcome, latencyUs }: History,
   { from, to }: Part,
   upper: number | null,
-): Float64Array {
-  const counts = new Float64Array(half);
+): Uint32Array {
+  const counts = new Uint32Array(half);
   for (let index = from; index < to; index++) {
     if (outcome[index] !== outcomeCodes.ok) continue;
     const us = latencyUs[index] ?? 0;
