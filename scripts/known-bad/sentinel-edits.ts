@@ -155,20 +155,6 @@ export const addressesAndRandomIds: SentinelEdit = (text) => [
   ...addressesForNames,
 ];
 
-/** The same with ids that stay, and nothing that Redis 6.0 does not know. */
-export const byAddress: SentinelEdit = (text) => [
-  {
-    from: namesOfSentinel(text),
-    to: `      printf 'sentinel myid %s\\n' "$(printf %s "$name" | sha1sum | cut -c 1-40)"\n`,
-  },
-  {
-    from: `'requirepass "%s"\\nsentinel sentinel-pass "%s"\\n' "$quoted" "$quoted"`,
-    to: `'requirepass "%s"\\n' "$quoted"`,
-  },
-  noKnownReplicas(text),
-  ...addressesForNames,
-];
-
 const nameToAddress =
   '    case $master in *[!0-9.]*) master=$(getent hosts "$master" | cut -d " " -f 1) ;; esac\n';
 

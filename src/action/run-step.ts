@@ -105,7 +105,7 @@ export async function annotateRun(plan: Plan, report: Report): Promise<void> {
 }
 
 /** Says in one line why the step failed; the checks have annotations of their own. */
-export function conclude(
+function conclude(
   report: Pick<Report, 'verdict' | 'reasons'> & { readonly run: Pick<Report['run'], 'seed'> },
   failOnInconclusive: boolean,
 ): 'success' | 'failure' {
@@ -122,7 +122,7 @@ export function conclude(
 }
 
 /** Says in one line which warnings fail the step. */
-export function hasNoWarnings({ warnings = [] }: Pick<Report, 'warnings'>): boolean {
+function hasNoWarnings({ warnings = [] }: Pick<Report, 'warnings'>): boolean {
   if (warnings.length === 0) return true;
   const ids = warnings.map(({ id }) => id).join(', ');
   const why = `fail-on is warning, and the report has warnings: ${ids}`;

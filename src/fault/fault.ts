@@ -170,7 +170,7 @@ export interface Hold {
 }
 
 /** The parameters of a fault that a plan's step may set. */
-export interface Dosing {
+interface Dosing {
   readonly strength?: StrengthRange & { byDefault(timing: Timing): number };
   /** The default duration; left out: as long as a promotion would take. */
   durationMs?(timing: Timing): number;
@@ -181,7 +181,7 @@ export interface Dosing {
 }
 
 /** What the run can do for a fault before its injection. */
-export interface StepsBefore {
+interface StepsBefore {
   /** Refuses a master that saves nothing to a claim, or whose disk takes no writes. */
   requireDiskWrites(): Promise<void>;
   /** Records what the masters promise to keep. A master that never syncs by itself saves once. */
@@ -189,7 +189,7 @@ export interface StepsBefore {
 }
 
 /** What the run can do for a fault that has hit. */
-export interface StepsWhileHeld {
+interface StepsWhileHeld {
   /** Whether the fault may be prolonged: the plan gives it no duration and no overlapping fault. */
   readonly isOpenEnded: boolean;
   /** Waits until the fault's duration is over. */
@@ -203,7 +203,7 @@ export interface StepsWhileHeld {
 }
 
 /** What the run can do for a fault that is healed. */
-export interface StepsAfterRelease {
+interface StepsAfterRelease {
   /** Waits for the server's next start, to show that its files load. */
   awaitNextStart(): Promise<void>;
   /** Records whether the masters' disks dropped unsynced bytes. */

@@ -64,7 +64,7 @@ export async function startStall(
 }
 
 /** @param printed undefined when the action has ended */
-export function stallProof(printed: string | undefined, leastMs: number): DisturbanceProof {
+function stallProof(printed: string | undefined, leastMs: number): DisturbanceProof {
   const waited = /^waiting (\d+)$/.exec(printed ?? '')?.[1];
   if (waited === undefined) return { hit: false, detail: 'no write to its disk is known to wait' };
   const waitedMs = Number(waited);

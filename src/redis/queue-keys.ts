@@ -4,7 +4,7 @@ import { hashTag } from './slot.ts';
 export const queueName = 'jobs';
 
 /** What the names of a key's queue begin with. They are in the key's slot. */
-export function queuePrefix(key: string): string {
+function queuePrefix(key: string): string {
   return hashTag(key) === null ? `{${key}}` : key;
 }
 

@@ -87,7 +87,7 @@ export interface BudgetGoal extends OfServer {
 }
 
 /** No NetworkPolicy of the server's pods blocks a link to or from these servers. */
-export interface PeersGoal extends OfServer {
+interface PeersGoal extends OfServer {
   readonly kind: 'peers';
   readonly peers: readonly ServerFacts[];
 }

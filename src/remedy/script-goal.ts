@@ -23,7 +23,7 @@ export interface StartGoal extends StartChange {
 }
 
 /** SIGTERM reaches the server, although a shell starts it. */
-export interface SignalGoal {
+interface SignalGoal {
   readonly kind: 'signal';
   readonly server: ServerFacts;
 }

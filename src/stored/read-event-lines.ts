@@ -32,7 +32,7 @@ export function eventLinesIn(reportDir: string): { readonly eventLines?: EventLi
 }
 
 /** Reads the file into columns. Damage is a flaw, because it must not keep Redis from being judged. */
-export function readEventLines(path: string): EventLines {
+function readEventLines(path: string): EventLines {
   const collector = collectEventLines();
   const lines = openLines(path, (value) => collector.add(value as LineRecord));
   try {

@@ -9,7 +9,7 @@ import type { HttpTarget } from './http-target.ts';
 export type GeneratorSample = Omit<GeneratorEvent, 'kind' | 'generator'>;
 
 /** One generator's part of a schedule that several share. Slots are numbered from 0. */
-export interface Share {
+interface Share {
   /** It sends the slots `index`, `index + count`, … */
   readonly index: number;
   readonly count: number;

@@ -43,7 +43,7 @@ export interface BaseSetup {
 }
 
 /** Why there is no upgrade. It is a warning if a change may go untested. */
-export interface Skip {
+interface Skip {
   readonly level: 'notice' | 'warning';
   readonly why: string;
 }

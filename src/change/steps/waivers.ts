@@ -68,7 +68,7 @@ function waivedAs({ id }: Finding): string {
   return id === 'linearizable' ? 'counter-continuity' : id;
 }
 
-export function covers(id: string, failure: Finding): boolean {
+function covers(id: string, failure: Finding): boolean {
   const isPredicted = predictedCauses[id]?.some((cause) => cause === failure.cause?.id);
   return isPredicted ?? id === waivedAs(failure);
 }

@@ -31,7 +31,7 @@ export type ConnectionsEvent =
   | UsageEvent;
 
 /** What the user's workloads take of the servers, sampled under load. Only warnings read it. */
-export interface UsageEvent {
+interface UsageEvent {
   readonly kind: 'usage';
   readonly servers: readonly ServerUsage[];
 }
@@ -44,7 +44,7 @@ export interface ServerUsage extends Pick<ServerConnections, 'pod' | 'workloads'
 }
 
 /** The servers' connections, listed repeatedly between a recovery and the next fault. */
-export interface ConnectionsRecoveredEvent {
+interface ConnectionsRecoveredEvent {
   readonly kind: 'connections-recovered';
   readonly servers: readonly ServerConnections[];
 }
@@ -53,20 +53,20 @@ export interface ConnectionsRecoveredEvent {
  * With `--existing`: a pod of a workload that was seen connected to this Redis, when it is first seen
  * or has changed. One that is gone is `terminating`.
  */
-export interface ClientPodEvent {
+interface ClientPodEvent {
   readonly kind: 'client-pod';
   readonly pod: PodState;
 }
 
 /** The last look at every server before a fault; left out when the user has no running pod. */
-export interface ConnectionsBeforeEvent {
+interface ConnectionsBeforeEvent {
   readonly kind: 'connections-before';
   readonly faultId: string;
   readonly servers: readonly ServerConnections[];
 }
 
 /** One look at a promoted replica. They end once every workload of the old master has reached it. */
-export interface ConnectionsAfterEvent {
+interface ConnectionsAfterEvent {
   readonly kind: 'connections-after';
   readonly faultId: string;
   /** The pod of the master that it replaced. */

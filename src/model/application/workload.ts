@@ -40,7 +40,7 @@ export interface DeclaredWorkload {
 }
 
 /** The user's workloads right before a fault; left out when there are none. */
-export interface WorkloadsEvent {
+interface WorkloadsEvent {
   readonly kind: 'workloads';
   readonly faultId: string;
   readonly workloads: readonly DeclaredWorkload[];
@@ -66,7 +66,7 @@ export interface JobEvent {
 }
 
 /** The end of a wait for the workloads: after a fault, and again before the next one or the drain. */
-export interface WorkloadsWatchedEvent {
+interface WorkloadsWatchedEvent {
   readonly kind: 'workloads-watched';
   readonly faultId: string;
   /** By when the workloads had to be ready again, µs since run start. */
@@ -80,7 +80,7 @@ export interface WorkloadsWatchedEvent {
 }
 
 /** The last lines of a container that ended or was not ready after a fault, without secrets. */
-export interface WorkloadLogEvent {
+interface WorkloadLogEvent {
   readonly kind: 'workload-log';
   readonly faultId: string;
   readonly pod: string;

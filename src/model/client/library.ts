@@ -16,8 +16,7 @@ export type ClientMode = (typeof clientModes)[number];
 export type ClientOptions = Readonly<Record<string, unknown>>;
 
 /** What a library does wrong in a fault. */
-export type ClientSymptom =
-  'dead-socket' | 'stale-slot-map' | 'retry-after-timeout' | 'offline-queue';
+type ClientSymptom = 'dead-socket' | 'stale-slot-map' | 'retry-after-timeout' | 'offline-queue';
 
 /** Options that belong together, and what they remove. */
 export interface ClientFix {

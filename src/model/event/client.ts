@@ -31,7 +31,7 @@ export interface ClientLibraryEvent {
 }
 
 /** The library's own words for an error class of its history; the first of each class is enough. */
-export interface ClientErrorEvent {
+interface ClientErrorEvent {
   readonly kind: 'client-error';
   /** As in `Operation.error`. */
   readonly error: string;

@@ -33,7 +33,7 @@ export interface ExecTarget {
 }
 
 /** A command in a pod of ours that runs the user's image. */
-export interface ImageTarget {
+interface ImageTarget {
   readonly kind: 'image';
   readonly image: string;
   readonly command: ProbeCommand;

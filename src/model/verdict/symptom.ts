@@ -104,13 +104,13 @@ type KeySymptom =
   | { readonly kind: 'persistent-errors'; readonly by?: 'silence' | 'replica' };
 
 /** An exporter contradicts its server; `up` is its `redis_up`, null when it reported none. */
-export interface ExporterSymptom {
+interface ExporterSymptom {
   readonly kind: 'exporter-wrong';
   readonly up: boolean | null;
 }
 
 /** A symptom of an address's plain clients. `stays`: on a kept connection, not on new ones. */
-export interface ClientSymptom {
+interface ClientSymptom {
   /**
    * `wrote-to-old-master`: a replaced master acknowledged their writes. `routed-to-non-master`: they reach a
    * server that is not the master.
@@ -120,7 +120,7 @@ export interface ClientSymptom {
 }
 
 /** Servers that the fault did not target, or only slowed, were stopped from outside. */
-export interface KilledSymptom {
+interface KilledSymptom {
   readonly kind: 'others-killed' | 'slow-server-killed';
 }
 

@@ -3,7 +3,7 @@ import { parseAddress } from '../../redis/address.ts';
 import type { Block } from './data-set.ts';
 
 const actions = ['fill', 'refill', 'churn', 'verify', 'remove'] as const;
-export const maxBlocksPerRequest = 64;
+const maxBlocksPerRequest = 64;
 
 /** `POST /data`: one action on some blocks of the data set, at one server. */
 export interface DataRequest {

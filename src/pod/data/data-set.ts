@@ -15,7 +15,7 @@ export interface Block {
 
 export const keysPerBlock = 128;
 /** The nominal size of a key with its name and value. */
-export const bytesPerKey = 1024;
+const bytesPerKey = 1024;
 export const bytesPerBlock = keysPerBlock * bytesPerKey;
 /** The strings come first in a block; they are the keys that churn rewrites. */
 export const stringsPerBlock = 112;

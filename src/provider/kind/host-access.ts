@@ -10,7 +10,7 @@ import { selfContainerId } from './self-container.ts';
 const apiPort = 6443;
 const probe = { timeoutMs: 1500 };
 
-export interface NetworkJoinUndo extends Undo {
+interface NetworkJoinUndo extends Undo {
   readonly kind: 'container-network';
   readonly provider: ContainerRuntime['program'];
   readonly network: string;

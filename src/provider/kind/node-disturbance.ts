@@ -24,7 +24,7 @@ import {
 } from './node-scripts.ts';
 import type { PodOnNode } from './pod-on-node.ts';
 
-export interface NodeDisturbanceUndo extends Undo {
+interface NodeDisturbanceUndo extends Undo {
   readonly kind: 'node-disturbance';
   readonly provider: ContainerRuntime['program'];
   readonly node: string;

@@ -6,7 +6,7 @@ import { waitFor } from '../../platform/wait.ts';
 import type { Undo, UndoLog } from '../provider.ts';
 import type { ContainerRuntime } from './container-runtime.ts';
 
-export interface NodePowerUndo extends Undo {
+interface NodePowerUndo extends Undo {
   readonly kind: 'node-power';
   readonly provider: ContainerRuntime['program'];
   readonly node: string;

@@ -26,7 +26,7 @@ export interface Holds {
   releaseAll(signal: AbortSignal): Promise<void>;
 }
 
-export interface PodIdentity {
+interface PodIdentity {
   readonly name: string;
   readonly uid: string;
 }

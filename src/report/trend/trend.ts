@@ -65,7 +65,7 @@ export interface Night {
 }
 
 /** Times are in ms. */
-export interface NightFigure {
+interface NightFigure {
   /** The median of the night's faults, of the slowest kind of fault; for `lost` the worst run. */
   readonly value: number;
   readonly min: number;

@@ -69,7 +69,7 @@ async function outputOf(
 const hookError = /"PreStop hook failed" err=(?:"((?:[^"\\\n]|\\.)*)"|<\n((?:\s.*\n)*?) ?>)(.*)/g;
 
 /** The exit code and stderr of a container's failed hook in a kubelet's log; empty when it has none. */
-export function hookErrorIn(log: string, podUid: string, container: string | null): string {
+function hookErrorIn(log: string, podUid: string, container: string | null): string {
   const entry = [...log.matchAll(hookError)].findLast(
     ([, , , rest = '']) =>
       rest.includes(`podUID="${podUid}"`) && rest.includes(`containerName="${container}"`),

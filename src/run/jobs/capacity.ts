@@ -17,7 +17,7 @@ export interface Machine {
 }
 
 /** Both figures honour the limits of a container. */
-export function thisMachine(): Machine {
+function thisMachine(): Machine {
   return { cores: availableParallelism(), freeBytes: process.availableMemory() };
 }
 

@@ -33,7 +33,7 @@ export function afterBlockedSentinels(timing: Timing, inForce: readonly Injected
 }
 
 /** The longest that a hold can last. Host stalls may double its deadlines (stall-aware-wait.ts). */
-export function longestHoldMs(
+function longestHoldMs(
   step: Pick<FaultStep, 'awayMs'>,
   timing: Timing,
   { outageBudgetMs }: Pick<AssertPlan, 'outageBudgetMs'>,

@@ -5,7 +5,7 @@ const image = (name: string) => ({ container: { image: name } });
 const hash = 'a'.repeat(64);
 
 /** A workload of one container, beside the server that every input has. */
-export function workload(name: string, container: object, spec: object = {}, pod: object = {}) {
+function workload(name: string, container: object, spec: object = {}, pod: object = {}) {
   const labels = { app: 'store', group: name };
   const containers = [{ name: 'redis', image: 'redis:8.0', ...container }];
   return {

@@ -29,7 +29,7 @@ export interface FaultWindow {
 }
 
 /** The part of a gap in progress that counts. */
-export interface Pause extends ProgressGap {
+interface Pause extends ProgressGap {
   readonly waiting: Waiting;
 }
 

@@ -14,7 +14,7 @@ import { withClientStalls } from './client-stalls.ts';
 import { rescuedByRelease, type VictimMoments } from './rescued.ts';
 import { responsiveSpans } from './responsive.ts';
 
-export interface Bound extends Span {
+interface Bound extends Span {
   /** How much of the period may be the subject's usual pace or a clock error, ms. */
   readonly marginMs?: number;
 }

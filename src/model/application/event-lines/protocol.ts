@@ -23,7 +23,7 @@ export interface MalformedLine {
 }
 
 /** The most characters of a SOURCE or an ID. */
-export const maxWordLength = 200;
+const maxWordLength = 200;
 /** The largest N and LEASE_MS; they are kept in four bytes. */
 export const maxLineNumber = 2 ** 32 - 1;
 /** Unix time in ms has 13 digits from 2001 to 2286, which tells it from seconds and microseconds. */
@@ -86,6 +86,6 @@ function parseWords(words: readonly string[]): EventLine | MalformedLine {
   return { ...line, leaseMs: Math.max(0, Math.floor(Number(lease))) };
 }
 
-export function isLineEvent(word: unknown): word is LineEvent {
+function isLineEvent(word: unknown): word is LineEvent {
   return (lineEvents as readonly unknown[]).includes(word);
 }

@@ -40,7 +40,7 @@ export interface FlawRecord {
 }
 
 /** For the reader of the file. It is a flaw too only if no later read made up for it. */
-export interface FailedReadRecord {
+interface FailedReadRecord {
   readonly kind: 'failed-read';
   readonly atUs: number;
   readonly message: string;

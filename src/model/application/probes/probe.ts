@@ -4,7 +4,6 @@ import { hideUrlSecrets } from '../../text/hidden-values.ts';
 
 export type {
   ExecTarget,
-  ImageTarget,
   ProbeCommand,
   ProbeTarget,
   UrlTarget,

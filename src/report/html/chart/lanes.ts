@@ -17,7 +17,7 @@ export interface LaneStretch {
 export type ProbeState = 'succeeds' | 'fails' | 'hangs' | 'untried';
 
 /** `suspects` is a Sentinel that believes a master to be down. */
-export type LaneState =
+type LaneState =
   'master' | 'replica' | 'sentinel' | 'suspects' | 'loading' | 'refused' | 'unreachable' | 'gone';
 
 /**

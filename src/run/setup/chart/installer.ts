@@ -31,7 +31,7 @@ export interface Installer {
   start(command: Command, chart: RenderedChart, objects: readonly KubeObject[]): Promise<HelmRun>;
 }
 
-export interface HelmRun extends AsyncDisposable {
+interface HelmRun extends AsyncDisposable {
   /**
    * Waits until Helm has ended, or until `isEnough`.
    * @throws SetupBroken for a failed hook; UsageError for an object that the API server refuses;

@@ -22,7 +22,7 @@ export function isDenied(reply: AskReply): boolean {
   return !reply.ok && ['NOAUTH', 'NOPERM'].includes(reply.error.class);
 }
 
-export function authCommand({ user, password }: Login): readonly string[] {
+function authCommand({ user, password }: Login): readonly string[] {
   return user === null ? ['AUTH', password] : ['AUTH', user, password];
 }
 

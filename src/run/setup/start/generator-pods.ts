@@ -12,7 +12,7 @@ import { watchRefusedPods } from './refused-pods.ts';
 import { startFailureOf } from './start-failure.ts';
 
 /** The pod of one index of the generators' Job. */
-export interface GeneratorPod {
+interface GeneratorPod {
   readonly index: number;
   readonly name: string;
   readonly uid: string;

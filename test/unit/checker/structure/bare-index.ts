@@ -1,6 +1,5 @@
 import type { Coverage } from '../../../../src/checker/guards/coverage.ts';
 import { type EventOf, inOrder, type RunIndex } from '../../../../src/checker/run-index.ts';
-import type { PhaseName } from '../../../../src/model/event/lifecycle.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
@@ -53,7 +52,7 @@ export const violationsFrom = (
   ...names: readonly (keyof typeof sampleViolations)[]
 ): RunEvent => ({ atUs: us(seconds), kind: 'endpoint', service: 'wrong', addresses: names });
 
-export const scriptedTopology: Topology = {
+const scriptedTopology: Topology = {
   ...sentinelTopology,
   checks: [{ id: 'topology-converged', expected: 'whole', evidence: () => [] }],
   assertOnlyChecks: ['topology-converged'],
@@ -111,11 +110,6 @@ export const passedFinding: Finding = {
   evidence: [],
 };
 
-export const phaseAt = (
-  seconds: number,
-  name: PhaseName,
-  edge: 'begin' | 'end' = 'begin',
-): RunEvent => ({ atUs: us(seconds), kind: 'phase', name, edge });
 export const viewAt = (seconds: number, view: NodeView): RunEvent => ({
   atUs: us(seconds),
   kind: 'view',

@@ -8,7 +8,7 @@ import type { Installed } from '../../../../src/run/run-options.ts';
 import type { Progress } from '../../../../src/run/watch/progress.ts';
 import { faultOf, findingOf, reportOf } from '../../action/report.ts';
 
-export const silent: Progress = { phase() {}, say() {}, status() {}, end() {} };
+const silent: Progress = { phase() {}, say() {}, status() {}, end() {} };
 export const calmContext = {
   budgetMs: null,
   elapsedMs: () => 0,
@@ -45,7 +45,7 @@ export function runnerWith(
 }
 
 /** Lets everything happen that waits for no timer. */
-export const settled = () => new Promise((resolve) => setImmediate(resolve));
+const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Runs that go on until the test ends them. Each writes its verdict into its report folder. */
 export function steeredRuns(jobs: number, surroundings = calmContext) {

@@ -27,7 +27,7 @@ export interface Match {
 /** What a public image is built on, as far as scripts notice it; null for the host's own tools. */
 export type ImageBase = 'busybox' | 'debian';
 
-export const publicNames: Readonly<Record<string, Family>> = {
+const publicNames: Readonly<Record<string, Family>> = {
   redis: 'redis',
   'valkey/valkey': 'valkey',
   'bitnami/redis': 'redis',

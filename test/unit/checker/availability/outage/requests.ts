@@ -11,7 +11,7 @@ import { at, initial, request, runIndexOf } from '../../small-index.ts';
 /** The tests of this folder give their times in seconds. */
 export const us = (seconds: number) => Math.round(seconds * 1e6);
 
-export const span = (from: number, to: number): Span => ({ fromUs: us(from), toUs: us(to) });
+const span = (from: number, to: number): Span => ({ fromUs: us(from), toUs: us(to) });
 
 export const still = (from: number, to: number): HostStall => ({ ...span(from, to), share: 1 });
 
