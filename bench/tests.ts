@@ -44,22 +44,26 @@ function testSeconds(title: string, clone: string, ...args: string[]): number {
   return seconds;
 }
 
-/** Source commits of 1.3.0, evenly spaced. */
+function filesOf(commit: string): readonly string[] {
+  return git(root, 'show', '--name-only', '--format=', commit);
+}
+
+/** The source commits of 1.3.0 that are nearest to the median in their number of files. */
 function typicalCommits(): readonly string[] {
   const range = `${lastRelease}..${release130}`;
   const all = git(root, 'log', '--no-merges', '--format=%h', range, '--', 'src');
-  const step = all.length / sampledCommits;
-  return Array.from(
-    { length: sampledCommits },
-    (_, at) => all[Math.floor((at + 0.5) * step)] ?? '',
-  );
+  const bySize = all
+    .map((commit) => ({ commit, size: filesOf(commit).length }))
+    .toSorted((a, b) => a.size - b.size);
+  const first = Math.floor((all.length - sampledCommits) / 2);
+  return bySize.slice(first, first + sampledCommits).map(({ commit }) => commit);
 }
 
 /** Changes the files of a commit, under their present names, and leaves what they do as it is. */
 function editFilesOf(commit: string, clone: string): void {
   const renames = git(clone, 'diff', '--name-status', '-l0', '--diff-filter=R', commit, 'HEAD');
   const renamed = new Map(renames.map((line) => line.split('\t').slice(1) as [string, string]));
-  for (const name of git(clone, 'show', '--name-only', '--format=', commit)) {
+  for (const name of filesOf(commit)) {
     const file = join(clone, renamed.get(name) ?? name);
     if (!existsSync(file)) continue;
     if (file.endsWith('.ts')) appendFileSync(file, `// edited as in ${commit}\n`);
