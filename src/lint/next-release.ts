@@ -98,7 +98,7 @@ export async function withNextRelease(
     ),
     suppressed: [...result.suppressed, ...added(compared.suppressed)],
     notes: [
-      ...(result.notes ?? []),
+      ...new Set([...(result.notes ?? []), ...(compared.notes ?? [])]),
       ...new Set(
         fixed.map(({ id, severity }) => `only the current release has the ${severity} ${id}`),
       ),

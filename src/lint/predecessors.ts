@@ -116,14 +116,26 @@ export function sharedClaim(server: Subject, previous: Subject): string | undefi
  * a script hides the folder, the mount's root stands for it.
  */
 export function folderInClaim(server: Subject, claim: string): string | null {
+  const found = placeInClaim(server, claim);
+  return found && !found.hasVariable ? found.folder : null;
+}
+
+/** The same, also where the variable of a `subPathExpr` is a part of the folder. */
+export function placeInClaim(
+  server: Subject,
+  claim: string,
+): { readonly folder: string; readonly hasVariable: boolean } | null {
   const folder = dataFolderOf(server);
   const [mount] = server.container.mounts
     .filter(({ name }) => claimsOf(server.workload, name).includes(claim))
-    .map(({ path, subPath }) => ({
+    .map(({ path, subPath, hasVariable }) => ({
+      hasVariable,
       root: subPath,
       inner: folder === null ? '' : posix.relative(path, folder),
     }))
     .filter(({ inner }) => !inner.startsWith('..'))
     .toSorted((a, b) => a.inner.length - b.inner.length);
-  return mount && !mount.root.includes('$') ? posix.resolve('/', mount.root, mount.inner) : null;
+  return mount
+    ? { folder: posix.resolve('/', mount.root, mount.inner), hasVariable: mount.hasVariable }
+    : null;
 }

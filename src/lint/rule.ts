@@ -4,6 +4,7 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Place, Snippet } from '../model/verdict/fix.ts';
 import type { Correction, Remedy } from '../remedy/remedy.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
+import { variableBehind } from '../source/server/likely.ts';
 import type { Server } from '../source/server/server.ts';
 import type { Severity } from './result.ts';
 import type { ConditionalSeverity } from './severity.ts';
@@ -74,7 +75,7 @@ export interface ReleaseRule extends Pick<LintRule, 'id' | 'description'> {
 /** Where a setting is, or where it would be added. */
 export function originOf(server: Server, name: string): Origin {
   const setting = server.setting(name);
-  if (setting.state === 'set') return setting.origin;
+  if (setting.state === 'set') return variableBehind(setting, server) ?? setting.origin;
   const file = server.settings.fileOrigin;
   return file
     ? { object: file.object, path: file.path }

@@ -8,6 +8,7 @@ import {
 import { filesSet } from '../../kube/helm/chart-values.ts';
 import type { Release } from '../../kube/helm/release.ts';
 import { objectName } from '../../kube/manifest-source.ts';
+import { isEncryptedSecret } from '../../kube/resolved/declared-secrets.ts';
 import { blockedRoutes } from '../../lint/rules/lost-access.ts';
 import { subjectsOf } from '../../lint/subject.ts';
 import { asMap } from '../../model/json-value.ts';
@@ -24,7 +25,6 @@ import { planFrom } from '../../source/plan-from.ts';
 import { destructiveWorkloads, relatedLeftOut } from '../../source/select/left-out.ts';
 import { textsIn } from '../../source/select/object-facts.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
-import { isEncryptedSecret } from '../../source/stand-ins/declared-secrets.ts';
 import { clusterReads } from './cluster-reads.ts';
 
 export interface DigestContext extends FileContext {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { declaredSecrets } from '../../kube/resolved/declared-secrets.ts';
 import { asList, asMap, asText, canonicalJson } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupStep } from '../../model/plan.ts';
@@ -6,7 +7,6 @@ import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
 import { findReleases } from '../../source/gitops/find-releases.ts';
 import { leavesOf } from '../../source/gitops/values.ts';
 import { kustomizationNames } from '../../source/render/kustomize-words.ts';
-import { declaredSecrets } from '../../source/stand-ins/declared-secrets.ts';
 import { passwordTemplate } from '../../source/stand-ins/secret-templates.ts';
 import { sourceFile } from '../repository-files.ts';
 import type { Charts } from './charts.ts';

@@ -11,6 +11,8 @@ export interface Mount {
   readonly path: string;
   /** The mounted part of the volume, or empty. An unknown `$(NAME)` of `subPathExpr` stays. */
   readonly subPath: string;
+  /** Whether `subPath` has such a variable, which may differ from pod to pod. */
+  readonly hasVariable: boolean;
   readonly readOnly: boolean;
   /** The entry of `volumeMounts`. */
   readonly entry: Origin;
@@ -39,10 +41,12 @@ export function mountsOf(
     .map(asMap)
     .map(({ name, mountPath, subPath, subPathExpr, readOnly }, at) => {
       const volume = volumeNamed(container, name);
+      const expanded = expand(String(subPathExpr ?? ''));
       return {
         name: String(name),
         path: posix.resolve('/', String(mountPath)),
-        subPath: subPath ? String(subPath) : expand(String(subPathExpr ?? '')),
+        subPath: subPath ? String(subPath) : expanded,
+        hasVariable: !subPath && expanded.includes('$('),
         readOnly: readOnly === true || projections.includes(volume.source),
         entry: below(container.origin, 'volumeMounts', at),
         ...volume,

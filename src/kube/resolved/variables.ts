@@ -1,7 +1,10 @@
 /** A container's variables, as the kubelet builds them (pkg/kubelet, makeEnvironmentVariables). */
+
 import { asList, asMap } from '../../model/json-value.ts';
 import { positionOf } from '../manifest-source.ts';
 import type { DeclaredContainer } from './containers.ts';
+import type { DeclaredSecret } from './declared-secrets.ts';
+import { declarationsFor, declaredSecrets } from './declared-secrets.ts';
 import { type Entry, entriesOf, isEncrypted, type SourceIndex } from './objects.ts';
 import { below, type Origin } from './origin.ts';
 import {
@@ -42,8 +45,16 @@ export function environmentOf(index: SourceIndex, container: DeclaredContainer):
   for (const reference of wholeReferences(container)) {
     const object = index.find(origin.object, reference.kind, reference.name);
     // A Secret that no file declares is a stand-in, which has only the keys that a run needs.
-    if (!object || (object.kind === 'Secret' && !positionOf(object)))
-      unknownSources.push(reference);
+    if (!object || (object.kind === 'Secret' && !positionOf(object))) {
+      const declared = declarationsOf(index, reference);
+      if (declared.length === 0 || declared.some(({ isOpen }) => isOpen))
+        unknownSources.push(reference);
+      for (const key of declared.flatMap(({ entries }) => [...entries.keys()])) {
+        const [name, from] = [reference.prefix + key, { ...reference, key }];
+        const value = [hidden(name, 'missing-object', from)];
+        define({ name, value, origin: reference.origin, entry: null, from });
+      }
+    }
     for (const entry of [...entriesOf(object).values()].filter(isForVariables)) {
       const [name, from] = [reference.prefix + entry.key, { ...reference, key: entry.key }];
       define({ name, value: [partOf(entry, name, from)], origin: entry.origin, entry: null, from });
@@ -65,6 +76,19 @@ export function environmentOf(index: SourceIndex, container: DeclaredContainer):
     }
   }
   return environment;
+}
+
+const declaredByIndex = new WeakMap<SourceIndex, readonly DeclaredSecret[]>();
+
+/** An ExternalSecret or the like may list the keys of a Secret that the source lacks. */
+function declarationsOf(
+  index: SourceIndex,
+  { kind, name, origin }: WholeReference,
+): readonly DeclaredSecret[] {
+  if (kind !== 'Secret') return [];
+  const declared = declaredByIndex.get(index) ?? declaredSecrets(index.objects);
+  declaredByIndex.set(index, declared);
+  return declarationsFor(declared, name, origin.object);
 }
 
 /** A ConfigMap's binaryData only becomes files. */
@@ -100,6 +124,13 @@ function keyOf(
   // A Secret in a repository is often a sample, so the real one may have the key.
   if (object && from.optional && from.kind === 'ConfigMap') return null;
   return { value: [hidden(from.variable, object ? 'missing-key' : 'missing-object', from)] };
+}
+
+/** The field that has a variable's whole value as plain text; null for any other value. */
+export function writtenAt({ value: [only, another] }: Variable): Origin | null {
+  if (only?.kind !== 'text' || another !== undefined) return null;
+  const { object, path } = only.origin;
+  return { object, path: object.kind === 'ConfigMap' ? path : [...path, 'value'] };
 }
 
 /** Any Service of the namespace defines such names, also one that the manifests lack. */

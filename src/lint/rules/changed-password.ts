@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { isEncryptedSecret } from '../../kube/resolved/declared-secrets.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
@@ -11,7 +12,6 @@ import { indexWhole, suppliersOf } from '../../source/select/left-out.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
 import { isBatch, textsIn } from '../../source/select/object-facts.ts';
 import { hasWord, podTexts } from '../../source/select/pod-texts.ts';
-import { isEncryptedSecret } from '../../source/stand-ins/declared-secrets.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { asksForReload } from '../../source/upgrade/reloader.ts';
 import { appsOf } from '../clients.ts';

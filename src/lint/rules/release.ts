@@ -12,10 +12,10 @@ import { refusedUpdates } from '../../source/upgrade/refused-updates.ts';
 import {
   claimNamespaces,
   dataClaims,
-  folderInClaim,
   knownNamespace,
   mountedClaims,
   namespaceMatcher,
+  placeInClaim,
   sharedClaim,
 } from '../predecessors.ts';
 import type { LintedRelease, Predecessors, ReleaseProblem, ReleaseRule } from '../rule.ts';
@@ -109,8 +109,10 @@ function movedFolders(
     if (claim === undefined || !holdsData(old) || !holdsData(server)) return [];
     const isKnown = dataFolderOf(server) !== null;
     if (isKnown !== (dataFolderOf(old) !== null)) return [];
-    const [from, to] = [folderInClaim(old, claim), folderInClaim(server, claim)];
-    if (from === null || to === null) return [];
+    const [before, after] = [placeInClaim(old, claim), placeInClaim(server, claim)];
+    // Two variables may have the same value.
+    if (!before || !after || (before.hasVariable && after.hasVariable)) return [];
+    const [from, to] = [before.folder, after.folder];
     const move =
       from === to ? renamedFile(server, old) : `folder ${to} of claim ${claim} in place of ${from}`;
     if (move === undefined) return [];
@@ -120,7 +122,10 @@ function movedFolders(
     );
     return {
       origin: below(server.container.origin, 'volumeMounts'),
-      severity: isKnown && !mayMove && whenOnlyCopy.isError(server) ? 'error' : 'warning',
+      severity:
+        isKnown && !before.hasVariable && !mayMove && whenOnlyCopy.isError(server)
+          ? 'error'
+          : 'warning',
       message: `the server now uses ${move}, so it starts without its data unless the files are moved`,
     };
   });

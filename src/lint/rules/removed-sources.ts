@@ -1,6 +1,7 @@
 /** Finds the Secrets and ConfigMaps that a release takes from under their readers. */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import { declaredSecrets } from '../../kube/resolved/declared-secrets.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
@@ -11,7 +12,6 @@ import { referencesTo } from '../../source/login/secret-references.ts';
 import { indexWhole, suppliersOf } from '../../source/select/left-out.ts';
 import { isBatch, textsIn } from '../../source/select/object-facts.ts';
 import { makersOf } from '../../source/select/supporting-workloads.ts';
-import { declaredSecrets } from '../../source/stand-ins/declared-secrets.ts';
 import { type SecretUse, secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { appsOf } from '../clients.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';

@@ -1,10 +1,12 @@
 /** Two servers that write the same files. Redis takes no lock, so both start. */
+
 import { posix } from 'node:path';
 import { objectName } from '../../kube/manifest-source.ts';
 import { mountAt, pathInVolume } from '../../kube/resolved/mounts.ts';
 import { indexOf } from '../../kube/resolved/objects.ts';
 import { type Storage, storageOf } from '../../kube/resolved/volumes.ts';
 import { asList, asMap, canonicalJson, valueAt } from '../../model/json-value.ts';
+import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { declaredPodNames } from '../../source/parts/declared-pods.ts';
 import { nodesConfOf } from '../../source/server/mistakes.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
@@ -37,7 +39,9 @@ function writtenFiles(server: Subject): readonly string[] {
   ];
   return [
     nodesConfOf(server) ?? [],
-    names.flatMap((name) => (folder && name ? posix.join(folder, name) : [])),
+    names.flatMap((name) =>
+      folder && name && !/[$%{]/.test(name) ? posix.join(folder, name) : [],
+    ),
   ].flat();
 }
 
@@ -51,7 +55,7 @@ function usesOf(server: Subject): readonly Use[] {
     const mount = mountAt(container, path);
     const inVolume = mount && pathInVolume(mount, path);
     // A variable may give each pod a folder of its own.
-    if (!mount || !inVolume || /[$%{]/.test(inVolume)) return [];
+    if (!mount || !inVolume || mount.hasVariable) return [];
     const uses = pods.flatMap((pod) =>
       storageOf(indexOf(namespace.objects), mount, pod).map((storage) => ({
         server,
@@ -81,11 +85,14 @@ function contestedFiles(namespace: Namespace): readonly (readonly Use[])[] {
   return contested;
 }
 
-/** Whether the pod needs a node without another of the servers. */
-function needsOwnNode({ container: { pod, spec } }: Subject): boolean {
+/** Whether the pod needs a node without the other server. */
+function needsOwnNode({ container: { pod, spec } }: Subject, other: Subject): boolean {
   const path = ['affinity', 'podAntiAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'];
   const hasHostPort = asList(spec.ports).some((port) => asMap(port).hostPort);
-  return asList(valueAt(pod, path)).length > 0 || hasHostPort || pod.hostNetwork === true;
+  const repels = asList(valueAt(pod, path)).some((term) =>
+    matchesSelector(asMap(term).labelSelector, other.labels),
+  );
+  return repels || hasHostPort || pod.hostNetwork === true;
 }
 
 /** What ties a pod to certain nodes; empty where nothing does. */
@@ -110,7 +117,7 @@ function clash(a: Use, b: Use): boolean {
   const arePinnedApart = pinsOf(a).some(
     (pin, at) => pin && others[at] && canonicalJson(pin) !== canonicalJson(others[at]),
   );
-  return !arePinnedApart && !needsOwnNode(a.server) && !needsOwnNode(b.server);
+  return !arePinnedApart && !needsOwnNode(a.server, b.server) && !needsOwnNode(b.server, a.server);
 }
 
 function messageOf(own: Use, other: Use): string {

@@ -5,7 +5,7 @@ import { below, linesBelow } from '../../kube/resolved/origin.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import { defaultSaveLines } from '../../model/server-facts.ts';
 import { type SettingGoal, type Variable, variableMark } from '../../remedy/goal.ts';
-import { type Line, likelyLines } from '../../source/server/likely.ts';
+import { type Line, likelyLines, variableBehind } from '../../source/server/likely.ts';
 import type { Server } from '../../source/server/server.ts';
 import { canonical } from '../../source/server/settings.ts';
 import { plainWord, takesArguments } from '../../source/server/start-facts.ts';
@@ -28,7 +28,13 @@ export function waysToSet(
   const ways = goal.variable
     ? [old && inArguments(goal, server, old), atStart && [...atStart, ...withoutLine(server, old)]]
     : old
-      ? [inArguments(goal, server, old), inLine(goal, old), inLastOperand(goal, old), atStart]
+      ? [
+          inVariable(goal, server, old),
+          inArguments(goal, server, old),
+          inLine(goal, old),
+          inLastOperand(goal, old),
+          atStart,
+        ]
       : [
           besideMonitor(goal, server),
           atEndOfFile(goal, server),
@@ -42,6 +48,12 @@ export function waysToSet(
 
 const asArgument = (word: string, { variable }: SettingGoal) =>
   word.replace(variableMark, `$(${variable?.name})`);
+
+/** Other environments may give the variable another value on purpose, so its use stays. */
+function inVariable({ value }: SettingGoal, server: Server, old: Line): Way {
+  const origin = variableBehind(old, server);
+  return origin && !value.includes(' ') ? [{ kind: 'set', origin, value }] : null;
+}
 
 function inArguments(goal: SettingGoal, { container }: Server, { words }: Line): Way {
   const given = argumentsOf(container);

@@ -1,6 +1,7 @@
 import type { Origin } from '../../kube/resolved/origin.ts';
 import { below } from '../../kube/resolved/origin.ts';
-import { fieldOf, isPlain } from '../../kube/resolved/value.ts';
+import { fieldOf } from '../../kube/resolved/value.ts';
+import { writtenAt } from '../../kube/resolved/variables.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import { type SettingGoal, variableMark } from '../../remedy/goal.ts';
 import { type Line, likelyLines, linesIn } from '../../source/server/likely.ts';
@@ -33,9 +34,7 @@ function decidingVariable({ name }: SettingGoal, server: Server): Origin | null 
   const [found] = ['REDIS_AOF_ENABLED', 'VALKEY_AOF_ENABLED'].flatMap(
     (variable) => server.container.variables.get(variable) ?? [],
   );
-  if (found === undefined || (found.from && !isPlain(found.value))) return null;
-  const { object, path } = found.from ? found.origin : below(found.origin, 'value');
-  return { object, path };
+  return found ? writtenAt(found) : null;
 }
 
 /** The line that decides. The first word of some directives says which user or master is meant. */
@@ -132,9 +131,10 @@ export function readSetting(goal: SettingGoal, server: Server, judge: Judge): Re
     edits: state === 'unmet' ? editsFor(goal, server, judge) : [],
     mayChange: server.containers
       .filter((one) => one.role !== 'main' || one === server.container)
-      .flatMap(({ origin, files }) => [
+      .flatMap(({ origin, files, variables }) => [
         ...['command', 'args', 'env'].map((field) => below(origin, field)),
         ...[...files.values()].map((file) => file.origin),
+        ...[...variables.values()].flatMap((variable) => writtenAt(variable) ?? []),
       ]),
   };
 }

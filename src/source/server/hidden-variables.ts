@@ -1,10 +1,12 @@
 /** The variables that a server's start uses, and whose values the model does not have. */
+
 import { objectName } from '../../kube/manifest-source.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import type { Part } from '../../kube/resolved/value.ts';
 import { valueNamed } from '../../kube/resolved/variables.ts';
 import { namesPassword, passwordVariables } from '../stand-ins/secret-uses.ts';
 import type { Server } from './server.ts';
+import { takesExtraFlags } from './settings.ts';
 import { plainWord } from './start-facts.ts';
 import { commandOf } from './texts.ts';
 
@@ -45,6 +47,7 @@ function usedVariables(container: Container, script: string): readonly string[] 
   return [
     ...new Set(used.filter((name) => container.variables.has(name) || mayBeInherited(name))),
     ...imageVariables.filter((name) => container.variables.has(name)),
+    ...(takesExtraFlags(container) ? ['VALKEY_EXTRA_FLAGS'] : []),
   ];
 }
 

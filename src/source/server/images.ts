@@ -1,7 +1,6 @@
 /** What is known of the servers' images: their files, and how Bitnami's starts. */
 
 import type { Origin } from '../../kube/resolved/origin.ts';
-import { below } from '../../kube/resolved/origin.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 
@@ -43,33 +42,29 @@ export interface BitnamiStart {
 /** Null unless Bitnami's entry point starts the server, with the image's own configuration. */
 export function bitnamiStart(
   container: Container,
-  lookUp: (name: string) => string | undefined,
+  lookUp: (name: string) => Written | null,
 ): BitnamiStart | null {
-  const { spec, origin, variables, unknownSources } = container;
+  const { spec, origin, unknownSources } = container;
   const family = bitnamiServer.exec(String(spec.image))?.[1];
   const [program = '/run.sh', ...args] = asList(spec.args).map(String);
   if (!family || asList(spec.command).length > 0 || !program.endsWith('/run.sh')) return null;
   const mounts = container.mounts.map(({ path }) => path);
   const overrides = `/opt/bitnami/${family}/mounted-etc/overrides.conf`;
-  const variable = (name: string): Written | null => {
-    const full = `${family.toUpperCase()}_${name}`;
-    const [text, { entry, from, origin: written = origin } = {}] = [
-      lookUp(full),
-      variables.get(full),
-    ];
-    if (!text) return null;
-    return { text, origin: entry && !from ? { ...below(entry, 'value'), line: 0 } : written };
-  };
+  const variable = (name: string): Written | null => lookUp(`${family.toUpperCase()}_${name}`);
   const hasOwnFiles = mounts.some(
     (path) =>
       path !== overrides && /^\/opt\/bitnami(?!.*\/(tmp|logs|secrets|certs)\b)|run\.sh$/.test(path),
   );
   if (hasOwnFiles || unknownSources.length > 0 || variable('OVERRIDES_FILE')) return null;
   const appendOnly = variable('AOF_ENABLED') ?? { text: 'yes', origin };
+  const policy = variable('RDB_POLICY');
   const isMaster = /^(master|primary)$/.test(variable('REPLICATION_MODE')?.text ?? 'master');
   return {
     lines: [
       { text: `dir /bitnami/${family}/data\nsave ""`, origin },
+      ...(policy
+        ? [{ ...policy, text: policy.text.replaceAll(/\S+/g, 'save $&\n').replaceAll('#', ' ') }]
+        : []),
       { ...appendOnly, text: `appendonly ${appendOnly.text}` },
       ...(mounts.includes(overrides) ? [{ text: `include ${overrides}`, origin }] : []),
     ],
@@ -81,7 +76,7 @@ export function bitnamiStart(
       'port bind protected-mode requirepass masterauth masteruser aclfile rename-command io-threads',
       'replica-announce-ip replica-announce-port tls-port tls-replication tls-auth-clients',
       isMaster ? '' : 'replicaof',
-      variable('RDB_POLICY') || /:[1-5]\./.test(String(spec.image)) ? 'save' : '',
+      /:[1-5]\./.test(String(spec.image)) ? 'save' : '',
       variable('DATA_DIR') ? 'dir' : '',
     ],
   };

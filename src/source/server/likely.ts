@@ -6,6 +6,8 @@
 import type { MountedFile } from '../../kube/resolved/files.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
 import { linesBelow } from '../../kube/resolved/origin.ts';
+import { textOf } from '../../kube/resolved/value.ts';
+import { writtenAt } from '../../kube/resolved/variables.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import { dataFolderOf, type Server } from './server.ts';
 import { canonical, type Directive, wordsOf } from './settings.ts';
@@ -38,6 +40,25 @@ export function spelledOut({ name, origin }: Line, { container }: Server): Origi
   return line.toLowerCase().replaceAll('slave', 'replica').includes(name)
     ? origin
     : container.origin;
+}
+
+/** Where the value is written, if a directive takes its only word from a variable. */
+export function variableBehind(
+  { name, words, origin }: Line,
+  { container }: Server,
+): Origin | null {
+  const { object, path, line = 0 } = origin;
+  const step = path.at(-1);
+  const next = typeof step === 'number' ? fieldAt(object, [...path.slice(0, -1), step + 1]) : '';
+  // A flag's value is the next argument, and a command may continue on further lines.
+  const text = `${String(fieldAt(object, path)).split('\n').slice(line).join('\n')} ${next ?? ''}`;
+  const [command = ''] = text.replaceAll('\\\n', ' ').split('\n');
+  const used = new RegExp(String.raw`${before(name)}\$[({]?(\w+)`).exec(
+    command.replaceAll('slave', 'replica'),
+  )?.[1];
+  const variable = container.variables.get(used ?? '');
+  const isWhole = variable && words.length === 1 && textOf(variable.value) === words[0];
+  return isWhole ? writtenAt(variable) : null;
 }
 
 /** The files for this kind of server that its start names; an included one comes before its includer. */

@@ -2,6 +2,7 @@
 
 import { isPersistent } from '../../kube/resolved/mounts.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
+import { takesExtraFlags } from './settings.ts';
 
 export function hasDataVolume(server: Server, folder = dataFolderOf(server)): boolean {
   const { container } = server;
@@ -28,6 +29,7 @@ export function mayPersist(server: Server): boolean {
   return (
     !hasNoSnapshots ||
     settingValue(server, 'appendonly', 'no')?.toLowerCase() !== 'no' ||
-    savesOnRequest(server)
+    savesOnRequest(server) ||
+    (takesExtraFlags(server.container) && server.container.unknownSources.length > 0)
   );
 }

@@ -89,7 +89,10 @@ function effectOf(
     if (/(^| )-\w*n|--no-clobber/.test(options)) return null;
     return /(^| )-\w*[ui]|--update/.test(options) ? 'may-remove' : 'replaces';
   }
-  const isOperand = operands.some((operand) => operand.includes(posix.basename(path)));
+  const isOperand = operands.some(
+    (operand) =>
+      operand === path || (!operand.startsWith('/') && operand.endsWith(posix.basename(path))),
+  );
   if (!leavesContent.test(program) && (isOperand || (output !== path && isNamedIn(text))))
     return 'reads';
   if (output === path) return step.appends ? 'appends' : 'replaces';

@@ -6,7 +6,7 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import { bitnamiStart } from './images.ts';
 import { computed, podAddress } from './shell.ts';
-import { baseName, fileAt, type Step, type Trace, tracedVariable } from './trace.ts';
+import { baseName, fileAt, givenVariable, type Step, type Trace } from './trace.ts';
 
 /** A line of redis.conf or sentinel.conf, or a flag of the server. */
 export interface Directive {
@@ -207,7 +207,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
       if (words.join() !== 'sentinel') add(words, origin, true, isVerbatim);
   }
 
-  const bitnami = bitnamiStart(container, (name) => tracedVariable(container, name));
+  const bitnami = bitnamiStart(container, (name) => givenVariable(container, name));
   const [first, ...rest] = launch?.words.slice(1) ?? [];
   const file = first !== undefined && !first.startsWith('--') ? first : null;
   if (bitnami) {
@@ -232,12 +232,9 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     // With `-`, the server reads more directives from standard input.
     if (rest.includes('-') || traces.at(-1)?.trace.isComplete === false) blind();
   }
-  if (!bitnami && takesExtraFlags(container)) {
-    const extra = tracedVariable(container, 'VALKEY_EXTRA_FLAGS') ?? '';
-    for (const [flag] of extra.matchAll(/--\S+/g)) mention(flag, container.origin);
-    // A variable that is not a flag's first value may hold further flags.
-    if (extra.includes('--include') || isComputed(extra.replaceAll(/--\S+\s+\S+/g, ''))) blind();
-  }
+  const extra =
+    !bitnami && takesExtraFlags(container) && givenVariable(container, 'VALKEY_EXTRA_FLAGS');
+  if (extra) addFlags(wordsOf(extra.text), () => extra.origin);
   for (const { trace } of traces) {
     for (const step of trace.steps) {
       // The first step is the container's command, which the later ones spell out.

@@ -56,7 +56,7 @@ const blank = /(?:[ \t\r]|\\\n)+|#[^\n]*/y;
 const operator = /\n|&&|\|\||;;|\([ \t]*\)|&(?!>)|[;|()]/y;
 const redirection = /(\d?|&)(<<<|<<-?|>>|[<>]&|[<>])[ \t]*/y;
 const plain = /[^\s'"\\$`;&|()<>]+/y;
-const variable = /\$(?:([A-Za-z_]\w*|[\d@])|\{([\w@]+|\w+\[@\])(?::?-([^}$`"']*))?\})/y;
+const variable = /\$(?:([A-Za-z_]\w*|[\d@])|\{([\w@]+|\w+\[@\])(?::?-([^}$`"']*)|:?\?[^}$`]*)?\})/y;
 const opens: Readonly<Record<string, Block['kind']>> = {
   if: 'branch',
   while: 'branch',

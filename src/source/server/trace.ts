@@ -6,7 +6,7 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import type { Value } from '../../kube/resolved/value.ts';
 import { textOf } from '../../kube/resolved/value.ts';
 import type { Environment } from '../../kube/resolved/variables.ts';
-import { valueNamed } from '../../kube/resolved/variables.ts';
+import { valueNamed, writtenAt } from '../../kube/resolved/variables.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { fileTest } from './file-tests.ts';
 import { bitnamiLibrary } from './images.ts';
@@ -73,6 +73,18 @@ export function tracedVariable(container: Environment, name: string): string | u
   // A script may run what the kubelet has left, as a command substitution.
   const parts = value.map((part) => (part.kind === 'unexpanded' ? computed : tracedText([part])));
   return bounded(parts.join(''));
+}
+
+/** A variable that the container defines and that is not empty, with the place of its value. */
+export function givenVariable(
+  container: Container,
+  name: string,
+): { readonly text: string; readonly origin: Origin } | null {
+  const variable = container.variables.get(name);
+  const text = variable && tracedVariable(container, name);
+  return text
+    ? { text, origin: { ...(writtenAt(variable) ?? variable.entry ?? container.origin), line: 0 } }
+    : null;
 }
 
 function bounded(value: string): string {
@@ -231,7 +243,8 @@ function trace(
       const isKnown = (name: string) => within === null || constants.has(name);
       const expand = (word: string) => expanded(word, scope, isKnown, container);
       const words = command.words.flatMap(
-        (word) => (within === null && listOf(word, scope)) || expand(word),
+        (word) =>
+          (within === null && listOf(word, scope)) || fieldsOf(word, expand(word), command.text),
       );
       // The test of an `if` counts as a part of the block.
       const isDecidable =
@@ -308,6 +321,14 @@ export function baseName(path: string): string {
 /** Whether a script has the name only once, apart from its expansions. */
 function isAssignedOnce(name: string, script: string): boolean {
   return script.match(new RegExp(String.raw`(?<!\w|\$\{?)${name}\b`, 'g'))?.length === 1;
+}
+
+/** A shell splits the value of a variable that is a whole word without quotes. */
+function fieldsOf(word: string, value: string, command: string): readonly string[] {
+  const name = /^\ue002(\w+)(?:-[^\ue003]*)?\ue003$/.exec(word)?.[1];
+  const isBare =
+    name && /\s/.test(value) && new RegExp(String.raw`(^|\s)\$\{?${name}\b`).test(command);
+  return isBare ? value.trim().split(/\s+/) : [value];
 }
 
 /** The words of `"$@"` or of `"${NAME[@]}"`; null for another word. */

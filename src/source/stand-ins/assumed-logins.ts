@@ -2,6 +2,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { containersIn } from '../../kube/resolved/containers.ts';
+import {
+  type DeclaredSecret,
+  declarationsFor,
+  originOf,
+} from '../../kube/resolved/declared-secrets.ts';
 import { indexOf, textsByKey } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import type { AssumedLogin } from '../../model/application/assumed-login.ts';
@@ -10,7 +15,6 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serverContainers } from '../parts/declared-servers.ts';
 import { maySelect } from '../parts/redis-service.ts';
 import { namesHost } from '../routes/hosts.ts';
-import { type DeclaredSecret, declarationsFor, originOf } from './declared-secrets.ts';
 import type { StandInPassword } from './password.ts';
 import { passwordTemplate } from './secret-templates.ts';
 import { secretUses } from './secret-uses.ts';

@@ -1,6 +1,7 @@
 /** What the stand-ins keep an upgrade from showing. The lines name objects and never values. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { declarationsFor, originOf } from '../../kube/resolved/declared-secrets.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import { containersOf } from '../../kube/resolved/pod.ts';
 import type { HiddenChanges } from '../../model/event/fault.ts';
@@ -8,7 +9,6 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { nameOf } from '../upgrade/rollout.ts';
-import { declarationsFor, originOf } from './declared-secrets.ts';
 import { secretUses } from './secret-uses.ts';
 import { counterpart } from './specs.ts';
 import { type Completed, standInFields } from './stand-ins.ts';

@@ -145,7 +145,10 @@ const imageVariable = /^(REDIS|VALKEY)_\w*(ARGS|FLAGS|TLS|ACL)/;
 
 function variablesRead({ prefix }: WholeReference, { container, text }: Reading): KeysRead {
   const defined = [
-    ...container.variables.keys(),
+    // The keys that only a declaration shows are still to be supplied.
+    ...[...container.variables.values()].flatMap(({ name, entry, value: [part] }) =>
+      !entry && part?.kind === 'hidden' && part.reason === 'missing-object' ? [] : name,
+    ),
     ...[...text.matchAll(/(?:^|[\s;])(\w+)=(?!["']?\$\{?\1\b)/gm)].map(([, name]) => name),
   ];
   const used = [...text.matchAll(/\$[({]?(\w+)/g)].map(([, name = '']) => name);

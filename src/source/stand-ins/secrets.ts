@@ -2,6 +2,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { objectError, objectName } from '../../kube/manifest-source.ts';
+import {
+  type DeclaredSecret,
+  declarationsFor,
+  declaredSecrets,
+  originOf,
+} from '../../kube/resolved/declared-secrets.ts';
 import { indexOf, podSpecOf, textsByKey } from '../../kube/resolved/objects.ts';
 import type { UsageError } from '../../model/errors.ts';
 import { asList } from '../../model/json-value.ts';
@@ -16,12 +22,6 @@ import { mayWrite, rulesOf } from '../select/accounts.ts';
 import { isBatch, textsIn } from '../select/object-facts.ts';
 import { hasWord, podTexts } from '../select/pod-texts.ts';
 import { makersOf } from '../select/supporting-workloads.ts';
-import {
-  type DeclaredSecret,
-  declarationsFor,
-  declaredSecrets,
-  originOf,
-} from './declared-secrets.ts';
 import type { StandInPassword } from './password.ts';
 import { passwordTemplate } from './secret-templates.ts';
 import { type SecretUse, secretUses } from './secret-uses.ts';

@@ -1,5 +1,10 @@
 /** Stand-ins for what production supplies and the source lacks. Touches nothing. */
 
+import {
+  type DeclaredSecret,
+  declaredSecrets,
+  isEncryptedSecret,
+} from '../../kube/resolved/declared-secrets.ts';
 import type { HiddenChanges } from '../../model/event/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
@@ -10,7 +15,6 @@ import type { Setup } from '../setup.ts';
 import { assumedLogins } from './assumed-logins.ts';
 import { blankPasswordStandIns } from './blank-passwords.ts';
 import { withClaimStandIns } from './claims.ts';
-import { type DeclaredSecret, declaredSecrets, isEncryptedSecret } from './declared-secrets.ts';
 import { nodeLabelsFor, withLabelAliases } from './node-labels.ts';
 import { withoutMoves } from './node-moves.ts';
 import { givenPassword, randomPassword, type StandInPassword } from './password.ts';

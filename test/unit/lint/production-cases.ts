@@ -115,6 +115,12 @@ export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }>
       onVolumes(onNode('a'), onNode('a')),
       { ...onVolumes(onNfs('nas'), onNfs('nas')), pod: apart },
       { ...onClaim('shared'), replicas: 2 },
+      { ...oneFolder, pod: JSON.parse(JSON.stringify(apart).replace('redis', 'postgres')) },
+      // The kubelet expands only subPathExpr.
+      {
+        ...oneFolder,
+        container: JSON.parse(JSON.stringify(byPodName).replace('subPathExpr', 'subPath')),
+      },
     ],
     right: [
       onVolumes(onHost('/srv/a'), onHost('/srv/b')),

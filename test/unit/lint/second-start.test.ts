@@ -28,6 +28,7 @@ test.each([
   [`${write} > /data/watch.conf`, true],
   [`{ ${write}; } > /data/watch.conf`, true],
   ['cp /conf/watch.conf /data/', true],
+  ['cat /conf/watch.conf > /data/watch.conf', true],
   ['F=/data/watch.conf; if [ -f $F ]; then rm $F; fi; cp /conf/watch.conf $F', true],
   [`[ ! -f /data/watch.conf ] || exit 0; ${write} > /data/watch.conf`, false],
   ['[ -s /data/watch.conf ] || cp /conf/watch.conf /data/watch.conf', false],

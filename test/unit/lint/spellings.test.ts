@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import { spelledPasswords } from '../../../src/source/server/passwords.ts';
+import { corrected, correctionFor } from '../../support/remedied.ts';
 import { mounts, objectsWith, type Parts } from './build.ts';
 
 /** Goal: however a container gets a value, lint finds the same, or says why the value is hidden. */
@@ -16,10 +17,10 @@ const byKey = (kind: string, field: string) => (name: string, value: string) => 
   others: [holder(kind, { key: value })],
 });
 const whole =
-  (kind: string, field: string, prefix = '') =>
+  (kind: string, field: string, prefixLength = 0) =>
   (name: string, value: string) => ({
-    container: { envFrom: [{ [field]: { name: 'values' }, ...(prefix && { prefix }) }] },
-    others: [holder(kind, { [name.slice(prefix.length)]: value })],
+    container: { envFrom: [{ [field]: { name: 'values' }, prefix: name.slice(0, prefixLength) }] },
+    others: [holder(kind, { [name.slice(prefixLength)]: value })],
   });
 const plain = {
   env: (name: string, value: string) => ({ container: { env: [{ name, value }] }, others: [] }),
@@ -34,7 +35,7 @@ const plain = {
   }),
   "a ConfigMap's key": byKey('ConfigMap', 'configMapKeyRef'),
   'a whole ConfigMap': whole('ConfigMap', 'configMapRef'),
-  'a prefix': whole('ConfigMap', 'configMapRef', 'REDIS_'),
+  'a prefix': whole('ConfigMap', 'configMapRef', 4),
 };
 const secret = {
   "a Secret's key": byKey('Secret', 'secretKeyRef'),
@@ -82,6 +83,30 @@ describe.each(Object.entries(plain))('through %s', (_, give) => {
     expect(
       idsOf(lintObjects(objectsWith({ container: { ...container, ...image }, others }))),
     ).toContain('aof-never-synced');
+  });
+
+  test.each([
+    ['REDIS_ARGS', { command: ['sh', '-c', 'exec redis-server $REDIS_ARGS'] }],
+    ['VALKEY_EXTRA_FLAGS', { image: 'valkey/valkey:8.1', command: undefined }],
+  ])('several flags in %s are read', (name, start) => {
+    const { container, others } = give(name, '--appendonly yes --appendfsync no');
+    const objects = objectsWith({ container: { ...container, ...start }, others });
+    expect(idsOf(lintObjects(objects))).toContain('aof-never-synced');
+  });
+
+  test('the correction changes the value, and leaves its use', () => {
+    const given = give('REDIS_SYNC', 'no');
+    const objects = server(
+      given,
+      'redis-server',
+      '--appendonly',
+      'yes',
+      '--appendfsync',
+      '$(REDIS_SYNC)',
+    );
+    const after = corrected(objects, correctionFor(objects, 'aof-never-synced'));
+    expect(idsOf(lintObjects(after))).not.toContain('aof-never-synced');
+    expect(JSON.stringify(after)).toContain('"--appendfsync","$(REDIS_SYNC)"');
   });
 
   test('a password is found', () => {
@@ -163,4 +188,55 @@ test('an exporter that is a native sidecar needs the password too', () => {
     pod: { initContainers: [exporter] },
   });
   expect(idsOf(lintObjects(objects))).toContain('exporter-without-password');
+});
+
+test.each([
+  [{ data: [{ secretKey: 'PASSWORD' }] }, undefined],
+  [
+    { dataFrom: [{ extract: { key: 'kv' } }] },
+    [expect.stringContaining('cannot see VALKEY_EXTRA_FLAGS')],
+  ],
+])("an ExternalSecret with %j leaves Valkey's own flags readable", (spec, notes) => {
+  const external = {
+    apiVersion: 'external-secrets.io/v1',
+    kind: 'ExternalSecret',
+    metadata: { name: 'values' },
+    spec,
+  };
+  const container = {
+    image: 'valkey/valkey:8.1',
+    command: undefined,
+    args: ['--appendonly', 'yes', '--appendfsync', 'no', '--requirepass', '$(PASSWORD)'],
+    envFrom: [{ secretRef: { name: 'values' } }],
+  };
+  const result = lintObjects(objectsWith({ container, others: [external] }));
+  expect(idsOf(result)).toContain('aof-never-synced');
+  expect(result.notes).toEqual(notes);
+});
+
+test('a new subPathExpr leaves the data behind', () => {
+  const container = {
+    env: [{ name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }],
+    volumeMounts: [mounts[0], { ...mounts[1], subPathExpr: '$(POD)' }],
+  };
+  const [whole, perPod] = [objectsWith({}), objectsWith({ container })];
+  expect(idsOf(lintObjects(perPod, { previous: whole }))).toContain('data-folder-changed');
+  expect(idsOf(lintObjects(perPod, { previous: perPod }))).not.toContain('data-folder-changed');
+});
+
+test("Bitnami's snapshots are left behind when its append-only file is switched on", () => {
+  const [off, on] = ['no', 'yes'].map((value) =>
+    objectsWith({
+      container: {
+        image: 'bitnamilegacy/redis:7.4',
+        command: undefined,
+        env: [
+          { name: 'REDIS_AOF_ENABLED', value },
+          { name: 'REDIS_RDB_POLICY', value: '60#1 10#5' },
+        ],
+        volumeMounts: [{ name: 'data', mountPath: '/bitnami/redis/data' }],
+      },
+    }),
+  );
+  expect(idsOf(lintObjects(on, { previous: off }))).toContain('appendonly-switched-on');
 });

@@ -1,8 +1,8 @@
 /** What the source says of Secrets whose values it does not hold in the clear. */
 
-import { textsByKey } from '../../kube/resolved/objects.ts';
 import { asList, asMap, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { textsByKey } from './objects.ts';
 
 export interface DeclaredSecret {
   readonly name: string;
