@@ -1,8 +1,46 @@
-import { assignmentPattern, suggestsSecret, unescaped } from '../kube/helm/chart-values.ts';
+import {
+  assignmentPattern,
+  assignments,
+  listItems,
+  suggestsSecret,
+  unescaped,
+} from '../kube/helm/chart-values.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
+import { textsIn } from '../source/select/object-facts.ts';
 import { hideProbeSecrets } from './probe-secrets.ts';
-import type { Redact } from './redact.ts';
+import { type Redact, redactor } from './redact.ts';
+import { secretsOf } from './secrets.ts';
+
+/**
+ * The secrets among the single values of charts that `objects` do not spell out, so that `secretsOf`
+ * cannot find them. One that no left-out object has either is judged as an app's value.
+ */
+export function undeployedSecrets(
+  { setup, faults }: Plan,
+  objects: readonly KubeObject[],
+  leftOut: readonly KubeObject[],
+): readonly string[] {
+  const texts = [setup, ...(setup.steps ?? [])].flatMap(({ set = [], setString = [] }) => [
+    ...set,
+    ...setString,
+  ]);
+  const given = assignments([...texts, ...(faults.toSet ?? [])]).flatMap(({ value }) =>
+    (listItems(value) ?? [value]).map(unescaped),
+  );
+  const absent = notIn(objects, given);
+  if (absent.length === 0) return [];
+  const data = { ...notIn(leftOut, absent) };
+  const unused = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'values' }, data };
+  const redact = redactor(secretsOf([...leftOut, unused], []));
+  return absent.filter((value) => redact(value) !== value);
+}
+
+function notIn(objects: readonly KubeObject[], values: readonly string[]): readonly string[] {
+  const texts = values.length === 0 ? [] : textsIn(objects);
+  return values.filter((value) => !texts.some((text) => text.includes(value)));
+}
 
 /**
  * The plan to show or store: single values of charts are hidden where their key suggests a secret,

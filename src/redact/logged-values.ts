@@ -1,5 +1,6 @@
 /** Which of the hidden values, and which parts of them, are also hidden in logs and messages. */
 
+import { getSystemErrorMap } from 'node:util';
 import { isRedisError } from '../expectations/workloads/redis-error.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { redisWord } from '../source/select/object-facts.ts';
@@ -9,6 +10,8 @@ import { isProgramFile, isSecretName, type Known, shownValue } from './shown-val
 
 /** Words of this length together are unlikely to be in a log by chance. */
 const minPhraseLength = 16;
+/** `permission denied`. An app's messages may have one, and Redis says with it why it failed. */
+const systemErrors = new Set([...getSystemErrorMap().values()].map(([, message]) => message));
 const hostOrFile = /\w[./]\w|:\d/;
 
 /** What a program says or calls by name: `'Could not save'`, `'queue:orders'`. */
@@ -25,6 +28,7 @@ export function loggedValues(objects: readonly KubeObject[]): readonly string[] 
   const isOrdinary = (value: string): boolean =>
     // The checker reads a client's errors in the quoted lines.
     (known.isWords(value) && isRedisError(`redis: ${value}`)) ||
+    systemErrors.has(value.toLowerCase()) ||
     (known.isName(value) &&
       (value.length < minPhraseLength ||
         hostOrFile.test(value) ||

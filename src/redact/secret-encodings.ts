@@ -45,6 +45,8 @@ export function encodingsOf(value: string): readonly string[] {
     JSON.stringify(json).slice(1, -1), // JSON in a string of JSON
     asciiJson(json),
     redisQuoted(bytes),
+    value.replaceAll('\\', '\\\\'), // Node's inspect
+    value.replaceAll(/['\\]/g, '\\$&'), // Python's repr
     value.replaceAll("'", "''"), // YAML, single quotes
     value.replaceAll("'", String.raw`'\''`), // a shell's
     value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'),

@@ -6,6 +6,7 @@ import type { Report } from '../../model/report.ts';
 import { withOwnPaths, withOwnPathsIn } from '../../patch/draft-paths.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { emptyNdjson, type NdjsonWriter, openNdjson } from '../../platform/ndjson/writer.ts';
+import { undeployedSecrets } from '../../redact/chart-secrets.ts';
 import { probeSecrets, redactProbeQueries } from '../../redact/probe-secrets.ts';
 import { type Redact, redactor } from '../../redact/redact.ts';
 import { secretsOf } from '../../redact/secrets.ts';
@@ -99,7 +100,11 @@ export function hidingSecretsOf(plan: Plan, setup: Setup): Redact {
   const { before = [], liveSecrets = [], objects, password, sentinelPassword, upgrade } = setup;
   const all = [...before, ...objects, ...liveSecrets, ...(upgrade?.objects ?? [])];
   const releases = [...releasesOf(setup), upgrade?.chart?.release];
-  const given = releases.flatMap((release) => release?.passwords ?? []);
+  const leftOut = [setup, upgrade?.clientSource].flatMap((source) => source?.leftOut ?? []);
+  const given = [
+    ...releases.flatMap((release) => release?.passwords ?? []),
+    ...undeployedSecrets(plan, all, leftOut),
+  ];
   const ofProbes = probeSecrets(plan.probes);
   const hide = redactor(secretsOf(all, [password, sentinelPassword, ...given, ...ofProbes]));
   const hideQueries = redactProbeQueries(plan.probes);

@@ -164,6 +164,8 @@ test.for([
   'shop-redis-master',
   'ECONNREFUSED,ETIMEDOUT',
   "READONLY You can't write against a read only replica.",
+  'Permission denied',
+  'No such file or directory',
   '4f9c2ab71e',
 ])('a log keeps the value %s, which may explain a failure', (value) => {
   const line = `failed: ${value} (attempt 2)`;
@@ -174,6 +176,8 @@ test.for([
   ['SETTING', 'correct-horse-battery-staple', 'correct-horse-battery-staple'],
   ['SETTING', 'hunter2hunter', 'hunter2hunter'],
   ['SECRET_KEY', 'changeme', 'changeme'],
+  ['SETTING', String.raw`a"b'c\d<9Xq`, String.raw`a"b'c\\d<9Xq`],
+  ['SETTING', String.raw`a"b'c\d<9Xq`, String.raw`a"b\'c\\d<9Xq`],
   ['OPTIONS', `-Xmx1g -Dsalt=${random} -server`, random],
   ['HOOK', `https://hooks.example.com/${random}`, random],
 ] as const)('a log loses what it has of %s=%s', ([name, value, printed]) => {
