@@ -8,7 +8,7 @@ import { isShipped, type Plan } from '../model/plan.ts';
 import { emptySource, type PlanSource } from '../plan/plan-source.ts';
 import { sourceFieldIds } from '../plan/source-fields.ts';
 import { standardInput } from '../platform/input-text.ts';
-import { hideChartSecrets } from '../redact/chart-secrets.ts';
+import { hideChartSecrets, undeployedSecrets } from '../redact/chart-secrets.ts';
 import { redactor } from '../redact/redact.ts';
 import { secretsOf } from '../redact/secrets.ts';
 import { releaseHint } from '../source/gitops/as-manifests.ts';
@@ -99,7 +99,7 @@ export async function lintSource(
     planPath,
     ofPlan: file.values,
     ofFlags: flags.values,
-    shown: shownValues(plan, objects),
+    shown: shownValues(plan, objects, leftOut),
   };
   // A plain manifest has its own lines, and standard input cannot be read again.
   const isBuilt =
@@ -164,7 +164,7 @@ export async function lintSource(
   };
   const commandWith = (ruleFlags: string, next: readonly KubeObject[]) =>
     confirmWriter(
-      { ...input, shown: shownValues(plan, [...objects, ...next]) },
+      { ...input, shown: shownValues(plan, [...objects, ...next], leftOut) },
       plan,
       objects,
     )(ruleFlags);
@@ -199,10 +199,15 @@ async function sourcePlan(file: PlanSource, flags: PlanSource) {
   return planFrom(null, { values, origins: { ...file.origins, ...flags.origins } }, 'kind');
 }
 
-function shownValues(plan: Plan, objects: readonly KubeObject[]): LintInput['shown'] {
+function shownValues(
+  plan: Plan,
+  objects: readonly KubeObject[],
+  leftOut: readonly KubeObject[],
+): LintInput['shown'] {
   const { set = [], setString = [] } = plan.setup;
   if ([set, setString, plan.faults.toSet ?? []].flat().length === 0) return {};
-  const { setup, faults } = hideChartSecrets(plan, redactor(secretsOf(objects, [])));
+  const secrets = secretsOf(objects, undeployedSecrets(plan, objects, leftOut));
+  const { setup, faults } = hideChartSecrets(plan, redactor(secrets));
   return { set: setup.set ?? [], setString: setup.setString ?? [], toSet: faults.toSet ?? [] };
 }
 

@@ -58,7 +58,7 @@ interface Part {
 }
 
 /** What an app may print alone: a value of one line, and the values within a text. */
-function partsOf({ kind, name, value }: HiddenPlace, known: Known): readonly Part[] {
+function partsOf({ kind, name, value, shown }: HiddenPlace, known: Known): readonly Part[] {
   const text = value.trim();
   const isLine = !text.includes('\n');
   const isProgram = kind === 'argument' ? /\s/.test(text) : isProgramFile(name, text);
@@ -79,7 +79,8 @@ function partsOf({ kind, name, value }: HiddenPlace, known: Known): readonly Par
   );
   // Kubernetes quotes the script of a failed hook.
   const isScript = isProgram && (kind !== 'argument' || !isLine || /^-[a-z]*[ce]$/.test(name));
-  if (isScript) return inner;
+  // A URL's path stays, because its query is hidden by its position.
+  if (isScript || (kind === 'request' && shown.startsWith('/'))) return inner;
   if (isLine) return [line, ...inner];
   const lines = [...text.matchAll(settingLine)].map(([, key = '', rest = '']) => ({
     name: key,

@@ -1,4 +1,6 @@
+import { assignments } from '../kube/helm/chart-values.ts';
 import type { Plan, ProviderName } from '../model/plan.ts';
+import { redactionMark } from '../model/text/hidden-values.ts';
 import { requireReferences } from '../source/login/secret-references.ts';
 import { checkOneSetup } from '../source/parts/declared-setups.ts';
 import { serversIn } from '../source/parts/redis-service.ts';
@@ -52,10 +54,27 @@ export async function checkStart(
 ): Promise<readonly string[]> {
   const { objects } = setup;
   const servers = serversIn(objects);
-  const warnings = [...unsupportedRemarks(objects, servers), ...checkOneSetup(plan, setup)];
+  const warnings = [
+    ...unsupportedRemarks(objects, servers),
+    ...checkOneSetup(plan, setup),
+    ...hiddenValueWarnings(plan),
+  ];
   const provider = await providerOfFaults(plan, setup, signal);
   refuseUnfitFaults(plan, { provider, servers, objects });
   return [...warnings, ...(await checkScheduling(plan, setup, signal))];
+}
+
+/** A report's plan.yaml has the mark in place of each value that may be a secret. */
+function hiddenValueWarnings({ setup, faults }: Plan): readonly string[] {
+  const { set = [], setString = [] } = setup;
+  const keys = assignments([...set, ...setString, ...(faults.toSet ?? [])])
+    .filter(({ value }) => value.includes(redactionMark))
+    .map(({ key }) => key);
+  return keys.length === 0
+    ? []
+    : [
+        `the chart gets ${redactionMark} for ${keys.join(', ')}, as a report hides it; put the value back if it matters`,
+      ];
 }
 
 /** The two providers of `auto` differ only in their disks, so no other fault probes the machine. */

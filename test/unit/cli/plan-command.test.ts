@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { openWorkspace, runTool } from '../../support/run-tool.ts';
 import { configMap, folderOf } from '../kube/manifest-files.ts';
 
@@ -34,3 +35,26 @@ test('plan says what is left out and what stands in, as text and as JSON', async
     standIns: [{ kind: 'node-label', name: 'disk=ssd' }],
   });
 });
+
+test.skipIf(!(await findOnPath('helm', process.env)))(
+  "lint hides a chart's unused value, and a plan that has the mark warns of it",
+  async () => {
+    using workspace = openWorkspace();
+    const chart = await folderOf({
+      'Chart.yaml': 'apiVersion: v2\nname: kv\nversion: 1.0.0\n',
+      'templates/all.yaml': manifests,
+    });
+    const given = ['--chart', chart, '--only-redis', '--set'];
+    const linted = await runTool(workspace, ['lint', ...given, 'misspelt=q7Lm2xV9pR4t']);
+    expect(linted.stdout).toContain('misspelt=******');
+    expect(linted.stdout).not.toContain('q7Lm2xV9pR4t');
+    const planned = await runTool(workspace, [
+      'plan',
+      '--provider',
+      'kind',
+      ...given,
+      'misspelt=******',
+    ]);
+    expect(planned.stdout + planned.stderr).toContain('the chart gets ****** for misspelt');
+  },
+);

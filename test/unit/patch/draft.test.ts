@@ -121,7 +121,12 @@ describe('the engine', () => {
 
   test('announces each proposal before its edit, and lints each rendering once', async () => {
     const draft = await drafted(
-      { 'a.yaml': server, 'b.yaml': server.replaceAll('store', 'queue') },
+      {
+        'a.yaml': server,
+        'b.yaml': server
+          .replaceAll('store', 'queue')
+          .replace('claimName: data', 'claimName: queue'),
+      },
       '.',
     ).open();
     const edited: number[] = [];
