@@ -91,6 +91,9 @@ function bounded(value: string): string {
   return value.length > maxValueLength ? computed : value;
 }
 
+/** Lint, the selection and redaction all ask for the same starts. */
+const starts = new WeakMap<Container, Map<string, Trace>>();
+
 /**
  * Follows a container's command and arguments.
  * @param entrypoint stands for a missing command
@@ -102,12 +105,18 @@ export function traceStart(
   left: readonly string[] = [],
 ): Trace {
   const { argv, origin } = container;
-  return trace(
-    container,
-    [...entrypoint, ...argv.map(({ value }) => tracedText(value))],
-    [...entrypoint.map(() => origin), ...argv.map((word) => ({ ...word.origin, line: 0 }))],
-    left,
-  );
+  const known = starts.get(container) ?? new Map<string, Trace>();
+  const key = JSON.stringify([entrypoint, left]);
+  const found =
+    known.get(key) ??
+    trace(
+      container,
+      [...entrypoint, ...argv.map(({ value }) => tracedText(value))],
+      [...entrypoint.map(() => origin), ...argv.map((word) => ({ ...word.origin, line: 0 }))],
+      left,
+    );
+  starts.set(container, known.set(key, found));
+  return found;
 }
 
 /** Follows a probe or a hook, such as `['lifecycle', 'preStop']`; null when it runs no command. */
