@@ -5,8 +5,13 @@ import type { YamlDocument, YamlPath } from '../model/yaml/document.ts';
 import type { FetchedChart } from './helm/chart-source.ts';
 import type { ChartValues } from './helm/chart-values.ts';
 
+export interface ManifestDocument extends YamlDocument {
+  /** What an error adds to name the Helm template that rendered the document; empty without one. */
+  templateNote?(): string;
+}
+
 interface Source {
-  readonly document: YamlDocument;
+  readonly document: ManifestDocument;
   /** Where the object is within its document: `['items', 2]` in a List. */
   readonly prefix: YamlPath;
   readonly chart?: ChartOrigin;
@@ -129,7 +134,8 @@ export function objectError(
   at: 'value' | 'key' = 'value',
 ): UsageError {
   const position = at === 'key' ? positionOfKey(object, path) : positionOf(object, path);
-  return new UsageError(`${objectName(object)}: ${message}`, position ? { position } : {});
+  const note = sources.get(object)?.document.templateNote?.() ?? '';
+  return new UsageError(`${objectName(object)}: ${message}${note}`, position ? { position } : {});
 }
 
 /** `file:line:column`, for a message that mentions a second position. */

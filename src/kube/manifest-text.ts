@@ -8,14 +8,10 @@ import {
   type JsonMap,
 } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import {
-  parseYaml,
-  type YamlDialect,
-  type YamlDocument,
-  type YamlPath,
-} from '../model/yaml/document.ts';
+import { parseYaml, type YamlDocument, type YamlPath } from '../model/yaml/document.ts';
 import {
   formatPosition,
+  type ManifestDocument,
   objectError,
   objectName,
   positionOf,
@@ -43,20 +39,43 @@ export function parseManifests(
   text: string,
   file: string,
   parsing: Parsing = 'strict',
-  dialect: YamlDialect = 'kubernetes',
 ): KubeObject[] {
   const read: Reader = parsing === 'strict' ? strictly : leniently;
-  return parseYaml(text, file, dialect).flatMap((document) => read(document, [], document.value));
+  return documentsOf(text, file).flatMap((document) => {
+    const note = () => templateNote(text, document.positionOf([]).line);
+    return read({ ...document, templateNote: note }, [], document.value);
+  });
 }
 
-type Reader = (document: YamlDocument, prefix: YamlPath, value: unknown) => KubeObject[];
+function documentsOf(text: string, file: string): YamlDocument[] {
+  try {
+    return parseYaml(text, file, 'kubernetes');
+  } catch (error) {
+    if (!(error instanceof UsageError) || error.position === null) throw error;
+    const { problem, position, kind } = error;
+    const note = templateNote(text, position.line);
+    throw new UsageError(problem + note, { position, ...(kind && { kind }) });
+  }
+}
 
-function strictly(document: YamlDocument, prefix: YamlPath, value: unknown): KubeObject[] {
+/** Helm names the template in a comment above each document, or above the template's own `---`. */
+function templateNote(text: string, line: number): string {
+  if (!text.includes('# Source: ')) return '';
+  const above = text.split(/\r\n?|\n/, line);
+  const start = above.findLastIndex((own) => own.startsWith('---'));
+  const [, template] =
+    /^# Source: (.+)/m.exec(above.slice(Math.max(0, start - 1)).join('\n')) ?? [];
+  return template === undefined ? '' : ` (rendered by ${template})`;
+}
+
+type Reader = (document: ManifestDocument, prefix: YamlPath, value: unknown) => KubeObject[];
+
+function strictly(document: ManifestDocument, prefix: YamlPath, value: unknown): KubeObject[] {
   return objectsOf(document, prefix, value, strictly);
 }
 
 /** A malformed object gets a kind and a name, by which it can be chosen and listed. */
-function leniently(document: YamlDocument, prefix: YamlPath, value: unknown): KubeObject[] {
+function leniently(document: ManifestDocument, prefix: YamlPath, value: unknown): KubeObject[] {
   try {
     return objectsOf(document, prefix, value, leniently);
   } catch (error) {
@@ -106,19 +125,22 @@ export function eachOnce(objects: readonly KubeObject[]): KubeObject[] {
 }
 
 function objectsOf(
-  document: YamlDocument,
+  document: ManifestDocument,
   prefix: YamlPath,
   value: unknown,
   readItem: Reader,
 ): KubeObject[] {
   const fail = (path: YamlPath, message: string) =>
-    new UsageError(message, { position: document.positionOf([...prefix, ...path]) });
+    new UsageError(message + (document.templateNote?.() ?? ''), {
+      position: document.positionOf([...prefix, ...path]),
+    });
   if (!isMap(value)) {
     throw fail([], `expected a Kubernetes object (a map), got ${describeValue(value)}`);
   }
   if (prefix.length === 0 && value.kind === undefined && value.metadata === undefined) {
     throw new UsageError(
-      "not a Kubernetes object: it has no kind. If the file is no manifest (Helm values, a plan), move it out of the folder, or name only the manifests: --manifests FILE --manifests 'GLOB'",
+      "not a Kubernetes object: it has no kind. If the file is no manifest (Helm values, a plan), move it out of the folder, or name only the manifests: --manifests FILE --manifests 'GLOB'" +
+        (document.templateNote?.() ?? ''),
       { position: document.positionOf([]), kind: 'not-a-manifest' },
     );
   }

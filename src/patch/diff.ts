@@ -1,6 +1,6 @@
 import { textsByKey } from '../kube/resolved/objects.ts';
 import { cachedByText } from '../model/text/text-cache.ts';
-import { documentTexts, maxCachedLength } from '../model/yaml/document.ts';
+import { documentTexts } from '../model/yaml/document.ts';
 import type { Redact } from '../redact/redact.ts';
 import { isSecretLine, secretNodes } from '../redact/secret-lines.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
@@ -140,8 +140,7 @@ const partReaders = new WeakMap<Redact, (text: string) => readonly Omit<Line, 's
 /** Each candidate asks about the same documents again. */
 function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
   const read =
-    partReaders.get(redact) ??
-    cachedByText(2 * maxCachedLength, (part) => linesOfDocument(part, redact));
+    partReaders.get(redact) ?? cachedByText(2 ** 19, (part) => linesOfDocument(part, redact));
   partReaders.set(redact, read);
   return documentTexts(text)
     .flatMap(read)

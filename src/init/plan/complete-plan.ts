@@ -216,7 +216,7 @@ function renderer(plan: Plan, signal: AbortSignal): Render {
     const chart = fetched
       ? await renderChart({ ...setup, path, namespace, capabilities, fetched }, { signal })
       : undefined;
-    return (await objectsOf({ ...plan, setup }, { ...where, chart }, { signal })).objects;
+    return objectsOf({ ...plan, setup }, { ...where, chart }, { signal });
   };
 }
 

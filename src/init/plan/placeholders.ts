@@ -1,10 +1,12 @@
-/** Placeholders for the values that a chart requires and that Redis does not depend on. */
+/** Placeholders for the values that a chart requires, and on which neither Redis nor a client's route depends. */
 import { objectName } from '../../kube/manifest-source.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
+import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { withoutUnreadFields } from '../../source/render/unread-fields.ts';
+import { routingAround } from '../../source/routes/routing.ts';
+import type { SplitSource } from '../../source/select/left-out.ts';
 import { type Demand, demandOf, keyInMissingMap, unsetTextError } from './required-values.ts';
 
 /** Long enough for a schema that wants a key of 32 characters, and a valid name of an object. */
@@ -14,8 +16,8 @@ const maxPlaceholders = 40;
 /** The mere presence of such a value may change Redis, and two placeholders would not show that. */
 const aboutRedis = /redis|valkey|sentinel/i;
 
-/** Redis's objects, with these assignments added to the chart's values. */
-export type Render = (assignments: readonly string[]) => Promise<readonly KubeObject[]>;
+/** Redis's objects and the rest, with these assignments added to the chart's values. */
+export type Render = (assignments: readonly string[]) => Promise<SplitSource>;
 
 export interface Placeholders {
   /** The keys whose value has no effect on Redis's objects. */
@@ -54,7 +56,7 @@ export async function findPlaceholders(
   return proven(keys, result, render);
 }
 
-type Attempt = readonly KubeObject[] | UsageError;
+type Attempt = SplitSource | UsageError;
 
 interface Answer {
   readonly keys: readonly string[];
@@ -101,10 +103,10 @@ async function attempt(
 
 async function proven(
   keys: readonly string[],
-  objects: readonly KubeObject[],
+  rendered: SplitSource,
   render: Render,
 ): Promise<Placeholders> {
-  const first = fieldsOf(objects);
+  const first = fieldsOf(rendered);
   let random: ReadonlySet<string> | undefined;
   /** The objects that change with the values of these keys. */
   const changedBy = async (varied: readonly string[]): Promise<string[]> => {
@@ -141,19 +143,30 @@ function howToSupply(keys: readonly string[]): string {
 }
 
 /** Every scalar by its object and path, which are separated by line breaks. */
-function fieldsOf(objects: readonly KubeObject[]): ReadonlyMap<string, string> {
+function fieldsOf(source: SplitSource): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   const add = (path: string, value: unknown): void => {
     if (typeof value !== 'object' || value === null) fields.set(path, JSON.stringify(value) ?? '');
     else for (const [key, inner] of Object.entries(value)) add(`${path}\n${key}`, inner);
   };
-  for (const object of withoutUnreadFields(objects)) {
+  for (const object of withoutUnreadFields(source.objects)) {
     const decoded = Object.entries(asMap(object.data)).map(([key, value]) => [
       key,
       Buffer.from(String(value), 'base64').toString('latin1'),
     ]);
     const isSecret = object.kind === 'Secret';
     add(objectName(object), isSecret ? { ...object, data: Object.fromEntries(decoded) } : object);
+  }
+  const { redis } = serverWorkloads(source.objects, null);
+  for (const { name, routes } of routingAround({ ...source, redis }).clients) {
+    const parts = routes
+      .filter(({ isCertain }) => isCertain)
+      .map(({ setting, addresses, masterName, login, sentinelLogin }) =>
+        [setting, masterName, ...addresses.map(({ portSetting }) => portSetting)]
+          .concat(login.user, login.password, sentinelLogin.user, sentinelLogin.password)
+          .map((part) => part?.value),
+      );
+    add(`the route of ${name} to Redis`, parts);
   }
   return fields;
 }

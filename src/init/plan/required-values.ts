@@ -2,12 +2,12 @@
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parse } from 'yaml';
 import { assignments } from '../../kube/helm/chart-values.ts';
 import { asList, asMap, isMap, valueAt } from '../../model/json-value.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
-import { readInputText } from '../../platform/input-text.ts';
+import { readYamlOrEmpty } from '../../platform/input-text.ts';
+import { parseValues } from '../../source/gitops/values.ts';
 
 /** Keys of which any one, or all, may satisfy the chart. */
 export interface Demand {
@@ -132,11 +132,7 @@ async function subchartsOf({ chart = '.' }: PlanValues): Promise<string[]> {
 }
 
 async function readValues(file: string): Promise<unknown> {
-  try {
-    return parse(await readInputText(file, 'the values'), { logLevel: 'error', merge: true });
-  } catch {
-    return {}; // Helm reports it
-  }
+  return parseValues(await readYamlOrEmpty(file)) ?? {}; // Helm reports what is wrong
 }
 
 /**

@@ -1,10 +1,10 @@
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parse } from 'yaml';
 import { describeError, UsageError } from '../../model/errors.ts';
 import { inputLimits } from '../../model/input-limits.ts';
 import type { JsonMap } from '../../model/json-value.ts';
 import { cautiousPasswordWord, surePasswordWord } from '../../model/text/password-names.ts';
+import { parseYaml } from '../../model/yaml/document.ts';
 import { refusePasted } from '../../model/yaml/tokens.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { readIfPipe, readYamlOrEmpty, tooLarge } from '../../platform/input-text.ts';
@@ -202,10 +202,8 @@ export async function passwordsIn(chart: ChartValues): Promise<readonly string[]
       : [{ key, value: String(value ?? '') }];
   const inValues = (chart.values ?? []).map(async (file) => {
     try {
-      const all = leaves(
-        parse(await readYamlOrEmpty(file), { logLevel: 'error', uniqueKeys: false }),
-        '',
-      );
+      const documents = parseYaml(await readYamlOrEmpty(file), file, 'kubernetes');
+      const all = documents.flatMap(({ value }) => leaves(value, ''));
       return all.filter(isPassword).map(({ value }) => value);
     } catch {
       return []; // Helm reports the syntax error

@@ -21,11 +21,25 @@ export interface DeclaredSecret {
 /** A generator may have read an encrypted file, and then the Secret has no `sops` of its own. */
 const sopsCiphertext = 'ENC[AES256_GCM,';
 
+export function isCiphertext(value: unknown): boolean {
+  return String(value).includes(sopsCiphertext);
+}
+
 export function isEncryptedSecret(object: KubeObject): boolean {
   if (object.kind !== 'Secret') return false;
   const values = [...Object.values(asMap(object.data)), ...textsByKey(object).values()];
-  return isMap(object.sops) || values.some((value) => String(value).includes(sopsCiphertext));
+  return isMap(object.sops) || values.some(isCiphertext);
 }
+
+const absentStart = `${sopsCiphertext}absent:`;
+
+/** What a generator gets in place of a file that is not committed. It counts as ciphertext. */
+export function absentValue(file: string): string {
+  return `${absentStart}${file}]`;
+}
+
+/** The key that stands for those of an env file that is not committed. */
+export const otherKeys = 'rkc-other-keys';
 
 export function declaredSecrets(objects: readonly KubeObject[]): readonly DeclaredSecret[] {
   const allStores = objects.filter(({ kind }) => /^(Cluster)?SecretStore$/.test(kind));
@@ -80,7 +94,10 @@ export function originOf(sources: readonly DeclaredSecret[], key: string): unkno
 }
 
 function originIn({ name: secret, source, stores }: DeclaredSecret, key: string): unknown {
-  if (source.kind === 'Secret') return asMap(source.stringData)[key] ?? asMap(source.data)[key];
+  if (source.kind === 'Secret') {
+    const data = { ...asMap(source.data), ...asMap(source.stringData) };
+    return data[key] ?? [data[otherKeys], key];
+  }
   const spec = asMap(source.spec);
   if (source.kind === 'SecretProviderClass') {
     const synced = asList(spec.secretObjects).find((one) => asMap(one).secretName === secret);
@@ -120,9 +137,7 @@ type Declaration = Omit<DeclaredSecret, 'source' | 'called' | 'stores'> & {
 function declarationIn(object: KubeObject): Declaration | null {
   const { name } = object.metadata;
   const spec = asMap(object.spec);
-  if (isEncryptedSecret(object)) {
-    return { name, called: 'a SOPS file', entries: sopsEntries(object), isOpen: false };
-  }
+  if (isEncryptedSecret(object)) return encryptedSecret(object);
   switch (object.kind) {
     case 'ExternalSecret':
       return externalSecret(name, spec);
@@ -175,11 +190,24 @@ function templated(data: unknown): readonly Entry[] {
   ]);
 }
 
-/** SOPS may be told to leave some values as they are. */
-function sopsEntries(secret: KubeObject): ReadonlyMap<string, string | null> {
-  const isEncrypted = (key: string, text: string): boolean =>
-    [text, asMap(secret.data)[key]].some((value) => String(value).includes(sopsCiphertext));
-  return new Map(
-    [...textsByKey(secret)].map(([key, text]) => [key, isEncrypted(key, text) ? null : text]),
-  );
+function encryptedSecret(secret: KubeObject): Declaration {
+  const texts = textsByKey(secret);
+  const absent = [...new Set(texts.values())]
+    .filter((text) => text.startsWith(absentStart))
+    .map((text) => text.slice(absentStart.length, -1));
+  // SOPS may be told to leave some values as they are.
+  const entries = [...texts]
+    .filter(([key]) => key !== otherKeys)
+    .map(
+      ([key, text]): Entry => [
+        key,
+        [text, asMap(secret.data)[key]].some(isCiphertext) ? null : text,
+      ],
+    );
+  return {
+    name: secret.metadata.name,
+    called: absent.length > 0 ? `the missing ${absent.join(' and ')}` : 'a SOPS file',
+    entries: new Map(entries),
+    isOpen: texts.has(otherKeys),
+  };
 }

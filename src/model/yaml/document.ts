@@ -8,13 +8,11 @@ import {
   LineCounter,
   type Node,
   type ParsedNode,
-  type ScalarTag,
-  type Tags,
 } from 'yaml';
 import { describeError, type Position, UsageError } from '../errors.ts';
-import { inputLimits } from '../input-limits.ts';
-import { cachedByText } from '../text/text-cache.ts';
 import { type ExpandedSize, expandAliases } from './aliases.ts';
+import { goDocuments } from './go-parser.ts';
+import { goValue } from './go-values.ts';
 import { type Refuse, syntaxTree } from './tokens.ts';
 
 /** Keys and indexes from the root of a document, for example `['spec', 'ports', 0, 'name']`. */
@@ -33,12 +31,12 @@ export interface YamlDocument {
 }
 
 /**
- * `kubernetes` reads YAML as kubectl does (sigs.k8s.io/yaml on yaml.v2, compared with kubectl
- * 1.32): as in YAML 1.1, `yes`, `on` and `y` are booleans, and `0755` and `0o755` are octal; but
- * there are no base-60 numbers, and a timestamp is a string. `helm` is the same, but the last of two
- * equal keys wins. `core` is YAML 1.2 with merge keys, for our own files.
+ * `kubernetes` reads YAML as kubectl and Helm do: `yes` and `on` are booleans, `0755` is octal, the
+ * last of two equal keys wins, and a merge key overrides the keys before it. `kustomize` is the same,
+ * but a merge key overrides nothing. `core` is YAML 1.2 with merge keys, for our own files; it refuses
+ * repeated keys and unknown tags.
  */
-export type YamlDialect = 'kubernetes' | 'helm' | 'core';
+export type YamlDialect = 'kubernetes' | 'kustomize' | 'core';
 
 /** The library's messages may quote a token of any length. */
 const maxMessageLength = 200;
@@ -46,112 +44,24 @@ const maxMessageLength = 200;
 /**
  * Parses a file with any number of documents, or of JSON objects in a row, in linear time. Empty
  * documents are left out.
- * @throws UsageError with file, line and column for a syntax error, a repeated key, an unknown tag,
- * an alias without its anchor or inside it, and a file beyond `inputLimits`
+ * @throws UsageError with file, line and column for a syntax error, an alias without its anchor or
+ * inside it, and a file beyond `inputLimits`
  */
-export function parseYaml(text: string, file: string, dialect: YamlDialect): YamlDocument[] {
-  const isCached = dialect !== 'core' && text.length <= maxCachedLength;
-  return (isCached ? parseParts(text, file, dialect) : null) ?? parseWhole(text, file, dialect);
-}
-
-/** A patch reads its files again after each edit, which changes one document of many. */
-export const maxCachedLength = 2 ** 18;
-
-/** A text cut before each `---`, which ends a document wherever it stands. */
-export function documentTexts(text: string): readonly string[] {
-  // A directive belongs to the document after it.
-  return /^%/m.test(text) ? [text] : text.split(/(?<=\n)(?=---[ \t\r\n])/);
-}
-
-function partParser(
-  dialect: YamlDialect,
-): (text: string) => readonly [YamlDocument[], ExpandedSize] {
-  return cachedByText(maxCachedLength, (text) => {
-    const size = noSize();
-    return [parseWhole(text, '', dialect, size), size];
-  });
-}
-
-const partParsers = { kubernetes: partParser('kubernetes'), helm: partParser('helm') };
-
-/** Null for a text with an error, whose position and limits are those of the whole file. */
-function parseParts(
-  text: string,
-  file: string,
-  dialect: keyof typeof partParsers,
-): YamlDocument[] | null {
-  const all: YamlDocument[] = [];
-  let [lines, values, characters] = [0, 0, 0];
-  try {
-    for (const part of documentTexts(normalized(text))) {
-      const [documents, size] = partParsers[dialect](part);
-      values += size.values;
-      characters += size.characters;
-      if (values > inputLimits.values || characters > inputLimits.fileBytes) return null;
-      for (const document of documents) all.push(placedAfter(document, file, lines));
-      lines += part.split('\n').length - 1;
-    }
-  } catch (error) {
-    if (error instanceof UsageError) return null;
-    throw error;
-  }
-  return all;
-}
-
-function placedAfter(document: YamlDocument, file: string, lines: number): YamlDocument {
-  const moved = (at: Position): Position => ({ ...at, file, line: at.line + lines });
-  return {
-    value: structuredClone(document.value),
-    positionOf: (path, textLine) => moved(document.positionOf(path, textLine)),
-    positionOfKey: (path) => moved(document.positionOfKey(path)),
-  };
-}
-
-function noSize(): ExpandedSize {
-  return { values: 0, characters: 0, hasAliases: false };
-}
-
-function parseWhole(
-  text: string,
-  file: string,
-  dialect: YamlDialect,
-  size: ExpandedSize = noSize(),
-): YamlDocument[] {
-  const lineCounter = new LineCounter();
-  const at = (offset: number): Position => {
-    const { line, col } = lineCounter.linePos(offset);
-    return { file, line: Math.max(1, line), column: Math.max(1, col) };
-  };
+export function parseYaml(given: string, file: string, dialect: YamlDialect): YamlDocument[] {
+  const text = normalized(given);
+  const at = positionFinder(text, file);
   const refuse: Refuse = (offset, message, kind) =>
     new UsageError(message.slice(0, maxMessageLength), {
       position: at(offset),
       ...(kind && { kind }),
     });
-  const composer = new Composer({
-    logLevel: 'silent',
-    uniqueKeys: false, // expandAliases checks them
-    resolveKnownTags: false,
-    ...(dialect === 'core'
-      ? { version: '1.2', merge: true }
-      : { version: '1.1', schema: 'yaml-1.1', customTags: goTags }),
-  });
+  const size: ExpandedSize = { values: 0, characters: 0, hasAliases: false };
   const documents: YamlDocument[] = [];
-  const tree = syntaxTree(normalized(text), lineCounter.addNewLine, refuse);
-  // A document is forced, because errors outside of any document would be lost.
-  for (const document of composer.compose(tree, true)) {
-    const problem = document.errors[0] ?? document.warnings[0];
-    if (problem) throw refuse(problem.pos[0], `not valid YAML: ${problem.message}`);
-    const root = document.contents;
+  for (const { root, toValue } of treesOf(text, dialect, refuse)) {
     if (root === null || isEmptyScalar(root)) continue;
-    expandAliases(root, size, refuse, dialect === 'helm');
-    let value: unknown;
-    try {
-      value = document.toJS();
-    } catch (cause) {
-      throw refuse(root.range[0], `not valid YAML: ${describeError(cause)}`);
-    }
+    expandAliases(root, size, refuse, dialect !== 'core');
     documents.push({
-      value,
+      value: toValue(),
       positionOf: (path, textLine) => {
         const { valueOffset, node } = locate(root, path);
         const start = at(valueOffset);
@@ -165,6 +75,61 @@ function parseWhole(
   return documents;
 }
 
+/** A text cut before each `---`, which ends a document wherever it stands. */
+export function documentTexts(text: string): readonly string[] {
+  // A directive belongs to the document after it.
+  return /^%/m.test(text) ? [text] : text.split(/(?<=\n)(?=---[ \t\r\n])/);
+}
+
+interface Tree {
+  readonly root: ParsedNode | null;
+  /** To be called once the aliases are expanded. */
+  toValue(): unknown;
+}
+
+function* treesOf(text: string, dialect: YamlDialect, refuse: Refuse): Generator<Tree> {
+  if (dialect === 'core') return yield* coreTrees(text, refuse);
+  for (const root of goDocuments(text, refuse)) {
+    yield { root, toValue: () => goValue(root, dialect === 'kubernetes', refuse) };
+  }
+}
+
+function* coreTrees(text: string, refuse: Refuse): Generator<Tree> {
+  const composer = new Composer({
+    logLevel: 'silent',
+    uniqueKeys: false, // expandAliases checks them
+    resolveKnownTags: false,
+    version: '1.2',
+    merge: true,
+  });
+  // A document is forced, because errors outside of any document would be lost.
+  for (const document of composer.compose(syntaxTree(text, refuse), true)) {
+    const problem = document.errors[0] ?? document.warnings[0];
+    if (problem) throw refuse(problem.pos[0], `not valid YAML: ${problem.message}`);
+    const toValue = (): unknown => {
+      try {
+        return document.toJS();
+      } catch (cause) {
+        throw refuse(document.contents?.range[0] ?? 0, `not valid YAML: ${describeError(cause)}`);
+      }
+    };
+    yield { root: document.contents, toValue };
+  }
+}
+
+/** Counts the lines when the first position is asked for. */
+function positionFinder(text: string, file: string): (offset: number) => Position {
+  const lines = new LineCounter();
+  return (offset) => {
+    if (lines.lineStarts.length === 0) {
+      lines.addNewLine(0);
+      for (const { index } of text.matchAll(/\n/g)) lines.addNewLine(index + 1);
+    }
+    const { line, col } = lines.linePos(offset);
+    return { file, line, column: col };
+  };
+}
+
 /**
  * YAML ends a line at a lone CR too, and the library does not. Files that were joined with `cat`
  * keep the byte order mark of each.
@@ -172,31 +137,6 @@ function parseWhole(
 function normalized(text: string): string {
   return text.replaceAll(/\r\n?/g, '\n').replaceAll(/^\ufeff+/gm, '');
 }
-
-const octal12: ScalarTag = {
-  default: true,
-  tag: 'tag:yaml.org,2002:int',
-  format: 'OCT',
-  test: /^[-+]?0o[0-7]+$/,
-  resolve: (text) => Number(text.replace(/^[-+]/, '')) * (text.startsWith('-') ? -1 : 1),
-};
-
-/** The library reads `.` and `e5` as floats (NaN), but Go's YAML requires a digit in front. */
-const floatTest = /^[-+]?(\d[\d_]*\.[\d_]*|\.\d[\d_]*)$/;
-const exponentTest = /^[-+]?(\d[\d_]*(\.[\d_]*)?|\.\d[\d_]*)[eE][-+]?\d+$/;
-
-function goTags(tags: Tags): Tags {
-  const kept = tags.flatMap((tag): Tags => {
-    if (typeof tag === 'string' || !('test' in tag) || !tag.test) return [tag];
-    if (tag.format === 'TIME' || tag.tag.endsWith(':timestamp')) return [];
-    if (tag.test.test('.')) return [{ ...tag, test: floatTest }];
-    return tag.test.test('e5') ? [{ ...tag, test: exponentTest }] : [tag];
-  });
-  return [octal12, ...kept.filter((tag) => typeof tag === 'string' || !notJson.test(tag.tag))];
-}
-
-/** Tags whose values JSON cannot hold. */
-const notJson = /:(binary|omap|pairs|set)$/;
 
 function isEmptyScalar(node: ParsedNode): boolean {
   return isScalar(node) && node.value === null && (node.source ?? '') === '';

@@ -334,7 +334,7 @@ function addFile(work: Work, title: string, value: unknown, entry?: object): Wri
   const field = entry ? 'patches' : 'resources';
   const path = [field, asList(fieldAt(documentsOf(text), [0, field])).length];
   const item = entry ? { path: name, ...entry } : name;
-  const line = parseYaml(text, file, 'helm')[0]?.positionOf([field]).line ?? 1;
+  const line = parseYaml(text, file, 'kubernetes')[0]?.positionOf([field]).line ?? 1;
   if (!write(work, file, editYaml(text, { document: 0, path, value: item }))) return null;
   work.texts.set(
     join(dirname(file), name),

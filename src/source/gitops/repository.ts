@@ -204,7 +204,8 @@ export function checkoutsAround(path: string): string[] {
 
 /** @throws UsageError for a text that is not YAML */
 export function declarationsIn(text: string, file: string, shown: string): Declaration[] {
-  return parseYaml(text, shown, 'kubernetes').flatMap(({ value, positionOf }) =>
+  // Flux builds every file with kustomize.
+  return parseYaml(text, shown, 'kustomize').flatMap(({ value, positionOf }) =>
     isMap(value) ? { file, value, at: positionOf } : [],
   );
 }

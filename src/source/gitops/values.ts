@@ -24,7 +24,7 @@ export function parseValues(text: string): JsonMap | null {
 /** The values in a text, or what is wrong with it: `is not a YAML map`. */
 export function valuesOrProblem(text: string): JsonMap | string {
   try {
-    const all = parseYaml(text, '', 'helm').map(({ value }) => value ?? {});
+    const all = parseYaml(text, '', 'kubernetes').map(({ value }) => value ?? {});
     if (all.every(isMap)) return all.reduce(merged, {});
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

@@ -1,10 +1,10 @@
 /** The defaults and templates of a chart and its subcharts, from a folder or an archive. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { parse } from 'yaml';
 import { readChartArchive } from '../../kube/helm/chart-archive.ts';
 import type { FetchedChart } from '../../kube/helm/chart-source.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import { parseValues } from '../gitops/values.ts';
 
 /** By their paths from the chart's folder. */
 export type ChartContent = ReadonlyMap<string, () => Buffer>;
@@ -43,7 +43,7 @@ const maxParsedDefaults = 8;
 
 export function defaultsIn(files: ChartContent): JsonMap {
   const text = files.get('values.yaml')?.().toString() ?? '';
-  const values = parsedDefaults.get(text) ?? lenientValues(text);
+  const values = parsedDefaults.get(text) ?? parseValues(text) ?? {};
   if (parsedDefaults.size === maxParsedDefaults) parsedDefaults.clear();
   parsedDefaults.set(text, values);
   return values;
@@ -70,14 +70,5 @@ export function filesBelow(files: ChartContent, folder: string): ChartContent {
 }
 
 function yamlIn(files: ChartContent, path: string): JsonMap {
-  return lenientValues(files.get(path)?.().toString() ?? '');
-}
-
-/** Helm has accepted the text. If our parser does not, it has no values. */
-export function lenientValues(text: string): JsonMap {
-  try {
-    return asMap(parse(text, { logLevel: 'error', uniqueKeys: false, merge: true }));
-  } catch {
-    return {};
-  }
+  return parseValues(files.get(path)?.().toString() ?? '') ?? {};
 }

@@ -23,7 +23,8 @@ import { parseYaml } from '../../model/yaml/document.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
-import { chartContent, defaultsIn, lenientValues } from './chart-content.ts';
+import { parseValues } from '../gitops/values.ts';
+import { chartContent, defaultsIn } from './chart-content.ts';
 import { templateLineOf } from './template-line.ts';
 
 interface Rendered {
@@ -94,7 +95,7 @@ async function valuesFileFinder({ given, values }: Rendered): Promise<ChartOrigi
   return (name) => {
     const path = name?.split(/(?<!\\)\./).map((key) => key.replaceAll('\\.', '.')) ?? [];
     for (const { file, text } of name === null ? [] : files) {
-      const [document] = unlessRefused(() => parseYaml(text, file, 'core')) ?? [];
+      const [document] = unlessRefused(() => parseYaml(text, file, 'kubernetes')) ?? [];
       if (!document || fieldAt(document.value, path) === undefined) continue;
       return { file, line: document.positionOfKey(path).line };
     }
@@ -134,7 +135,7 @@ async function renderChanged(
   const args = ['template', name, path, ...flags, ...valueFlags, ...(await schemaFlags(path))];
   const { stdout, error } = await runHelm(helm, args);
   if (error !== null) return null;
-  return unlessRefused(() => byHooks(parseManifests(stdout, name, 'lenient', 'helm')).objects);
+  return unlessRefused(() => byHooks(parseManifests(stdout, name, 'lenient')).objects);
 }
 
 function unlessRefused<T>(read: () => T): T | null {
@@ -159,7 +160,7 @@ async function valuesOf({ chart, values }: Rendered): Promise<ChartOrigin['value
   const files = await Promise.all((values.values ?? []).map(readYamlOrEmpty));
   add(defaultsIn(chartContent(chart)), '');
   add(values.declared, '');
-  for (const text of files) add(lenientValues(text), '');
+  for (const text of files) add(parseValues(text) ?? {}, '');
   for (const { key, value } of assignments(values.set)) {
     const text = unescaped(value);
     add(/^[1-9]\d*$/.test(text) ? Number(text) : text, key);

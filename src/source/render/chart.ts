@@ -206,7 +206,7 @@ export function renderedChart(
 ): RenderedChart {
   const { name, given, chart } = release;
   const parsing = release.partial ? 'lenient' : 'strict';
-  const sorted = byHooks(parseManifests(text, `helm template ${name} ${given}`, parsing, 'helm'));
+  const sorted = byHooks(parseManifests(text, `helm template ${name} ${given}`, parsing));
   if (sorted.objects.length === 0) {
     throw new UsageError(`chart ${given}: there is no Kubernetes object in what it renders`);
   }
@@ -222,7 +222,7 @@ export function renderedChart(
   );
   return {
     ...{ release, objects, laterHooks: sorted.laterHooks, isLive: installer !== undefined },
-    ...{ definitions, crds: parseManifests(definitions, given, parsing, 'helm') },
+    ...{ definitions, crds: parseManifests(definitions, given, parsing) },
     remarks: installer
       ? [
           `${which}, installed by Helm ${installer.version}`,

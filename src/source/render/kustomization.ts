@@ -1,6 +1,7 @@
 import { mkdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { parseManifests } from '../../kube/manifest-text.ts';
+import { isEncryptedSecret } from '../../kube/resolved/declared-secrets.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
@@ -13,6 +14,7 @@ import { rememberOrigins } from './kustomize-origin.ts';
 import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
 import { chartUsers, referencesOf } from './kustomize-tree.ts';
 import { namedPosition, wordsOf } from './kustomize-words.ts';
+import { type Replacements, replacedGenerators } from './secret-generators.ts';
 
 /** The time limit for a build, ms; it may have to fetch remote bases. */
 const buildTimeoutMs = 180_000;
@@ -28,6 +30,7 @@ type Build = (folder: string, roots: readonly string[]) => Promise<ProcessResult
  * No plugin or function runs: kustomize refuses them without flags that we never give.
  * The positions of its objects refer to the built text, which the program shows. Their places
  * refer to the user's files.
+ * @param isPartial only some objects will be used, so a Secret that cannot be generated may be left encrypted
  * @throws UsageError (exit 64) with the program's message and the file and line that it names;
  * InfrastructureError when there is no program, when it does not end, or when a remote base cannot
  * be reached
@@ -35,23 +38,30 @@ type Build = (folder: string, roots: readonly string[]) => Promise<ProcessResult
 export async function buildKustomization(
   folder: string,
   search: ProgramSearch,
+  isPartial = false,
 ): Promise<KubeObject[]> {
   const program = await findKustomize(search);
   const path = folder.startsWith('-') ? `./${folder}` : folder;
   const build: Build = (at, roots) => runBuild(program.path, [...program.args, at], roots, search);
   // A base outside the repository keeps the charts below its own folder.
   const users = await chartUsers(folder);
-  const roots = [await realRoot(folder), ...users];
-  const inPlace = (await canLoadGit(folder))
-    ? null
-    : await (users.length > 0 ? inTurn(() => build(path, roots)) : build(path, roots));
+  const root = await realRoot(folder);
+  const roots = [root, ...users];
+  const replacements: Replacements = isPartial ? await replacedGenerators(root, folder) : new Map();
+  const inPlace =
+    replacements.size > 0 || (await canLoadGit(folder))
+      ? null
+      : await (users.length > 0 ? inTurn(() => build(path, roots)) : build(path, roots));
   const { exitCode, stdout, stderr } =
     inPlace === null || (inPlace.exitCode !== 0 && inPlace.stderr.includes('is not in or below'))
-      ? await inTurn(() => buildCopy(folder, build))
+      ? await inTurn(() => buildCopy(folder, build, replacements))
       : inPlace;
   const shown = `${program.shown} ${folder}`;
   if (exitCode === 0) {
     const objects = parseManifests(stdout.toString('utf8'), shown);
+    // The mark of SOPS keeps the ciphertext from being applied, or read as a password.
+    for (const secret of replacements.size > 0 ? objects.filter(isEncryptedSecret) : [])
+      Object.assign(secret, { sops: {} });
     rememberOrigins(objects, folder);
     return objects;
   }
@@ -59,8 +69,12 @@ export async function buildKustomization(
   const message = `${shown}: ${words || `ended with exit code ${exitCode} and no message`}`;
   if (networkTrouble.test(words)) throw new InfrastructureError(message);
   const position = await namedPosition(words, folder);
+  const hint =
+    !isPartial && (await replacedGenerators(root, folder)).size > 0
+      ? '; with --only-redis, a Secret that cannot be generated gets a stand-in on kind and embedded'
+      : '';
   throw new UsageError(
-    (await encryptedInstead(words, folder)) ?? message,
+    ((await encryptedInstead(words, folder)) ?? message) + hint,
     position ? { position } : {},
   );
 }
@@ -78,15 +92,18 @@ async function canLoadGit(folder: string): Promise<boolean> {
 }
 
 /** Its messages name the user's files, not their copies. */
-async function buildCopy(folder: string, build: Build): Promise<ProcessResult> {
+async function buildCopy(
+  folder: string,
+  build: Build,
+  replacements: Replacements,
+): Promise<ProcessResult> {
   await using temporary = privateFolder();
   const root = await realRoot(folder);
   // The name stays, because a chart at the root is found by it, with `chartHome: ..`.
   const target = join(await realpath(temporary.path), basename(root));
   await mkdir(target, { recursive: true });
-  const result = await build(await copyKustomization(root, await realpath(folder), target), [
-    target,
-  ]);
+  const copy = await copyKustomization(root, await realpath(folder), target, replacements);
+  const result = await build(copy, [target]);
   return {
     ...result,
     stderr: Buffer.from(result.stderr.toString().replaceAll(target, () => root)),

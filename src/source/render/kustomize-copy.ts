@@ -24,6 +24,7 @@ import { readYamlOrEmpty } from '../../platform/input-text.ts';
 import { mapTexts } from '../gitops/values.ts';
 import { referencesOf } from './kustomize-tree.ts';
 import { outsideReference } from './outside-references.ts';
+import type { Replacements } from './secret-generators.ts';
 
 /** The fields that name files. In any other, kustomize still refuses a file above. */
 const fileFields: readonly RegExp[] = [
@@ -43,6 +44,7 @@ export async function copyKustomization(
   root: string,
   folder: string,
   target: string,
+  replacements: Replacements = new Map(),
 ): Promise<string> {
   await refuseOutside(root, folder);
   const copy = new Copy(root, target);
@@ -52,7 +54,8 @@ export async function copyKustomization(
     copy.addTree(path);
     kustomizations.add(file);
   }
-  for (const file of kustomizations) await bringFilesBelow(root, file, copy.of(file));
+  for (const file of kustomizations)
+    await bringFilesBelow(root, file, copy.of(file), replacements.get(file));
   // A path that climbs out and finds nothing beside the repository may find something beside the copy.
   await refuseOutside(target, copy.of(folder));
   return copy.of(folder);
@@ -63,10 +66,15 @@ async function refuseOutside(root: string, folder: string): Promise<void> {
   if (outside !== null) throw new UsageError(outside);
 }
 
-async function bringFilesBelow(root: string, file: string, copy: string): Promise<void> {
-  const [document] = parseYaml(await readYamlOrEmpty(file), file, 'helm');
+async function bringFilesBelow(
+  root: string,
+  file: string,
+  copy: string,
+  replaced: JsonMap | undefined,
+): Promise<void> {
+  const [document] = parseYaml(await readYamlOrEmpty(file), file, 'kubernetes');
   if (document === undefined) return;
-  const fields = withChartValues(dirname(file), asMap(document.value));
+  const fields = withChartValues(dirname(file), replaced ?? asMap(document.value));
   const changed = mapTexts(fields, (text, at, isKey) => {
     const field = at.filter((step) => typeof step === 'string').join('.');
     if (isKey || !fileFields.some((one) => one.test(field))) return text;

@@ -104,7 +104,7 @@ export function textOf(file: string): string {
 /** None for a text that only kustomize can parse. */
 export function parsed(text: string): readonly YamlDocument[] {
   try {
-    return parseYaml(text, '', 'helm');
+    return parseYaml(text, '', 'kustomize');
   } catch (error) {
     if (error instanceof UsageError) return [];
     throw error;
@@ -176,9 +176,20 @@ function generate(step: Step, field: string, kind: string): void {
   }
 }
 
+/** The env files of a generator's entry. */
+export function envFilesOf(entry: JsonMap): string[] {
+  return [...asList(entry.envs), ...(entry.env ? [entry.env] : [])].map(String);
+}
+
+/** An item of a generator's `files`: `KEY=PATH`, or a path whose last part is the key. */
+export function keyedFile(item: unknown): { readonly key: string; readonly name: string } {
+  const [, key, name = ''] = /^(?:([^=]+)=)?(.*)$/s.exec(String(item)) ?? [];
+  return { key: key ?? basename(name), name };
+}
+
 function generatedKeys({ file, read }: Step, entry: JsonMap, path: YamlPath): readonly Piece[] {
   const pathOf = (name: unknown) => resolve(dirname(file), String(name));
-  const ofEnvs = [...asList(entry.envs), ...(entry.env ? [entry.env] : [])]
+  const ofEnvs = envFilesOf(entry)
     .map(pathOf)
     .flatMap((source) =>
       read(source)
@@ -194,9 +205,9 @@ function generatedKeys({ file, read }: Step, entry: JsonMap, path: YamlPath): re
     return key ? [{ form: 'literal', file, spot, at: ['data', key], value }] : [];
   });
   const ofFiles = asList(entry.files).map((text): Piece => {
-    const [, key, name = ''] = /^(?:([^=]+)=)?(.*)$/s.exec(String(text)) ?? [];
+    const { key, name } = keyedFile(text);
     const source = pathOf(name);
-    return { form: 'file', file: source, at: ['data', key ?? basename(name)], value: read(source) };
+    return { form: 'file', file: source, at: ['data', key], value: read(source) };
   });
   return [...ofEnvs, ...ofLiterals, ...ofFiles];
 }

@@ -65,10 +65,26 @@ export async function* referencesOf(
           ]);
           for (const plugin of listed.filter((one) => one.kind === 'HelmChartInflationGenerator'))
             yield* chartsOf(file, plugin);
+          for (const name of listed.filter(isKsops).flatMap(encryptedFiles))
+            yield { file, kind: 'file', path: pathFrom(real, name) };
         }
       }
     }
   }
+}
+
+/** The plugin that decrypts files with SOPS (github.com/viaduct-ai/kustomize-sops). */
+export function isKsops({ apiVersion, apiversion = apiVersion, kind }: JsonMap): boolean {
+  return kind === 'ksops' && String(apiversion).startsWith('viaduct.ai/');
+}
+
+function encryptedFiles({ files, secretfrom }: JsonMap): string[] {
+  const parts = asList(secretfrom)
+    .map(fieldsOf)
+    .flatMap((secret) => [secret.files, secret.binaryfiles, secret.envs].flatMap(asList));
+  return [...asList(files), ...parts.map((name) => String(name).replace(/^[^=]+=/, ''))].map(
+    String,
+  );
 }
 
 /** Where kustomize looks for a chart: with a version it has a folder of its own. */
@@ -112,10 +128,11 @@ export async function documentsIn(file: string): Promise<JsonMap[] | null> {
 }
 
 function documentsOf(text: string): JsonMap[] | null {
-  // Go's parser has more line breaks, which end a comment.
-  if (/[\u0085\u2028\u2029]/.test(text)) return null;
+  // Go's parser has more line breaks, which end a comment. And it reads a byte order mark and
+  // `---#` as text, where only kubectl begins a new document.
+  if (/[\u0085\u2028\u2029]|^(\ufeff|---#)/m.test(text)) return null;
   try {
-    const values = parseYaml(text, '', 'helm').map(({ value }) => value);
+    const values = parseYaml(text, '', 'kubernetes').map(({ value }) => value);
     return values.some(hasMergedLists) ? null : values.map(fieldsOf);
   } catch {
     return null;

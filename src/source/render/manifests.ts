@@ -71,7 +71,7 @@ async function loadPath(path: string, search: Loading): Promise<KubeObject[]> {
   if (kind === 'folder') return loadFolder(path, search);
   if (kind === 'file') {
     return kustomizationNames.includes(basename(path))
-      ? buildKustomization(dirname(path), search)
+      ? buildKustomization(dirname(path), search, search.parsing === 'lenient')
       : loadFile(path, search);
   }
   // A path that exists is never a glob, whatever characters it has.
@@ -82,7 +82,7 @@ async function loadPath(path: string, search: Loading): Promise<KubeObject[]> {
 async function loadFolder(path: string, search: Loading): Promise<KubeObject[]> {
   const names = await listFolder(path);
   if (names.some((name) => kustomizationNames.includes(name))) {
-    return buildKustomization(path, search);
+    return buildKustomization(path, search, search.parsing === 'lenient');
   }
   if (names.includes('Chart.yaml')) throw pathError(path, `this is a Helm chart: --chart ${path}`);
   const files = await manifestFiles(names.map((name) => join(path, name)));

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { objectError, objectName } from '../../kube/manifest-source.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
 import {
   type DeclaredSecret,
   declarationsFor,
@@ -18,6 +19,7 @@ import { closestName } from '../../model/text/suggestion.ts';
 import { shellWord } from '../../report/replay.ts';
 import { secretReferences } from '../login/secret-references.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
+import { variableTest } from '../render/unread-fields.ts';
 import { mayWrite, rulesOf } from '../select/accounts.ts';
 import { isBatch, textsIn } from '../select/object-facts.ts';
 import { hasWord, podTexts } from '../select/pod-texts.ts';
@@ -173,7 +175,9 @@ function standInFor(
         templateOf(key) !== null ||
         usesOf(key).some((use) => use.isPassword(key))),
   );
-  const others = wanted.filter((key) => !known.has(key) && !passwords.includes(key));
+  const unknown = wanted.filter((key) => !known.has(key) && !passwords.includes(key));
+  const unread = unknown.filter((key) => usesOf(key).every((use) => isUnread(input.objects, use)));
+  const others = unknown.filter((key) => !unread.includes(key));
   // A Secret for the whole application has keys that no server looks at.
   const needs = (use: SecretUse, key: string): boolean =>
     keysOf(use).includes(key) &&
@@ -198,10 +202,16 @@ function standInFor(
   const filled = passwords.filter((key) => !stays(key));
   const standInValue = (key: string) =>
     password && (templateOf(key)?.fill(password.value) ?? password.value);
-  const values = new Map([...known, ...filled.map((key) => [key, standInValue(key)] as const)]);
+  const values = new Map([
+    ...known,
+    ...unread.map((key) => [key, 'rkc-placeholder'] as const),
+    ...filled.map((key) => [key, standInValue(key)] as const),
+  ]);
   const { namespace } = first.reader.metadata;
   const parts = [
-    password ? `has ${password.called} in ${keysText(passwords)}` : 'has only its plain values',
+    ...(password ? [`has ${password.called} in ${keysText(passwords)}`] : []),
+    ...(!password && unread.length === 0 ? ['has only its plain values'] : []),
+    ...(unread.length > 0 ? [`has a placeholder in ${keysText(unread)}`] : []),
     ...(others.length > 0 ? [`lacks ${keysText(others)}`] : []),
   ];
   return {
@@ -215,6 +225,15 @@ function standInFor(
       stringData: Object.fromEntries(values),
     },
   };
+}
+
+/** Whether the key only fills a variable that its container does not read. The pod needs it to start. */
+function isUnread(
+  objects: readonly KubeObject[],
+  { reader, container, variable }: SecretUse,
+): boolean {
+  const own = containersIn(reader).find(({ name }) => name === container);
+  return own !== undefined && variable !== undefined && !variableTest(objects)(own, variable);
 }
 
 function keysText(keys: readonly string[]): string {

@@ -5,6 +5,7 @@ import { demandOf } from '../../../src/init/plan/required-values.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { type Files, folderWith } from '../cli/searched-repository.ts';
+import { objectsWith } from '../lint/build.ts';
 import { chart } from './init-repository.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -32,7 +33,7 @@ function placeholdersFor(
       metadata: { name: 'store' },
       data,
     };
-    return [secret];
+    return { objects: [secret] };
   });
 }
 
@@ -60,6 +61,20 @@ test.each([
   expect(problem).toMatch(
     /requires auth\.key, .* changes Secret store\nGive --set auth\.key=VALUE/,
   );
+});
+
+test.each([
+  ['MAIL_HOST', null],
+  ['REDIS_HOST', expect.stringContaining('changes the route of Deployment/web to Redis')],
+])('a value that fills only %s of an app that is left out', async (name, problem) => {
+  const refusal = new UsageError(templateError('peer.host is required'));
+  const found = await findPlaceholders(sourceWith({}), refusal, async ([assignment = '']) => {
+    const env = [{ name, value: assignment.split('=')[1] }];
+    const spec = { template: { spec: { containers: [{ name: 'web', image: 'web:1', env }] } } };
+    const web = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec };
+    return { objects: objectsWith({}), leftOut: [web] };
+  });
+  expect(found.problem).toEqual(problem);
 });
 
 test("never makes up one of Redis's own values", async () => {
@@ -119,7 +134,7 @@ test.each([
   const refusal = new UsageError(
     `helm template shop .: template: ${file}:9:2: executing "${file}" at <.Values.${read}>: nil pointer evaluating interface {}.name`,
   );
-  expect(await findPlaceholders(sourceWith({}), refusal, async () => [])).toEqual({
+  expect(await findPlaceholders(sourceWith({}), refusal, async () => ({ objects: [] }))).toEqual({
     keys: [],
     problem: expect.stringContaining(`Give --set ${key}=VALUE`),
   });
@@ -137,7 +152,7 @@ test('answers one unset value in a pipe after the other', async () => {
     refusal(1),
     async ({ length }) => {
       if (length < keys.length) throw refusal(length + 1);
-      return [];
+      return { objects: [] };
     },
   );
   expect(found).toEqual({ keys, problem: null });

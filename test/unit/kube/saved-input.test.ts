@@ -70,9 +70,9 @@ it('reads any number of aliases of a small value', async () => {
   expect(loaded).toMatchObject({ data: { k0: 'word', k4999: 'word' } });
 });
 
-it('finds a repeated key at the end of 50,000', async () => {
-  const data = `data:\n${lines(50_000, (index) => `  key${index}: v`)}  key0: v\n`;
-  expect(await refusal(load(configMap('a', data)))).toContain(':50006:3: not valid YAML: Map keys');
+it('takes the last of two equal keys among 50,000, as kubectl does', async () => {
+  const data = `data:\n${lines(50_000, (index) => `  key${index}: v`)}  key0: last\n`;
+  expect(await load(configMap('a', data))).toMatchObject([{ data: { key0: 'last' } }]);
 });
 
 const nested = (levels: number, inner = '') => `${'['.repeat(levels)}${inner}${']'.repeat(levels)}`;
@@ -99,7 +99,6 @@ describe('refuses', () => {
       `a: &a ${'x'.repeat(2 ** 20)}\nb:\n${lines(16, () => '- *a')}`,
       /a\.yaml:17:3: with its aliases expanded, the file exceeds the limit of .* 16 MiB/,
     ],
-    ['too many tokens', '\n'.repeat(4_000_001), /limit of 4000000 YAML tokens/],
     [
       'a value in Latin-1',
       Buffer.from(text, 'latin1'),
@@ -108,6 +107,21 @@ describe('refuses', () => {
     ['a Markdown fence', `\`\`\`yaml\n${text}\`\`\`\n`, /a\.yaml:1:1: .*Markdown code block/],
     ['a no-break space after a key', text.replace('name: ', 'name:\u00a0'), /:5:3: .*no-break/],
     ['no-break spaces as indentation', text.replace('  name', '\u00a0 name'), /:5:1: .*no-break/],
+    ...Object.entries({
+      'a syntax error': 'a: "b',
+      'an object without a name': 'apiVersion: v1\nkind: Secret',
+      'an unknown field': configMap('b', 'date: {}'),
+      "a fault below the template's own marker": '---\na: 1',
+    }).map(([what, rendered]): [string, string, RegExp] => [
+      `${what} in Helm's output, and names its template`,
+      `---\n# Source: c/templates/a.yaml\n${first}---\n# Source: c/templates/b.yaml\n${rendered}`,
+      /a\.yaml:\d+:\d+: .* \(rendered by c\/templates\/b\.yaml\)$/,
+    ]),
+    [
+      "an object after Helm's output, and names no template",
+      `---\n# Source: c/templates/a.yaml\n${first}---\n${configMap('b', 'date: {}')}`,
+      /^(?!.*rendered by).*ConfigMap b/,
+    ],
     ['a binary file', Buffer.from([31, 139, 8, 0, 0, 0]), /a\.yaml: it is not text/],
     ['an unrendered template', configMap('{{ .Values.name }}'), /a\.yaml:4:10: .*render it first/],
     [

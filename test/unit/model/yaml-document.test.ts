@@ -53,13 +53,19 @@ it('the core dialect leaves yes and 0755 alone', () => {
 
 describe('what does not parse is a UsageError with its position', () => {
   it.each([
-    ['a key given twice', 'a: 1\nb: 2\na: 3\n', 'f.yaml:3:1: not valid YAML'],
+    ['a line without a key', 'a: 1\nb\nc: 3\n', 'f.yaml:2:1: not valid YAML'],
+    ['a colon in a value', 'a: b: c\n', 'f.yaml:1:5: not valid YAML'],
+    ['a key after a list', '- a\nb: 1\n', 'f.yaml:2:1: not valid YAML'],
+    ['text after quotes', 'a: "b" c\n', 'f.yaml:1:8: not valid YAML'],
+    ['an unknown escape', 'a: "b\\d"\n', 'f.yaml:1:6: not valid YAML'],
+    ['an alias with a tag', 'a: &a 1\nb: !t *a\n', 'f.yaml:2:7: not valid YAML'],
+    ['a merge of a text', 'a: 1\n<<: b\n', 'f.yaml:2:1: not valid YAML'],
     ['bad indentation', 'a:\n  b: 1\n c: 2\n', 'f.yaml:3:'],
     ['a tab', 'a:\n\tb: 1\n', 'f.yaml:2:'],
     ['an open quote', 'a: "b\n', 'f.yaml:'],
     ['an alias without anchor', 'a: *nope\n', 'f.yaml:1:4'],
-    ['an unknown tag', 'a: !!binary aGk=\n', 'f.yaml:1:4'],
-    ['the second document', 'a: 1\n---\nb: [\n', 'f.yaml:4:1'],
+    ['a value against its tag', 'a: !!int x\n', 'f.yaml:1:10'],
+    ['the second document', 'a: 1\n---\nb: [\n', 'f.yaml:3:4'],
   ])('%s', (_, text, message) => {
     expect(() => parseYaml(text, 'f.yaml', 'kubernetes')).toThrow(message);
   });

@@ -85,6 +85,19 @@ describe('a Secret from outside', () => {
     expect(JSON.stringify(completed?.objects)).not.toContain('ENC[');
   });
 
+  test('has a placeholder in a key only if its variable is not read', () => {
+    const bucket = reading('s3', 'bucket', 'BUCKET');
+    expect(complete([workload('kv', bucket)])?.secrets).toMatchObject([
+      {
+        text: 'Secret s3, which the source does not create, has a placeholder in key bucket',
+        secret: { stringData: { bucket: 'rkc-placeholder' } },
+      },
+    ]);
+    expect(() => complete([workload('kv', { ...bucket, args: ['--dir', '$(BUCKET)'] })])).toThrow(
+      'only a password gets a stand-in',
+    );
+  });
+
   test('is not made up on kubeconfig or without --only-redis', () => {
     expect(complete([server], [], planOf('kubeconfig'))).toBeNull();
     expect(complete([server], [], planOf('kind', { onlyRedis: false }))).toBeNull();
