@@ -6,7 +6,7 @@ import type { FetchedChart } from './helm/chart-source.ts';
 import type { ChartValues } from './helm/chart-values.ts';
 
 export interface ManifestDocument extends YamlDocument {
-  /** What an error adds to name the Helm template that rendered the document; empty without one. */
+  /** What an error begins with to name the Helm template of the document; empty without one. */
   templateNote?(): string;
 }
 
@@ -135,7 +135,7 @@ export function objectError(
 ): UsageError {
   const position = at === 'key' ? positionOfKey(object, path) : positionOf(object, path);
   const note = sources.get(object)?.document.templateNote?.() ?? '';
-  return new UsageError(`${objectName(object)}: ${message}${note}`, position ? { position } : {});
+  return new UsageError(`${note}${objectName(object)}: ${message}`, position ? { position } : {});
 }
 
 /** `file:line:column`, for a message that mentions a second position. */

@@ -54,7 +54,7 @@ function documentsOf(text: string, file: string): YamlDocument[] {
     if (!(error instanceof UsageError) || error.position === null) throw error;
     const { problem, position, kind } = error;
     const note = templateNote(text, position.line);
-    throw new UsageError(problem + note, { position, ...(kind && { kind }) });
+    throw new UsageError(note + problem, { position, ...(kind && { kind }) });
   }
 }
 
@@ -65,7 +65,7 @@ function templateNote(text: string, line: number): string {
   const start = above.findLastIndex((own) => own.startsWith('---'));
   const [, template] =
     /^# Source: (.+)/m.exec(above.slice(Math.max(0, start - 1)).join('\n')) ?? [];
-  return template === undefined ? '' : ` (rendered by ${template})`;
+  return template === undefined ? '' : `from ${template}: `;
 }
 
 type Reader = (document: ManifestDocument, prefix: YamlPath, value: unknown) => KubeObject[];
@@ -130,8 +130,9 @@ function objectsOf(
   value: unknown,
   readItem: Reader,
 ): KubeObject[] {
+  const note = () => document.templateNote?.() ?? '';
   const fail = (path: YamlPath, message: string) =>
-    new UsageError(message + (document.templateNote?.() ?? ''), {
+    new UsageError(note() + message, {
       position: document.positionOf([...prefix, ...path]),
     });
   if (!isMap(value)) {
@@ -139,8 +140,7 @@ function objectsOf(
   }
   if (prefix.length === 0 && value.kind === undefined && value.metadata === undefined) {
     throw new UsageError(
-      "not a Kubernetes object: it has no kind. If the file is no manifest (Helm values, a plan), move it out of the folder, or name only the manifests: --manifests FILE --manifests 'GLOB'" +
-        (document.templateNote?.() ?? ''),
+      `${note()}not a Kubernetes object: it has no kind. If the file is no manifest (Helm values, a plan), move it out of the folder, or name only the manifests: --manifests FILE --manifests 'GLOB'`,
       { position: document.positionOf([]), kind: 'not-a-manifest' },
     );
   }

@@ -1,4 +1,5 @@
 import { textsByKey } from '../kube/resolved/objects.ts';
+import { asMap } from '../model/json-value.ts';
 import { cachedByText } from '../model/text/text-cache.ts';
 import { documentTexts } from '../model/yaml/document.ts';
 import type { Redact } from '../redact/redact.ts';
@@ -7,7 +8,7 @@ import type { SplitSource } from '../source/select/left-out.ts';
 import { textsIn } from '../source/select/object-facts.ts';
 import { alignment } from './alignment.ts';
 import type { FileChange } from './ports.ts';
-import { rootsOf } from './yaml-edit.ts';
+import { documentsOf, rootsOf } from './yaml-edit.ts';
 import { rangeOf } from './yaml-splices.ts';
 
 /** A line of a unified diff, with its line break. */
@@ -149,6 +150,9 @@ function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
 
 function linesOfDocument(text: string, redact: Redact): readonly Omit<Line, 'sign'>[] {
   const ranges = rootsOf(text).flatMap(secretNodes).map(rangeOf);
+  // The library's tree may end early in a Secret that only Go's parser accepts.
+  if (documentsOf(text)?.some((document) => asMap(document).kind === 'Secret'))
+    ranges.push([ranges[0]?.[0] ?? 0, text.trimEnd().length, 0]);
   const lines = text === '' ? [] : text.split(/(?<=\n)/);
   let end = 0;
   return lines.map((line, index) => {

@@ -33,8 +33,8 @@ export interface YamlDocument {
 /**
  * `kubernetes` reads YAML as kubectl and Helm do: `yes` and `on` are booleans, `0755` is octal, the
  * last of two equal keys wins, and a merge key overrides the keys before it. `kustomize` is the same,
- * but a merge key overrides nothing. `core` is YAML 1.2 with merge keys, for our own files; it refuses
- * repeated keys and unknown tags.
+ * but it refuses a repeated key, and a merge key overrides nothing. `core` is YAML 1.2 with merge keys,
+ * for our own files; it refuses repeated keys and unknown tags.
  */
 export type YamlDialect = 'kubernetes' | 'kustomize' | 'core';
 
@@ -59,7 +59,7 @@ export function parseYaml(given: string, file: string, dialect: YamlDialect): Ya
   const documents: YamlDocument[] = [];
   for (const { root, toValue } of treesOf(text, dialect, refuse)) {
     if (root === null || isEmptyScalar(root)) continue;
-    expandAliases(root, size, refuse, dialect !== 'core');
+    expandAliases(root, size, refuse, dialect === 'kubernetes');
     documents.push({
       value: toValue(),
       positionOf: (path, textLine) => {

@@ -205,7 +205,8 @@ export function checkoutsAround(path: string): string[] {
 /** @throws UsageError for a text that is not YAML */
 export function declarationsIn(text: string, file: string, shown: string): Declaration[] {
   // Flux builds every file with kustomize.
-  return parseYaml(text, shown, 'kustomize').flatMap(({ value, positionOf }) =>
+  const dialect = text.includes('toolkit.fluxcd.io/') ? 'kustomize' : 'kubernetes';
+  return parseYaml(text, shown, dialect).flatMap(({ value, positionOf }) =>
     isMap(value) ? { file, value, at: positionOf } : [],
   );
 }

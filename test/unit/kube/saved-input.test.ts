@@ -115,12 +115,12 @@ describe('refuses', () => {
     }).map(([what, rendered]): [string, string, RegExp] => [
       `${what} in Helm's output, and names its template`,
       `---\n# Source: c/templates/a.yaml\n${first}---\n# Source: c/templates/b.yaml\n${rendered}`,
-      /a\.yaml:\d+:\d+: .* \(rendered by c\/templates\/b\.yaml\)$/,
+      /a\.yaml:\d+:\d+: from c\/templates\/b\.yaml: /,
     ]),
     [
       "an object after Helm's output, and names no template",
       `---\n# Source: c/templates/a.yaml\n${first}---\n${configMap('b', 'date: {}')}`,
-      /^(?!.*rendered by).*ConfigMap b/,
+      /a\.yaml:\d+:\d+: ConfigMap b/,
     ],
     ['a binary file', Buffer.from([31, 139, 8, 0, 0, 0]), /a\.yaml: it is not text/],
     ['an unrendered template', configMap('{{ .Values.name }}'), /a\.yaml:4:10: .*render it first/],

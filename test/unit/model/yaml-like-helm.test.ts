@@ -66,7 +66,8 @@ test.skipIf(helm === null)('Helm reads each form in the same way', async ({ sign
   expect(lines.map((line) => JSON.parse(line))).toEqual(forms.map(([, , value]) => value));
 });
 
-test('under kustomize a merge key overrides nothing', () => {
+test('under kustomize a merge key overrides nothing, and no key may be repeated', () => {
+  expect(() => parseYaml('a: 1\na: 2', 'f', 'kustomize')).toThrow('f:2:1: not valid YAML');
   expect(parseYaml('b: 1\n<<: {b: 2, c: 2}', 'f', 'kustomize')[0]?.value).toEqual({ b: 1, c: 2 });
 });
 

@@ -44,6 +44,12 @@ test.each([
   expect(diffBefore(lines) ?? '').not.toMatch(/made\/?up/);
 });
 
+test("the end of a Secret that only Go's YAML accepts is never shown", () => {
+  const secret = 'kind: Secret\nstringData:\n  a: {\n"b": "c",\n\t"d": "e"}\nlast: madeup\n';
+  const text = (value: number) => `${secret}---\na: ${value}\nb: 1\n`;
+  expect(unifiedDiff('a', [text(1), text(2)], redact)).toMatch(/^(?!.*madeup).*\+a: 2/s);
+});
+
 test('a digest is shown only where git needs its line', () => {
   const line = 'id: 0123456789abcdef0123456789abcdef';
   expect(diffAfter(line)).not.toContain(line);

@@ -98,6 +98,7 @@ describe('a discovered source may not leave the repository', () => {
       'manifests',
       kustomization(`resources: [PLACE]\nx: [&a a${', *a'.repeat(150)}]`),
     ],
+    ['by a key in base64', 'manifests', kustomization('!!binary YmFzZXM=: [PLACE]')],
     ['by an old dependency', 'chart', { 'app/requirements.yaml': dependency }],
   ])('%s', async (_, field, files) => {
     expect(await outsideAndInside(field, files)).toEqual({
@@ -109,7 +110,9 @@ describe('a discovered source may not leave the repository', () => {
   it.each([
     'a: [',
     '# a\u0085resources: [PLACE]',
-    '!!binary YmFzZXM=: [PLACE]',
+    '!!bin%61ry YmFzZXM=: [PLACE]',
+    '---#: |\n  a: 1\nbases: [PLACE]',
+    '#\n\ufeff  a: 1\nbases: [PLACE]',
     'Bases: [PLACE]\nbases: [null]',
   ])('by text that cannot be read: %j', async (text) => {
     const base = await outsideAndInside('manifests', kustomization(text));
