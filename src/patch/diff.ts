@@ -1,13 +1,14 @@
 import { textsByKey } from '../kube/resolved/objects.ts';
+import { asMap } from '../model/json-value.ts';
 import { cachedByText } from '../model/text/text-cache.ts';
-import { documentTexts, maxCachedLength } from '../model/yaml/document.ts';
+import { documentTexts } from '../model/yaml/document.ts';
 import type { Redact } from '../redact/redact.ts';
 import { isSecretLine, secretNodes } from '../redact/secret-lines.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
 import { textsIn } from '../source/select/object-facts.ts';
 import { alignment } from './alignment.ts';
 import type { FileChange } from './ports.ts';
-import { rootsOf } from './yaml-edit.ts';
+import { documentsOf, rootsOf } from './yaml-edit.ts';
 import { rangeOf } from './yaml-splices.ts';
 
 /** A line of a unified diff, with its line break. */
@@ -140,8 +141,7 @@ const partReaders = new WeakMap<Redact, (text: string) => readonly Omit<Line, 's
 /** Each candidate asks about the same documents again. */
 function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
   const read =
-    partReaders.get(redact) ??
-    cachedByText(2 * maxCachedLength, (part) => linesOfDocument(part, redact));
+    partReaders.get(redact) ?? cachedByText(2 ** 19, (part) => linesOfDocument(part, redact));
   partReaders.set(redact, read);
   return documentTexts(text)
     .flatMap(read)
@@ -150,6 +150,9 @@ function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
 
 function linesOfDocument(text: string, redact: Redact): readonly Omit<Line, 'sign'>[] {
   const ranges = rootsOf(text).flatMap(secretNodes).map(rangeOf);
+  // The library's tree may end early in a Secret that only Go's parser accepts.
+  if (documentsOf(text)?.some((document) => asMap(document).kind === 'Secret'))
+    ranges.push([ranges[0]?.[0] ?? 0, text.trimEnd().length, 0]);
   const lines = text === '' ? [] : text.split(/(?<=\n)/);
   let end = 0;
   return lines.map((line, index) => {
