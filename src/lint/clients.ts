@@ -2,13 +2,7 @@
 import { objectName } from '../kube/manifest-source.ts';
 import type { SourceIndex } from '../kube/resolved/objects.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import {
-  type Address,
-  type Client,
-  defectOf,
-  type Route,
-  type Routing,
-} from '../source/routes/route.ts';
+import type { Address, Client, Route, Routing } from '../source/routes/route.ts';
 import { hasPods, routingOf } from '../source/routes/routing.ts';
 import type { LintedRelease, ReleaseProblem, ReleaseRule } from './rule.ts';
 import type { Subject } from './subject.ts';
@@ -38,32 +32,6 @@ export function routingIn(
     routings.get(release) ?? routingOf(release, previous ? routingIn(previous) : undefined);
   routings.set(release, routing);
   return routing;
-}
-
-/**
- * Whether another route may replace this one: the Sentinels' port on the same host, or a variable
- * in place of a host's key in a file, as most frameworks allow.
- */
-export function isOverridden(
-  { setting, container, scheme, addresses, related }: Route,
-  { routes }: Client,
-): boolean {
-  const asksSentinelsInstead = routes.some(
-    (one) =>
-      one.related === related &&
-      one.setting !== setting &&
-      one.mode === 'sentinel' &&
-      one.isCertain &&
-      one.masterName !== null &&
-      one.addresses.some(({ reached, defect }) => !defect && reached.length > 0),
-  );
-  if (asksSentinelsInstead) return true;
-  if (setting.kind !== 'file' || scheme !== '' || addresses[0]?.portSetting === setting)
-    return false;
-  return routes.some(
-    (one) =>
-      one.container === container && one.setting.kind === 'variable' && defectOf(one) === null,
-  );
 }
 
 export interface ClientProblem extends ReleaseProblem {

@@ -2,46 +2,21 @@
 
 import { objectName } from '../../kube/manifest-source.ts';
 import { keepsRunning } from '../../kube/resolved/containers.ts';
-import { revealedText } from '../../kube/resolved/value.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { isHeadless, podPortOf, portNumber, portsOf } from '../../kube/service-ports.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import { didYouMean } from '../../model/text/suggestion.ts';
 import { selects } from '../../source/parts/redis-service.ts';
 import { clusterDomain, hasEmptyHost } from '../../source/routes/hosts.ts';
-import type { Address, Route } from '../../source/routes/route.ts';
+import { type Address, missingPod } from '../../source/routes/route.ts';
 import { redisWord } from '../../source/select/object-facts.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { redisPort, sentinelPort } from '../../source/server/signs.ts';
 import { plainValueOf } from '../../source/server/texts.ts';
 import type { ClientProblem, ClientRule, Target } from '../clients.ts';
+import { mayBeReplaced } from '../replaced-address.ts';
 import { isDefault } from '../rule.ts';
 import type { Subject } from '../subject.ts';
-
-/**
- * Whether the client depends on this address. A list needs only one that works, a variable may
- * override a file or a script, and charts often render the settings of a mode that is not in use.
- */
-function isNeeded(target: Target): boolean {
-  const { client, container, setting, scheme, host, port, addresses, isCertain } = target;
-  const works = (one: Address): boolean =>
-    (one.reached.length > 0 || one.proxy !== null) &&
-    one.defect?.kind !== 'port' &&
-    missingPod(one) === null;
-  const others = client.routes.filter(
-    (one) => one.container === container && one.setting !== setting,
-  );
-  const working = others.filter((one) => one.addresses.some(works));
-  if (!isCertain || addresses.some((one) => (one.host !== host || one.port !== port) && works(one)))
-    return false;
-  if (setting.kind !== 'variable') {
-    const mayBeOverridden = others.some((one) => one.setting.kind === 'variable');
-    return (scheme !== '' || setting.name !== '') && working.length === 0 && !mayBeOverridden;
-  }
-  const isOfMode = (one: Route): boolean => /sentinel|cluster|tls|ssl/i.test(one.setting.name);
-  if (isOfMode(target) || port === sentinelPort) return working.length === 0;
-  return !working.some((one) => isOfMode(one) || (one.related.includes(setting) && scheme === ''));
-}
 
 function problemOf(
   target: Target,
@@ -64,50 +39,12 @@ function portOf(server: Subject): number {
   return Number(settingValue(server, 'port', String(usual)) ?? usual);
 }
 
-/** Why the name of a StatefulSet's pod does not resolve; null when it may. */
-function missingPod({ pod, service, behind }: Address): string | null {
-  const [, owner, ordinal] = /^(.+)-(\d+)$/.exec(pod ?? '') ?? [];
-  const server = behind.find(({ workload }) => objectName(workload) === `StatefulSet ${owner}`);
-  if (!server || !service) return null;
-  const { serviceName, replicas } = asMap(server.workload.spec);
-  if (serviceName !== service.metadata.name)
-    return `that is not the serviceName of StatefulSet ${owner}`;
-  const position =
-    Number(ordinal) - Number(valueAt(server.workload, ['spec', 'ordinals', 'start']) ?? 0);
-  // Without a number of replicas, an autoscaler may set it.
-  return position < 0 || position >= Number(replicas ?? Number.NaN)
-    ? `StatefulSet ${owner} has no such pod`
-    : null;
-}
-
-/** Charts blank an address that is no longer in use, and another setting then takes its place. */
-function mayBeReplaced({ client, container, before }: Target): boolean {
-  const own = client.routes.filter((one) => one.container === container);
-  const hasOtherRoute = own.some(
-    (one) =>
-      one.isCertain &&
-      !hasEmptyHost(one.setting) &&
-      (one.unknown?.mayBeThisRedis !== false || one.before?.setting.value !== one.setting.value),
-  );
-  const old = before?.container;
-  const hasNewVariable = [...container.variables.values()].some(
-    ({ name, value }) =>
-      value.length > 0 &&
-      !own.some(({ setting }) => setting.name === name) &&
-      revealedText(value) !== revealedText(old?.variables.get(name)?.value ?? []),
-  );
-  const hasNewSource = container.unknownSources.some(
-    ({ name }) => !old?.unknownSources.some((source) => source.name === name),
-  );
-  return hasOtherRoute || hasNewVariable || hasNewSource;
-}
-
 function unknownHost(target: Target): ClientProblem | null {
   const { host, pod, service, setting, defect } = target;
   if (hasEmptyHost(setting)) {
     return problemOf(
       target,
-      target.isCertain && !mayBeReplaced(target),
+      target.isCertain && !mayBeReplaced(target, 'emptied'),
       'led to this Redis, and now has an empty host',
     );
   }
@@ -123,7 +60,7 @@ function unknownHost(target: Target): ClientProblem | null {
     if (why === null) return null;
     return problemOf(
       target,
-      isNeeded(target),
+      !mayBeReplaced(target, 'wrong'),
       `names pod ${pod} of ${objectName(service)}, but ${why}`,
     );
   }
@@ -153,7 +90,7 @@ function unknownHost(target: Target): ClientProblem | null {
   return {
     ...problemOf(
       target,
-      defect !== null && isNeeded(target),
+      defect !== null && !mayBeReplaced(target, 'wrong'),
       `names ${mayBeSecret ? 'a host' : `host ${host}`} for which these manifests have no Service`,
     ),
     hint: namespace ? `; Service ${name} is in namespace ${namespace}` : didYouMean(name, names),
@@ -197,9 +134,28 @@ function wrongTarget(target: Target): ClientProblem | null {
   const isOnlyPort = target.portSetting !== null || portsOf(service).length === 1;
   return {
     origin: { object: service, path: ['spec', 'ports', index] },
-    severity: isOnlyPort && isNeeded(target) ? 'error' : 'warning',
+    severity: isOnlyPort && !mayBeReplaced(target, 'wrong') ? 'error' : 'warning',
     message: `${target.setting.label} names ${objectName(service)}, whose port ${port} leads to targetPort ${targetPort}, which its pods do not have`,
   };
+}
+
+/** Whether a port in a setting of its own may go with another host, which names none. */
+function hasOtherHost({ client, container, setting, portSetting, port }: Target): boolean {
+  if (portSetting === null || portSetting === setting) return false;
+  const mayHavePort = ({ service }: Address): boolean =>
+    service === null || portsOf(service).some((entry) => entry.port === port);
+  return client.routes.some(
+    (route) =>
+      route.container === container &&
+      route.setting !== setting &&
+      route.scheme === '' &&
+      route.addresses.some(
+        (address) =>
+          address.host !== '' &&
+          (address.portSetting ?? portSetting) === portSetting &&
+          mayHavePort(address),
+      ),
+  );
 }
 
 function wrongPort(target: Target): ClientProblem | null {
@@ -228,7 +184,7 @@ function wrongPort(target: Target): ClientProblem | null {
   return {
     ...problemOf(
       target,
-      isKnown && !hasOtherPort && isNeeded(target),
+      isKnown && !hasOtherPort && !hasOtherHost(target) && !mayBeReplaced(target, 'wrong'),
       `${portSetting === null ? 'implies' : 'names'} port ${port}, which ${lacks}`,
       portSetting ?? target.setting,
     ),
@@ -248,7 +204,7 @@ function wrongMode(target: Target): ClientProblem | null {
   const found = (isProven: boolean, wanted: string, actual: string) =>
     problemOf(
       target,
-      isProven && isNeeded(target),
+      isProven && !mayBeReplaced(target, 'wrong'),
       `${wanted}, but its port of ${objectName(service)} leads to ${actual}`,
     );
   const isPlainPort = reached.some(

@@ -12,7 +12,8 @@ import {
   type Route,
   type Routing,
 } from '../../source/routes/route.ts';
-import { isOverridden, routingIn } from '../clients.ts';
+import { routingIn } from '../clients.ts';
+import { mayBeReplaced } from '../replaced-address.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
 import { rolls } from './changed-password.ts';
 
@@ -38,14 +39,17 @@ export function removedServices(release: LintedRelease, previous: LintedRelease)
     const gone = `${objectName(old)}, which this release no longer creates`;
     const found = now.clients.flatMap((client) =>
       client.routes.flatMap((route) =>
-        route.addresses.flatMap(({ service, port, portSetting, defect }) => {
+        route.addresses.flatMap((address) => {
+          const { service, port, portSetting, defect } = address;
           const wasListed = portsOf(old).some((one) => one.port === port);
           // An init container that waits for this very name and port keeps its pod from starting.
           const waits =
             route.container.role === 'init' &&
             route.setting.kind === 'command' &&
             portSetting !== null;
-          const isSure = (route.isCertain || (waits && wasListed)) && !isOverridden(route, client);
+          const isSure =
+            (route.isCertain || (waits && wasListed)) &&
+            !mayBeReplaced({ ...route, ...address, client }, 'removed');
           if (defect?.object === old)
             return problemAt(client.workload, isSure, `it still names ${gone}`);
           if (service !== kept || defect?.kind !== 'port' || !wasListed) return [];

@@ -1,8 +1,10 @@
 /** Who reaches Redis, and how. Lint, `init`, the run and the required check all ask this model. */
 
+import { objectName } from '../../kube/manifest-source.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
+import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Server } from '../server/server.ts';
 
@@ -108,6 +110,22 @@ export interface Routing<S extends Server = Server> {
 /** The defect that breaks a route. A list of seeds needs only one that works. */
 export function defectOf({ addresses }: Route): Defect | null {
   return addresses.every(({ defect }) => defect !== null) ? (addresses[0]?.defect ?? null) : null;
+}
+
+/** Why the name of a StatefulSet's pod does not resolve; null when it may. */
+export function missingPod({ pod, service, behind }: Address): string | null {
+  const [, owner, ordinal] = /^(.+)-(\d+)$/.exec(pod ?? '') ?? [];
+  const server = behind.find(({ workload }) => objectName(workload) === `StatefulSet ${owner}`);
+  if (!server || !service) return null;
+  const { serviceName, replicas } = asMap(server.workload.spec);
+  if (serviceName !== service.metadata.name)
+    return `that is not the serviceName of StatefulSet ${owner}`;
+  const position =
+    Number(ordinal) - Number(valueAt(server.workload, ['spec', 'ordinals', 'start']) ?? 0);
+  // Without a number of replicas, an autoscaler may set it.
+  return position < 0 || position >= Number(replicas ?? Number.NaN)
+    ? `StatefulSet ${owner} has no such pod`
+    : null;
 }
 
 /** The same client in another release. The name of a Job often holds a time or a version. */
