@@ -2,12 +2,12 @@ import { placeOf } from '../../kube/place.ts';
 import { type ServerSettings, secretValues } from '../../model/event/settings.ts';
 import { configBytes } from '../../model/server-facts.ts';
 import type { Server } from '../../source/server/server.ts';
-import { wordsOf } from '../../source/server/settings.ts';
+import { canonical, wordsOf } from '../../source/server/settings.ts';
 import { isSentinelConfig, withoutComments } from '../../source/server/texts.ts';
 
 /**
- * Adds the mounted configuration of a server that reports no file. A setting must differ too, because
- * a server also reads its standard input and `--include`.
+ * Adds the mounted configuration of a server that reports no file. A server also reads its standard
+ * input and `--include`, so a setting must differ too, and nothing else may explain that.
  */
 export function withUnloadedConfig(
   reported: ServerSettings,
@@ -17,12 +17,23 @@ export function withUnloadedConfig(
   const server = declared.find(
     ({ kind, workload }) => kind === 'data' && workload.metadata.name === reported.workload,
   );
-  for (const [path, { text, origin }] of server?.container.files ?? []) {
-    const names = isSentinelConfig.test(text) ? [] : differingSettings(text, reported.settings);
+  if (server === undefined) return reported;
+  for (const [path, { text, origin }] of server.container.files) {
+    if (isSentinelConfig.test(text) || server.settings.sources.includes(origin)) continue;
+    const names = differingSettings(text, reported.settings).filter(
+      // Redis lowers maxclients to fit the limit of open files (server.c, adjustOpenFilesLimit).
+      (name) => name !== 'maxclients' && !isSetElsewhere(server, name),
+    );
     if (names.length > 0)
       return { ...reported, unloaded: { path, names, place: placeOf(origin.object, origin.path) } };
   }
   return reported;
+}
+
+/** Whether a flag, another file or a script may have overridden the setting. */
+function isSetElsewhere(server: Server, name: string): boolean {
+  const setting = server.setting(canonical(name));
+  return setting.state !== 'default' && setting.origin !== null;
 }
 
 /** None unless the server knows most of the lines as settings. */

@@ -37,6 +37,8 @@ export interface Settings {
   readonly file: string | null;
   /** The first mounted file that the configuration comes from: where to add a setting. */
   readonly fileOrigin: Origin | null;
+  /** All mounted files that the start reads, directly, through a copy or by `include`. */
+  readonly sources: readonly Origin[];
   /** Some of the configuration comes from where the manifests do not show it. */
   readonly isOpaque: boolean;
   /**
@@ -89,7 +91,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
   const mentions = new Map<string, Origin>();
   const understood = new Set<Step>();
   const seen = new Set<string>();
-  let fileOrigin: Origin | null = null;
+  const sources: Origin[] = [];
   /** Directives before this index may be overridden by something that we cannot read. */
   let blindUntil = -1;
   const blind = () => {
@@ -129,7 +131,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     seen.add(path);
     if (seen.size > maxFiles || (file && isEncrypted(file.origin.object))) blind();
     else if (file) {
-      fileOrigin ??= file.origin;
+      sources.push(file.origin);
       // In a template, a variable that is a whole line may become any directive.
       const text = isCopy ? file.text.replaceAll(/^\s*[$%{].*$/gm, computed) : file.text;
       addLines(text, (line) => linesBelow(file.origin, line), isSure, !isCopy);
@@ -147,8 +149,8 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
         const sure =
           isSure && (!step.isConditional || (step.isAlwaysCalled === true && program === 'cp'));
         const operands = words.slice(1).filter((word) => !word.startsWith('-'));
-        const sources = copiers.includes(program) ? copiedTo(path, operands) : [];
-        if (output !== path && sources.length === 0) {
+        const copied = copiers.includes(program) ? copiedTo(path, operands) : [];
+        if (output !== path && copied.length === 0) {
           // The trace follows a shell or a mounted script, so its own commands are judged.
           const isFollowed = /^(ba|da|a)?sh$/.test(program) || fileAt(writer, words[0] ?? '');
           const mayChange =
@@ -161,7 +163,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
           continue;
         }
         isWritten = true;
-        if (sure && (sources.length > 0 || /^[^>\n]*[^>\d]>(?![>&])/.test(step.text))) {
+        if (sure && (copied.length > 0 || /^[^>\n]*[^>\d]>(?![>&])/.test(step.text))) {
           // The new content may come from the old one, so the earlier lines are neither sure nor gone.
           for (const old of directives.slice(firstDirective)) mention(old.name, old.origin);
         }
@@ -176,10 +178,10 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
             else read(file, sure, writer, true);
           }
           understood.add(step);
-        } else if (sources.length > 0 || filters.includes(program)) {
+        } else if (copied.length > 0 || filters.includes(program)) {
           const named =
             program === 'cat' ? operands : operands.filter((one) => /^\/[\w./-]+$/.test(one));
-          const files = sources.length > 0 ? sources : named;
+          const files = copied.length > 0 ? copied : named;
           if (files.length === 0 || trace.steps[index - 1]?.end === '|') blind();
           for (const file of files) read(file, sure, writer, true);
         } else if (!harmless.includes(program)) blind();
@@ -253,7 +255,8 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
   return {
     directives,
     file,
-    fileOrigin,
+    fileOrigin: sources[0] ?? null,
+    sources,
     isOpaque: blindUntil >= 0,
     isInferred:
       bitnami !== null ||

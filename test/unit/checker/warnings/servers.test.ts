@@ -96,15 +96,20 @@ test('a snapshot that was not loaded is named', () => {
 });
 
 describe('a mounted file', () => {
-  function mounting(text: string, configFile: string | null = null) {
+  function mounting(text: string, configFile: string | null = null, args: string[] = []) {
     const declared = serversOf([
       object('ConfigMap', 'conf', { data: { main: text } }),
       store({
-        container: { volumeMounts: [{ name: 'conf', mountPath: '/conf' }] },
+        container: { args, volumeMounts: [{ name: 'conf', mountPath: '/conf' }] },
         pod: { volumes: [{ name: 'conf', configMap: { name: 'conf' } }] },
       }),
     ]);
-    const settings = { appendonly: 'no', maxmemory: '1024', requirepass: '[the password]' };
+    const settings = {
+      appendonly: 'no',
+      maxmemory: '1024',
+      maxclients: '4064',
+      requirepass: '[the password]',
+    };
     const reported = {
       pod: 'store-0',
       workload: 'store',
@@ -131,5 +136,17 @@ describe('a mounted file', () => {
     ['is a script', 'cat <<EOF\nappendonly yes\nEOF', null],
   ])('that %s is none', (_, text, configFile) => {
     expect(mounting(text, configFile)).toEqual([]);
+  });
+
+  test.each([
+    ['the server includes it', 'appendonly yes', ['--include', '/conf/main']],
+    ['a flag overrides the setting', 'appendonly yes', ['--appendonly', 'no']],
+    ['Redis lowers the setting itself', 'maxclients 2000000\nmaxmemory 1kb', []],
+  ])('that differs is none if %s', (_, text, args) => {
+    expect(mounting(text, null, args)).toEqual([]);
+  });
+
+  test('is a warning although the server includes another', () => {
+    expect(mounting('appendonly yes', null, ['--include', '/etc/other.conf'])).toHaveLength(1);
   });
 });
