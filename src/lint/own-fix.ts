@@ -83,7 +83,9 @@ function setupReader(subjects: readonly Subject[]): (server: Subject) => OwnSetu
       ...subject.sentinels.flatMap(peersOf),
     ]);
     // The subject may be a copy with the settings that its server reported.
-    const others = [...related].filter(({ container }) => container !== subject.container);
+    const others = [...related].filter(
+      ({ kind, container }) => container !== subject.container || kind !== subject.kind,
+    );
     const servers = [server, ...others.flatMap((one) => factsOf(one) ?? [])];
     return { server, servers, victimWorkloads: [], outageBudgetMs: null };
   };

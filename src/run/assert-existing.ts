@@ -10,7 +10,7 @@ import {
   type TopologyContext,
 } from './context.ts';
 import { probeUnauthenticated } from './fault/recovery/auth-probe.ts';
-import { probeOtherPorts, refuseProxies } from './find/ask-servers.ts';
+import { findHiddenSentinels, probeOtherPorts, refuseProxies } from './find/ask-servers.ts';
 import { refuseCrowdedPods } from './find/crowded-pods.ts';
 import { discoveredServersText } from './find/found-text.ts';
 import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
@@ -39,6 +39,7 @@ export async function assertExisting(context: RunContext, watching: Watching): P
   const observed = await phase(context, 'connect', async () => {
     const seen = await watching.connectObserver();
     await awaitAllPolled(seen);
+    if (await findHiddenSentinels(seen)) await awaitAllPolled(seen);
     await refuseProxies(seen);
     await refuseCrowdedPods(seen)();
     refuseUnjoinedSetups(seen);

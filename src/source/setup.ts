@@ -66,8 +66,8 @@ export interface Setup {
    * Corrected when a server answers elsewhere.
    */
   readonly redisPorts: Map<string, number>;
-  /** The same for containers that run a Sentinel. */
-  readonly sentinelPorts: ReadonlyMap<string, number>;
+  /** The same for containers that run a Sentinel. One that only its answer shows is added. */
+  readonly sentinelPorts: Map<string, number>;
   /** The plan's selector for the Redis pods, or how to recognise them without one. */
   readonly selector: ServerChoice;
   /** The servers' password; null when there is none. */

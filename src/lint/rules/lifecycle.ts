@@ -126,6 +126,8 @@ export const lifecycleRules: readonly LintRule[] = [
       const { launch, start, container } = server;
       const child = childOfShell(server);
       if (child === null || !start.isComplete) return null;
+      // One container has one finding, and only its data server has anything to save.
+      if (server.sharesContainer && server.kind === 'sentinel') return null;
       // An init process may signal the whole process group.
       if (/\b(trap|tini|dumb-init)\b/.test(`${start.text} ${container.spec.command}`)) return null;
       if (

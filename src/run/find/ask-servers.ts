@@ -1,7 +1,10 @@
+import { containersIn } from '../../kube/resolved/containers.ts';
 import { describeError, UsageError } from '../../model/errors.ts';
 import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { authorityOf } from '../../redis/address.ts';
+import { serversIn } from '../../source/parts/redis-service.ts';
+import { sentinelPort } from '../../source/parts/server-container.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import type { ObservedContext } from '../context.ts';
 import { listeningPorts } from '../setup/start/listening.ts';
@@ -92,6 +95,48 @@ export function isDataServer(answer: AskReply): boolean {
     /^redis_version:/m.test(reply) &&
     !/^redis_mode:sentinel/m.test(reply)
   );
+}
+
+/** A network policy may drop the packets to a port that the manifests do not name. */
+const sentinelProbeMs = 1000;
+
+/**
+ * Finds Sentinels that the manifests do not show, as when an image's own script starts one beside
+ * the server. Asks the Sentinels' usual port of each server's pod once, without a password.
+ * @returns whether it found any; the observer then polls them
+ */
+export async function findHiddenSentinels(context: ObservedContext): Promise<boolean> {
+  const { recorder, setup, observer } = context;
+  // On the node's network, the port may be another pod's.
+  const usesHostNetwork = serversIn(setup.objects)
+    .flatMap(containersIn)
+    .some(({ pod }) => pod.hostNetwork);
+  if (setup.shipped || setup.sentinelPorts.size > 0 || usesHostNetwork) return false;
+  const asked = redisServers(context).filter(
+    ({ uid, port }) =>
+      port !== sentinelPort && recorder.world.views.get(uid)?.server?.clusterEnabled === false,
+  );
+  const options = { auth: false, timeoutMs: sentinelProbeMs };
+  const answers = await Promise.all(
+    asked.map(({ ip }) =>
+      observer.ask(authorityOf({ host: ip, port: sentinelPort }), ['INFO', 'server'], options),
+    ),
+  );
+  const found = asked.filter((_, index) => {
+    const answer = answers[index];
+    return answer?.ok
+      ? /^redis_mode:sentinel|^server_mode:sentinel/m.test(String(answer.reply))
+      : answer?.error.class === 'NOAUTH';
+  });
+  if (found.length === 0) return false;
+  for (const { pod, uid, container } of found) {
+    const state = recorder.world.pods.get(uid)?.pod;
+    setup.sentinelPorts.set(`${state ? workloadOf(state) : pod}/${container}`, sentinelPort);
+  }
+  const text = `a Sentinel that the manifests do not show answers on port ${sentinelPort} of ${found.map(({ pod }) => pod).join(', ')}`;
+  recorder.record({ kind: 'note', text });
+  context.progress.say(text);
+  return true;
 }
 
 /**

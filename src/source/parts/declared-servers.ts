@@ -8,6 +8,7 @@ import { type Server, serverIn } from '../server/server.ts';
 import { servicePortsIn } from '../server/service-ports.ts';
 import {
   redisContainer,
+  redisPort,
   selectedContainer,
   sentinelContainer,
   sentinelPort,
@@ -129,7 +130,18 @@ function withConfiguredPort(
   const server = serverIn(workload, containersOf(objects, workload), { ...found, kind });
   const plain = server && likelyNumber(server, 'port');
   const port = server && plain === 0 ? likelyNumber(server, 'tls-port') : plain;
+  const declared = server?.sharesContainer ? portInShared(server) : found.port;
   return port === 'computed'
-    ? { ...found, isComputed: true }
-    : { ...found, port: port || found.port };
+    ? { ...found, port: declared, isComputed: true }
+    : { ...found, port: port || declared };
+}
+
+/** A container with two servers may declare only the other one's port, so a port needs a name. */
+function portInShared({ kind, container, setting }: Server): number {
+  const [name, usual] =
+    kind === 'data' ? [/^(?!.*sentinel).*(redis|valkey)$/, redisPort] : [/sentinel/, sentinelPort];
+  const named = asList(container.spec.ports)
+    .map(asMap)
+    .find((port) => name.test(String(port.name)));
+  return named && setting('port').state !== 'default' ? Number(named.containerPort) : usual;
 }

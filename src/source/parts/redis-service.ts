@@ -5,8 +5,9 @@ import { asMap, valueAt } from '../../model/json-value.ts';
 import { compareNames, type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../model/kube/label-selector.ts';
 import { type DeclaredServer, declaredSentinel, declaredServer } from './declared-servers.ts';
+import { exporterPorts } from './exporters.ts';
 import { partLabel } from './part.ts';
-import { redisPort, sentinelPort } from './server-container.ts';
+import { busOffset, redisPort, sentinelPort } from './server-container.ts';
 
 /**
  * A Service that leads to any server's data port: first one that is named after the master,
@@ -124,7 +125,16 @@ export function maySelect(
 }
 
 function dataServers(objects: readonly KubeObject[]): ServerKind {
-  return { usual: redisPort, server: (workload) => declaredServer(objects, workload, true) };
+  const server = (workload: KubeObject) => declaredServer(objects, workload, true);
+  return {
+    usual: redisPort,
+    server,
+    otherPorts: (workload) => [
+      declaredSentinel(objects, workload)?.port ?? sentinelPort,
+      (server(workload)?.port ?? redisPort) + busOffset,
+      ...exporterPorts([workload]).values(),
+    ],
+  };
 }
 
 function sentinelsOf(objects: readonly KubeObject[]): ServerKind {
@@ -141,6 +151,8 @@ type Server = Pick<DeclaredServer, 'port' | 'isComputed'>;
 interface ServerKind {
   readonly usual: number;
   readonly server: (workload: KubeObject) => Server | null;
+  /** The pod's ports that belong to something else, even if the server's own is a wrong guess. */
+  readonly otherPorts?: (workload: KubeObject) => readonly number[];
 }
 
 /** The Service that best leads to the wanted server in these workloads; `leads`: it surely does. */
@@ -160,8 +172,10 @@ export function serviceOf(
             podPortOf(object, entry.port, workload) ===
             (wanted.server(workload)?.port ?? Number.NaN),
         );
+        const mayLead = (workload: KubeObject) =>
+          !wanted.otherPorts?.(workload).includes(Number(podPortOf(object, entry.port, workload)));
         const { name } = object.metadata;
-        return selected.length > 0 ? [{ name, port: entry.port, leads }] : [];
+        return leads || selected.some(mayLead) ? [{ name, port: entry.port, leads }] : [];
       });
   });
   return (
@@ -189,12 +203,10 @@ function headlessService(
 ): (ServicePort & { readonly leads: boolean }) | null {
   for (const object of objects) {
     if (!isHeadless(object)) continue;
-    const server = redis
-      .filter((workload) => selects(object, workload))
-      .map((workload) => wanted.server(workload))
-      .find((one) => one !== null);
-    if (server) {
-      const port = headlessPort(object, server);
+    for (const workload of redis.filter((candidate) => selects(object, candidate))) {
+      const server = wanted.server(workload);
+      if (server === null) continue;
+      const port = headlessPort(object, server, wanted.otherPorts?.(workload) ?? []);
       return { name: object.metadata.name, port, leads: true };
     }
   }
@@ -202,8 +214,14 @@ function headlessService(
 }
 
 /** The server's own port or, if a script computes that, the one that the Service lists. */
-function headlessPort(service: KubeObject, { port, isComputed }: Server): number {
-  const listed = portsOf(service).map((entry) => entry.port);
+function headlessPort(
+  service: KubeObject,
+  { port, isComputed }: Server,
+  otherPorts: readonly number[],
+): number {
+  const listed = portsOf(service).flatMap((entry) =>
+    otherPorts.includes(entry.port) ? [] : entry.port,
+  );
   return isComputed && !listed.includes(port) ? (listed[0] ?? port) : port;
 }
 

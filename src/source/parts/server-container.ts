@@ -16,7 +16,7 @@ import {
 export { redisPort, sentinelPort };
 
 /** The distance from a node's client port to its bus port. */
-const busOffset = 10_000;
+export const busOffset = 10_000;
 
 interface DeclaredPort {
   readonly name?: string;

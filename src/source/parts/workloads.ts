@@ -24,7 +24,7 @@ export interface ServerWorkloads {
   readonly sentinels: readonly KubeObject[];
   /** Client ports by `WORKLOAD/CONTAINER`, and by container name alone. */
   readonly redisPorts: Map<string, number>;
-  readonly sentinelPorts: ReadonlyMap<string, number>;
+  readonly sentinelPorts: Map<string, number>;
   /** The part that a workload belongs to; null when it is none that we know. */
   partIn(object: KubeObject): PodEvent['part'] | null;
 }

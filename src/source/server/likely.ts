@@ -77,10 +77,16 @@ export function likelyLines(server: Server, name: string): readonly Line[] {
   return [...files.flatMap((file) => linesIn(file, name)), ...given];
 }
 
+/** The container's command. Where that starts two servers, only its steps for this one. */
+function ownCommand({ container, sharesContainer, beforeStart, start }: Server): string {
+  if (!sharesContainer) return commandOf(container);
+  return beforeStart.steps.flatMap((step) => (step === start.steps[0] ? [] : step.text)).join('\n');
+}
+
 /** The numbers that flags of the server's launch, or else of the container's command, give a setting. */
-export function flagNumbers({ container, launch }: Server, name: string): number[] {
-  const launched = numbersIn([launch?.words.join(' ') ?? ''], `--${name}`).slice(-1);
-  const command = withVariables(commandOf(container), container);
+export function flagNumbers(server: Server, name: string): number[] {
+  const launched = numbersIn([server.launch?.words.join(' ') ?? ''], `--${name}`).slice(-1);
+  const command = withVariables(ownCommand(server), server.container);
   return launched.length > 0 ? launched : numbersIn([command], `--${name}`);
 }
 
@@ -92,11 +98,15 @@ export function likelyNumber(server: Server, name: string): number | 'computed' 
   const word = filled(likelyLines(server, name).at(-1)?.words[0] ?? '');
   const written = /^\d+$/.test(word) ? Number(word) : null;
   if (state === 'set' && written !== null) return written;
-  const texts = [commandOf(server.container), ...filesOf(server).map(({ text }) => text)]
+  const { kind, sharesContainer } = server;
+  const files = filesOf(server).filter(({ text }) => !sharesContainer || !isScript(text));
+  const texts = [ownCommand(server), ...files.map(({ text }) => text)]
     .map(withoutComments)
     .map(filled);
   // A script that names Sentinel may configure both kinds of server.
-  const own = texts.filter((text) => server.kind === 'sentinel' || !/sentinel/i.test(text));
+  const own = texts.filter(
+    (text) => kind === 'sentinel' || sharesContainer || !/sentinel/i.test(text),
+  );
   const found = flagNumbers(server, name)[0] ?? written ?? unanimousNumber(numbersIn(own, name));
   const computed = new RegExp(`${before(name)}\\$`, 'm');
   return found ?? (state === 'set' || texts.some((one) => computed.test(one)) ? 'computed' : null);

@@ -1,5 +1,6 @@
 /** Decides which containers of a declared pod run a data server or a Sentinel, for every command. */
 
+import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { MountedFile } from '../../kube/resolved/files.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
@@ -52,9 +53,15 @@ export function recognise(starts: readonly Start[], servicePorts: readonly numbe
   const running = starts.filter(({ container }) => container.role === 'main');
   // Only in a pod with one container is it sure where a Service leads.
   const ports = running.length === 1 ? servicePorts : [];
-  const found = running.flatMap((start): Recognised | [] => {
-    const kind = tracedKind(start) ?? declaredKind(start, ports, pod);
-    return kind === null ? [] : { ...start, kind };
+  const found = starts.flatMap((start): Recognised[] => {
+    if (!keepsRunning(start.container)) return [];
+    const kinds: (ServerKind | null)[] = startsBoth(start.trace)
+      ? ['data', 'sentinel']
+      : [tracedKind(start) ?? declaredKind(start, running.includes(start) ? ports : [], pod)];
+    // A data server among the init containers is usually the private cache of an app.
+    return kinds.flatMap((kind) =>
+      kind === 'sentinel' || (kind && running.includes(start)) ? { ...start, kind } : [],
+    );
   });
   // A sidecar often shares the server's image and scripts, so weaker signs add no second server.
   const add = (one: Recognised) => {
@@ -93,6 +100,27 @@ export function launchesIn({ steps }: Trace): readonly Step[] {
 
 export function startsSentinel({ program, words }: Step): boolean {
   return program.endsWith('-sentinel') || words.includes('--sentinel');
+}
+
+/** Whether a container runs a data server and a Sentinel side by side, and not one or the other. */
+export function startsBoth(trace: Trace): boolean {
+  const launches = launchesIn(trace);
+  const [first] = launches;
+  if (first === undefined) return false;
+  const earlier = launches.filter((step) => startsSentinel(step) === startsSentinel(first));
+  const later = launches.filter((step) => !earlier.includes(step));
+  if (later[0] === undefined) return false;
+  const isSure = (step: Step) => !step.isConditional || step.isAlwaysCalled === true;
+  // A branch for each role may start the one kind, if the other kind is started in any case.
+  const areBothReached =
+    launches.some(isSure) && [earlier, later].every((all) => all.some(isSure) || all.length > 1);
+  // A server in the foreground returns if its file has `daemonize yes`.
+  const returns = (step: Step) =>
+    step.isInBackground || step.words.includes('--daemonize') || (step.isChild && isSure(step));
+  const between = trace.steps.slice(trace.steps.indexOf(first), trace.steps.indexOf(later[0]));
+  return (
+    areBothReached && earlier.every(returns) && !between.some(({ program }) => program === 'wait')
+  );
 }
 
 /** The kind by the commands that the trace reaches. */

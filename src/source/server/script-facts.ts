@@ -11,7 +11,7 @@ export function scriptFacts(server: Server): ScriptFacts {
     asksPeers: asksPeers(server),
     meetsPeers: meetsPeers.test(inPod.text),
     isConfigReadOnly: isConfigReadOnly(server),
-    isInBackground: launch?.end === '&',
+    isInBackground: launch?.end === '&' || server.sharesContainer,
     hasPodHostName: !container.pod.hostNetwork && !container.pod.setHostnameAsFQDN,
     isKnownByIp: server.kind === 'data' && isKnownByIp(server),
     monitor: monitorOf(server),

@@ -9,6 +9,7 @@ import {
   recognise,
   type ServerKind,
   type Start,
+  startsBoth,
   startsOf,
   startsSentinel,
   usesClient,
@@ -28,9 +29,11 @@ export interface Server {
   readonly container: Container;
   /** All containers of the server's pod. */
   readonly containers: readonly Container[];
+  /** The container runs both a data server and a Sentinel. */
+  readonly sharesContainer: boolean;
   /** What the server's container runs. */
   readonly start: Trace;
-  /** What the init containers and the server's own container run. */
+  /** What the init containers and the server's own container run for this server. */
   readonly beforeStart: Trace;
   /** What the pod's containers and their hooks run. */
   readonly inPod: Trace;
@@ -131,12 +134,22 @@ function knownIn(workload: KubeObject, starts: readonly Start[], { name, kind }:
 }
 
 /** The command whose arguments give the server's settings; null unless there is exactly one. */
-function launchOf({ kind, trace }: Recognised): Step | null {
+function launchOf(kind: ServerKind, trace: Trace): Step | null {
   const [only, ...more] = launchesIn(trace);
   // `redis-stack-server` is a script that adds settings of its own.
   if (only === undefined || more.length > 0 || only.program === 'redis-stack-server') return null;
   // The trace may show a Sentinel's launch and miss the data server's, or the reverse.
   return startsSentinel(only) === (kind === 'sentinel') ? only : null;
+}
+
+/** Leaves out the steps that start these other servers or write their files. */
+function withoutServers(trace: Trace, launches: readonly Step[]): Trace {
+  if (launches.length === 0) return trace;
+  const files = launches.map(({ words }) => words[1]);
+  const steps = trace.steps.filter(
+    (step) => !launches.includes(step) && !(step.output !== null && files.includes(step.output)),
+  );
+  return { ...trace, steps, text: steps.map(({ text }) => text).join('\n') };
 }
 
 function modelsOf(
@@ -161,11 +174,17 @@ function modelsOf(
   );
   const inPod = joined([...acting.map(({ trace }) => trace), ...hooks]);
   return found.map(({ kind, container, trace }) => {
-    const launch = launchOf({ kind, container, trace });
+    const sharesContainer = startsBoth(trace);
+    const others = launchesIn(trace).filter(
+      (step) => sharesContainer && startsSentinel(step) !== (kind === 'sentinel'),
+    );
+    const launch = launchOf(kind, withoutServers(trace, others));
+    const position = containers.indexOf(container);
     const traces = [
-      ...inits.filter((init) => sharesVolume(init.container, container)),
+      // A native sidecar starts before the init containers that follow it.
+      ...inits.slice(0, position).filter((init) => sharesVolume(init.container, container)),
       { container, trace },
-    ];
+    ].map((start) => ({ ...start, trace: withoutServers(start.trace, others) }));
     const settings = settingsOf({ container, launch, traces, later: inPod.steps });
     const template = valueAt(workload, container.podOrigin.path.slice(0, -1).map(String));
     return {
@@ -175,6 +194,7 @@ function modelsOf(
       labels: asMap(asMap(asMap(template).metadata).labels),
       container,
       containers,
+      sharesContainer,
       start: trace,
       beforeStart: joined(traces.map((one) => one.trace)),
       inPod,

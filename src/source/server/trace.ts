@@ -30,6 +30,8 @@ export interface Step extends Omit<ShellCommand, 'line' | 'guards'> {
   readonly wordOrigins?: readonly Origin[];
   /** The shell surely stays as its parent. */
   readonly isChild: boolean;
+  /** The step, or a script that runs it, ends with `&`. */
+  readonly isInBackground?: boolean;
   /** The step is in a function that is always called, and has no condition there. */
   readonly isAlwaysCalled?: boolean;
   /** The step tests for a file, and the mounts determine the result. */
@@ -279,6 +281,7 @@ function trace(
           input: command.input === null ? null : expand(command.input),
           origin: linesBelow(origin, command.line),
           isChild: !mayReplace,
+          isInBackground: command.end === '&' || caller.isInBackground === true,
           stopsOnError: scope.stopsOnError,
         },
         scope,

@@ -23,8 +23,8 @@ import { changesReplicaCount, type HiddenChanges, type Resize } from '../../mode
 import { asMap, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { declaredPodNames } from '../parts/declared-pods.ts';
+import { declaredSentinel } from '../parts/declared-servers.ts';
 import { partLabel } from '../parts/part.ts';
-import { sentinelContainer } from '../parts/server-container.ts';
 import type { SetupChart } from '../source.ts';
 import { asksForReload } from './reloader.ts';
 
@@ -118,7 +118,7 @@ export function rolloutBetween(
   const reconfigured = unrolled.filter(
     (object) => readsAny(object, changedContent) || isReloaded(object),
   );
-  const resize = resizeOf(old, objects.filter(isServerWorkload));
+  const resize = resizeOf(old, objects.filter(isServerWorkload), after);
   const reconfiguredServers = reconfigured.filter(isServerWorkload);
   // Without any of these, a restart still shows whether the servers start in the new set-up.
   const affectsServers =
@@ -283,7 +283,11 @@ function configurationIn(value: unknown): readonly string[] {
   });
 }
 
-function resizeOf(old: ReadonlyMap<string, KubeObject>, workloads: readonly KubeObject[]): Resize {
+function resizeOf(
+  old: ReadonlyMap<string, KubeObject>,
+  workloads: readonly KubeObject[],
+  objects: readonly KubeObject[],
+): Resize {
   const resized = workloads.map((workload) => {
     const was = old.get(nameOf(workload));
     if (workload.kind !== 'StatefulSet' && (!was || replicasOf(was) !== replicasOf(workload))) {
@@ -293,7 +297,7 @@ function resizeOf(old: ReadonlyMap<string, KubeObject>, workloads: readonly Kube
     }
     const [from, to] = [was ? declaredPodNames(was) : [], declaredPodNames(workload)];
     const added = to.filter((name) => !from.includes(name));
-    const hasSentinel = sentinelContainer(asMap(workload.spec).template as KubeObject) !== null;
+    const hasSentinel = declaredSentinel(objects, workload) !== null;
     return {
       addedServers: holdsData(workload) ? added : [],
       addedSentinels: hasSentinel ? added : [],

@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { issueServingCertificate } from '../../../src/platform/certificates.ts';
 import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
-import { openWorkspace, readReport, redChecks, startTool } from '../../support/run-tool.ts';
+import {
+  openWorkspace,
+  readReport,
+  redChecks,
+  startTool,
+  type Workspace,
+} from '../../support/run-tool.ts';
 
 /**
  * Goal: set-ups from the field that once got a wrong verdict get the right one; SOURCE beside each
@@ -73,6 +79,46 @@ describe.concurrent('set-ups from the field', () => {
     expect(environment.redisService?.name).toBe('kv');
     const delay = warnings?.find(({ id }) => id === 'readiness-delays-clients');
     expect(delay?.fix?.place).toMatchObject({ object: 'StatefulSet kv', line: 24 });
+  });
+
+  /** The case sentinel-in-server-container after an edit. */
+  function sharedContainer({ dir }: Workspace, from: string, to: string): string {
+    const file = join(dir, 'manifests.yaml');
+    const text = readFileSync(fileOf('sentinel-in-server-container'), 'utf8');
+    writeFileSync(
+      file,
+      text.replace(from, () => to),
+    );
+    return file;
+  }
+
+  test("a Sentinel in the server's container promotes a replica, and cannot be hit alone", async () => {
+    const manifests = fileOf('sentinel-in-server-container');
+    const { faults, environment } = await expectPass(manifests, [held]);
+    expect(faults.map(({ mode }) => mode)).toEqual(['promoted']);
+    expect(environment.redisService).toMatchObject({ name: 'kv', port: 26_379 });
+    await expect(run(manifests, [{ fault: 'process-kill', target: 'sentinel' }])).rejects.toThrow(
+      /shares container both with a data server/,
+    );
+  });
+
+  test("a Sentinel in the server's container is lost with it, which a quorum of three cannot bear", {
+    tags: 'nightly',
+  }, async () => {
+    using workspace = openWorkspace();
+    const file = sharedContainer(workspace, '$master 6379 2', '$master 6379 3');
+    const { report, output } = await run(file, [held]);
+    expect(report.verdict, output).toBe('fail');
+    expect(JSON.stringify(report.checks)).toContain('3 votes, which is their quorum');
+  });
+
+  test('a Sentinel that the manifests do not show is found by its answer', async () => {
+    using workspace = openWorkspace();
+    const file = sharedContainer(workspace, 'redis-sentinel /', '$(echo redis-sen)tinel /');
+    const { exitCode, output, events } = await run(file, []);
+    expect(exitCode, output).toBe(0);
+    expect(output).toContain('a Sentinel that the manifests do not show answers on port 26379');
+    expect(events.find((event) => event.kind === 'topology')?.name).toBe('sentinel');
   });
 
   test('host-names-preferred outlives one pod with a warning, and not all of them', {

@@ -1,7 +1,7 @@
 import type { Choice, Fault } from '../../../fault/fault.ts';
 import { majorityRefusal } from '../../../fault/majority.ts';
 import { keepsVictimsToItself, overlapRefusal } from '../../../fault/together.ts';
-import { InfrastructureError } from '../../../model/errors.ts';
+import { InfrastructureError, UnfitTargetError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../../model/fault-step.ts';
 import type { TargetSpec } from '../../../model/target.ts';
@@ -78,7 +78,19 @@ export function chooseTargets(
         ? majorityRefusal(topology, world, shards, targets)
         : null;
   if (refused !== null) throw new NoFaultTarget(`${fault.name}: ${refused}`);
+  if (fault.aims === 'any')
+    for (const target of targets) refuseSharedSentinel(context, fault, target);
   return targets.map((target) => withServer(context, target));
+}
+
+/** A signal hits a whole container, and the checks would not expect the loss of its data server. */
+function refuseSharedSentinel(context: TopologyContext, fault: Fault, target: FaultTarget): void {
+  if (target.role !== 'sentinel' || context.recorder.world.pods.get(target.uid)?.part !== 'redis')
+    return;
+  if (serverIn(context, target)?.container !== target.container) return;
+  throw new UnfitTargetError(
+    `${fault.name}: the Sentinel in ${target.pod} shares container ${target.container} with a data server, so it cannot be hit alone; use --target any-replica, which hits both`,
+  );
 }
 
 /** Adds the data server's container, which the topology does not know. */

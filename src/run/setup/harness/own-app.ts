@@ -107,7 +107,7 @@ export function appService(input: OwnAppInput): ChosenService {
   const host = chooseService({ objects: theirs, leftOut, redis }, topology?.startsWith('cluster'));
   if (host === null) {
     throw new UsageError(
-      'no Service selects the Redis pods, so the hit-counter could not find them; add one (or an app of your own behind a Service named hit-counter-lb)',
+      'no Service selects the Redis pods and leads to their data port, so the hit-counter could not find them; add one (or an app of your own behind a Service named hit-counter-lb)',
     );
   }
   return host;

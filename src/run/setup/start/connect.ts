@@ -1,5 +1,5 @@
 import type { TopologyContext } from '../../context.ts';
-import { refuseProxies } from '../../find/ask-servers.ts';
+import { findHiddenSentinels, refuseProxies } from '../../find/ask-servers.ts';
 import { discoveredServersText } from '../../find/found-text.ts';
 import { refuseMultipleSetups } from '../../find/multiple-setups.ts';
 import { logIn } from '../login/log-in.ts';
@@ -11,6 +11,7 @@ import { awaitFirstPolls } from './form.ts';
 export async function connect(watching: Watching): Promise<TopologyContext> {
   const observed = await logIn(await watching.connectObserver());
   await awaitFirstPolls(observed);
+  if (await findHiddenSentinels(observed)) await awaitFirstPolls(observed);
   await refuseProxies(observed);
   await refuseMultipleSetups(observed);
   const topology = await detectTopology(observed);

@@ -48,6 +48,14 @@ test('falls back to the first Service that selects the pods', () => {
 });
 
 test.each([
+  ["the Sentinels' port", service('kv', [{ port: 6379, targetPort: 26_379 }])],
+  ["an exporter's port", metrics],
+  ['the cluster bus', service('kv', [{ port: 16_379 }])],
+])('never falls back to %s', (_, astray) => {
+  expect(pointedAt(astray)).toBeNull();
+});
+
+test.each([
   ['that lists another port', bus],
   ['without a port', service('kv-bus', [], { clusterIP: 'None' })],
 ])('the servers by their own port through a headless Service %s', (_, headless) => {

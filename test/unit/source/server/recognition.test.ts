@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { asMap, changeAt } from '../../../../src/model/json-value.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { serverWorkloads } from '../../../../src/source/parts/workloads.ts';
 import { serversOf } from '../../../../src/source/server/server.ts';
@@ -61,6 +62,78 @@ test.each([
   const box = workload('box', { image: 'redis:7', command: ['sh', '-c', script] });
   const { redisPorts } = serverWorkloads([workload('kv', { image: 'redis:7' }), box], null);
   expect(redisPorts.has('box/main')).toBe(serves);
+});
+
+describe('a script with a server and a Sentinel', () => {
+  const starting = (script: string, declared: readonly object[] = ports) => [
+    workload('kv', { image: 'redis:7', command: ['sh', '-c', script], ports: declared }),
+  ];
+
+  test.each([
+    'redis-server &\nredis-sentinel /s.conf &\nwait',
+    'redis-sentinel /s.conf & exec redis-server',
+    'redis-server --daemonize yes && sleep 1; exec redis-server /s.conf --sentinel',
+    'redis-server /daemon.conf\nexec redis-sentinel /s.conf',
+    'sh -c "exec redis-server" &\nexec redis-sentinel /s.conf',
+    'if first; then redis-server & else redis-server --replicaof a 1 & fi\nredis-sentinel /s.conf',
+  ])('starts both in %j', (script) => {
+    expect(recognised(starting(script))).toEqual(['kv/main']);
+    expect(recognised(starting(script), 'sentinel')).toEqual(['kv/main']);
+  });
+
+  test.each([
+    'if [ "$ROLE" = s ]; then exec redis-sentinel /s.conf; fi\nexec redis-server',
+    'if [ "$ROLE" = s ]; then redis-sentinel /s.conf & else redis-server & fi\nwait',
+    'if [ "$ROLE" = s ]; then redis-sentinel /s.conf; exit; fi\nredis-server',
+    'case $ROLE in a) redis-sentinel /a & wait; exit;; b) redis-sentinel /b & wait; exit;; esac\nredis-server',
+    '[ -z "$WATCH" ] || redis-sentinel /s.conf &\nexec redis-server',
+  ])('surely starts only one in %j', (script) => {
+    expect(recognised(starting(script))).toEqual(['kv/main']);
+    expect(recognised(starting(script), 'sentinel')).toEqual([]);
+  });
+
+  test.each<[string, string, object[], number, number]>([
+    ['', 'quiet no', [{ containerPort: 26_379 }], 6379, 26_379],
+    ['', 'quiet no', ports, 6379, 26_379],
+    ['--port 7000', 'quiet no', [], 7000, 26_379],
+    ['--port 7000', '$(more)', [], 7000, 26_379],
+    ['$more', 'port 5000', [], 6379, 5000],
+    ['$more', '$(more)', [{ name: 'redis-sentinel', containerPort: 5000 }], 6379, 5000],
+  ])('keeps their ports apart: %j, %j, %j', (flags, line, declared, data, sentinel) => {
+    const script = `echo "${line}" > /s.conf; redis-server ${flags} & redis-sentinel /s.conf & wait`;
+    const { redisPorts, sentinelPorts } = serverWorkloads(starting(script, declared), null);
+    expect([redisPorts.get('kv/main'), sentinelPorts.get('kv/main')]).toEqual([data, sentinel]);
+  });
+
+  test('gives each its own settings', () => {
+    const script =
+      'echo "requirepass a" > /s.conf; redis-server --bind 127.0.0.1 & redis-sentinel /s.conf';
+    const states = serversOf(starting(script)).map(({ kind, setting }) => [
+      kind,
+      setting('requirepass').state,
+      setting('bind').state,
+    ]);
+    expect(states).toEqual([
+      ['data', 'default', 'set'],
+      ['sentinel', 'set', 'default'],
+    ]);
+  });
+});
+
+test.each([
+  ['Always', ['kv/watch']],
+  [undefined, []],
+])('an init container with restartPolicy %s is the Sentinel %j', (restartPolicy, found) => {
+  const command = ['sh', '-c', 'echo "port 5000" > /s.conf; exec redis-sentinel /s.conf'];
+  const objects = [
+    changeAt(workload('kv', { image: 'redis:7' }), ['spec', 'template', 'spec'], (spec) => ({
+      ...asMap(spec),
+      initContainers: [{ name: 'watch', image: 'redis:7', command, restartPolicy }],
+    })) as KubeObject,
+  ];
+  expect(recognised(objects)).toEqual(['kv/main']);
+  expect(recognised(objects, 'sentinel')).toEqual(found);
+  expect(serverWorkloads(objects, null).sentinelPorts.get('kv/watch')).toBe(restartPolicy && 5000);
 });
 
 describe("a server in a vendor's image", () => {
