@@ -359,7 +359,7 @@ test("only kube/resolved/ reads a container's variables and mounts", () => {
 
 test('only logins, routes and the search for clients reveal a variable from a Secret', () => {
   expect(readersOf(/\breveal(ed\w+)?\(/)).toEqual([
-    'lint/rules/client-address.ts',
+    'lint/replaced-address.ts',
     'lint/rules/client-login.ts',
     'source/login/candidates.ts',
     'source/routes/routing.ts',
