@@ -174,6 +174,18 @@ export function podUidOf(serverId: string): string {
   return slash < 0 ? serverId : serverId.slice(0, slash);
 }
 
+/** Whether the pod's server gives no answer, or the container's Sentinel has ended without it. */
+export function isSilentIn(
+  { views, sentinels }: WorldState,
+  uid: string,
+  container: string,
+): boolean {
+  return (
+    views.get(uid)?.status === 'unreachable' ||
+    sentinels.get(`${uid}/${container}`)?.error === 'ECONNREFUSED'
+  );
+}
+
 /** A server's display name: its pod, or `POD/CONTAINER` when the pod runs several. */
 export function serverName(
   { name, uid }: Pick<PodState, 'name' | 'uid'>,

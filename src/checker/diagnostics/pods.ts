@@ -4,7 +4,7 @@ import type { PodEvent } from '../../model/event/kube.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { type ContainerState, type PodState, workloadOf } from '../../model/kube/pod.ts';
 import type { BlockedStart, ContainerExit } from '../../model/verdict/diagnosis.ts';
-import type { WorldState } from '../../topology/state.ts';
+import { isSilentIn, type WorldState } from '../../topology/state.ts';
 import { lostPower } from '../lost-power.ts';
 import { type IndexedFault, ofKind } from '../run-index.ts';
 
@@ -115,7 +115,6 @@ export function blockedStarts(period: Period): readonly BlockedStart[] {
 
 function blockedIn(period: Period, { pod, part }: PodOfPart): readonly BlockedStart[] {
   const names = { object: pod.name, workload: workloadOf(pod) };
-  const isSilent = period.world.views.get(pod.uid)?.status === 'unreachable';
   if (pod.containers.some((container) => hasExited(period, { pod, part }, container))) return [];
   const ofContainers = pod.containers.flatMap((container): BlockedStart[] => {
     const { name, state, ready, reason, message } = container;
@@ -124,6 +123,7 @@ function blockedIn(period: Period, { pod, part }: PodOfPart): readonly BlockedSt
       const reasons = withoutRepeats([[reason, message].filter(Boolean).join(': '), ...warnings]);
       return [{ ...names, container: name, state: 'not-started', reasons, lines: [] }];
     }
+    const isSilent = isSilentIn(period.world, pod.uid, name);
     // Our own app is not ready whenever Redis is not.
     if (state !== 'running' || (ready && !isSilent) || part === 'app') return [];
     const lines = logOf(period, pod, name);

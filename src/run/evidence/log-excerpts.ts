@@ -9,7 +9,7 @@ import type { RunEvent } from '../../model/event.ts';
 import { asMap } from '../../model/json-value.ts';
 import { type ContainerState, type PodState, workloadOf } from '../../model/kube/pod.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
-import type { WorldState } from '../../topology/state.ts';
+import { isSilentIn, type WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
 import { type KubeEvent, listEvents } from '../setup/start/kube-events.ts';
 import { serverOf } from '../watch/world.ts';
@@ -30,7 +30,7 @@ export interface ExcerptContext extends Pick<RunContext, 'redact'> {
 /** Whether a container has exited or does not serve. An init container that is done is ready. */
 function isTroubled(world: WorldState, pod: PodState, container: ContainerState): boolean {
   if (pod.terminating || pod.phase === 'Succeeded') return false;
-  const isSilent = world.views.get(pod.uid)?.status === 'unreachable';
+  const isSilent = isSilentIn(world, pod.uid, container.name);
   return !container.ready || container.restarts > 0 || isSilent;
 }
 

@@ -112,6 +112,16 @@ describe.concurrent('set-ups from the field', () => {
     expect(JSON.stringify(report.checks)).toContain('3 votes, which is their quorum');
   });
 
+  test("a Sentinel that refuses its file fails the start, although the server's container runs on", {
+    tags: 'nightly',
+  }, async () => {
+    using workspace = openWorkspace();
+    const file = sharedContainer(workspace, 'failover-timeout', 'failover-timout');
+    const { report, output } = await run(file, [], '--green-within', '15s');
+    expect(redChecks(report), output).toEqual(['topology-formed']);
+    expect(output).toContain('failover-timout');
+  });
+
   test('a Sentinel that the manifests do not show is found by its answer', async () => {
     using workspace = openWorkspace();
     const file = sharedContainer(workspace, 'redis-sentinel /', '$(echo redis-sen)tinel /');

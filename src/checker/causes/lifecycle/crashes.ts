@@ -1,7 +1,7 @@
 import type { ContainerExit } from '../../../model/verdict/diagnosis.ts';
 import type { StartSymptom, Symptom } from '../../../model/verdict/symptom.ts';
 import * as remedies from '../../../remedy/remedies.ts';
-import { liveServerPods } from '../../../topology/state.ts';
+import { isSilentIn, liveServerPods } from '../../../topology/state.ts';
 import { isLastingExit } from '../../diagnostics/pods.ts';
 import { inEitherWorkload, startRefusal } from '../../diagnostics/server-log.ts';
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
@@ -105,8 +105,11 @@ function refusalInRunningContainer({ diagnosis, world }: CauseContext) {
   return diagnosis.blocked
     .flatMap(({ object, container, workload, lines }) => {
       const uid = servers.find(({ name }) => name === object)?.uid;
-      if (uid === undefined || world.views.get(uid)?.status === 'ok') return [];
-      const reason = startRefusal(lines, world.pods.get(uid)?.part === 'sentinel');
+      if (uid === undefined) return [];
+      // Beside a server that answers, only its Sentinel can have refused to start.
+      const serves = world.views.get(uid)?.status === 'ok';
+      if (serves && !isSilentIn(world, uid, container ?? '')) return [];
+      const reason = startRefusal(lines, serves || world.pods.get(uid)?.part === 'sentinel');
       return reason ? { ...reason, server: `${object}/${container}`, workload } : [];
     })
     .at(0);
