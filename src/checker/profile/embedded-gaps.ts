@@ -1,4 +1,4 @@
-import { hasBundledModules } from '../../expectations/image-modules.ts';
+import { hasBitnamiModules, hasBundledModules } from '../../expectations/image-modules.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { ServerProfileEvent } from '../../model/event/profile.ts';
 import { formatBytes } from '../../model/size.ts';
@@ -34,12 +34,12 @@ export function exceededMemoryLimit(run: Pick<RunIndex, 'events'>) {
   return [{ message, evidence: [tightest.text] }];
 }
 
-/** No local program has the modules of the official image. */
+/** No local program has the modules of Redis 8's images. */
 function missingModules(run: Pick<RunIndex, 'events'>): readonly string[] {
   const pods = new Set(simulatedServers(run).map(({ pod }) => pod));
   const image = ofKind(run.events, 'pod')
     .flatMap(({ pod }) => (pods.has(pod.name) ? pod.containers : []))
-    .find((container) => hasBundledModules(container.image))?.image;
+    .find(({ image }) => hasBundledModules(image) || hasBitnamiModules(image))?.image;
   return image ? [`The modules of ${image} are missing: Search, JSON, time series and Bloom`] : [];
 }
 

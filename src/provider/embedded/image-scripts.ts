@@ -1,3 +1,4 @@
+import { bitnamiModuleDirective, hasBitnamiModules } from '../../expectations/image-modules.ts';
 import type { ImagePair } from '../../kube/images.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { InfrastructureError } from '../../model/errors.ts';
@@ -57,7 +58,10 @@ export function whyNoStandIn(
   if (!match.bitnami) return null;
   if (match.family !== 'shell' && asList(container.command).length === 0)
     return needsImageText('the entry point');
-  const text = scriptsOf(container, pod, objects);
+  const scripts = scriptsOf(container, pod, objects);
+  // The local server starts without these lines.
+  const modules = new RegExp(`^[ \\t]*${bitnamiModuleDirective}(?!\\S)`, 'gm');
+  const text = hasBitnamiModules(image) ? scripts.replace(modules, '') : scripts;
   // Containers share a ConfigMap, so its scripts also name the mounts of the others.
   const mounts = containersOf(pod).flatMap(mountsOf);
   const missing =

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   mkdirSync,
@@ -176,6 +176,62 @@ test("Bitnami's image has its user and libraries, and keeps protected mode on", 
   await statusOf('bitnami', (status) => status.containerStatuses?.[0]?.ready === true);
   expect(await run('bitnami', ['redis-cli', 'config', 'get', 'protected-mode'])).toContain('yes');
   expect(provider.environment().fidelity.join('\n')).toContain(`in place of ${container.image}`);
+});
+
+test("Bitnami's image of Redis 8 starts without the modules that an included file loads", async () => {
+  const script = `cat >/tmp/common.conf <<END
+loadmodule /opt/bitnami/redis/lib/redis/modules/redisearch.so
+maxclients 77
+END
+exec redis-server --include /tmp/common.conf`;
+  const container = { image: 'bitnami/redis:latest', command: ['bash', '-ec', script] };
+  await provider.apply([pod('modules', container)], signal);
+  await statusOf('modules', ({ phase }) => phase === 'Running');
+  await expect
+    .poll(() => run('modules', ['redis-cli', 'config', 'get', 'maxclients']), { timeout: 60_000 })
+    .toBe('maxclients\n77\n');
+});
+
+/** A container that outlives its server, and keeps the exit code in /tmp/ended. */
+const outliving = (image: string, line: string, start: string) =>
+  pod('refusing', {
+    image,
+    command: ['sh', '-c', `echo '${line}' >/tmp/a.conf; ${start}; echo $? >/tmp/ended; sleep 600`],
+  });
+const localServer = findProgram('redis-server') ?? findProgram('redis-check-rdb') ?? '';
+const localVersion = String(
+  spawnSync(localServer, ['--version'], { argv0: 'redis-server' }).stdout,
+);
+
+test.skipIf(/^Redis server v=[89]/.test(localVersion)).each([
+  ['redis:8.4', 'link_buffer 1', 'redis-sentinel /tmp/a.conf', "Sentinel's option link_buffer"],
+  ['redis:8.4', 'link_buffer 1', 'redis-server /tmp/a.conf --sentinel', 'starts with it'],
+  ['redis:8.4', 'io-threads 999', 'redis-server /tmp/a.conf', 'value of io-threads'],
+])(
+  'in %s, a refusal of "%s" by %s is an error of the provider',
+  async (image, line, start, text) => {
+    const own = await open();
+    onTestFinished(() => own.dispose());
+    const objects = [outliving(image, line, start)];
+    await expect
+      .poll(() => own.apply(objects, signal).then(String, String), { timeout: 60_000 })
+      .toContain(text);
+  },
+);
+
+test.each([
+  ['redis:8.4', 'redis-server /tmp/a.conf'],
+  ['redis:7.4', 'redis-sentinel /tmp/a.conf --apendonly'],
+])('in %s, a misspelt option of %s is left to the checks', async (image, start) => {
+  const own = await open();
+  onTestFinished(() => own.dispose());
+  await own.apply([outliving(image, 'apendonly yes', start)], signal);
+  const ended = () =>
+    own
+      .exec('refusing', 'main', ['cat', '/tmp/ended'], { timeoutMs: 60_000 }, signal)
+      .then(({ stdout }) => String(stdout), String);
+  await expect.poll(ended, { timeout: 60_000 }).toBe('1\n');
+  await expect(own.list('Pod', null, signal)).resolves.toHaveLength(1);
 });
 
 test('the Event of a failed preStop hook names its container', async () => {

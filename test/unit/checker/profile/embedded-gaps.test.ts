@@ -58,6 +58,8 @@ test('says nothing on a real cluster', () => {
 test.each([
   ['redis:8.0', true, 1],
   ['redis:7.4', true, 0],
+  ['registry-1.docker.io/bitnami/redis:latest', true, 1],
+  ['bitnamilegacy/redis:7.4', true, 0],
   ['redis:8.0', false, 0],
 ])('names the missing modules of %s (embedded: %s) %i times', (image, simulated, count) => {
   const { events, faults } = run({ simulated });

@@ -56,6 +56,19 @@ describe('before a run', () => {
     expect(why(script)).toBeNull();
   });
 
+  test.each([
+    ['bitnami/redis:latest', 'rejson', true],
+    ['bitnami/redis@sha256:0', 'rejson', true],
+    ['bitnamilegacy/redis-sentinel:8.2.1-debian-12-r0', 'redisearch', true],
+    ['bitnami/redis:latest', 'redisjson', false],
+    ['bitnamilegacy/redis:7.4', 'rejson', false],
+    ['bitnami/valkey:8.1', 'rejson', false],
+  ])('%s runs a configuration that loads %s: %s', (image, name, runs) => {
+    const lines = `cat <<END\nloadmodule /opt/bitnami/redis/lib/redis/modules/${name}.so\nEND`;
+    const container = { ...running(lines), image };
+    expect(whyNoStandIn(container, { containers: [container] }, []) === null).toBe(runs);
+  });
+
   test("a server's entry point needs kind", () => {
     const containers = [
       { image: 'bitnami/valkey', args: ['valkey-server'] },

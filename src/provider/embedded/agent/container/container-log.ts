@@ -2,6 +2,8 @@ import { closeSync, openSync, readFileSync, readSync, rmSync, statSync, writeSyn
 
 /** The most output that is kept of a container; the log then says so and ends. */
 const limitBytes = 64 * 1024 * 1024;
+/** Enough for a server's last words. */
+const tailLength = 4000;
 
 /**
  * The output of one container instance: stdout and stderr in the order of writing. It is stored in
@@ -13,6 +15,9 @@ export class ContainerLog {
   readonly #file: string;
   #fd: number | null;
   #written = 0;
+  #tail = '';
+  /** Called with the tail whenever a line is complete. */
+  onLine: ((tail: string) => void) | undefined;
 
   constructor(file: string, restarts: number) {
     this.restarts = restarts;
@@ -23,6 +28,8 @@ export class ContainerLog {
   append(chunk: Buffer): void {
     if (this.#fd === null || this.#written > limitBytes) return;
     this.#written += writeSync(this.#fd, chunk);
+    this.#tail = (this.#tail + chunk.toString('utf8')).slice(-tailLength);
+    if (chunk.includes('\n')) this.onLine?.(this.#tail.slice(0, this.#tail.lastIndexOf('\n') + 1));
     if (this.#written > limitBytes) {
       writeSync(this.#fd, `\n(log cut off at ${limitBytes} bytes)\n`);
     }
@@ -38,6 +45,10 @@ export class ContainerLog {
   remove(): void {
     this.end();
     rmSync(this.#file, { force: true });
+  }
+
+  get tail(): string {
+    return this.#tail;
   }
 
   get isCutOff(): boolean {

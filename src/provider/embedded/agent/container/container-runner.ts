@@ -149,7 +149,7 @@ export class ContainerRunner {
       this.#instance = null;
       this.#probes?.stop();
       if (exitCode > 0 && exitCode < 128)
-        image.inspect(this.#log?.text().slice(-4000) ?? '', container.volumeMounts ?? []);
+        image.inspect(this.#log?.tail ?? '', container.volumeMounts ?? []);
       this.#record.terminated(exitCode, startedAt, node.store.now());
       return exitCode;
     } catch (error) {
@@ -170,6 +170,7 @@ export class ContainerRunner {
     const { node, pod, container, sandbox, volumes } = this.#options;
     while (!this.#stopping.signal.aborted) {
       const log = newLog(pod, container, this.#attempts, this.status.restartCount);
+      log.onLine = image.watch;
       try {
         const launched = launch({
           node,

@@ -45,7 +45,12 @@ export interface Image {
     /** `Redis 7.0.15 runs in place of redis:8.0`. */
     readonly text: string;
   };
-  /** Takes the last output of a container that failed, and ends the run if the local server is why. */
+  /**
+   * Takes a container's last output as it grows, and ends the run if only the local server refuses
+   * to start. A container may outlive its server, or hide the exit code.
+   */
+  readonly watch?: (log: string) => void;
+  /** Takes the last output of a container that failed, and ends the run if a local program is why. */
   readonly inspect: (log: string, mounts: readonly { mountPath: string }[]) => void;
 }
 
@@ -125,14 +130,19 @@ export class ImageStore {
           text: `${version} runs in place of ${standIn.chosen ? `${mappedImageText} ${reference}` : reference}`,
         },
       }),
+      ...(programs.younger && {
+        watch: (log: string) => {
+          const feature = featureMissingIn(log);
+          if (feature !== null) {
+            this.#options.onToolFailure(
+              `${description}, which was built without ${feature}. The public images have it, so the set-up is not at fault; name another build with --image NAME=/PATH/redis-server, or run with --provider kind`,
+            );
+          } else if (standIn) refused(refusalInLog(standIn, log));
+        },
+      }),
       inspect: (log, mounts) => {
         const missing = match.bitnami && missingInLog(log, mounts);
-        const feature = featureMissingIn(log);
-        if (feature !== null) {
-          this.#options.onToolFailure(
-            `${description}, which was built without ${feature}. The public images have it, so the set-up is not at fault; name another build with --image NAME=/PATH/redis-server, or run with --provider kind`,
-          );
-        } else if (lacksPipefail(log)) {
+        if (lacksPipefail(log)) {
           this.#options.onToolFailure(
             `a script in ${reference} sets pipefail, which this machine's sh lacks and that of newer images has; run with --provider kind`,
           );
@@ -141,7 +151,6 @@ export class ImageStore {
             `${reference}: ${exporterLacksTls}; run with --provider kind`,
           );
         } else if (missing) missed(missing);
-        else if (standIn) refused(refusalInLog(standIn, log));
       },
     };
   }
@@ -158,8 +167,8 @@ export class ImageStore {
     createInterface({ input }).on('line', (line) => {
       const failure = Object.entries(toolFailures).find(([key]) => line === key);
       if (failure) this.#options.onToolFailure(failure[1]);
-      const [, kind, name = ''] = /^(flag|command|missing) ([\w *-]+)$/.exec(line) ?? [];
-      if (kind === 'flag' || kind === 'command') refused({ kind, name });
+      const [, kind, name = ''] = /^(flag|command|ignored|missing) ([\w .*-]+)$/.exec(line) ?? [];
+      if (kind === 'flag' || kind === 'command' || kind === 'ignored') refused({ kind, name });
       if (kind === 'missing') missed(name);
     });
   }

@@ -8,8 +8,14 @@ import { type Entrypoint, entrypoints, onlyProgram } from './entrypoints.ts';
 import type { Match } from './image-match.ts';
 import { muslPrograms } from './musl.ts';
 import { startedInPlace } from './package-root.ts';
-import { isAnotherVersion, lacksModules, type StandIn, youngerCommands } from './refusals.ts';
-import { localCli, localServer, redisExporter, stepDown } from './stand-ins.ts';
+import {
+  hasStricterSentinel,
+  isAnotherVersion,
+  lacksModules,
+  type StandIn,
+  youngerCommands,
+} from './refusals.ts';
+import { localCli, localServer, redisExporter, sentinelTrial, stepDown } from './stand-ins.ts';
 import { findProgram } from './tools.ts';
 import { type YoungerOptions, youngerOptions } from './younger-options.ts';
 
@@ -200,9 +206,16 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
   const younger = { ...ofVersion, leftOut: [...ofVersion.leftOut, ...unbuilt], unbuilt };
   const help = cli && isAnotherVersion(standIn) ? await helpOf(cli) : null;
   const files: Record<string, { file: string; script?: string }> = {};
+  const trial = (name: string) =>
+    hasStricterSentinel(standIn) ? sentinelTrial('/usr/local/libexec/image', name) : '';
   // The Valkey image has the redis-* names too.
   for (const name of valkeyFirst ? ['valkey', 'redis'] : ['redis']) {
-    const script = localServer(`/usr/local/libexec/image/${name}-server`, younger, match);
+    const script = localServer(
+      `/usr/local/libexec/image/${name}-server`,
+      younger,
+      match,
+      trial(`${name}-server`),
+    );
     files[`${name}-server`] = { file: server, script };
     // The program goes by its own name, and Redis's does not know Valkey's names.
     for (const tool of ['sentinel', 'check-aof', 'check-rdb'])
@@ -214,6 +227,10 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
     const watched =
       help && localCli('/usr/local/libexec/image', `${name}-cli`, help, youngerCommands(standIn));
     files[`${name}-cli`] = { file: cli, ...(watched && { script: watched }) };
+  }
+  if (hasStricterSentinel(standIn)) {
+    const script = `#!/bin/sh\n${trial('redis-sentinel')}\nexec /usr/local/libexec/image/redis-sentinel "$@"\n`;
+    files['redis-sentinel'] = { file: server, script };
   }
   const isBefore8 = !valkeyFirst && Number.parseInt(match.version ?? '8', 10) < 8;
   const setpriv = isBefore8 ? findProgram('setpriv') : null;

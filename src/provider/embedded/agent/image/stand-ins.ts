@@ -1,6 +1,7 @@
+import { bitnamiModuleDirective } from '../../../../expectations/image-modules.ts';
 import { failurePipe } from './busybox.ts';
 import type { Match } from './image-match.ts';
-import type { YoungerOptions } from './younger-options.ts';
+import { knows, type YoungerOptions } from './younger-options.ts';
 
 /** Wrappers that let a local program take the place of one in a public image. */
 
@@ -11,15 +12,18 @@ export const exporterLacksTls = 'this stand-in for redis_exporter speaks no TLS'
  * mode off (docker-library/redis patches the source), while other builds refuse clients from other
  * pods unless configured otherwise. An older server also stops at options that came after it. They
  * are removed from the arguments and from the configuration, which is read from standard input if
- * its file cannot be written.
+ * its file cannot be written. So are the lines that load the modules of Bitnami's image.
  * @param image the build of Bitnami's keeps protected mode on, and before Redis 7 any `bind` turns it off
  */
 export function localServer(
   program: string,
   { leftOut, renamed }: YoungerOptions,
   image: Partial<Pick<Match, 'bitnami' | 'version'>> = {},
+  beforeSentinel = '',
 ): string {
   const isProtected = image.bitnami === true;
+  const version = image.version ?? null;
+  const hasModules = image.bitnami && knows({ family: 'redis', version }, { redis: '8.0' });
   const afterBind = `[ -f "$1" ] && grep -qiE '^[[:space:]]*bind[[:space:]]' "$1" && set -- "$@" --protected-mode no\n`;
   return `#!/bin/sh
 ${Number.parseInt(image.version ?? '', 10) < 7 ? afterBind : ''}case "$*" in
@@ -29,8 +33,29 @@ ${Number.parseInt(image.version ?? '', 10) < 7 ? afterBind : ''}case "$*" in
        set -- "$@" --protected-mode no
      fi ;;
 esac
-${leftOut.length === 0 ? '' : withoutYounger(program, leftOut, renamed)}exec ${program} "$@"
+${hasModules ? withoutModules : ''}${leftOut.length === 0 ? '' : withoutYounger(program, leftOut, renamed)}${beforeSentinel && `case " $* " in *' --sentinel '*) ${beforeSentinel} ;; esac\n`}exec ${program} "$@"
 `;
+}
+
+/** Bitnami's chart copies its configuration to a writable folder, and passes it with `--include`. */
+const withoutModules = `before=--include
+for word; do
+  line='^[[:space:]]*${bitnamiModuleDirective}([[:space:]]|$)'
+  if [ "$before" = --include ] && [ -f "$word" ] && [ -w "$word" ] && grep -qE "$line" "$word"; then
+    text=$(grep -vE "$line" "$word")
+    printf '%s\\n' "$text" > "$word"
+  fi
+  before=$word
+done
+`;
+
+/**
+ * A command that reports to the node which unknown directive will stop a Sentinel. The refusal itself
+ * does not say that it is a Sentinel's. The invalid port ends a program that accepts the file.
+ */
+export function sentinelTrial(folder: string, name: string): string {
+  const directive = `/^>>> /{N;s/^>>> '\\([^[:space:]]*\\)[[:space:]].*\\nBad directive.*/ignored \\1/p;}`;
+  return `[ ! -f "$1" ] || ${folder}/${name} "$@" --port none 2>&1 </dev/null | sed -n "${directive}" >${folder}/${failurePipe}`;
 }
 
 function withoutYounger(
