@@ -20,6 +20,7 @@ export function withUnloadedConfig(
   if (server === undefined) return reported;
   for (const [path, { text, origin }] of server.container.files) {
     if (isSentinelConfig.test(text) || server.settings.sources.includes(origin)) continue;
+    if (mayBeTemplate(server, path)) continue;
     const names = differingSettings(text, reported.settings).filter(
       // Redis lowers maxclients to fit the limit of open files (server.c, adjustOpenFilesLimit).
       (name) => name !== 'maxclients' && !isSetElsewhere(server, name),
@@ -28,6 +29,11 @@ export function withUnloadedConfig(
       return { ...reported, unloaded: { path, names, place: placeOf(origin.object, origin.path) } };
   }
   return reported;
+}
+
+/** Whether the start uses the file, and runs a script of the image, which may change any setting. */
+function mayBeTemplate({ start }: Server, path: string): boolean {
+  return !start.isComplete && start.steps.some(({ words }) => words.includes(path));
 }
 
 /** Whether a flag, another file or a script may have overridden the setting. */

@@ -146,6 +146,14 @@ describe('a mounted file', () => {
     expect(mounting(text, null, args)).toEqual([]);
   });
 
+  test.each([
+    ['cp /conf/main /tmp/main; /opt/vendor/run.sh', 0],
+    ['cp /conf/main /tmp/main; redis-server', 1],
+    ['/opt/vendor/run.sh', 1],
+  ])('and a start with %j give %i warnings', (script, count) => {
+    expect(mounting('appendonly yes', null, ['sh', '-c', script])).toHaveLength(count);
+  });
+
   test('is a warning although the server includes another', () => {
     expect(mounting('appendonly yes', null, ['--include', '/etc/other.conf'])).toHaveLength(1);
   });
