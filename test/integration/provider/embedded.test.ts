@@ -221,7 +221,7 @@ test.skipIf(/^Redis server v=[89]/.test(localVersion)).each([
 
 test.each([
   ['redis:8.4', 'redis-server /tmp/a.conf'],
-  ['redis:7.4', 'redis-sentinel /tmp/a.conf --apendonly'],
+  ['redis:7.4', 'redis-sentinel /tmp/a.conf'],
 ])('in %s, a misspelt option of %s is left to the checks', async (image, start) => {
   const own = await open();
   onTestFinished(() => own.dispose());
@@ -232,6 +232,15 @@ test.each([
       .then(({ stdout }) => String(stdout), String);
   await expect.poll(ended, { timeout: 60_000 }).toBe('1\n');
   await expect(own.list('Pod', null, signal)).resolves.toHaveLength(1);
+});
+
+test("a Sentinel of Redis 8's image starts after the trial of a valid file", async () => {
+  const command = ['sh', '-c', 'echo port 26379 >/tmp/a.conf; exec redis-sentinel /tmp/a.conf'];
+  await provider.apply([pod('tried', { command })], signal);
+  await statusOf('tried', ({ phase }) => phase === 'Running');
+  await expect
+    .poll(() => run('tried', ['redis-cli', '-p', '26379', 'role']), { timeout: 60_000 })
+    .toContain('sentinel');
 });
 
 test('the Event of a failed preStop hook names its container', async () => {
