@@ -6,7 +6,7 @@ import { join } from 'node:path';
 /** The release that the benchmarks of the checker and of kind compare with. */
 export const baselineRelease = '11f00d1b';
 
-/** 1.3.0, which the benchmarks of lint and of the tests compare with. */
+/** 1.3.0, which the benchmarks of lint, of the tests and of replaced images compare with. */
 export const release130 = '5193963e';
 
 export interface Release extends Disposable {

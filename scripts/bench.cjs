@@ -14,6 +14,7 @@ const benchmarks = {
   init: 'init.ts',
   judging: 'judging.ts',
   kind: 'kind-reuse.ts',
+  'kind-images': 'kind-images.ts',
   'kind-sentinel': 'kind-sentinel.ts',
   lines: 'event-lines.ts',
   lint: 'lint.ts',

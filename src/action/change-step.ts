@@ -33,9 +33,9 @@ export async function changeStep(
   let ofBaseline = '';
   const runner: Runner = {
     say: logText,
-    async run(own, kind, fresh) {
+    async run(own, kind, ...rest) {
       if (kind === 'upgrade') setOutputs({ 'upgrade-verdict': 'error' });
-      const ran = await run(own, kind, fresh);
+      const ran = await run(own, kind, ...rest);
       if (kind !== 'fresh-install' || inputs.baseline === null || ran.failure !== null) return ran;
       const { isWorse, note } = compareWithBaseline(inputs.baseline, ran.reportDir);
       ofBaseline = note;
@@ -56,11 +56,11 @@ export async function changeStep(
 
 /** The figures in the outputs are those of the fresh install. */
 function runInStep({ baseline, verifyFix }: ActionInputs, signal: AbortSignal): Runner['run'] {
-  return async (plan, kind, fresh) => {
+  return async (plan, kind, ...rest) => {
     const isFirst = kind === 'fresh-install';
     const options = await beginRun(plan, isFirst, signal);
     try {
-      const ran = await runnerWith({ ...options, baseline, verifyFix }).run(plan, kind, fresh);
+      const ran = await runnerWith({ ...options, baseline, verifyFix }).run(plan, kind, ...rest);
       if (kind !== 'routes') endRun(plan, isFirst, ran);
       if (isFirst) commentIn(ran.reportDir);
       return ran;

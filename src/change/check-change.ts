@@ -80,7 +80,7 @@ export async function checkChange(
 
 async function runStages(
   given: RunningContext,
-  { whyRun, from, baseSettings }: Comparison,
+  { whyRun, from, baseSettings, newImages }: Comparison,
   linted: LintedChange | null,
   hasNewRoutes: boolean,
 ): Promise<Block | null> {
@@ -92,7 +92,7 @@ async function runStages(
     return null;
   }
   const context = withOneRedis(given, linted);
-  const fresh = await runner.run(context.plan, 'fresh-install');
+  const fresh = await runner.run(context.plan, 'fresh-install', undefined, newImages);
   const { report, failure, objection } = fresh;
   const isSameRedis = baseSettings && 'why' in from && from.level === 'notice';
   if (isSameRedis) for (const { id } of report.warnings ?? []) state.warningsOfBase.add(id);

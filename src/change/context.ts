@@ -5,6 +5,7 @@ import type { Finding } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
+import type { NewImages } from '../source/upgrade/new-images.ts';
 import type { ChangeRun, Note, WayThrough } from './result.ts';
 import type { Ran } from './steps/upgrade-runs.ts';
 
@@ -32,8 +33,11 @@ export interface Launched extends Ran {
 
 /** Makes the check's runs. */
 export interface Runner {
-  /** @param fresh the run with whose servers the upgraded ones are compared */
-  run(plan: Plan, kind: RunKind, fresh?: Launched): Promise<Launched>;
+  /**
+   * @param fresh the run with whose servers the upgraded ones are compared
+   * @param newImages for a fresh install: the images that the base lacks
+   */
+  run(plan: Plan, kind: RunKind, fresh?: Launched, newImages?: NewImages): Promise<Launched>;
   say(text: string): void;
 }
 

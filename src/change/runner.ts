@@ -11,12 +11,13 @@ type Options = Omit<Parameters<typeof launch>[1], 'runId'> & { readonly runId?: 
 export function runnerWith(options: Options): Runner {
   return {
     say: (text) => options.progress.say(text),
-    async run(plan, kind, fresh) {
+    async run(plan, kind, fresh, newImages) {
       const result = await launch(plan, {
         runId: newRunId(),
         ...options,
         ...(kind !== 'fresh-install' && { baseline: null, verifyFix: false }),
         ...(kind === 'routes' ? { triesRoutes: true } : { lintSettings, patchLint }),
+        newImages,
         freshInstall: fresh && freshInstall(fresh.events()),
       });
       return { ...result, events: () => readEvents(result.reportDir) };

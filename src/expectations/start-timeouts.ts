@@ -2,6 +2,7 @@ import type { SetupFailure } from '../model/event/lifecycle.ts';
 import type { ContainerState } from '../model/kube/pod.ts';
 import type { ProviderName } from '../model/plan.ts';
 import { providerTraits } from '../model/provider-traits.ts';
+import type { PullRefusal } from '../model/report.ts';
 
 /** The kubelet retries after 10 s (images) or a second (objects), so an error must outlast that. */
 export const kubeletRetryMs = 10_000;
@@ -21,6 +22,14 @@ export function isRateLimited(message: string | null): boolean {
   return /too ?many ?requests/i.test(message ?? '');
 }
 
+/** Null for a failed pull that says nothing about the image: a timeout, a rate limit, HTTP 5xx. */
+export function pullRefusal(message: string | null): PullRefusal | null {
+  if (message === null || isRateLimited(message)) return null;
+  if (accessDenied.test(message)) return 'denied';
+  if (noSuchImage.test(message)) return 'not-found';
+  return /no such host/.test(message) ? 'no-address' : null;
+}
+
 /** A failed image pull. */
 export interface PullFailure {
   /** Whether the kubelet's next attempt may succeed: a reset, a timeout, HTTP 429 or 5xx. */
@@ -38,8 +47,9 @@ export function pullFailure(
   // Local programs that stand in for images do not change during a run.
   const never = { transient: false, lastsMs: 0 };
   if (!providerTraits[provider].runsImages || permanentReasons.includes(reason)) return never;
-  if (accessDenied.test(message ?? '')) return { transient: false, lastsMs: kubeletRetryMs };
-  return noSuchImage.test(message ?? '') ? never : { transient: true, lastsMs: transientPullMs };
+  const refusal = pullRefusal(message);
+  if (refusal === 'denied') return { transient: false, lastsMs: kubeletRetryMs };
+  return refusal === 'not-found' ? never : { transient: true, lastsMs: transientPullMs };
 }
 
 /** The kind of failure that another program reports in these words: the kubelet, Helm, redis-cli. */

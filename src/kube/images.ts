@@ -65,7 +65,8 @@ export function mapImages(
   return { objects: mapped, used: [...used.values()] };
 }
 
-function withAllImages(object: KubeObject, change: (image: string) => string): KubeObject {
+/** A copy with `change` applied to the images of its pods, or to those of a custom resource. */
+export function withAllImages(object: KubeObject, change: (image: string) => string): KubeObject {
   if (!isCustomResource(object) || object.spec === undefined) return withImages(object, change);
   return { ...object, spec: withImageFields(object.spec, '', change) } as KubeObject;
 }

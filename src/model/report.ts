@@ -36,6 +36,21 @@ export type StopModeComparison = NonNullable<Report['beside']>;
 /** The mean write outage of masters that stopped in one way. */
 export type Silence = StopModeComparison['graceful'];
 
+export type ReplacedImage = NonNullable<Environment['replacedImages']>[number];
+/** The answers to a pull that neither waiting nor a retry changes. */
+export type PullRefusal = Exclude<ReplacedImage['reason'], 'no-registry'>;
+
+export const refusalTexts: Readonly<Record<ReplacedImage['reason'], string>> = {
+  'not-found': 'its registry does not have it',
+  denied: 'its registry denies access',
+  'no-address': 'its registry has no address',
+  'no-registry': 'embedded pulls no images',
+};
+
+export function replacementText({ image, original, reason }: ReplacedImage): string {
+  return `${image} runs as its public original ${original}, because ${refusalTexts[reason]}`;
+}
+
 /** Begins a line of `environment.fidelity` that the short result shows too. */
 export const notTestedPrefix = 'not tested: ';
 

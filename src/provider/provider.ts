@@ -3,6 +3,7 @@ import type { LogReader } from '../model/kube/log-read.ts';
 import type { LivenessCount } from '../model/kube/pod.ts';
 import type { ProviderName } from '../model/plan.ts';
 import type { ProviderTraits } from '../model/provider-traits.ts';
+import type { PullRefusal, ReplacedImage } from '../model/report.ts';
 import type { ProcessResult } from '../platform/process.ts';
 import type { StalledDisk } from './disk-stall.ts';
 import type { Disturbance, DisturbanceProof, Disturbed, PodRef } from './disturbance.ts';
@@ -73,6 +74,23 @@ export interface ProviderEnvironment {
   readonly fidelity: readonly string[];
   /** Which requests were lowered, in one line. */
   readonly loweredRequests?: string;
+  readonly replacedImages?: readonly ReplacedImage[];
+}
+
+/** Finds out whether our own nodes can have an image, before a pod needs it. */
+export interface ImagePulls {
+  /**
+   * Has a node pull the image, unless the node has it.
+   * @param logins pull secrets
+   * @returns null unless the registry refuses the image
+   */
+  refusalOf(
+    image: string,
+    logins: readonly KubeObject[],
+    signal: AbortSignal,
+  ): Promise<PullRefusal | null>;
+  /** Copies the image to the nodes, if this host has it or can pull it with the user's login. */
+  loadFromHost(image: string, signal: AbortSignal): Promise<boolean>;
 }
 
 /** What Helm needs to install charts on a real API server. */
@@ -137,6 +155,13 @@ export interface Provider extends LogReader {
   readonly traits: ProviderTraits;
   /** Set where `apply` lowers resource requests. What Helm installs must go through it too. */
   readonly fitRequests?: (object: KubeObject) => KubeObject;
+  /** Left out where the nodes are not ours, or pull nothing. */
+  readonly pulls?: ImagePulls;
+  /** Set where `apply` replaces images. What Helm installs must go through it too. */
+  readonly replaceImages?: (
+    objects: readonly KubeObject[],
+    signal: AbortSignal,
+  ) => Promise<readonly KubeObject[]>;
   /**
    * The kubeconfig with which programs on this host reach the API server; left out when they
    * cannot.

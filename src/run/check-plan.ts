@@ -12,9 +12,11 @@ import type { Setup } from '../source/setup.ts';
 import { withStepStandIns } from '../source/stand-ins/steps.ts';
 import { chooseProvider, obstacleOf } from '../source/target/choose-provider.ts';
 import { refuseUnfitFaults } from '../source/target/fault-fit.ts';
+import { imageWarnings } from '../source/target/image-warnings.ts';
 import { whereOf } from '../source/target/where.ts';
 import { disksOf, refuseMissingDisks } from './setup/disks.ts';
 import { prepareSetup } from './setup/prepare.ts';
+import { bothSides } from './setup/replace-images.ts';
 
 export interface CheckedPlan {
   readonly setup: Setup;
@@ -37,7 +39,11 @@ export async function checkPlan(plan: Plan, signal: AbortSignal): Promise<Checke
     ? withStepStandIns(plan, 'r0', await prepareSteps(plan, 'r0', where, { signal }))
     : { steps: null, setup: await prepareSetup(plan, 'r0', where, { signal }) };
   if (steps !== null) requireReferences(plan, setup.objects, { namespace: setup.namespace, where });
-  const warnings = [...crlfWarnings(setup.objects), ...(await checkStart(plan, setup, signal))];
+  const warnings = [
+    ...crlfWarnings(setup.objects),
+    ...imageWarnings(plan, bothSides(plan, setup).flat()),
+    ...(await checkStart(plan, setup, signal)),
+  ];
   await refuseMissingDisks(plan, await providerOfFaults(plan, setup, signal), signal);
   return { setup, steps, warnings, needsKind: await obstacleOf(plan, setup) };
 }

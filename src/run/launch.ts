@@ -25,7 +25,7 @@ export function newRunId(): string {
 interface LaunchOptions
   extends Pick<
     RunOptions,
-    'lintSettings' | 'patchLint' | 'freshInstall' | 'onFirstFault' | 'triesRoutes'
+    'lintSettings' | 'patchLint' | 'freshInstall' | 'onFirstFault' | 'triesRoutes' | 'newImages'
   > {
   readonly runId: string;
   /** Holds the journal and the kubeconfigs of created clusters; it must outlive the run. */
@@ -73,6 +73,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     patchLint: options.patchLint,
     freshInstall: options.freshInstall,
     triesRoutes: options.triesRoutes,
+    newImages: options.newImages,
     onFirstFault: options.onFirstFault,
     where: { ...(await whereOf(plan, runId, signal)), ...(read && { read }) },
     ...(verifyFix && { runPatched }),

@@ -8,6 +8,7 @@ import type { Provider, ProviderOptions } from '../provider/provider.ts';
 import type { Comparison } from '../report/compare/compare.ts';
 import type { Where } from '../source/source.ts';
 import type { ProviderNeeds } from '../source/target/choose-provider.ts';
+import type { NewImages } from '../source/upgrade/new-images.ts';
 import type { LintSettings } from './profile/lint-settings.ts';
 import type { Progress } from './watch/progress.ts';
 
@@ -29,6 +30,8 @@ export interface RunOptions {
   readonly runPatched?: RunPatched;
   /** For an upgrade: what another run saw of a fresh install of the new set-up, to compare with. */
   readonly freshInstall?: FreshInstallEvent | undefined;
+  /** For a fresh install of a pull request: the images that its base lacks. */
+  readonly newImages?: NewImages | undefined;
   /** Has an assert-only run try the clients' routes, for a pull request's comparison. */
   readonly triesRoutes?: boolean | undefined;
   /** Called right before the first fault is injected. */

@@ -11,7 +11,9 @@ import { pathKind } from '../../platform/files.ts';
 import { imagesWithoutStandIn } from '../../provider/embedded/image-scripts.ts';
 import { planFrom, readPlan } from '../../source/plan-from.ts';
 import { selectRedis } from '../../source/select/select-redis.ts';
+import { forEmbedded } from '../../source/target/embedded-images.ts';
 import { whereOf } from '../../source/target/where.ts';
+import { type NewImages, newImagesBetween } from '../../source/upgrade/new-images.ts';
 import { inBase } from '../base/base-checkout.ts';
 import type { ChangeContext, ChangeRequest } from '../context.ts';
 import { comparisonObstacle, doubtAbout, doubtOfMove } from './doubts.ts';
@@ -25,6 +27,8 @@ export interface Comparison {
   /** The settings that name the base's set-up; left out when it has none that can be read. */
   readonly baseSettings?: PlanSource;
   readonly from: BaseSetup | Skip;
+  /** The images that only the pull request has. */
+  readonly newImages?: NewImages;
   /** How the plan's assertions may be weaker than the base's. */
   readonly weakened?: readonly string[];
   /** Two renderings of a changed set-up, which differ in what a chart draws anew. */
@@ -93,6 +97,7 @@ export async function compareWithBase(inputs: ChangeContext): Promise<Comparison
       withoutDrawn(old[form], asMap(oldAgain)[form]),
       withoutDrawn(head[form], asMap(headAgain)[form]),
     );
+  const newImages = newImagesBetween(mappedObjects(old.plan, old), mappedObjects(plan, head));
   if (differs('inputs') && differs('effects')) {
     const used = mappedObjects(plan, head).flatMap(imagesOf);
     const droppedImages = mappedObjects(old.plan, old)
@@ -102,13 +107,20 @@ export async function compareWithBase(inputs: ChangeContext): Promise<Comparison
       ? (namespaceMove(old, head) ?? {
           plan: old.plan,
           droppedImages,
-          imagesForKind: imagesWithoutStandIn(mappedObjects(old.plan, old)),
+          imagesForKind: imagesWithoutStandIn(forEmbedded(mappedObjects(old.plan, old)).objects),
           needsHelm: differs('hidden'),
         })
       : { level: 'notice', why: 'the objects to deploy are the same as in the base' };
     const again = typeof headAgain === 'string' ? head : headAgain;
     const renderings = [again.objects, head.objects] as const;
-    return { whyRun: 'the set-up changes', baseSettings: old.settings, from, weakened, renderings };
+    return {
+      whyRun: 'the set-up changes',
+      baseSettings: old.settings,
+      from,
+      newImages,
+      weakened,
+      renderings,
+    };
   }
   const whyRun = isDeepStrictEqual(old.file?.values, file?.values)
     ? await doubtAbout(inputs)
@@ -116,6 +128,7 @@ export async function compareWithBase(inputs: ChangeContext): Promise<Comparison
   return {
     whyRun,
     baseSettings: old.settings,
+    newImages,
     weakened,
     from: { level: 'notice', why: 'the set-up is the same as in the base' },
   };

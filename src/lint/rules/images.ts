@@ -1,7 +1,7 @@
 /** Images that work in a test, and fail on a new node or disk. */
 
-import { parseImageName } from '../../kube/image-name.ts';
 import { chartOriginOf } from '../../kube/manifest-source.ts';
+import { isWithdrawn, originalOf } from '../../kube/original-image.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { runAsImageUser } from '../../remedy/storage.ts';
@@ -77,23 +77,25 @@ export const imageRules: readonly LintRule[] = [
     confirm: '--provider kind --fault noop',
     of: 'both',
     check({ containers, workload }) {
-      const withdrawn = containers.flatMap((container) => {
-        const { name, tag, digest } = parseImageName(String(container.spec.image));
-        const product = /^(?:registry-1\.docker\.io\/)?bitnami\/([\w-]+)$/.exec(name)?.[1];
-        // A digest is pulled whatever its tag says.
-        return product && digest === null && /^\d[\w.-]*$/.test(tag ?? '')
-          ? { container, image: `${product}:${tag}` }
-          : [];
-      });
+      const withdrawn = containers
+        .map((container) => ({ container, image: String(container.spec.image) }))
+        .filter(({ image }) => isWithdrawn(image));
       const first = withdrawn.find(({ container }) => container.role === 'main') ?? withdrawn[0];
       if (!first) return null;
-      const images = [...new Set(withdrawn.map(({ image }) => `bitnami/${image}`))].join(', ');
+      const images = [
+        ...new Set(withdrawn.map(({ image }) => image.replace(/^.*docker\.io\//, ''))),
+      ];
+      const lost = images.filter((image) => originalOf(image) === null);
+      const origin = below(first.container.origin, 'image');
+      const message = `Bitnami has withdrawn its version tags from Docker Hub, so a pod on a new node cannot pull ${images.join(', ')}`;
+      if (lost.length > 0)
+        return { origin, message: `${message}; bitnamilegacy has no copy of ${lost.join(', ')}` };
       return {
-        origin: below(first.container.origin, 'image'),
-        message: `Bitnami has withdrawn its version tags from Docker Hub, so a pod on a new node cannot pull ${images}`,
+        origin,
+        message,
         correction: {
           goals: withdrawn.map(({ container, image }) =>
-            valueGoal(below(container.origin, 'image'), `bitnamilegacy/${image}`),
+            valueGoal(below(container.origin, 'image'), originalOf(image) ?? image),
           ),
           ...(chartOriginOf(workload) && {
             caveat:

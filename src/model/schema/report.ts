@@ -168,6 +168,19 @@ const environment = object('What it ran on', {
       'The claims that --only-redis made up, because a workload mounts them and no file declares them',
     ),
   ),
+  replacedImages: optional(
+    list(
+      object('One replacement', {
+        image: text('The image that the manifests name'),
+        original: text('The public image that ran in its place'),
+        reason: closedSet(
+          ['not-found', 'denied', 'no-address', 'no-registry'],
+          "The registry's answer; no-registry on embedded, which asks none",
+        ),
+      }),
+      'The images that could not be had, and ran as their public originals',
+    ),
+  ),
   loweredRequests: optional(text('Which resource requests were lowered to fit on kind')),
   redisService: optional(
     object('The Service through which the built-in app reached Redis; left out without that app', {

@@ -3,7 +3,7 @@ import type { KubeConnection } from '../../kube/client/connection.ts';
 import { describeError } from '../../model/errors.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { systemClock } from '../../platform/clock.ts';
-import { runOrThrow } from '../../platform/process.ts';
+import { runOrThrow, runProcess } from '../../platform/process.ts';
 import type { ContainerRuntime } from './container-runtime.ts';
 import type { KindProgram } from './kind-program.ts';
 import { hasImage, loadImages } from './load-images.ts';
@@ -15,6 +15,8 @@ interface HostPulls {
   readonly clusterName: string;
   readonly log: (line: string) => void;
 }
+
+type Host = Pick<HostPulls, 'runtime' | 'kind' | 'clusterName'>;
 
 /** An older kubelet shows the registry's answer only for the 10 s until its back-off. */
 const pollMs = 3000;
@@ -36,7 +38,9 @@ export function startHostPulls(options: HostPulls): AsyncDisposable {
       for (const image of pods.flatMap(rateLimitedImages)) {
         if (tried.has(image)) continue;
         tried.add(image);
-        await loadFromHost(options, image, signal).catch((error: unknown) => {
+        const say = (how: string) =>
+          options.log(`warning: a node's pull of ${image} was rate-limited; ${how}`);
+        await loadFromHost(options, image, say, signal).catch((error: unknown) => {
           if (!signal.aborted)
             options.log(`warning: ${image} was not loaded: ${describeError(error)}`);
         });
@@ -67,7 +71,12 @@ async function pendingPods(
   return asList(asMap(JSON.parse(await connection.sendPersistently(request, signal))).items);
 }
 
-/** The kubelet uses no loaded image under the policy Always, and an archive keeps no digest. */
+/** An archive keeps no digest. */
+function isLoadable(image: string): boolean {
+  return /^\w[\w.:/-]*$/.test(image);
+}
+
+/** The kubelet uses no loaded image under the policy Always. */
 function rateLimitedImages(pod: unknown): readonly string[] {
   const listed = (part: string, ...fields: readonly string[]) =>
     fields.flatMap((field) => asList(valueAt(pod, [part, field]))).map(asMap);
@@ -77,20 +86,35 @@ function rateLimitedImages(pod: unknown): readonly string[] {
   return listed('spec', 'initContainers', 'containers')
     .filter(({ name, imagePullPolicy }) => refused.includes(name) && imagePullPolicy !== 'Always')
     .map(({ image }) => String(image))
-    .filter((image) => /^\w[\w.:/-]*$/.test(image));
+    .filter(isLoadable);
+}
+
+/** Whether the host had the image or could pull it, so that the nodes have it now. */
+export async function tryLoadFromHost(
+  host: Host,
+  image: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (!isLoadable(image)) return false;
+  const { program } = host.runtime;
+  const options = { timeoutMs: pullTimeoutMs, signal };
+  const isThere =
+    (await hasImage(host.runtime, image, signal)) ||
+    (await runProcess(program, ['pull', image], options)).exitCode === 0;
+  if (isThere) await loadFromHost(host, image, () => {}, signal);
+  return isThere;
 }
 
 async function loadFromHost(
-  { runtime, kind, clusterName, log }: HostPulls,
+  { runtime, kind, clusterName }: Host,
   image: string,
+  say: (how: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const { program } = runtime;
   // A pull would move a tag of the user's.
   const isThere = await hasImage(runtime, image, signal);
-  log(
-    `warning: a node's pull of ${image} was rate-limited; ${isThere ? `loading the copy that ${program} has` : `pulling it with ${program}`}`,
-  );
+  say(isThere ? `loading the copy that ${program} has` : `pulling it with ${program}`);
   if (!isThere) await runOrThrow(program, ['pull', image], { timeoutMs: pullTimeoutMs, signal });
   await loadImages(kind, runtime, clusterName, [image], () => {}, signal);
 }

@@ -10,7 +10,7 @@ import { type ApiProvider, createApiProvider } from '../kubeconfig/api-provider.
 import { awaitEndpoint } from '../kubeconfig/load-balancer.ts';
 import { ensureNamespace } from '../kubeconfig/namespace.ts';
 import type { NodeAccess } from '../kubeconfig/node-faults.ts';
-import type { ProviderOptions, UndoLog } from '../provider.ts';
+import type { ImagePulls, ProviderOptions, UndoLog } from '../provider.ts';
 import {
   createKindCluster,
   deleteKindCluster,
@@ -27,7 +27,7 @@ import {
 } from './container-runtime.ts';
 import { emptyCluster, type Inventory, takeInventory } from './empty-cluster.ts';
 import { reachCluster } from './host-access.ts';
-import { startHostPulls } from './host-pulls.ts';
+import { startHostPulls, tryLoadFromHost } from './host-pulls.ts';
 import { type InnerUndos, innerUndos } from './inner-undos.ts';
 import { findKind, type KindProgram } from './kind-program.ts';
 import { removeKindnetLimits } from './kindnet.ts';
@@ -40,6 +40,7 @@ import { createNodePower } from './node-power.ts';
 import { killFirstScript } from './node-scripts.ts';
 import { podOnNode } from './pod-on-node.ts';
 import { imagesByNode, startPrefetch } from './prefetch.ts';
+import { nodePulls } from './try-pull.ts';
 
 export interface KindOptions extends ProviderOptions {
   /** A unique name that starts with `rkc-`. */
@@ -248,7 +249,7 @@ export async function attach(
         direct,
       });
       const disks = createNodeDisks(runtime, clusterName, inner);
-      return createApiProvider({
+      const provider = createApiProvider({
         environment: {
           provider: 'kind',
           kubernetes,
@@ -281,6 +282,12 @@ export async function attach(
           await end(kept, during);
         },
       });
+      const node = `${clusterName}-${nodes > 1 ? 'worker' : 'control-plane'}`;
+      const pulls: ImagePulls = {
+        refusalOf: nodePulls({ connection: api, node, runId: options.runId }),
+        loadFromHost: (image, during) => tryLoadFromHost({ ...host, clusterName }, image, during),
+      };
+      return Object.assign(provider, { pulls });
     };
     const pulls = startHostPulls({ ...host, connection, clusterName, log });
     const owner = providerOn(connection, async (kept, during) => {

@@ -1,5 +1,10 @@
 import { formatMs } from '../../model/duration.ts';
-import { notTestedPrefix, type Report, standInCaveat } from '../../model/report.ts';
+import {
+  notTestedPrefix,
+  type Report,
+  replacementText,
+  standInCaveat,
+} from '../../model/report.ts';
 import { formatBytes } from '../../model/size.ts';
 import { notJudgedLines } from './not-judged-text.ts';
 
@@ -50,6 +55,11 @@ export function beyondTheRun({
   Partial<Pick<Report, 'environment' | 'verdict'>>): readonly NoteSection[] {
   return [
     { title: 'Left out', lines: leftOut === undefined ? [] : [leftOut] },
+    {
+      title: 'Replaced images',
+      lines: environment?.replacedImages?.map(replacementText) ?? [],
+      limitsFigures: true,
+    },
     {
       title: 'Tested on another version',
       lines: verdict === 'fail' && environment ? standInCaveat({ environment }) : [],

@@ -18,6 +18,7 @@ import { helmObjects } from '../setup/chart/release-steps.ts';
 import { disksOf } from '../setup/disks.ts';
 import { fittingRequests } from '../setup/fit-requests.ts';
 import { generatorJob } from '../setup/harness/generator-job.ts';
+import { bothSides, replacingImages } from '../setup/replace-images.ts';
 import { supplyStandIns } from '../setup/start/supply-stand-ins.ts';
 import { afterSteps } from '../setup/steps/after-steps.ts';
 import { unwatchedPods } from '../setup/steps/operator-logs.ts';
@@ -85,7 +86,8 @@ export async function executeRun(
     const disks = disksOf(plan);
     if (disks) await opened.provideDisks?.(disks, signal);
     const say = (line: string): void => progress.say(line);
-    const provider = await fittingRequests(opened, { setup, steps }, say, signal);
+    const replacing = replacingImages(opened, { plan, setup, newImages: options.newImages, say });
+    const provider = await fittingRequests(replacing, { setup, steps }, say, signal);
     execution.provider = provider;
     const services = { recorder, progress, folder, history, redact, onWriteFailure, clock, signal };
     const onSetupChange = (now: Pick<RunContext, 'plan' | 'setup'>) => {
@@ -112,6 +114,8 @@ export async function executeRun(
         context = await phase(context, 'steps', () => afterSteps(context, steps, where, search));
         onSetupChange(context);
       } else await supplyStandIns(context);
+      // A step may have created a pull secret, and a rollout must not wait for these pulls.
+      await provider.replaceImages?.(bothSides(context.plan, context.setup).flat(), signal);
       if (needsInstallation(context)) {
         context = await phase(context, 'steps', () => installChart(context, where));
       }

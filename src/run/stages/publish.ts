@@ -173,6 +173,7 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
     ],
     ...(standIns?.length && { standIns }),
     ...(claimStandIns?.length && { claimStandIns }),
+    ...(environment?.replacedImages && { replacedImages: environment.replacedImages }),
     ...(environment?.loweredRequests && { loweredRequests: environment.loweredRequests }),
     ...(setup.redisService && { redisService: setup.redisService }),
     host: {

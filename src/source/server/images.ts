@@ -1,14 +1,15 @@
 /** What is known of the servers' images: their files, and how Bitnami's starts. */
 
+import { bitnamiProduct, publicRepository } from '../../kube/original-image.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 
 /** Images whose entry point only starts the server, in /data. */
-export const plainImage =
-  /^((docker\.io\/|mirror\.gcr\.io\/)?redis|(.*\/)?(library\/redis|valkey(-io)?\/valkey))(:|@|$)/;
+export const plainImage: Pick<RegExp, 'test'> = {
+  test: (image) => /^(redis|valkey\/valkey)$/.test(publicRepository(image) ?? ''),
+};
 
-const bitnamiServer = /(?:^|\/)bitnami(?:legacy|secure)?\/(redis|valkey)(?::|@|$)/;
 /** These scripts only define functions. */
 export const bitnamiLibrary = /^\/opt\/bitnami\/scripts\/lib(os|log|validations|file)\.sh$/;
 
@@ -45,7 +46,7 @@ export function bitnamiStart(
   lookUp: (name: string) => Written | null,
 ): BitnamiStart | null {
   const { spec, origin, unknownSources } = container;
-  const family = bitnamiServer.exec(String(spec.image))?.[1];
+  const family = /^(redis|valkey)$/.exec(bitnamiProduct(String(spec.image)) ?? '')?.[1];
   const [program = '/run.sh', ...args] = asList(spec.args).map(String);
   if (!family || asList(spec.command).length > 0 || !program.endsWith('/run.sh')) return null;
   const mounts = container.mounts.map(({ path }) => path);

@@ -18,6 +18,7 @@ import {
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
 import { wouldLeaveOut } from '../select/plan-selection.ts';
+import { forEmbedded } from './embedded-images.ts';
 
 /**
  * What would end a run on the embedded provider, by that provider's own checks, with the way out.
@@ -25,11 +26,12 @@ import { wouldLeaveOut } from '../select/plan-selection.ts';
  */
 export function embeddedObstacle(
   plan: Plan,
-  objects: readonly KubeObject[],
+  declared: readonly KubeObject[],
   redisPorts: ReadonlyMap<string, number>,
 ): string | null {
   // A step may define kinds and change workloads.
   if (plan.setup.steps) return null;
+  const { objects } = forEmbedded(declared);
   const defined = new Set(objects.filter(isDefinition).map(kindDefined));
   try {
     refuseImageScripts(objects, plan.setup.images);

@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { findFault } from '../../fault/catalogue.ts';
 import { parseImageName } from '../../kube/image-name.ts';
 import { mappedImage } from '../../kube/images.ts';
+import { originalOf, startsPlainly } from '../../kube/original-image.ts';
+import { containersOf } from '../../kube/resolved/pod.ts';
 import { stepsOf } from '../../model/fault-step.ts';
-import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
-import { podOf } from '../parts/redis-service.ts';
 import { nameOf } from './rollout.ts';
 
 /** The image of a container that runs a data server or a Sentinel, as the manifests name it. */
@@ -15,6 +15,8 @@ export interface ServerImage {
   readonly workload: string;
   readonly role: 'server' | 'sentinel';
   readonly image: string;
+  /** Whether the container needs nothing of its image but the server. */
+  readonly isPlain: boolean;
 }
 
 /** A fault gives a server another image. */
@@ -22,7 +24,7 @@ export interface ImageChange {
   readonly workload: string;
   readonly from: string;
   readonly to: string;
-  /** The two images after `--image`. */
+  /** The two images after `--image`, or their public originals. */
   readonly running: readonly [string, string];
   /** The flag, up to its `=`, that replaces the new image. */
   readonly flag: string;
@@ -35,10 +37,14 @@ export function serverImages(
   role: ServerImage['role'],
 ): readonly ServerImage[] {
   return workloads.flatMap((workload) =>
-    asList(asMap(podOf(workload).spec).containers)
-      .map(asMap)
+    containersOf(workloads, workload)
       .filter(({ name }) => ports.has(`${workload.metadata.name}/${name}`))
-      .map(({ image }) => ({ workload: nameOf(workload), role, image: String(image) })),
+      .map((container) => ({
+        workload: nameOf(workload),
+        role,
+        image: String(container.spec.image),
+        isPlain: startsPlainly(container),
+      })),
   );
 }
 
@@ -48,11 +54,19 @@ export function changesByToImages(
   servers: readonly ServerImage[],
 ): readonly ImageChange[] {
   if (!stepsOf(faults).some(({ fault }) => findFault(fault).rollsTo === 'to-images')) return [];
-  return servers.flatMap(({ workload, role, image }): ImageChange[] => {
+  return servers.flatMap(({ workload, role, image, isPlain }): ImageChange[] => {
     const from = mappedImage(setup.images, image);
     const to = mappedImage(faults.toImages ?? [], from);
     if (role !== 'server' || isSameImage(from, to)) return [];
-    return [{ workload, from, to, running: [from, to], flag: `--to-image ${from}` }];
+    return [
+      {
+        workload,
+        from,
+        to,
+        running: [asRun(from, isPlain), asRun(to, isPlain)],
+        flag: `--to-image ${from}`,
+      },
+    ];
   });
 }
 
@@ -62,12 +76,20 @@ export function changesBetween(
   before: readonly ServerImage[],
   after: readonly ServerImage[],
 ): readonly ImageChange[] {
-  return after.flatMap(({ workload, role, image: to }): ImageChange[] => {
-    const from = before.find((one) => one.workload === workload && one.role === role)?.image;
-    if (from === undefined || isSameImage(from, to)) return [];
-    const running = [mappedImage(setup.images, from), mappedImage(setup.images, to)] as const;
+  return after.flatMap(({ workload, role, image: to, isPlain }): ImageChange[] => {
+    const old = before.find((server) => server.workload === workload && server.role === role);
+    if (old === undefined || isSameImage(old.image, to)) return [];
+    const from = old.image;
+    const running = [
+      asRun(mappedImage(setup.images, from), old.isPlain),
+      asRun(mappedImage(setup.images, to), isPlain),
+    ] as const;
     return [{ workload, from, to, running, flag: `--image ${to}` }];
   });
+}
+
+function asRun(image: string, isPlain: boolean): string {
+  return originalOf(image, isPlain) ?? image;
 }
 
 function isSameImage(one: string, other: string): boolean {

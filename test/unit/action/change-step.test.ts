@@ -205,6 +205,12 @@ test.each([
   expect(outputs['upgrade-verdict']).toBe(expected);
 });
 
+test("the fresh install learns which image the change brings, and the base's", async () => {
+  const moved = { 'deploy/redis.yaml': redis.replace('redis:7.0', 'bitnami/redis:7.0') };
+  const { newImages } = await pullRequest(shop, moved);
+  expect(newImages).toEqual([['bitnami/redis:7.0', ['redis:7.0']]]);
+});
+
 test('a drawn password is no change, and hides none on its line', () => {
   const masked = (hz: number, ...drawn: string[]) => {
     const [first, second] = drawn.map((one) => ({ args: [`--requirepass ${one} --hz ${hz}`] }));

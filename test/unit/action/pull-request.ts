@@ -10,6 +10,7 @@ import type { RunEvent } from '../../../src/model/event.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
+import type { NewImages } from '../../../src/source/upgrade/new-images.ts';
 import { reportOf } from './report.ts';
 import { openRunner } from './runner.ts';
 
@@ -65,7 +66,9 @@ export async function pullRequest(before: Files, changes: Files, options: Option
   runner.with({ plan: 'plan.yaml', base, ...options.inputs });
   const runs: Plan[] = [];
   const installs: Plan[] = [];
-  const run = async (one: Plan, kind: RunKind) => {
+  const newImages: [string, readonly string[]][] = [];
+  const run = async (one: Plan, kind: RunKind, _fresh?: unknown, brought?: NewImages) => {
+    newImages.push(...(brought ?? []));
     const ran = {
       report: reportOf(),
       failure: null,
@@ -99,6 +102,7 @@ export async function pullRequest(before: Files, changes: Files, options: Option
       outcome,
       runs,
       installs,
+      newImages,
       faults,
       log: runner.log(),
       outputs,

@@ -83,7 +83,8 @@ export async function openInstaller(
       throw chartError(command, release, error);
     },
     async start(command, { release }, wanted) {
-      const finished = provider.fitRequests ? wanted.map(provider.fitRequests) : wanted;
+      const fitted = provider.fitRequests ? wanted.map(provider.fitRequests) : wanted;
+      const finished = (await provider.replaceImages?.(fitted, signal)) ?? fitted;
       await releases.admit(release.name, finished, signal);
       const shown = `helm ${command} ${release.name}`;
       context.progress.status(shown);

@@ -3,9 +3,10 @@ import {
   isRateLimited,
   kubeletRetryMs,
   pullFailure,
+  pullRefusal,
   reportedFailureKind,
 } from '../../../expectations/start-timeouts.ts';
-import { parseImageName } from '../../../kube/image-name.ts';
+import { isWithdrawn, originalOf } from '../../../kube/original-image.ts';
 import { ImageGoneError, InfrastructureError, podSubjects } from '../../../model/errors.ts';
 import type { SetupFailure } from '../../../model/event/lifecycle.ts';
 import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
@@ -94,29 +95,38 @@ export function cannotPull(
 ): StartFailure | null {
   const failure = pullFailure(container, provider);
   if (failure === null) return null;
-  const isGone = !failure.transient || /no such host/.test(container.message ?? '');
+  const isGone = !failure.transient || pullRefusal(container.message) !== null;
   return {
     kind: 'infrastructure',
     text: `image ${container.image} cannot be pulled (${waitingText(container)})`,
     next: isRateLimited(container.message)
       ? '; the registry limits the rate of pulls: give the pod an imagePullSecret, or map the image to a mirror with --image. On kind, a login on this host is enough, unless the image has a digest or the pull policy Always'
-      : `; check its name, load it into the nodes, or map it to another with --image${providerTraits[provider].imitatesKubernetes ? '' : bitnamiAdvice(container, pod)}`,
+      : pullAdvice(container, provider, pod),
     lastsMs: failure.lastsMs,
     transientPull: failure.transient,
     ...(isGone && { goneImage: container.image }),
   };
 }
 
-/** Names a pair for each of Bitnami's images in the pod, because they would fail one by one. */
-function bitnamiAdvice(failed: ContainerState, pod: PodState | undefined): string {
-  const pairOf = ({ image }: ContainerState): string[] => {
-    const { name } = parseImageName(image);
-    const product = /^(?:registry-1\.docker\.io\/)?bitnami\/(.+)$/.exec(name)?.[1];
-    return product === undefined ? [] : [`--image ${name}=bitnamilegacy/${product}`];
-  };
-  if (pairOf(failed).length === 0) return '';
-  const pairs = [...new Set((pod?.containers ?? [failed]).flatMap(pairOf))].join(' ');
-  return `. Bitnami moved its version tags to bitnamilegacy, which gets no security updates, so a new node in production may fail to pull this image too. To test the same tags from there, add ${pairs}`;
+/** What to do about an image that the run has not replaced. */
+function pullAdvice({ image }: ContainerState, provider: ProviderName, pod?: PodState): string {
+  const general = '; check its name, load it into the nodes, or map it to another with --image';
+  const { runsImages, isUsersCluster } = providerTraits[provider];
+  if (!runsImages) return general;
+  const original = originalOf(image);
+  if (isWithdrawn(image) && original === null)
+    return '; Bitnami has withdrawn this tag, and kept no copy for Debian 10 and older, so a new node in production cannot pull it either. Move to a maintained image, or name your own copy with --image';
+  if (!isUsersCluster)
+    return `; check its name. If it needs a login, pull it on this machine and add --load-image ${image}; or map it to another with --image`;
+  if (original === null) return general;
+  // The pod's other images would fail one by one.
+  const pairs = [image, ...(pod?.containers ?? []).map((container) => container.image)]
+    .filter((name) => originalOf(name) !== null)
+    .map((name) => `--image ${name}=${originalOf(name)}`);
+  const why = isWithdrawn(image)
+    ? '. Bitnami moved its version tags to bitnamilegacy, which gets no security updates, so a new node in production may fail to pull this image too'
+    : '';
+  return `${general}${why}. To test the public original, add ${[...new Set(pairs)].join(' ')}`;
 }
 
 function containerFailure(container: ContainerState): StartFailure | null {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import type { ContainerRuntime } from '../../../../src/provider/kind/container-runtime.ts';
-import { startHostPulls } from '../../../../src/provider/kind/host-pulls.ts';
+import { startHostPulls, tryLoadFromHost } from '../../../../src/provider/kind/host-pulls.ts';
 import { cannotPull } from '../../../../src/run/setup/start/start-failure.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
 
@@ -44,6 +44,25 @@ esac`,
   expect(readFileSync(`${program}.calls`, 'utf8')).toBe(
     'pull new:1\nload image-archive\nload image-archive\n',
   );
+});
+
+test('a refused image comes from the host, if that has it or can pull it', async () => {
+  const dir = await folderOf({
+    mock: `#!/bin/sh
+case "$*" in
+  "image inspect refused:1" | "pull refused:1") exit 1 ;;
+  load*) echo "$1" >> "$0.calls" ;;
+esac`,
+  });
+  const program = join(dir, 'mock');
+  chmodSync(program, 0o755);
+  const runtime = { program } as ContainerRuntime;
+  const host = { runtime, kind: { path: program, version: 'v0.33.0' }, clusterName: 'rkc-test' };
+  const loads = ['local:1', 'refused:1', 'pinned@sha256:00'].map((image) =>
+    tryLoadFromHost(host, image, AbortSignal.timeout(20_000)),
+  );
+  expect(await Promise.all(loads)).toEqual([true, false, false]);
+  expect(readFileSync(`${program}.calls`, 'utf8')).toBe('load\n');
 });
 
 test.each([

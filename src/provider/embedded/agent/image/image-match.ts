@@ -1,3 +1,5 @@
+import { bitnamiProduct, publicRepository } from '../../../../kube/original-image.ts';
+
 type Family =
   | 'redis'
   | 'valkey'
@@ -70,19 +72,17 @@ export function imageName(reference: string): string {
 }
 
 /**
- * The public name of an image that was named in another way: one built for a processor
- * (`arm64v8/redis`), or a copy of Docker's own images in another registry
- * (`public.ecr.aws/docker/library/redis`). In a registry that we do not know, an image called
- * `redis` may be anything.
+ * The name in `publicNames` of an image that is named in another way: a mirror's copy, or a build
+ * for one processor (`arm64v8/redis`). Other owners' images count in any registry.
  */
 function publicName(reference: string): string {
-  return imageName(reference)
-    .replace(/^.*\/library\//, '')
-    .replace(/^(.*\/)?valkey-io\/valkey$/, 'valkey/valkey')
-    .replace(/^(.*\/)?bitnami(legacy|secure)?\//, 'bitnami/')
-    .replace(/^(quay|ghcr)\.io\/(?=oliver006\/)/, '')
-    .replace(/^(public\.ecr\.aws|mirror\.gcr\.io)\//, '')
-    .replace(/^(amd64|arm32v[567]|arm64v8|i386|ppc64le|riscv64|s390x)\//, '');
+  const product = bitnamiProduct(reference);
+  if (product !== null) return `bitnami/${product}`;
+  const ownerAndName = imageName(reference).split('/').slice(-2).join('/');
+  return (
+    publicRepository(reference) ??
+    ownerAndName.replace(/^(amd64|arm32v[567]|arm64v8|i386|ppc64le|riscv64|s390x)\//, '')
+  );
 }
 
 function versionOf(reference: string): string | null {

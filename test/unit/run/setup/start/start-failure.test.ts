@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { mappedImage } from '../../../../../src/kube/images.ts';
 import type { ContainerState, PodState } from '../../../../../src/model/kube/pod.ts';
+import type { ProviderName } from '../../../../../src/model/plan.ts';
 import {
   crashedSince,
   endedServer,
@@ -133,15 +135,31 @@ describe('a server that has ended since it was ready', () => {
   });
 });
 
-test('a Bitnami image that cannot be pulled gets a pair for each such image of its pod', () => {
-  const adviceFor = (...images: string[]) =>
-    startTrouble(
-      pod({
-        containers: images.map((image) => ({ ...server, image, reason: 'ImagePullBackOff' })),
-      }),
-    )?.next;
-  expect(adviceFor('docker.io/bitnami/redis:7.2', 'bitnami/redis-sentinel:7.2')).toContain(
-    '--image bitnami/redis=bitnamilegacy/redis --image bitnami/redis-sentinel=bitnamilegacy/redis-sentinel',
-  );
-  expect(adviceFor('redis:0', 'bitnami/redis-exporter:1')).not.toContain('Bitnami');
+describe('the advice for an image that cannot be pulled', () => {
+  const adviceFor = (provider: ProviderName, ...images: string[]) => {
+    const containers = images.map((image) => ({ ...server, image, reason: 'ImagePullBackOff' }));
+    return startTroubleOn(pod({ containers }), provider)?.next ?? '';
+  };
+
+  test("on the user's cluster maps each image of the pod to its original", () => {
+    const images = ['docker.io/bitnami/redis:7.2', 'a.invalid/library/busybox:1@sha256:00'];
+    const pairs = [...adviceFor('kubeconfig', ...images).matchAll(/--image (\S+)=(\S+)/g)].map(
+      ([, from = '', to = '']) => ({ from, to }),
+    );
+    expect(images.map((image) => mappedImage(pairs, image))).toEqual([
+      'bitnamilegacy/redis:7.2',
+      'busybox:1@sha256:00',
+    ]);
+    expect(adviceFor('kubeconfig', 'redis:0', 'bitnami/redis-exporter:1')).not.toMatch(/bitnami/i);
+  });
+
+  test('names no legacy copy of Debian 10', () => {
+    const advice = adviceFor('kubeconfig', 'bitnami/redis:6.0.9-debian-10-r0');
+    expect(advice).toContain('kept no copy');
+    expect(advice).not.toContain('bitnamilegacy');
+  });
+
+  test('on kind says how to bring a private image', () => {
+    expect(adviceFor('kind', 'a.invalid/redis:1')).toContain('--load-image a.invalid/redis:1');
+  });
 });

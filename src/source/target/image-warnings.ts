@@ -1,0 +1,54 @@
+import { isWithdrawn, originalsIn, publicRepository } from '../../kube/original-image.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { asList, asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Plan } from '../../model/plan.ts';
+import { isUsersCluster } from '../../model/provider-traits.ts';
+
+/** The images that a new cluster cannot pull, as far as the manifests show; one line for each kind. */
+export function imageWarnings(
+  { provider, setup }: Plan,
+  objects: readonly KubeObject[],
+): readonly string[] {
+  if (setup.existing) return [];
+  const originals = originalsIn(objects);
+  const containers = objects
+    .flatMap(containersIn)
+    .map(({ spec, pod }) => ({ image: String(spec.image), pod }))
+    .filter(({ image }) => !provider.loadImages.includes(image));
+  const withdrawn = [...new Set(containers.map(({ image }) => image))].filter(isWithdrawn);
+  const copied = withdrawn.filter((image) => originals.has(image));
+  const lost = withdrawn.filter((image) => !originals.has(image));
+  // The user's cluster may have the Secret, and so may one on which a step's command has run.
+  const mayLogIn = isUsersCluster(provider.name) || setup.steps?.some(({ command }) => command);
+  const secrets = objects.filter(isPullSecret).map(({ metadata }) => metadata.name);
+  const locked = containers
+    .filter(({ pod }) => {
+      const names = asList(pod.imagePullSecrets).map((secret) => String(asMap(secret).name));
+      return !mayLogIn && names.length > 0 && !names.some((name) => secrets.includes(name));
+    })
+    .map(({ image }) => image)
+    .filter((image) => !originals.has(image) && publicRepository(image) === null);
+  const line = (images: readonly string[], text: (names: string) => string): string[] =>
+    images.length === 0 ? [] : [text([...new Set(images)].join(', '))];
+  const instead = isUsersCluster(provider.name)
+    ? `if your cluster cannot pull them, add ${copied.map((image) => `--image ${image}=${originals.get(image)}`).join(' ')}`
+    : 'on kind, the run takes the copy in bitnamilegacy';
+  return [
+    ...line(copied, (names) => `Bitnami has withdrawn ${names}; ${instead}`),
+    ...line(
+      lost,
+      (names) =>
+        `Bitnami has withdrawn ${names}, and kept no copy for Debian 10 and older; name another image with --image`,
+    ),
+    ...line(
+      locked,
+      (names) =>
+        `no public original is known of ${names}, and the manifests lack the pull secret; if kind needs a login, pull each image on this machine and name it with --load-image`,
+    ),
+  ];
+}
+
+export function isPullSecret({ kind, type }: KubeObject): boolean {
+  return kind === 'Secret' && /^kubernetes\.io\/docker(cfg|configjson)$/.test(String(type));
+}
