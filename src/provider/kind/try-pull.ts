@@ -3,9 +3,10 @@ import { pullFailure, pullRefusal } from '../../expectations/start-timeouts.ts';
 import { applyObjects } from '../../kube/client/apply.ts';
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { deleteObject } from '../../kube/client/delete.ts';
+import { KubeApiError } from '../../kube/client/errors.ts';
 import { getObject, knownResource } from '../../kube/client/read.ts';
 import { podState } from '../../kube/pod-state.ts';
-import { DeadlineError } from '../../model/errors.ts';
+import { DeadlineError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { PullRefusal } from '../../model/report.ts';
 import { waitFor } from '../../platform/wait.ts';
@@ -50,7 +51,13 @@ export function nodePulls({ connection, node, runId }: Cluster): ImagePulls['ref
       ],
     };
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec };
-    await applyObjects(connection, namespace, [...secrets, pod], signal);
+    try {
+      await applyObjects(connection, namespace, [...secrets, pod], signal);
+    } catch (error) {
+      // A step may have installed an admission policy. The set-up's own pods then show the answer.
+      if (error instanceof UsageError || error instanceof KubeApiError) return null;
+      throw error;
+    }
     let uid = '';
     const wait = { what: `a pull of ${image}`, timeoutMs: answerTimeoutMs, everyMs: 100, signal };
     const refusal = await waitFor<PullRefusal | null>(wait, async () => {

@@ -17,7 +17,7 @@ import type { Setup } from '../../source/setup.ts';
 import { isPullSecret } from '../../source/target/image-warnings.ts';
 import { type NewImages, newImagesBetween } from '../../source/upgrade/new-images.ts';
 
-type Declared = Pick<Setup, 'objects' | 'upgrade'>;
+type Declared = Pick<Setup, 'objects'> & Partial<Setup>;
 type Replace = NonNullable<Provider['replaceImages']>;
 
 interface Replacing {
