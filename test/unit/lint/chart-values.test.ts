@@ -153,3 +153,10 @@ test.skipIf(!hasHelm)(
     expect(namesSwitch).toEqual([true, false]);
   },
 );
+
+test('a withdrawn image of Debian 10 is not corrected to a legacy copy, which does not exist', () => {
+  const objects = objectsWith({ container: { image: 'bitnami/redis:6.0.9-debian-10-r0' } });
+  const finding = lintObjects(objects, {}).findings.find(({ id }) => id === 'image-withdrawn');
+  expect(finding?.message).toContain('bitnamilegacy has no copy');
+  expect(JSON.stringify(finding)).not.toContain('bitnamilegacy/redis');
+});

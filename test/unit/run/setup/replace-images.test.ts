@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { pullRefusal } from '../../../../src/expectations/start-timeouts.ts';
+import { mappedImage } from '../../../../src/kube/images.ts';
 import { imagesOf } from '../../../../src/kube/pod-template.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { ProviderName } from '../../../../src/model/plan.ts';
@@ -137,4 +138,12 @@ test.each<[string, KubeObject[], string | null]>([
 ])('what plan and init say of %s', async (_, objects, text) => {
   const expected = text === null ? [] : [expect.stringContaining(text)];
   expect(imageWarnings(await planWith(), objects)).toEqual(expected);
+});
+
+test("on the user's cluster, the warning's flag maps a withdrawn tag to its copy", async () => {
+  const plan = await planWith();
+  const onCluster = { ...plan, provider: { ...plan.provider, name: 'kubeconfig' as const } };
+  const [warning = ''] = imageWarnings(onCluster, [workload(withdrawn)]);
+  const [, from = '', to = ''] = /--image (\S+)=(\S+)/.exec(warning) ?? [];
+  expect(mappedImage([{ from, to }], withdrawn)).toBe(legacy);
 });
