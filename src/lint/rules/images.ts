@@ -5,7 +5,7 @@ import { isWithdrawn, originalOf } from '../../kube/original-image.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { runAsImageUser } from '../../remedy/storage.ts';
-import { plainImage } from '../../source/server/images.ts';
+import { isPlainImage } from '../../source/server/images.ts';
 import { dataFolderOf, type Server } from '../../source/server/server.ts';
 import { tracedVariable } from '../../source/server/trace.ts';
 import { hasRelease } from '../../source/server/version.ts';
@@ -19,8 +19,7 @@ import { persists } from './storage.ts';
 function dropsRoot(server: Server): boolean {
   const { container, launch, start } = server;
   const { image, command, securityContext } = container.spec;
-  if (!plainImage.test(String(image)) || !hasRelease(server, [8, 0]) || launch === null)
-    return false;
+  if (!isPlainImage(String(image)) || !hasRelease(server, [8, 0]) || launch === null) return false;
   const isEntered =
     (asList(command).length === 0 && launch === start.steps[0]) ||
     start.text.includes('docker-entrypoint.sh');

@@ -2,7 +2,7 @@ import { below } from '../../kube/resolved/origin.ts';
 import { asList } from '../../model/json-value.ts';
 import { passSignalLines, scriptedStart, wrapperScript } from '../../remedy/script-forms.ts';
 import type { RewriteGoal, ScriptGoal, StartGoal } from '../../remedy/script-goal.ts';
-import { plainImage } from '../../source/server/images.ts';
+import { isPlainImage } from '../../source/server/images.ts';
 import { soleSedRewrite } from '../../source/server/mistakes.ts';
 import type { Server } from '../../source/server/server.ts';
 import { printedText } from '../../source/server/settings.ts';
@@ -64,7 +64,7 @@ function wrap(goal: StartGoal, server: Server): Edits {
   const start = startFacts(server);
   if (start?.form !== 'arguments' || start.command === null) return null;
   // Another image may have another entry point.
-  const knowsCommand = plainImage.test(String(spec.image)) || asList(spec.command).length > 0;
+  const knowsCommand = isPlainImage(String(spec.image)) || asList(spec.command).length > 0;
   if (!knowsCommand || !hasShell(server.container)) return null;
   const script = `${wrapperScript(goal, needsSaveFlags(server)).join('\n')}\n`;
   const own = start.command.map(

@@ -7,7 +7,7 @@ import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { textsIn } from '../select/object-facts.ts';
-import { plainImage } from '../server/images.ts';
+import { isPlainImage } from '../server/images.ts';
 import { serversOf } from '../server/server.ts';
 
 type VariableTest = (container: DeclaredContainer, name: string) => boolean;
@@ -27,7 +27,7 @@ export function variableTest(objects: readonly KubeObject[]): VariableTest {
   // The list is copied, because a list's pods stay resolved when its objects change.
   const transparent = serversOf([...objects])
     .filter(
-      ({ container, start }) => start.isComplete && plainImage.test(String(container.spec.image)),
+      ({ container, start }) => start.isComplete && isPlainImage(String(container.spec.image)),
     )
     .map(({ container }) => container.spec);
   return ({ spec }, name) =>

@@ -5,10 +5,10 @@ import type { Origin } from '../../kube/resolved/origin.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 
-/** Images whose entry point only starts the server, in /data. */
-export const plainImage: Pick<RegExp, 'test'> = {
-  test: (image) => /^(redis|valkey\/valkey)$/.test(publicRepository(image) ?? ''),
-};
+/** Whether the image's entry point only starts the server, in /data. */
+export function isPlainImage(image: string): boolean {
+  return /^(redis|valkey\/valkey)$/.test(publicRepository(image) ?? '');
+}
 
 /** These scripts only define functions. */
 export const bitnamiLibrary = /^\/opt\/bitnami\/scripts\/lib(os|log|validations|file)\.sh$/;
@@ -19,7 +19,7 @@ const systemFolder =
 /** The official images have the usual folders of Linux, and no configuration for the server. */
 export function imageLacks({ spec }: Container, path: string): boolean {
   return (
-    plainImage.test(String(spec.image)) &&
+    isPlainImage(String(spec.image)) &&
     // /var/run links to /run, so a mount may be under either name.
     !/^(\/var)?\/run\//.test(path) &&
     (!systemFolder.test(path) || /(redis|valkey|sentinel).*\.(conf|acl)$/.test(path))

@@ -4,7 +4,7 @@ import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { MountedFile } from '../../kube/resolved/files.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
-import { plainImage } from './images.ts';
+import { isPlainImage } from './images.ts';
 import {
   declaredPorts,
   hasSentinelPort,
@@ -83,7 +83,7 @@ export function recognise(starts: readonly Start[], servicePorts: readonly numbe
 /** What the image runs in place of a missing command, before the arguments. */
 export function entrypointOf({ spec }: Container, isPlain: boolean): readonly string[] {
   if (asList(spec.command).length > 0) return [];
-  if (!isPlain && !plainImage.test(String(spec.image))) return ['/entrypoint-of-the-image'];
+  if (!isPlain && !isPlainImage(String(spec.image))) return ['/entrypoint-of-the-image'];
   const [first] = asList(spec.args).map(String);
   return first === undefined || /^-|\.conf$/.test(first) ? ['redis-server'] : [];
 }

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { type Container, containersOf } from '../../kube/resolved/pod.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { plainImage } from './images.ts';
+import { isPlainImage } from './images.ts';
 import {
   launchesIn,
   type Recognised,
@@ -232,6 +232,6 @@ export function dataFolderOf(server: Server): string | null {
   if (folder.startsWith('/')) return posix.resolve(folder);
   if (server.start.steps.some(({ program }) => program === 'cd' || program === 'pushd'))
     return null;
-  const current = workingDir ?? (plainImage.test(String(image)) ? '/data' : null);
+  const current = workingDir ?? (isPlainImage(String(image)) ? '/data' : null);
   return current === null ? null : posix.resolve('/', String(current), folder);
 }

@@ -5,7 +5,7 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import type { PasswordFacts, StartFacts } from '../../model/server-facts.ts';
 import { meantDirective } from './directive-names.ts';
-import { plainImage } from './images.ts';
+import { isPlainImage } from './images.ts';
 import type { Server } from './server.ts';
 import { wordsOf } from './settings.ts';
 import type { Step } from './trace.ts';
@@ -42,13 +42,13 @@ const commandFields = [
 /** A hardened image has no shell. A command, a probe or a hook that needs one shows that it is there. */
 export function hasShell({ spec }: Container): boolean {
   const commands = JSON.stringify(commandFields.map((field) => spec[field]));
-  return plainImage.test(String(spec.image)) || /["/.](ba)?sh"/.test(commands);
+  return isPlainImage(String(spec.image)) || /["/.](ba)?sh"/.test(commands);
 }
 
 /** The official images are built on Debian, unless the tag says Alpine. A digest does not tell. */
 function isDebian(image: string): boolean {
   const { tag, digest } = parseImageName(image);
-  return plainImage.test(image) && (tag === null ? digest === null : !tag.includes('alpine'));
+  return isPlainImage(image) && (tag === null ? digest === null : !tag.includes('alpine'));
 }
 
 /**
