@@ -61,6 +61,7 @@ export const slowUnit: string[] = [
   'cli/suite-folder',
   'fuzz/parsers',
   'init/init',
+  'init/init-other-ways',
   'init/init-plan',
   'init/init-search',
   'kube/client/like-kubectl',

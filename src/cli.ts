@@ -65,12 +65,8 @@ async function main(argv: readonly string[]): Promise<number> {
       return planCommand(invocation, abort.signal);
     }
     case 'init': {
-      const { init } = await import('./init/init.ts');
-      const { initText } = await import('./init/init-text.ts');
-      const { checkPlan } = await import('./run/check-plan.ts');
-      const result = await init('.', { ...invocation, checkPlan }, abort.signal);
-      process.stdout.write(invocation.json ? printableJson(result) : printable(initText(result)));
-      return 0;
+      const { initCommand } = await import('./cli/init-command.ts');
+      return initCommand(invocation, abort.signal);
     }
     case 'completion': {
       const { completionScript } = await import('./cli/completion.ts');

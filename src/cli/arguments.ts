@@ -25,7 +25,7 @@ interface Output {
 }
 
 /** A parsed command line. */
-type Invocation =
+export type Invocation =
   | ({
       readonly command: 'run' | 'plan';
       readonly planPath: string | null;
@@ -76,6 +76,7 @@ type Invocation =
       readonly command: 'init';
       readonly flags: PlanSource;
       readonly action: string | null;
+      readonly snapshot: string | null;
       readonly all: boolean;
     } & Output)
   | { readonly command: 'completion'; readonly shell: Shell }
@@ -302,7 +303,8 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
     case 'init': {
       const action = flags.has('action') ? onceOf(flags, 'action', '') : null;
       const all = switchOf(flags, 'all');
-      return { command, flags: planSource(command, flags), action, all, ...output };
+      const snapshot = flags.has('snapshot') ? onceOf(flags, 'snapshot', '') : null;
+      return { command, flags: planSource(command, flags), action, snapshot, all, ...output };
     }
     case 'completion':
       return { command, shell: first as Shell };

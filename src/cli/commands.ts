@@ -130,6 +130,13 @@ const action: FlagSpec = {
   placeholder: 'REF',
   defaultText: "this release's tag",
 };
+const snapshot: FlagSpec = {
+  ...own(
+    'snapshot',
+    'write the plan from your own rendering or the export of a namespace (- for standard input), with no workflow',
+  ),
+  placeholder: 'PATH',
+};
 /** `--set` is left out, because its value may be a password, and the plan is committed. */
 const initSourceNames = [
   'manifests',
@@ -284,6 +291,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     operands: [],
     flags: [
       ...initSources,
+      snapshot,
       own('all', 'write a plan for each set-up in the repository, and one workflow for all plans'),
       action,
       json,

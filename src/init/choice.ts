@@ -1,7 +1,7 @@
 /** Which of the search's candidates get a plan. */
 
 import { objectName } from '../kube/manifest-source.ts';
-import { isReleaseFile } from '../model/release-file.ts';
+import { usesDefaults } from '../model/release-file.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import { shellWord } from '../report/replay.ts';
 import type { DeclaredSetup } from '../source/parts/declared-setups.ts';
@@ -124,10 +124,6 @@ function notesOn(
     ...(unused.length > 0 ? [`values files that the plan does not use: ${unused.join(', ')}`] : []),
     ...warnings,
   ];
-}
-
-function usesDefaults({ chart, values = [] }: PlanValues): boolean {
-  return chart !== undefined && !isReleaseFile(chart) && values.length === 0;
 }
 
 /** One choice for each rendered set-up; null if any set-up has no selector. */

@@ -1,4 +1,5 @@
 /** What `init` did, and its text. */
+import { otherWayLines } from './other-ways.ts';
 import type { CompletedPlan } from './plan/complete-plan.ts';
 
 export interface WrittenPlan extends Pick<CompletedPlan, 'status' | 'problem' | 'notes'> {
@@ -20,6 +21,8 @@ export interface InitResult {
   readonly unplanned: readonly string[];
   readonly written: readonly string[];
   readonly next: readonly string[];
+  /** The commands for a Redis that could not be rendered as production has it; empty without one. */
+  readonly otherWays: readonly string[];
 }
 
 export type LeftOut = Pick<InitResult, 'invalid' | 'skipped' | 'unplanned'>;
@@ -32,6 +35,7 @@ export function initText(result: InitResult): string {
     '',
     'Next:',
     ...result.next.map((step, index) => `  ${index + 1}. ${step}`),
+    ...otherWayLines(result.otherWays),
   ];
   return `${lines.join('\n')}\n`;
 }

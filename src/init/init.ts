@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { UsageError } from '../model/errors.ts';
-import { isReleaseFile } from '../model/release-file.ts';
+import { isReleaseFile, usesDefaults } from '../model/release-file.ts';
 import { toolRepository } from '../model/repository.ts';
 import { checkConsistency } from '../plan/consistency.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
@@ -21,20 +21,23 @@ import {
 import { withCheckedPaths } from './given-paths.ts';
 import { type InitResult, type LeftOut, skippedLines } from './init-text.ts';
 import { requireAbsent, writeNew } from './new-files.ts';
-import { type CheckPlan, type CompletedPlan, completePlan } from './plan/complete-plan.ts';
-import { namedPlanPath, planPath, planText } from './plan/plan-file.ts';
+import { otherWayLines, otherWays } from './other-ways.ts';
+import { type Advisers, type CompletedPlan, completePlan } from './plan/complete-plan.ts';
+import { namedPlanPath, planPath, planText, snapshotPath } from './plan/plan-file.ts';
 import { repositoryFiles, requireRepositoryRoot, submodulesOf } from './repository-files.ts';
 import { findCandidates, type InvalidFile, isBelow } from './search/candidates.ts';
+import { initSnapshot } from './snapshot/init-snapshot.ts';
 import { requiredCheck, type WorkflowPlan, workflowPath, workflowText } from './workflow-file.ts';
 
-export interface InitOptions {
+export interface InitOptions extends Advisers {
   /** The source as the flags name it; without one, the repository is searched. */
   readonly flags: PlanSource;
   /** What the workflow `uses`; null for this release. */
   readonly action: string | null;
   /** Whether several set-ups get a plan each, instead of being listed. */
   readonly all?: boolean;
-  readonly checkPlan: CheckPlan;
+  /** The path of a rendering or an export, which is then the whole source. */
+  readonly snapshot?: string | null;
 }
 
 interface Planned {
@@ -63,6 +66,14 @@ export async function init(
     );
   }
   requireRepositoryRoot(root);
+  if (typeof options.snapshot === 'string') {
+    if (options.all || options.action !== null) {
+      throw new UsageError(
+        '--snapshot writes one plan and no workflow; leave out --all and --action',
+      );
+    }
+    return initSnapshot(root, options.snapshot, options.flags.values, options, signal);
+  }
   for (const path of [planPath, workflowPath]) requireAbsent(root, path);
   const { planned, ...leftOut } = await withConfinedSchemas(() =>
     planRepository(root, options, signal),
@@ -104,28 +115,38 @@ export async function init(
     notes: [...new Set([...choice.notes, ...notes])],
   }));
   const advice = planned.flatMap(({ choice }) => choice.advice);
+  const isUnrendered =
+    leftOut.skipped.length + leftOut.invalid.length > 0 ||
+    planned.some(({ choice, plan }) => plan.lacksInput || usesDefaults(choice.source));
   return {
     found: plans.map(({ found }) => found).join('; '),
     plans,
     ...leftOut,
     written: Object.keys(texts),
     next: [...new Set(advice), ...nextSteps(files, options.action === null ? action : null)],
+    otherWays: isUnrendered ? otherWays : [],
   };
 }
 
 /** @throws UsageError without a set-up, and with the list where the user has to choose */
 async function planRepository(
   root: string,
-  { flags, all = false, checkPlan }: InitOptions,
+  { flags, all = false, ...advisers }: InitOptions,
   signal: AbortSignal,
 ): Promise<LeftOut & { readonly planned: readonly Planned[] }> {
   const tooLarge: InvalidFile[] = [];
   const files = await repositoryFiles(root, signal, (file, message) =>
     tooLarge.push({ file, message }),
   );
-  const search = await findCandidates(root, files, signal);
+  const sources = files.filter((file) => file !== snapshotPath);
+  const search = await findCandidates(root, sources, signal);
   const isSearched = (flags.values.manifests ?? flags.values.chart) === undefined;
   const named = isSearched ? ['.'] : withCheckedPaths(root, flags.values).paths;
+  if (!isSearched && named.some((path) => [snapshotPath, dirname(snapshotPath)].includes(path))) {
+    throw new UsageError(
+      `init: ${snapshotPath} is a snapshot, and a required check would never see it change`,
+    );
+  }
   const isNamed = ({ file }: { readonly file: string }) =>
     named.some((path) => file === path || isBelow(file, path));
   const invalid = [...search.invalid, ...tooLarge].filter(isNamed).map(({ message }) => message);
@@ -145,11 +166,20 @@ async function planRepository(
     ...found.flatMap(copyLines),
     ...found.filter(isSkipped).map(({ source }) => `${flagsOf(source)}  # an archive, by its path`),
   ];
-  const refusal = (lines: readonly string[]) =>
-    new UsageError([...lines, ...skippedLines({ invalid, skipped, unplanned })].join('\n'));
+  const refusal = (lines: readonly string[], isUnrendered: boolean) =>
+    new UsageError(
+      [
+        ...lines,
+        ...skippedLines({ invalid, skipped, unplanned }),
+        ...otherWayLines(isUnrendered || skipped.length + invalid.length > 0 ? otherWays : []),
+      ].join('\n'),
+    );
   const planned: Planned[] = [];
   const planEach = async (choices: readonly Choice[]): Promise<void> => {
-    if (choices.length > 1 && !all) throw refusal(listLines(choices));
+    if (choices.length > 1 && !all) {
+      const hasDefaults = choices.some(({ source }) => usesDefaults(source));
+      throw refusal(listLines(choices), hasDefaults);
+    }
     for (const choice of choices) {
       const obstacle = isSearched ? await obstacleOf(root, choice) : null;
       if (obstacle !== null) {
@@ -159,7 +189,7 @@ async function planRepository(
       const { values } = withCheckedPaths(root, { ...choice.beside, ...choice.source });
       checkConsistency({ ...values, onlyRedis: true }, flags.origins);
       const around = { operators: search.operators, commonValues: choice.commonValues };
-      const plan = await completePlan(root, values, around, checkPlan, signal);
+      const plan = await completePlan(root, values, around, advisers, signal);
       const parts = splitChoice(choice, plan.setups ?? []);
       if (plan.needsOtherSource) skipped.push(`${flagsOf(choice.source)}: ${plan.problem}`);
       else if (parts === null) planned.push({ choice, plan });
@@ -168,11 +198,14 @@ async function planRepository(
   };
   await planEach(found.filter((one) => !isSkipped(one)));
   if (planned.length > 0) return { planned, invalid, skipped, unplanned };
-  throw refusal([
-    skipped.length > 0
-      ? 'init: found no Redis or Valkey server that can be tested; if there is one, name it with --manifests PATH or --chart CHART'
-      : 'init: found no manifests, kustomization, chart or release with Redis here; name yours with --manifests PATH or --chart CHART',
-  ]);
+  throw refusal(
+    [
+      skipped.length > 0
+        ? 'init: found no Redis or Valkey server that can be tested; if there is one, name it with --manifests PATH or --chart CHART'
+        : 'init: found no manifests, kustomization, chart or release with Redis here; name yours with --manifests PATH or --chart CHART',
+    ],
+    true,
+  );
 }
 
 function needsHelmfile(root: string, { chart = '' }: PlanValues): boolean {

@@ -11,3 +11,11 @@ export function allowingHelmfile(plan: Plan): Plan {
   const charts = [setup.chart, faults.toChart, ...(setup.steps ?? []).map(({ chart }) => chart)];
   return charts.some(isReleaseFile) ? { ...plan, setup: { ...setup, runHelmfile: true } } : plan;
 }
+
+/** Whether a chart gets no values file, so that its defaults may stand in for production's values. */
+export function usesDefaults(source: {
+  readonly chart?: string | null;
+  readonly values?: readonly string[];
+}): boolean {
+  return Boolean(source.chart) && !isReleaseFile(source.chart) && !source.values?.length;
+}

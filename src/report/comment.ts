@@ -8,7 +8,12 @@ import { escapedCell as cell, commentBytes, folded, joinBlocks, withinLimit } fr
 import { causeMarkdown, detailsMarkdown, summaryHeading } from './summary-markdown.ts';
 import { withDiagnostics } from './text/diagnostics-text.ts';
 import { patchOutlook, patchTitle, withFixes } from './text/fix-text.ts';
-import { beyondTheRun, hasChosenPath, loadPathLines } from './text/projection-text.ts';
+import {
+  beyondTheRun,
+  chartDefaults,
+  hasChosenPath,
+  loadPathLines,
+} from './text/projection-text.ts';
 import { shortPlaces } from './text/warning-text.ts';
 import { markedTitle, verdictMarks } from './verdict-marks.ts';
 
@@ -116,6 +121,7 @@ function caveats(
   reports: readonly Report[],
 ): readonly string[] {
   const sections = reports.flatMap((report) => [
+    chartDefaults(report),
     { title: 'Left behind', lines: report.leftovers ?? [] },
     // A failure has this section already, with advice.
     {

@@ -16,7 +16,12 @@ import { shortCauseLines } from './text/cause-lines.ts';
 import { environmentText } from './text/environment-text.ts';
 import { patchOutlook, patchTitle } from './text/fix-text.ts';
 import { plural } from './text/plural.ts';
-import { beyondTheRun, hasChosenPath, loadPathLines } from './text/projection-text.ts';
+import {
+  beyondTheRun,
+  chartDefaults,
+  hasChosenPath,
+  loadPathLines,
+} from './text/projection-text.ts';
 import { failoverLines } from './text/statistics-lines.ts';
 import { stopModeLines } from './text/stop-mode-lines.ts';
 import {
@@ -114,6 +119,7 @@ export function caveats(report: Report): readonly string[] {
   const versions = standInsOf(environment).join('; ');
   const advice = verdict === 'fail' ? '; confirm the failure with --provider kind' : '';
   return [
+    ...chartDefaults(report).lines,
     ...(versions === '' ? [] : [`${versions}${advice}`]),
     ...(hasChosenPath(report) ? loadPathLines(report) : []),
     // Given the verdict, `beyondTheRun` would name the versions again, at length.

@@ -28,7 +28,7 @@ import { diagnosticsMarkdown, withDiagnostics } from './text/diagnostics-text.ts
 import { environmentText } from './text/environment-text.ts';
 import { faultName, modeName, outcomeName, shownPrediction } from './text/fault-text.ts';
 import { fixMarkdown, patchMarkdown, withFixes } from './text/fix-text.ts';
-import { noteSections } from './text/projection-text.ts';
+import { chartDefaults, noteSections } from './text/projection-text.ts';
 import { detailLines, detailsTitle, failoverLines } from './text/statistics-lines.ts';
 import { stopModeLines } from './text/stop-mode-lines.ts';
 import { timeText } from './text/time-text.ts';
@@ -55,6 +55,7 @@ export function summaryMarkdown(
 ): string {
   const parts = [
     summaryHeading(report),
+    ...chartDefaults(report).lines.map((line) => `> ${cell(line)}`),
     answersMarkdown(answers(report, lastTime)),
     detailsMarkdown(report, [...faultCharts(report), rates === null ? '' : rateChart(rates)]),
   ];

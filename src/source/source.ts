@@ -21,6 +21,7 @@ import { crlfWarnings } from './render/crlf-scripts.ts';
 import type { ProgramSearch } from './render/kustomize-program.ts';
 import { loadManifests, readManifests } from './render/manifests.ts';
 import { keptBeside, type Surroundings, selectForPlan } from './select/plan-selection.ts';
+import { snapshotRemarks } from './snapshot-remarks.ts';
 import { withFluxForce } from './upgrade/refused-updates.ts';
 import { renderedAsUpgrade } from './upgrade/render-upgrade.ts';
 
@@ -151,7 +152,7 @@ async function usersObjects(
   return {
     ...selection,
     objects,
-    remarks: [...remarks, ...crlfWarnings(objects)],
+    remarks: [...remarks, ...crlfWarnings(objects), ...snapshotRemarks(objects)],
     ...(chart && { chart: { ...chart, beside: { ...files, paths } } }),
   };
 }

@@ -13,13 +13,14 @@ import type { PlanValues } from '../../plan/plan-values.ts';
 import { pathKind } from '../../platform/files.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
-import { cacheReason, lossWarning } from '../../source/parts/data-loss.ts';
+import { cacheReason, lossWarning, singleServer } from '../../source/parts/data-loss.ts';
 import { type DeclaredSetup, separateSetups } from '../../source/parts/declared-setups.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { renderChart } from '../../source/render/chart.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { selectionRemarks } from '../../source/select/plan-selection.ts';
+import { hasDataVolume } from '../../source/server/persistence.ts';
 import { objectsOf, type Source } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
 import { isOperatorResource } from '../search/signs.ts';
@@ -42,6 +43,8 @@ export interface CompletedPlan {
   readonly problem: string | null;
   /** What was chosen and left out, and warnings; one line each. */
   readonly notes: readonly string[];
+  /** Whether it could not be rendered, or only without something that production applies. */
+  readonly lacksInput?: boolean;
   /** Whether the source itself cannot run, so that there is nothing to supply. */
   readonly needsOtherSource?: boolean;
   /** Whether the embedded provider is known not to run it. */
@@ -53,10 +56,17 @@ export interface CompletedPlan {
 }
 
 /** Says what `plan` would: it throws a UsageError for what a run refuses. */
-export type CheckPlan = (
+type CheckPlan = (
   plan: Plan,
   signal: AbortSignal,
 ) => Promise<{ readonly warnings: readonly string[]; readonly needsKind: string | null }>;
+
+/** Who is asked about a plan. */
+export interface Advisers {
+  readonly checkPlan: CheckPlan;
+  /** Asks the user for yes or no, and gives null without an answer. Left out without a terminal. */
+  readonly ask?: ((question: string) => Promise<boolean | null>) | undefined;
+}
 
 /** What the repository has besides the source. */
 interface Around {
@@ -72,7 +82,7 @@ export async function completePlan(
   root: string,
   source: PlanValues,
   { operators, commonValues }: Around,
-  checkPlan: CheckPlan,
+  { checkPlan, ask }: Advisers,
   signal: AbortSignal,
 ): Promise<CompletedPlan> {
   let draft: Draft = {
@@ -111,7 +121,7 @@ export async function completePlan(
       const render = renderer(await planOf(draft.values), signal);
       const { keys, problem } = await findPlaceholders(located(root, source), rendered, render);
       draft = withPlaceholders(draft, keys);
-      if (problem !== null) return { ...draft, status: 'refused', problem };
+      if (problem !== null) return { ...draft, status: 'refused', problem, lacksInput: true };
       rendered = await read();
     }
     if (rendered instanceof UsageError) throw rendered;
@@ -135,8 +145,7 @@ export async function completePlan(
       const doubt = `warning: these values keep no data, but with ${commonValues.join(', ')} this is no evident cache. If production uses that too, put it first in the plan's setup.values; otherwise set assert.loss to any`;
       draft = (await staysCache()) ? withLoss(draft, reason) : withNotes(draft, [doubt]);
     }
-    const loss = lossWarning(objects, redis);
-    if (loss !== null) draft = withNotes(draft, [`warning: ${loss}`]);
+    draft = await withLoneServer(draft, objects, redis, ask);
     const plan = await planOf(draft.values);
     const checked = await checkPlan(plan, signal).catch(usageError);
     if (checked instanceof UsageError) {
@@ -162,16 +171,17 @@ export async function completePlan(
       ]),
       status: 'accepted',
       problem: null,
+      lacksInput: notAppliedWarnings(rendered.remarks).length > 0,
       needsKind,
       clients,
     };
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof UsageError || error instanceof InfrastructureError)) throw error;
-    const problem = error.message;
-    if (error instanceof InfrastructureError) return { ...draft, status: 'unchecked', problem };
+    const open = { ...draft, problem: error.message, lacksInput: true };
+    if (error instanceof InfrastructureError) return { ...open, status: 'unchecked' };
     const needsOtherSource = error.kind === 'no-server-pods' || error.kind === 'several-namespaces';
-    return { ...draft, status: 'refused', problem, needsOtherSource };
+    return { ...open, status: 'refused', needsOtherSource };
   }
 }
 
@@ -263,6 +273,31 @@ function withLoss(draft: Draft, reason: string): Draft {
     { loss: 'any' },
     { loss: `This is ${cache}, so lost data is no failure. Remove this if its data matters.` },
     `loss: any, because this is ${cache}`,
+  );
+}
+
+/** Only the owner knows whether a lone server without a claim is a cache. */
+async function withLoneServer(
+  draft: Draft,
+  objects: readonly KubeObject[],
+  redis: readonly KubeObject[],
+  ask: Advisers['ask'],
+): Promise<Draft> {
+  const warning = lossWarning(objects, redis);
+  const server = singleServer(objects, redis);
+  if (warning === null || server === null) return draft;
+  const warned = withNotes(draft, [`warning: ${warning}`]);
+  if (ask === undefined || hasDataVolume(server)) return warned;
+  const isDisposable = await ask(
+    `${objectName(server.workload)} has no replica and no claim, so its data goes with its pod. Is that data disposable, as in a cache?`,
+  );
+  if (isDisposable === null) return warned;
+  if (isDisposable) return withLoss(draft, 'you said that its data is disposable');
+  return withSetting(
+    warned,
+    { loss: 'window' },
+    { loss: 'You said that the data is not disposable, so losing it is a failure.' },
+    'loss: window, because you said that its data is not disposable',
   );
 }
 

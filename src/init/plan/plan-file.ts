@@ -15,6 +15,10 @@ export function namedPlanPath(name: string): string {
   return `${plansFolder}/${name}.yaml`;
 }
 
+/** Apart from the other plans, so that a snapshot can follow an `init` that was not enough. */
+export const snapshotPlanPath = namedPlanPath('snapshot');
+export const snapshotPath = `${plansFolder}/snapshot/manifests.yaml`;
+
 /** For a command that names no set-up: the plans that `init` wrote in `root`; null without any. */
 export function unusedPlansNote(root: string, command: string, flags: PlanValues): string | null {
   const { manifests, chart, topology, existing, assertOnly } = flags;

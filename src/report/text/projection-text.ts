@@ -1,4 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
+import { usesDefaults } from '../../model/release-file.ts';
 import { notTestedPrefix, type Report, standInCaveat } from '../../model/report.ts';
 import { formatBytes } from '../../model/size.ts';
 import { notJudgedLines } from './not-judged-text.ts';
@@ -11,9 +12,10 @@ export interface NoteSection {
   readonly limitsFigures?: boolean;
 }
 
-/** The notes of a whole report. The short result has only the gist of the first two. */
+/** The notes of a whole report. The short result has only the gist of the first three. */
 export function noteSections(report: Report): readonly NoteSection[] {
   return [
+    { ...chartDefaults(report), limitsFigures: true },
     { title: 'Not judged', lines: notJudgedLines(report), limitsFigures: true },
     {
       title: 'Path of the load',
@@ -22,6 +24,13 @@ export function noteSections(report: Report): readonly NoteSection[] {
     },
     ...beyondTheRun(report),
   ].filter(({ lines }) => lines.length > 0);
+}
+
+/** A verdict on a chart's defaults may be about another set-up than production's. */
+export function chartDefaults({ plan: { setup } }: Report): NoteSection {
+  const hasSingleValues = [setup.set, setup.setString, setup.setFile].some((list) => list?.length);
+  const line = `This run tested the chart's default values${hasSingleValues ? ', apart from those that it set' : ''}. If production has others, give them with --values FILE`;
+  return { title: 'Default values', lines: usesDefaults(setup) ? [line] : [] };
 }
 
 /** Which Service the built-in app used, and why. */

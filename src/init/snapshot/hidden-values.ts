@@ -1,0 +1,90 @@
+/** Replaces the values that a report would hide because they are not shown to be harmless. Pure. */
+
+import { objectName } from '../../kube/manifest-source.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { redactionMark } from '../../model/text/hidden-values.ts';
+import { redactByPattern } from '../../model/text/secret-patterns.ts';
+import { hideRequestSecrets } from '../../redact/command-secrets.ts';
+import { type HiddenPlace, judgeValues } from '../../redact/hidden-places.ts';
+import { hidingLiterals } from '../../redact/literals.ts';
+import { loggedValues } from '../../redact/logged-values.ts';
+import { hideSecretForms } from '../../redact/secret-lines.ts';
+import { isSecretName, type Known } from '../../redact/shown-values.ts';
+import { hasToken, passwordToken } from './passwords.ts';
+import { inPlaceOfHidden, mapTexts } from './texts.ts';
+
+const standIn = 'stand-in';
+
+interface Replaced {
+  /** In the order of the given objects. */
+  readonly objects: readonly KubeObject[];
+  /** Those of the report's hidden places that have a stand-in now. */
+  readonly places: readonly HiddenPlace[];
+}
+
+export function withoutHiddenValues(objects: readonly KubeObject[]): Replaced {
+  const judged = judgeValues(objects);
+  const ofRedis = new Set(judged.redisTexts.flatMap((text) => text.split(/[\s"'=]+/)));
+  const places = judged.places
+    .map((place) => ({ ...place, shown: standInFor(place, ofRedis, judged.known) }))
+    .filter(({ value, shown }) => shown !== value);
+  const byPlace = new Map(places.map((place) => [idOf(place), place.shown]));
+  const hideCopies = hidingLiterals(loggedValues(objects).filter((value) => !hasToken(value)));
+  // No program reads a comment, which may still have an earlier password.
+  const hide = (text: string): string =>
+    hideCopies(text).replaceAll(/^[ \t]*#.*$/gm, (comment) =>
+      hideRequestSecrets(redactByPattern(comment)),
+    );
+  return {
+    places,
+    objects: objects.map((object) =>
+      mapTexts(object, (text, { path, isContent }) => {
+        const shown = byPlace.get(idOf({ object, path }));
+        if (shown !== undefined) return shown;
+        if (!isContent) return text;
+        return withoutRandomRuns(
+          inPlaceOfHidden(text, hide, () => standIn),
+          judged.known,
+        );
+      }),
+    ),
+  };
+}
+
+function idOf({ object, path }: Pick<HiddenPlace, 'object' | 'path'>): string {
+  return JSON.stringify([objectName(object), object.metadata.namespace, path]);
+}
+
+/** @param ofRedis the words of Redis's own settings, such as an ACL user, which the file has anyway */
+function standInFor(
+  { name, value, shown, path }: HiddenPlace,
+  ofRedis: ReadonlySet<string>,
+  known: Known,
+): string {
+  const isPublic = (word: string): boolean => ofRedis.has(word) && known.isName(word);
+  if (path[0] === 'binaryData') return Buffer.from(standIn).toString('base64');
+  if (isPublic(value) && !isSecretName(name)) return value;
+  const logins = [...value.matchAll(/(?<=:\/\/)([^\s/?:]*):([^\s/?]*)@/g)];
+  const [, user = '', password = ''] = logins.length === 1 ? (logins[0] ?? []) : [];
+  const keepsLogin =
+    password !== '' &&
+    password.replaceAll(passwordToken, '') === '' &&
+    (user === '' || user === 'default' || isPublic(user));
+  return shown
+    .replace(`${redactionMark}@`, (login) => (keepsLogin ? `${user}:${password}@` : login))
+    .split('\n')
+    .map((line) => (line === redactionMark && shown !== line ? `# ${standIn}` : line))
+    .join('\n')
+    .replaceAll(redactionMark, path.at(-1) === 'path' && shown === redactionMark ? '/' : standIn);
+}
+
+/** Redis's own scripts stay readable, but a report hides a line with the form of a key or a webhook. */
+function withoutRandomRuns(text: string, known: Known): string {
+  return text.replaceAll(/^.+$/gm, (line) => {
+    if (hideSecretForms(`: ${line}`) === `: ${line}`) return line;
+    return known
+      .otherRuns(line.replaceAll(passwordToken, ''))
+      .reduce((rest, run) => rest.replaceAll(run, standIn), line)
+      .replaceAll(/(?<=\bhttps?:\/\/)[\w.~%-]+@/g, `${standIn}@`);
+  });
+}

@@ -1,0 +1,133 @@
+/**
+ * Replaces the secrets that manifests spell out. Equal ones stay equal, so that the set-up still
+ * runs, and different ones stay different, so that a wrong password still fails. Pure.
+ */
+
+import { createHash } from 'node:crypto';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { redactionMark } from '../../model/text/hidden-values.ts';
+import { escaped, valuesByPattern } from '../../model/text/secret-patterns.ts';
+import { encodingsOf, escapesPattern } from '../../redact/secret-encodings.ts';
+import { secretsOf } from '../../redact/secrets.ts';
+import { redactWeak } from '../../redact/weak-passwords.ts';
+import { vocabularyOf } from '../../redact/words.ts';
+import { spelledPasswords } from '../../source/server/passwords.ts';
+import { inPlaceOfHidden, mapTexts, type TextPlace, textsOf } from './texts.ts';
+
+/** Until the end, a secret has the form of a variable, which nothing takes for a secret again. */
+export const passwordToken = /\$\(SNAPSHOT_(VALUE|DIGEST)_(\d+)\)/g;
+export const madeUpPassword = /made-up-password-\d+/g;
+
+const aclDigest = /(?<=(?:^|[\s"'])#)[\da-f]{64}\b/g;
+/** The new name of a command is as good as a password. */
+const renamedCommand = /\brename-command["']?\s+\S+\s+\\?["']?(\w[\w-]*)/gi;
+/** A longer value is a file, whose pattern V8 may refuse. */
+const maxPatternLength = 2000;
+const { isWords } = vocabularyOf([]);
+
+type Replace = (text: string, place: TextPlace) => string;
+
+/** @param secrets the Secrets of the input, whose values other objects may repeat */
+export function withPasswordTokens(
+  objects: readonly KubeObject[],
+  secrets: readonly KubeObject[],
+): readonly KubeObject[] {
+  const numbers = new Map<string, number>();
+  const tokenOf = (digest: string, form: 'VALUE' | 'DIGEST'): string => {
+    if (!numbers.has(digest)) numbers.set(digest, numbers.size + 1);
+    return `$(SNAPSHOT_${form}_${numbers.get(digest)})`;
+  };
+  const replaced = (given: readonly KubeObject[], values: readonly string[]) => {
+    const replacers = replacersOf(given, values, (value) => tokenOf(sha256(value), 'VALUE'));
+    return given.map((object) =>
+      mapTexts(object, (text, place) =>
+        replacers.reduce((rest, replace) => replace(rest, place), text),
+      ),
+    );
+  };
+  // The patterns come second, because they may find only a part of a password, or an encoding.
+  const spelled = spelledPasswords(objects).map(({ value }) => value);
+  const first = replaced(objects, spelled).map((object) =>
+    mapTexts(object, (text) => text.replaceAll(aclDigest, (digest) => tokenOf(digest, 'DIGEST'))),
+  );
+  const { anywhere, asWords } = secretsOf([...first, ...secrets], []);
+  const byPlace = textsOf(first).flatMap(({ text, lead, isContent }) =>
+    isContent
+      ? [...`${lead}${text}`.matchAll(renamedCommand)].map(([, name = '']) => name)
+      : valuesByPattern(`${lead}${text}`),
+  );
+  return replaced(first, [...anywhere, ...asWords, ...byPlace]);
+}
+
+export function withMadeUpPasswords(object: KubeObject): KubeObject {
+  return mapTexts(object, (text) =>
+    text.replaceAll(passwordToken, (_, form: string, number: string) =>
+      form === 'DIGEST' ? sha256(`made-up-password-${number}`) : `made-up-password-${number}`,
+    ),
+  );
+}
+
+export function hasToken(text: string): boolean {
+  return /SNAPSHOT_(VALUE|DIGEST)_/.test(text);
+}
+
+function sha256(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
+}
+
+/** The longest first, because one value may be a part of another. */
+function replacersOf(
+  objects: readonly KubeObject[],
+  values: readonly string[],
+  tokenOf: (value: string) => string,
+): readonly Replace[] {
+  const names = textsOf(objects).filter(
+    ({ isContent, lead, text }) => !isContent && valuesByPattern(lead + text).length === 0,
+  );
+  const spelled = spelledPasswords(objects);
+  const isPath = (value: string): boolean => /^\/[\w./-]*$/.test(value) && isWords(value);
+  return [...new Set(values)]
+    .filter((value) => value.trim() !== '' && !isPath(value) && !hasToken(value))
+    .sort((a, b) => b.length - a.length)
+    .map((value): Replace => {
+      if (value.length > maxPatternLength)
+        return (text) => text.replaceAll(value, () => tokenOf(value));
+      const { anywhere } = secretsOf([], [value]);
+      // Replaced everywhere, a password such as `redis` or `bitnami` would break scripts and images.
+      const isAlsoName = isWords(value) && names.some(({ text }) => text.includes(value));
+      if (anywhere.includes(value.trim()) && !isAlsoName) return everywhere(value, tokenOf);
+      const after = spelled.flatMap((found) => (found.value === value ? found.after : []));
+      return byPosition(value, after, tokenOf);
+    });
+}
+
+function everywhere(value: string, tokenOf: (value: string) => string): Replace {
+  const forms = [
+    escapesPattern(value),
+    ...[value.replaceAll('$', '$$$$'), ...encodingsOf(value)].map(escaped),
+  ].join('|');
+  const pattern = new RegExp(isWords(value) ? `(?<![a-z])(?:${forms})(?![a-z])` : forms, 'g');
+  return (text) => text.replaceAll(pattern, () => tokenOf(value));
+}
+
+function byPosition(
+  value: string,
+  after: readonly string[],
+  tokenOf: (value: string) => string,
+): Replace {
+  const hideAfterName = redactWeak([{ value, after }]);
+  const word = escaped(value);
+  const inUrlOrRule = new RegExp(
+    String.raw`(?<=://[^\s:/@]*:)${word}(?=@)|(?<=(?:^|[\s"'])>)${word}(?=$|[\s"'])`,
+    'g',
+  );
+  const replaced = (text: string): string =>
+    inPlaceOfHidden(text, hideAfterName, () => tokenOf(value)).replaceAll(inUrlOrRule, () =>
+      tokenOf(value),
+    );
+  return (text, { lead, isContent }) => {
+    if (!isContent || !text.includes(value)) return text;
+    const isWhole = text.trim() === value && hideAfterName(lead + value).endsWith(redactionMark);
+    return isWhole ? text.replace(value, () => tokenOf(value)) : replaced(text);
+  };
+}

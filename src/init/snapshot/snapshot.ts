@@ -1,0 +1,169 @@
+/** From a rendering or the export of a namespace to objects that are fit to commit. Pure. */
+
+import { objectName } from '../../kube/manifest-source.ts';
+import { UsageError } from '../../model/errors.ts';
+import { asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { YamlPath } from '../../model/yaml/document.ts';
+import { separateSetups } from '../../source/parts/declared-setups.ts';
+import { serverWorkloads } from '../../source/parts/workloads.ts';
+import type { Client } from '../../source/routes/route.ts';
+import { textsIn } from '../../source/select/object-facts.ts';
+import { hasWord } from '../../source/select/pod-texts.ts';
+import { selectRedis } from '../../source/select/select-redis.ts';
+import { spelledPasswords } from '../../source/server/passwords.ts';
+import { refuseUnsupported } from '../../source/server/unsupported.ts';
+import { secretUses } from '../../source/stand-ins/secret-uses.ts';
+import { routeObjects, routesKey, routingBeside } from './clients.ts';
+import { declaredObjects, isOwned } from './declared-objects.ts';
+import { withoutHiddenValues } from './hidden-values.ts';
+import { madeUpPassword, withMadeUpPasswords, withPasswordTokens } from './passwords.ts';
+import { runnableObjects } from './runnable.ts';
+import { textsOf } from './texts.ts';
+
+export interface Snapshot {
+  readonly objects: readonly KubeObject[];
+  /** The servers' workloads, in words. */
+  readonly description: string;
+  /** Where the objects differ from production's, without any value; one line each. */
+  readonly standIns: readonly string[];
+  /** What the user has to check. */
+  readonly notes: readonly string[];
+}
+
+/** @throws UsageError for input without a server */
+export function snapshotOf(input: readonly KubeObject[], selector: string | null): Snapshot {
+  // A run evicts pods for some faults, and then needs all pods that a budget counts.
+  const select = (objects: readonly KubeObject[]) =>
+    selectRedis(objects, { selector, evicts: true });
+  const whole = select(declaredObjects(input));
+  if (whole.kept.length === 0) throw noServer(input, selector);
+  const runnable = runnableObjects(whole.kept);
+  const { kept, leftOut } = select([...runnable.objects, ...whole.leftOut]);
+  const routing = routingBeside(kept, leftOut, selector);
+  const ofRoutes = routeObjects(routing, routing.clients);
+  const given = [...kept, ...leftOut.filter((object) => ofRoutes.has(object))];
+  const secrets = input.filter(({ kind }) => kind === 'Secret');
+  const tokenized = withPasswordTokens(given, secrets);
+  const replaced = withoutHiddenValues(tokenized).objects.map(withMadeUpPasswords);
+  // Each of these lists has the deployed objects first.
+  const routingOf = (all: readonly KubeObject[]) =>
+    routingBeside(all.slice(0, kept.length), all.slice(kept.length), selector);
+
+  // A stand-in for a part of a route would make a working client fail.
+  const real = new Set(routingOf(tokenized.map(withMadeUpPasswords)).clients.map(routesKey));
+  const after = routingOf(replaced);
+  const clients = after.clients.filter((client) => real.has(routesKey(client)));
+  const ofClients = routeObjects(after, clients);
+  const lost = routing.clients.filter(
+    ({ name, workload }) => !kept.includes(workload) && !clients.some((own) => own.name === name),
+  );
+
+  const entries = replaced.flatMap((object, index) =>
+    index < kept.length || ofClients.has(object)
+      ? { object, standIns: changeLines(given[index] ?? object, object) }
+      : [],
+  );
+  const objects = entries.map(({ object }) => object);
+  const { redis, sentinels } = serverWorkloads(objects, selector);
+  const servers = [...redis, ...sentinels];
+  const made = sharedSecrets(objects, servers, clients);
+  return {
+    objects: [...made, ...objects],
+    description: (servers.length > 0 ? servers : kept.slice(0, 1)).map(objectName).join(', '),
+    standIns: [
+      ...made.map((secret) => `${objectName(secret)} has the same made-up password`),
+      ...runnable.standIns,
+      ...entries.flatMap(({ standIns }) => standIns),
+      ...lost.map(
+        ({ name }) => `the client ${name} is left out, because its route may hold a secret`,
+      ),
+    ],
+    notes: [...clusterNotes(objects, redis), ...addressNotes(input, objects)],
+  };
+}
+
+function noServer(input: readonly KubeObject[], selector: string | null): UsageError {
+  refuseUnsupported(input);
+  const owned = serverWorkloads(input, selector).redis.find(isOwned);
+  const [owner] = owned?.metadata.ownerReferences ?? [];
+  if (owned && owner) {
+    return new UsageError(
+      `--snapshot: ${objectName(owned)} belongs to ${owner.kind} ${owner.name}, which the input lacks; add that kind to the export`,
+    );
+  }
+  return new UsageError(
+    `--snapshot: the input has no Redis or Valkey server${selector === null ? '; check the namespace, or name the pods with --selector LABELS' : ` with the labels ${selector}`}`,
+  );
+}
+
+/** Names the places whose text differs. */
+function changeLines(before: KubeObject, after: KubeObject): readonly string[] {
+  const old = textsOf([before]);
+  const places = textsOf([after])
+    .filter(({ text }, index) => text !== old[index]?.text)
+    .map(({ path }) => placeName(after, path));
+  return places.length === 0 ? [] : [`${objectName(after)}: ${[...new Set(places)].join(', ')}`];
+}
+
+/** `redis.args` or `redis.env.TOKEN` for a container, and `data.redis.conf` for a key. */
+function placeName(object: KubeObject, path: YamlPath): string {
+  let node: unknown = object;
+  const steps = path.flatMap((step) => {
+    node = Array.isArray(node) ? node[Number(step)] : asMap(node)[step];
+    const { name } = asMap(node);
+    if (typeof step === 'string') return step;
+    return typeof name === 'string' ? name : [];
+  });
+  const start = steps.findLastIndex((step) => /^(initC|c)ontainers$|^metadata$/.test(step));
+  return steps.slice(start + 1, steps.at(-1) === 'value' ? -1 : undefined).join('.');
+}
+
+/**
+ * A run gives a missing Secret a random password. Where the manifests also spell out one password,
+ * as for `masterauth` or in a client's URL, production's Secret presumably has the same.
+ */
+function sharedSecrets(
+  objects: readonly KubeObject[],
+  servers: readonly KubeObject[],
+  clients: readonly Client[],
+): readonly KubeObject[] {
+  const spelled = [
+    ...spelledPasswords(objects, servers).map(({ value }) => value),
+    ...clients.flatMap(({ routes }) => routes).map(({ login }) => login.password?.value),
+  ];
+  const [password, another] = new Set(spelled.join(' ').match(madeUpPassword));
+  if (password === undefined || another !== undefined) return [];
+  const uses = objects.flatMap((object) => secretUses(objects, object));
+  return [...Map.groupBy(uses, ({ name }) => name)].flatMap(([name, itsUses]) => {
+    const keys = itsUses.flatMap((use) => use.keys);
+    const server = itsUses.find(({ reader }) => servers.includes(reader))?.reader;
+    const isPassword = (key: string): boolean => itsUses.some((use) => use.isPassword(key));
+    if (server === undefined || keys.length === 0 || !keys.every(isPassword)) return [];
+    const { namespace } = server.metadata;
+    return {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name, ...(namespace && { namespace }) },
+      stringData: Object.fromEntries(keys.map((key) => [key, password])),
+    };
+  });
+}
+
+/** The roles of a cluster's nodes are in nodes.conf, which no export has. */
+function clusterNotes(objects: readonly KubeObject[], redis: readonly KubeObject[]): string[] {
+  if (!separateSetups(objects, redis).some(({ isCluster }) => isCluster)) return [];
+  return [
+    "unless a Job or a hook of the snapshot forms the cluster, the run forms it with three masters; if production has more, set the plan's setup.clusterReplicas",
+  ];
+}
+
+function addressNotes(input: readonly KubeObject[], objects: readonly KubeObject[]): string[] {
+  const text = textsIn(objects).join('\n');
+  return input.flatMap((service) => {
+    const { clusterIP } = asMap(service.spec);
+    return typeof clusterIP === 'string' && /[.:]/.test(clusterIP) && hasWord(text, clusterIP)
+      ? `warning: a setting has the cluster IP of ${objectName(service)}, which no other cluster has; put the Service's name there`
+      : [];
+  });
+}

@@ -1,0 +1,235 @@
+import { createHash } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { snapshotOf } from '../../../src/init/snapshot/snapshot.ts';
+import { parseManifests } from '../../../src/kube/manifest-text.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
+import { spelledPasswords } from '../../../src/source/server/passwords.ts';
+import { snapshotRemarks } from '../../../src/source/snapshot-remarks.ts';
+import { unknownValues } from '../../support/unknown-values.ts';
+import { object, service, workload } from '../cli/searched-repository.ts';
+
+const parsed = (text: string) => parseManifests(text, 'export.yaml');
+const namesOf = (objects: readonly KubeObject[]) =>
+  objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
+const variables = (values: Record<string, string>) =>
+  Object.entries(values).map(([name, value]) => ({ name, value }));
+
+function deployed(kind: string, name: string, containers: object[], volumes: object[] = []) {
+  const labels = { app: name };
+  const template = { metadata: { labels }, spec: { containers, volumes } };
+  const spec = { selector: { matchLabels: labels }, template };
+  return { apiVersion: 'apps/v1', kind, metadata: { name }, spec };
+}
+
+const client = (values: Record<string, string>, name = 'web') =>
+  deployed('Deployment', name, [{ name: 'app', image: 'node:24', env: variables(values) }]);
+
+/** One password in each place where a set-up may spell it out. */
+function spelling(password: string): KubeObject[] {
+  const config = `requirepass "${password}"\nuser shop on #${sha256(password)} ~* +@all\n`;
+  const server = {
+    name: 'redis',
+    image: 'bitnami/redis:8.0',
+    args: ['redis-server', '/conf/redis.conf', '--masterauth', password],
+    env: variables({ REDIS_PASSWORD: password }),
+    readinessProbe: { exec: { command: ['sh', '-c', `redis-cli -a '${password}' ping`] } },
+    lifecycle: { preStop: { exec: { command: ['redis-cli', '-a', password, 'save'] } } },
+    volumeMounts: [{ name: 'conf', mountPath: '/conf' }],
+  };
+  return [
+    {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'kv' },
+      data: { 'redis.conf': config },
+    },
+    deployed('StatefulSet', 'kv', [server], [{ name: 'conf', configMap: { name: 'kv' } }]),
+    ...parsed(service('kv')),
+    client({ REDIS_URL: `redis://shop:${encodeURIComponent(password)}@kv:6379/2` }),
+  ];
+}
+
+function sha256(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
+}
+
+const seeds = Array.from({ length: 40 }, (_, seed) => seed);
+
+test.each([
+  ...['redis', 'bitnami', 'kv', '1234', 'correct-horse-battery', 'p@ss, w;rd)'],
+  ...seeds.map((seed) => unknownValues(seed).values[0] ?? ''),
+])('the password %s becomes the same made-up one everywhere', (password) => {
+  expect(snapshotOf(spelling(password), null).objects).toEqual(spelling('made-up-password-1'));
+});
+
+test.each(seeds)('no unknown value of a sidecar or a client is left, seed %i', (seed) => {
+  const [ofSidecar, ofClient] = [unknownValues(seed), unknownValues(seed + 1000)];
+  const bare = deployed('StatefulSet', 'kv', [
+    { name: 'backup', image: 'node:24', env: [], volumeMounts: [] },
+  ]);
+  const [settings, files, withSidecar] = JSON.parse(JSON.stringify(ofSidecar.givenTo(bare)));
+  withSidecar.spec.template.spec.containers.push({ name: 'redis', image: 'redis:8.0' });
+  const app = {
+    name: 'app',
+    image: 'node:24',
+    env: variables({ REDIS_HOST: 'kv' }),
+    volumeMounts: [],
+  };
+  const ofApp = JSON.stringify(ofClient.givenTo(deployed('Deployment', 'web', [app])));
+  const renamed = JSON.parse(ofApp.replaceAll(/"(variables|files)"/g, '"web-$1"'));
+  const snapshot = snapshotOf(
+    [settings, files, withSidecar, ...parsed(service('kv')), ...renamed],
+    null,
+  );
+  const text = JSON.stringify(snapshot);
+  expect([...ofSidecar.values, ...ofClient.values].filter((value) => text.includes(value))).toEqual(
+    [],
+  );
+  expect(namesOf(snapshot.objects)).toEqual(
+    expect.arrayContaining(['Deployment/web', 'ConfigMap/web-files']),
+  );
+  expect(snapshot.standIns.join('\n')).toMatch(/Deployment web: .*app\.env\.X.*app\.args/);
+  expect(snapshotRemarks(snapshot.objects).join()).toMatch(/StatefulSet kv .*: first, backup/);
+});
+
+test('a sidecar whose command is harmless stays, with stand-ins for its variables', () => {
+  const env = variables({ BUCKET_KEY: 'k3J9xQ2mZp81LwTt', PORT: '9121' });
+  const given = deployed('StatefulSet', 'kv', [
+    { name: 'redis', image: 'redis:8.0' },
+    { name: 'backup', image: 'acme/backup:1', env },
+  ]);
+  const { objects, standIns } = snapshotOf([given], null);
+  expect(JSON.stringify(objects)).toBe(
+    JSON.stringify([given]).replace('k3J9xQ2mZp81LwTt', 'stand-in'),
+  );
+  expect(standIns).toEqual(['StatefulSet kv: backup.env.BUCKET_KEY']);
+});
+
+test("Redis keeps a probe's script that a left-out sidecar also mounts", () => {
+  const volumeMounts = [{ name: 'scripts', mountPath: '/scripts' }];
+  const readinessProbe = { exec: { command: ['/scripts/ready.sh'] } };
+  const containers = [
+    { name: 'redis', image: 'redis:8.0', readinessProbe, volumeMounts },
+    { name: 'backup', image: 'acme/backup:1', volumeMounts },
+  ];
+  const scripts = parsed(object('ConfigMap', 'scripts', 'data: {ready.sh: redis-cli ping}'));
+  const volumes = [{ name: 'scripts', configMap: { name: 'scripts' } }];
+  const { objects } = snapshotOf(
+    [...scripts, deployed('StatefulSet', 'kv', containers, volumes)],
+    null,
+  );
+  expect(objects[0]).toEqual(scripts[0]);
+});
+
+test('a password that is wrong in production stays wrong', () => {
+  const args = 'args: [--requirepass, Xk29fLq0Zp, --masterauth, Old77aaQzT]';
+  const { objects } = snapshotOf(parsed(workload('kv', `image: redis:8.0\n${args}`)), null);
+  expect(spelledPasswords(objects).map(({ value }) => value)).toEqual([
+    'made-up-password-1',
+    'made-up-password-2',
+  ]);
+});
+
+test("replaces a comment's password, a command's new name and a key in Redis's own files", () => {
+  const secrets = ['Earlier5Pw9x', 'b840fc02d524045429', 'T0Kx9Qm2Zp81LwTt4Yv7Rr3c'];
+  const config = `# requirepass ${secrets[0]}\nrename-command CONFIG ${secrets[1]}\nport 6379\n`;
+  const script = `redis-cli ${secrets[1]} rewrite; curl https://hooks.invalid/${secrets[2]}`;
+  const mount = 'volumeMounts: [{name: conf, mountPath: /conf}]';
+  const container = `image: redis:8.0\nargs: [/conf/redis.conf]\n${mount}\nlifecycle: {preStop: {exec: {command: [sh, -c, "${script}"]}}}`;
+  const given =
+    workload('kv', container, 'volumes: [{name: conf, configMap: {name: kv}}]') +
+    object('ConfigMap', 'kv', `data: {redis.conf: ${JSON.stringify(config)}}`);
+  const text = JSON.stringify(snapshotOf(parsed(given), null));
+  expect(secrets.filter((secret) => text.includes(secret))).toEqual([]);
+  expect(text).toMatch(/redis-cli (\S+) rewrite.*rename-command CONFIG \1\\n/);
+});
+
+test("the servers' Secret gets the password that a client spells out, and never keeps its own", () => {
+  const variable = 'env: [{name: PW, valueFrom: {secretKeyRef: {name: auth, key: password}}}]';
+  const servers = parsed(
+    workload('kv', `image: redis:8.0\nargs: [--requirepass, $(PW)]\n${variable}`) +
+      service('kv') +
+      object('Secret', 'auth', 'stringData: {password: Xk29fLq0Zp}'),
+  );
+  expect(namesOf(snapshotOf(servers, null).objects)).toEqual(['StatefulSet/kv', 'Service/kv']);
+  const { objects } = snapshotOf(
+    [...servers, client({ REDIS_URL: 'redis://:Xk29fLq0Zp@kv' })],
+    null,
+  );
+  expect(objects[0]).toMatchObject({ stringData: { password: 'made-up-password-1' } });
+  expect(JSON.stringify(objects)).toContain('redis://:made-up-password-1@kv');
+});
+
+test('leaves out a client whose route a stand-in would change', () => {
+  const clients = [
+    client({ REDIS_URL: 'redis://kv' }),
+    client({ REDIS_HOST: 'kv', REDIS_USERNAME: 'u7Hq2LmXw9' }, 'api'),
+  ];
+  const { objects, standIns } = snapshotOf(
+    [...parsed(workload('kv') + service('kv')), ...clients],
+    null,
+  );
+  expect(namesOf(objects)).toEqual(['StatefulSet/kv', 'Service/kv', 'Deployment/web']);
+  expect(standIns).toEqual([expect.stringContaining('the client Deployment/api is left out')]);
+});
+
+test('has nothing that the cluster added, and nothing of the rest of the application', () => {
+  const live = (name: string) =>
+    `${name}, uid: u1, resourceVersion: '7', labels: {app.kubernetes.io/managed-by: Helm}, annotations: {meta.helm.sh/release-name: a, kubectl.kubernetes.io/last-applied-configuration: '{}'}`;
+  const owned = (name: string) =>
+    `${name}, ownerReferences: [{kind: StatefulSet, name: kv, uid: u1}]`;
+  const pod =
+    'priorityClassName: high\n      volumes: [{name: more, persistentVolumeClaim: {claimName: more}}]';
+  const ofJob = '{batch.kubernetes.io/controller-uid: u1}';
+  const exported = [
+    workload('kv', 'image: redis:8.0\nargs: [--replicaof, 10.96.0.9, "6379"]', pod).replace(
+      '{name: kv}',
+      `{name: ${live('kv')}}`,
+    ),
+    '  volumeClaimTemplates: [{metadata: {name: data}, spec: {}, status: {phase: Pending}}]\nstatus: {replicas: 1}\n',
+    object(
+      'Service',
+      live('kv'),
+      'spec: {type: NodePort, clusterIP: 10.96.0.9, clusterIPs: [10.96.0.9], selector: {app: kv}, ports: [{port: 6379, nodePort: 30001}]}',
+    ),
+    object('Service', 'kv-pods', 'spec: {clusterIP: None, selector: {app: kv}}'),
+    object('PersistentVolumeClaim', 'data-kv-7', 'spec: {volumeName: pvc-1}'),
+    object('PersistentVolumeClaim', 'more', 'spec: {volumeName: pvc-2}'),
+    object('Pod', owned('kv-0'), 'spec: {containers: [{name: main, image: redis}]}'),
+    object('NetworkPolicy', owned('all'), 'spec: {podSelector: {}}', 'networking.k8s.io/v1'),
+    object(
+      'Job',
+      'form',
+      `spec: {selector: {matchLabels: ${ofJob}}, template: {metadata: {labels: ${ofJob}}, spec: {containers: [{name: a, image: redis, command: [redis-cli, -h, kv, replicaof, 'no', one]}]}}}`,
+      'batch/v1',
+    ),
+    object('ServiceAccount', 'default'),
+    workload('database', 'image: postgres:17'),
+  ];
+  const { objects, standIns, notes } = snapshotOf(parsed(exported.join('')), null);
+  expect(namesOf(objects)).toEqual([
+    'StatefulSet/kv',
+    'Service/kv',
+    'Service/kv-pods',
+    'PersistentVolumeClaim/more',
+    'NetworkPolicy/all',
+    'Job/form',
+  ]);
+  const text = JSON.stringify(objects);
+  expect(text).not.toMatch(
+    /u1|status|resourceVersion|annotations|"10.96.0.9"[\]}]|clusterIPs|30001|pvc-|owner|high/,
+  );
+  expect(text).toMatch(/managed-by.*"clusterIP":"None"/);
+  expect(standIns).toEqual(['StatefulSet kv runs without PriorityClass high']);
+  expect(notes).toEqual([expect.stringContaining('the cluster IP of Service kv')]);
+});
+
+test('says why the input has no server', () => {
+  const owner = '{name: kv, ownerReferences: [{kind: Cache, name: shop, uid: a}]}';
+  expect(() => snapshotOf(parsed(workload('kv').replace('{name: kv}', owner)), null)).toThrow(
+    'belongs to Cache shop',
+  );
+  expect(() => snapshotOf(parsed(workload('web', 'image: nginx')), null)).toThrow(
+    'check the namespace',
+  );
+});
