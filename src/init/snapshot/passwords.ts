@@ -4,6 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redactionMark } from '../../model/text/hidden-values.ts';
 import { escaped, valuesByPattern } from '../../model/text/secret-patterns.ts';
@@ -12,6 +13,8 @@ import { secretsOf } from '../../redact/secrets.ts';
 import { redactWeak } from '../../redact/weak-passwords.ts';
 import { vocabularyOf } from '../../redact/words.ts';
 import { spelledPasswords } from '../../source/server/passwords.ts';
+import { withoutComments } from '../../source/server/texts.ts';
+import { namesPassword } from '../../source/stand-ins/secret-uses.ts';
 import { inPlaceOfHidden, mapTexts, type TextPlace, textsOf } from './texts.ts';
 
 /** Until the end, a secret has the form of a variable, which nothing takes for a secret again. */
@@ -50,10 +53,14 @@ export function withPasswordTokens(
   const first = replaced(objects, spelled).map((object) =>
     mapTexts(object, (text) => text.replaceAll(aclDigest, (digest) => tokenOf(digest, 'DIGEST'))),
   );
-  const { anywhere, asWords } = secretsOf([...first, ...secrets], []);
+  // A Secret may also hold a host or a log level, which Redis's settings have for their own reasons.
+  const ofSecrets = secrets
+    .flatMap((secret) => [...textsByKey(secret)])
+    .flatMap(([key, value]) => (namesPassword(key) || !isWords(value) ? value : []));
+  const { anywhere, asWords } = secretsOf(first, ofSecrets);
   const byPlace = textsOf(first).flatMap(({ text, lead, isContent }) =>
     isContent
-      ? [...`${lead}${text}`.matchAll(renamedCommand)].map(([, name = '']) => name)
+      ? [...(lead + withoutComments(text)).matchAll(renamedCommand)].map(([, name = '']) => name)
       : valuesByPattern(`${lead}${text}`),
   );
   return replaced(first, [...anywhere, ...asWords, ...byPlace]);
@@ -85,9 +92,19 @@ function replacersOf(
     ({ isContent, lead, text }) => !isContent && valuesByPattern(lead + text).length === 0,
   );
   const spelled = spelledPasswords(objects);
+  const assigned = new Set(
+    textsOf(objects).flatMap(({ lead, text }) => `${lead} ${text}`.match(/\b\w+(?==)/g) ?? []),
+  );
+  // In a script, a password's place may have a pipe, a command or a variable. A report can afford
+  // to hide those, but a snapshot has to run.
+  const isCode = (value: string): boolean =>
+    /^[\s|&;<>"'\\]*$|^`[a-z]+$/.test(value) ||
+    [...value.matchAll(/(?<![\w$])\$(\w+)/g)].some(
+      ([, name = '']) => assigned.has(name) || /^[A-Z]+(_[A-Z]+)+$/.test(name),
+    );
   const isPath = (value: string): boolean => /^\/[\w./-]*$/.test(value) && isWords(value);
   return [...new Set(values)]
-    .filter((value) => value.trim() !== '' && !isPath(value) && !hasToken(value))
+    .filter((value) => !isCode(value) && !isPath(value) && !hasToken(value))
     .sort((a, b) => b.length - a.length)
     .map((value): Replace => {
       if (value.length > maxPatternLength)

@@ -9,13 +9,14 @@ import { changeAt, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redisPartsOf } from '../../redact/redis-parts.ts';
 import { isProgramFile } from '../../redact/shown-values.ts';
-import { leftOutContainersAnnotation } from '../../source/snapshot-remarks.ts';
 import { without } from './declared-objects.ts';
 import { withoutHiddenValues } from './hidden-values.ts';
 import { withPasswordTokens } from './passwords.ts';
 
 interface Runnable {
   readonly objects: readonly KubeObject[];
+  /** `backup in StatefulSet redis` */
+  readonly leftOutContainers: readonly string[];
   readonly standIns: readonly string[];
 }
 
@@ -26,18 +27,19 @@ export function runnableObjects(given: readonly KubeObject[]): Runnable {
   const changed = given.map((object, index) => {
     const broken = brokenIn(tokenized[index] ?? object);
     const rest = withoutContainers(object, broken).map((own) => withoutMissingClasses(own, given));
-    const lacks = broken.map(
-      (name) =>
-        `${objectName(object)} runs without container ${name}, whose command may hold a secret`,
-    );
-    return {
-      objects: rest.map(({ object: own }) => own),
-      standIns: [...lacks, ...rest.flatMap(({ standIns }) => standIns)],
-    };
+    return { rest, lacks: broken.map((name) => `${name} in ${objectName(object)}`) };
   });
+  const rest = changed.flatMap((change) => change.rest);
+  const leftOutContainers = changed.flatMap(({ lacks }) => lacks);
   return {
-    objects: changed.flatMap(({ objects }) => objects),
-    standIns: changed.flatMap(({ standIns }) => standIns),
+    objects: rest.map(({ object }) => object),
+    leftOutContainers,
+    standIns: [
+      ...leftOutContainers.map(
+        (name) => `container ${name} is left out, because its command may hold a secret`,
+      ),
+      ...rest.flatMap(({ standIns }) => standIns),
+    ],
   };
 }
 
@@ -76,11 +78,6 @@ function withoutContainers(workload: KubeObject, names: readonly string[]): read
   if (names.length === 0) return [workload];
   const remaining = containersIn(workload).filter(({ name }) => !names.includes(name));
   if (!remaining.some(({ role }) => role === 'main')) return [];
-  const annotations = {
-    ...workload.metadata.annotations,
-    [leftOutContainersAnnotation]: names.join(', '),
-  };
-  const annotated = { ...workload, metadata: { ...workload.metadata, annotations } };
   const specsOf = (isMain: boolean) =>
     remaining.filter(({ role }) => (role === 'main') === isMain).map(({ spec }) => spec);
   const pod = {
@@ -88,7 +85,7 @@ function withoutContainers(workload: KubeObject, names: readonly string[]): read
     ...(specsOf(false).length > 0 && { initContainers: specsOf(false) }),
     containers: specsOf(true),
   };
-  return [withPod(annotated, pod)];
+  return [withPod(workload, pod)];
 }
 
 function withPod(workload: KubeObject, pod: JsonMap): KubeObject {

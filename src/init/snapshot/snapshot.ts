@@ -13,6 +13,7 @@ import { hasWord } from '../../source/select/pod-texts.ts';
 import { selectRedis } from '../../source/select/select-redis.ts';
 import { spelledPasswords } from '../../source/server/passwords.ts';
 import { refuseUnsupported } from '../../source/server/unsupported.ts';
+import { leftOutContainersAnnotation } from '../../source/snapshot-remarks.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { routeObjects, routesKey, routingBeside } from './clients.ts';
 import { declaredObjects, isOwned } from './declared-objects.ts';
@@ -30,6 +31,8 @@ export interface Snapshot {
   /** What the user has to check. */
   readonly notes: readonly string[];
 }
+
+const containersNote = `warning: if Redis needs a container that is left out, such as a role labeller or a proxy, the run will fail. Then copy it into the snapshot without its secrets, and take it out of the annotation ${leftOutContainersAnnotation}`;
 
 /** @throws UsageError for input without a server */
 export function snapshotOf(input: readonly KubeObject[], selector: string | null): Snapshot {
@@ -66,10 +69,14 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
   );
   const objects = entries.map(({ object }) => object);
   const { redis, sentinels } = serverWorkloads(objects, selector);
-  const servers = [...redis, ...sentinels];
+  const servers = [...new Set([...redis, ...sentinels])];
   const made = sharedSecrets(objects, servers, clients);
   return {
-    objects: [...made, ...objects],
+    objects: [...made, ...objects].map((object) =>
+      object === (servers[0] ?? objects[0])
+        ? withLeftOut(object, runnable.leftOutContainers)
+        : object,
+    ),
     description: (servers.length > 0 ? servers : kept.slice(0, 1)).map(objectName).join(', '),
     standIns: [
       ...made.map((secret) => `${objectName(secret)} has the same made-up password`),
@@ -79,8 +86,22 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
         ({ name }) => `the client ${name} is left out, because its route may hold a secret`,
       ),
     ],
-    notes: [...clusterNotes(objects, redis), ...addressNotes(input, objects)],
+    notes: [
+      ...(runnable.leftOutContainers.length > 0 ? [containersNote] : []),
+      ...clusterNotes(objects, redis),
+      ...addressNotes(input, objects),
+    ],
   };
+}
+
+function withLeftOut(object: KubeObject, containers: readonly string[]): KubeObject {
+  if (containers.length === 0) return object;
+  const { metadata } = object;
+  const annotations = {
+    ...metadata.annotations,
+    [leftOutContainersAnnotation]: containers.join(', '),
+  };
+  return { ...object, metadata: { ...metadata, annotations } };
 }
 
 function noServer(input: readonly KubeObject[], selector: string | null): UsageError {

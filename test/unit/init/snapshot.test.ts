@@ -89,7 +89,9 @@ test.each(seeds)('no unknown value of a sidecar or a client is left, seed %i', (
     expect.arrayContaining(['Deployment/web', 'ConfigMap/web-files']),
   );
   expect(snapshot.standIns.join('\n')).toMatch(/Deployment web: .*app\.env\.X.*app\.args/);
-  expect(snapshotRemarks(snapshot.objects).join()).toMatch(/StatefulSet kv .*: first, backup/);
+  expect(snapshotRemarks(snapshot.objects).join()).toMatch(
+    /first in StatefulSet kv, backup in StatefulSet kv/,
+  );
 });
 
 test('a sidecar whose command is harmless stays, with stand-ins for its variables', () => {
@@ -119,6 +121,27 @@ test("Redis keeps a probe's script that a left-out sidecar also mounts", () => {
     null,
   );
   expect(objects[0]).toEqual(scripts[0]);
+});
+
+test("leaves a script as it is where a password's place has code", () => {
+  const script = [
+    'PW=$(grep masterauth /conf/redis.conf | grep masterauth | cut -c 12-)',
+    'CLIPWD="--pass $CLIPWD"',
+    'export REDISCLI_AUTH=`cat /auth/password`',
+    'check="REDISCLI_AUTH="\\$REDIS_PASSWORD" redis-cli ping"',
+    'redis-server | cat',
+  ].join('\n');
+  const server = { name: 'redis', image: 'redis:8.0', command: ['sh', '-c', script] };
+  const given = [deployed('StatefulSet', 'kv', [server])];
+  expect(snapshotOf(given, null)).toMatchObject({ objects: given, standIns: [] });
+});
+
+test("replaces a Secret's key wherever it is repeated, but not its plain words", () => {
+  const args = (key: string) => `image: redis:8.0\nargs: [--loglevel, notice, --pidfile, ${key}]`;
+  const secret = object('Secret', 'app', 'stringData: {level: notice, id: Xk29fLq0Zp}');
+  expect(snapshotOf(parsed(workload('kv', args('Xk29fLq0Zp')) + secret), null).objects).toEqual(
+    parsed(workload('kv', args('made-up-password-1'))),
+  );
 });
 
 test('a password that is wrong in production stays wrong', () => {
