@@ -101,7 +101,7 @@ async function expectPass(workspace: Workspace, printed: string, topology: strin
   expect(existsSync(join(workspace.dir, '.github', 'workflows'))).toBe(false);
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
     ...['run', snapshotPlanPath, '--provider', 'kind', '--node-image', lab.nodeImage],
-    ...['--rate', '60', '--report-dir', workspace.reportDir],
+    ...['--failovers', '1', '--rate', '60', '--report-dir', workspace.reportDir],
   ]);
   expect(exitCode, stderr + stdout).toBe(0);
   const { report } = readReport(workspace.reportDir);
