@@ -67,6 +67,7 @@ export const slowUnit: string[] = [
   'fix/shared-base',
   'fuzz/parsers',
   'init/init',
+  'init/init-other-ways',
   'init/init-plan',
   'init/init-search',
   'kube/client/like-kubectl',
