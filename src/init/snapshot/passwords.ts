@@ -98,7 +98,7 @@ function replacersOf(
   // In a script, a password's place may have a pipe, a command or a variable. A report can afford
   // to hide those, but a snapshot has to run.
   const isCode = (value: string): boolean =>
-    /^[\s|&;<>"'\\]*$|^`[a-z]+$/.test(value) ||
+    /^[\s|&;<>"'\\]*$/.test(value) ||
     [...value.matchAll(/(?<![\w$])\$(\w+)/g)].some(
       ([, name = '']) => assigned.has(name) || /^[A-Z]+(_[A-Z]+)+$/.test(name),
     );

@@ -12,8 +12,8 @@ const value = String.raw`("(?:[^"\\\n]|\\.)+"|'[^'\n]+'|[^\s"',;)}\]]+)`;
 export const proseWord =
   '(?:is|are|was|were|and|or|set|not|does|in|from|of|to|has|but|directive|without|missing|differs|failed|error|called|with|for|command|mismatch)';
 const prose = String.raw`(?!${proseWord}(?=[\s.,;:]|$))`;
-/** A reference to a variable, also printf's, reveals nothing, and an empty value is no password. */
-const notReference = String.raw`(?!["']?(?:\$|<|\{|\[|\||\*{3})|\\"\$|(?:\\?["'])?%s(?:["'\s]|\\["n]|$)|""|'')`;
+/** A reference to a variable, also printf's, or a command reveals nothing, and an empty value is no password. */
+const notReference = String.raw`(?!["']?(?:\$|<|\{|\[|\||\*{3}|\x60[a-z/]+ [^\x60\n]*\x60)|\\"\$|(?:\\?["'])?%s(?:["'\s]|\\["n]|$)|""|'')`;
 /** `automountServiceAccountToken: false`. */
 const notSwitch = String.raw`(?!(?:true|false|null)\b)`;
 
@@ -62,6 +62,8 @@ const patterns: readonly RegExp[] = [
   // RFC 3986 user information
   /(\b[a-z][a-z0-9+.-]*:\/\/[^\s:/@"']*:)([^\s@/"'$]+)(?=@)/gi,
   // ACL rules: `user NAME … >VALUE`, and the digest of one
+  // Its later passwords go first, while the first still shows. A redirection has a path or a variable.
+  /((?<=\b(?:user|SETUSER)\b[^\n]{0,500}?[ \t"'][<>][^\s"',]+["']?)[ \t]+["']?)(>(?![>&/$])[^\s"',]+)/g,
   /(\b(?:user|SETUSER)\b[^\n]{0,500}?[ \t"'])([<>][^\s"',]+)/g,
   /((?:^|[\s"']))(#[0-9a-f]{64})\b/g,
   // Names that suggest a secret. `--auth secret:NAME/KEY` only says where the password is.

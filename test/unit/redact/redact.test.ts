@@ -286,3 +286,14 @@ test.each([
   const manifest = (text: string) => `image: redis:8\nenv:\n  - name: NOTIFY\n    value: ${text}\n`;
   expect(hideSecretForms(manifest(value))).toBe(manifest('******'));
 });
+
+test('leaves a command in backticks whole, and hides a password that starts with one', () => {
+  expect(redactByPattern('REDISCLI_AUTH=`cat $FILE`')).toBe('REDISCLI_AUTH=`cat $FILE`');
+  expect(redactByPattern('requirepass `k3J9xQ')).toBe('requirepass ******');
+});
+
+test("hides each password of an ACL rule, but not a shell's redirection", () => {
+  expect(redactByPattern('echo "user app on >old >new" >/acl')).toBe(
+    'echo "user app on ****** ******" >/acl',
+  );
+});
