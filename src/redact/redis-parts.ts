@@ -14,7 +14,7 @@ import { commandOf, isSentinelConfig, namedFiles } from '../source/server/texts.
 
 export interface RedisParts {
   readonly servers: readonly Server[];
-  /** The specs of the containers that run, prepare, form or proxy Redis. */
+  /** The specs of the containers that run, prepare, form, label or proxy Redis. */
   readonly containers: ReadonlySet<JsonMap>;
   /** Whether a key of a ConfigMap is a file of such a container. */
   isFile(configMap: KubeObject, key: string): boolean;
@@ -22,10 +22,12 @@ export interface RedisParts {
   isVariable(configMap: KubeObject, key: string): boolean;
 }
 
+const toolFiles = 'hit-counter-app';
+
 /** The tool's own pods and their programs hold nothing of the user's. */
 export function isToolObject(object: KubeObject): boolean {
   return object.kind === 'ConfigMap'
-    ? object.metadata.name.startsWith('hit-counter-app')
+    ? object.metadata.name.startsWith(toolFiles)
     : !['redis', 'sentinel', 'other', null].includes(markedPart(object));
 }
 
@@ -71,11 +73,14 @@ export function redisPartsOf(objects: readonly KubeObject[]): RedisParts {
 function servesRedis(container: Container, inPod: readonly Server[]): boolean {
   if (inPod.some((server) => server.container.name === container.name)) return true;
   if (isProxyProgram(container)) return true;
+  // The shipped role labeller, exporter and proxy run the tool's program, which only a run adds.
+  if (container.mounts.some(({ volume }) => asMap(volume.configMap).name === toolFiles))
+    return true;
   const files = namedFiles(container, []);
-  // The shipped role labeller, exporter and proxy run the tool's program.
-  if (files.some(({ origin }) => isToolObject(origin.object))) return true;
   const script = [commandOf(container), ...files.map(({ text }) => text)].join('\n');
   const manages = clientProgram.test(script) && administration.test(script);
+  const labels = /\bkubectl\b.*\b(label|patch)\b/.test(script);
+  if (labels && (inPod.length > 0 || clientProgram.test(script))) return true;
   if (inPod.length === 0) return manages && isBatch(container.origin.object);
   const writesConfig = container.role !== 'main' && /\.conf\b/.test(script);
   const followsRole = clientProgram.test(script) && /\b(role|replication)\b/i.test(script);

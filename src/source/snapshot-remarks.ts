@@ -4,12 +4,24 @@ import { notTestedPrefix } from '../model/report.ts';
 /** `init --snapshot` lists here, on one workload, the containers that it left out. */
 export const leftOutContainersAnnotation = 'redis-k8s-chaos/left-out-containers';
 
+/** Likewise, its changes that Redis may not survive. The user removes it after checking them. */
+export const uncheckedChangesAnnotation = 'redis-k8s-chaos/unchecked-changes';
+
+export function uncheckedChanges(objects: readonly KubeObject[]): readonly string[] {
+  return objects.flatMap(
+    ({ metadata }) => metadata.annotations?.[uncheckedChangesAnnotation] || [],
+  );
+}
+
+/** What lets a run fail again. */
+export const howToCheckChanges = `restore what Redis needs of that with test values, then remove the annotation ${uncheckedChangesAnnotation}`;
+
 /** Production has those containers, so each result names them. */
 export function snapshotRemarks(objects: readonly KubeObject[]): readonly string[] {
   return objects.flatMap(({ metadata }) => {
     const names = metadata.annotations?.[leftOutContainersAnnotation];
     return names === undefined
       ? []
-      : `${notTestedPrefix}containers that the snapshot lacks: ${names}; if Redis needs one, a failure may come from that`;
+      : `${notTestedPrefix}containers that the snapshot lacks: ${names}`;
   });
 }

@@ -15,7 +15,7 @@ import {
   withMissingEvidence,
 } from '../guards/evidence-steps.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
-import type { RunIndex } from '../run-index.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
 import { withDoubts } from './doubts.ts';
 import { hasEnded, unprovenFindings } from './final-proof.ts';
 import { withRepeats } from './repeats.ts';
@@ -47,6 +47,8 @@ const steps: Readonly<Record<VerdictStepId, Step>> = {
   claims: applyClaims,
   // A failure that follows from an excused one, before any recovery, is inconclusive.
   'earlier-damage': (findings, { perFault }) => withEarlierDamage(findings, perFault),
+  // A failure that the snapshot's own changes may explain is inconclusive.
+  'snapshot-changes': applySnapshotChanges,
   // An undecided result is superseded when another attempt at its fault passed that check.
   repeat: (findings, context) =>
     withRepeats(findings, { ...context, hasEnded: (one) => hasEnded(context.finalStates, one) }),
@@ -113,4 +115,22 @@ function applyClaims(
     return result;
   });
   return withoutIdleExcuses(claimed, byDesign);
+}
+
+/** A missing container may have done anything for Redis, so no check is exempt. */
+function applySnapshotChanges(
+  findings: readonly Finding[],
+  { run }: StepContext,
+): readonly Finding[] {
+  const [changes] = ofKind(run.events, 'snapshot-changes');
+  if (changes === undefined) return findings;
+  return findings.map((finding) =>
+    finding.verdict === 'fail' && !finding.expectedRed
+      ? withMissingEvidence({
+          ...finding,
+          doubt: 'ambiguous',
+          missingEvidence: `but ${changes.message}`,
+        })
+      : finding,
+  );
 }

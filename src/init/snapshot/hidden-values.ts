@@ -78,12 +78,16 @@ function standInFor(
     .replaceAll(redactionMark, path.at(-1) === 'path' && shown === redactionMark ? '/' : standIn);
 }
 
-/** Redis's own scripts stay readable, but a report hides a line with the form of a key or a webhook. */
+/** Scripts have `sha256sum` and `TLSv1`, but hardly such a word. */
+const generated = /^(?=.*[a-z])(?=.*[A-Z])(?=.*\d).{8,}$/;
+
+/** Redis's own scripts stay readable, apart from what has the form of a password, a key or a webhook. */
 function withoutRandomRuns(text: string, known: Known): string {
   return text.replaceAll(/^.+$/gm, (line) => {
-    if (hideSecretForms(`: ${line}`) === `: ${line}`) return line;
+    const hasSecretForm = hideSecretForms(`: ${line}`) !== `: ${line}`;
     return known
-      .otherRuns(line.replaceAll(passwordToken, ''))
+      .otherRuns(line.replaceAll(passwordToken, ' '))
+      .filter((run) => hasSecretForm || generated.test(run))
       .reduce((rest, run) => rest.replaceAll(run, standIn), line)
       .replaceAll(/(?<=\bhttps?:\/\/)[\w.~%-]+@/g, `${standIn}@`);
   });

@@ -2,13 +2,14 @@
 
 import { objectName } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
-import { containersIn } from '../../kube/resolved/containers.ts';
+import { containersIn, type DeclaredContainer } from '../../kube/resolved/containers.ts';
 import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { containersOf } from '../../kube/resolved/pod.ts';
 import { changeAt, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redisPartsOf } from '../../redact/redis-parts.ts';
 import { isProgramFile } from '../../redact/shown-values.ts';
+import { exporterImage } from '../../source/server/signs.ts';
 import { without } from './declared-objects.ts';
 import { withoutHiddenValues } from './hidden-values.ts';
 import { withPasswordTokens } from './passwords.ts';
@@ -17,6 +18,8 @@ interface Runnable {
   readonly objects: readonly KubeObject[];
   /** `backup in StatefulSet redis` */
   readonly leftOutContainers: readonly string[];
+  /** Those of them that Redis may need: all but exporters. */
+  readonly mayBeNeeded: readonly string[];
   readonly standIns: readonly string[];
 }
 
@@ -27,13 +30,16 @@ export function runnableObjects(given: readonly KubeObject[]): Runnable {
   const changed = given.map((object, index) => {
     const broken = brokenIn(tokenized[index] ?? object);
     const rest = withoutContainers(object, broken).map((own) => withoutMissingClasses(own, given));
-    return { rest, lacks: broken.map((name) => `${name} in ${objectName(object)}`) };
+    const named = (name: string): string => `${name} in ${objectName(object)}`;
+    const needed = broken.filter((name) => !exportersIn(object).some((own) => own.name === name));
+    return { rest, lacks: broken.map(named), needed: needed.map(named) };
   });
   const rest = changed.flatMap((change) => change.rest);
   const leftOutContainers = changed.flatMap(({ lacks }) => lacks);
   return {
     objects: rest.map(({ object }) => object),
     leftOutContainers,
+    mayBeNeeded: changed.flatMap(({ needed }) => needed),
     standIns: [
       ...leftOutContainers.map(
         (name) => `container ${name} is left out, because its command may hold a secret`,
@@ -41,6 +47,10 @@ export function runnableObjects(given: readonly KubeObject[]): Runnable {
       ...rest.flatMap(({ standIns }) => standIns),
     ],
   };
+}
+
+export function exportersIn(workload: KubeObject): readonly DeclaredContainer[] {
+  return containersIn(workload).filter(({ spec }) => exporterImage.test(String(spec.image)));
 }
 
 /**

@@ -12,14 +12,19 @@ import { textsIn } from '../../source/select/object-facts.ts';
 import { hasWord } from '../../source/select/pod-texts.ts';
 import { selectRedis } from '../../source/select/select-redis.ts';
 import { spelledPasswords } from '../../source/server/passwords.ts';
+import { withoutComments } from '../../source/server/texts.ts';
 import { refuseUnsupported } from '../../source/server/unsupported.ts';
-import { leftOutContainersAnnotation } from '../../source/snapshot-remarks.ts';
+import {
+  howToCheckChanges,
+  leftOutContainersAnnotation,
+  uncheckedChangesAnnotation,
+} from '../../source/snapshot-remarks.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { routeObjects, routesKey, routingBeside } from './clients.ts';
 import { declaredObjects, isOwned } from './declared-objects.ts';
 import { withoutHiddenValues } from './hidden-values.ts';
 import { madeUpPassword, withMadeUpPasswords, withPasswordTokens } from './passwords.ts';
-import { runnableObjects } from './runnable.ts';
+import { exportersIn, runnableObjects } from './runnable.ts';
 import { textsOf } from './texts.ts';
 
 export interface Snapshot {
@@ -31,8 +36,6 @@ export interface Snapshot {
   /** What the user has to check. */
   readonly notes: readonly string[];
 }
-
-const containersNote = `warning: if Redis needs a container that is left out, such as a role labeller or a proxy, the run will fail. Then copy it into the snapshot without its secrets, and take it out of the annotation ${leftOutContainersAnnotation}`;
 
 /** @throws UsageError for input without a server */
 export function snapshotOf(input: readonly KubeObject[], selector: string | null): Snapshot {
@@ -54,7 +57,8 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
     routingBeside(all.slice(0, kept.length), all.slice(kept.length), selector);
 
   // A stand-in for a part of a route would make a working client fail.
-  const real = new Set(routingOf(tokenized.map(withMadeUpPasswords)).clients.map(routesKey));
+  const faithful = tokenized.map(withMadeUpPasswords);
+  const real = new Set(routingOf(faithful).clients.map(routesKey));
   const after = routingOf(replaced);
   const clients = after.clients.filter((client) => real.has(routesKey(client)));
   const ofClients = routeObjects(after, clients);
@@ -71,11 +75,21 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
   const { redis, sentinels } = serverWorkloads(objects, selector);
   const servers = [...new Set([...redis, ...sentinels])];
   const made = sharedSecrets(objects, servers, clients);
+  const unchecked = [
+    ...runnable.mayBeNeeded.map((name) => `no container ${name}`),
+    ...faithful
+      .slice(0, kept.length)
+      .flatMap((object, index) => changeLines(object, replaced[index] ?? object, mayMatter))
+      .map((line) => `a stand-in in ${line}`),
+  ].join('; ');
+  const annotations = {
+    [leftOutContainersAnnotation]: runnable.leftOutContainers.join(', '),
+    [uncheckedChangesAnnotation]: unchecked,
+  };
+  const warning = `warning: a run is inconclusive where it would fail, because the snapshot has ${unchecked}; ${howToCheckChanges}`;
   return {
     objects: [...made, ...objects].map((object) =>
-      object === (servers[0] ?? objects[0])
-        ? withLeftOut(object, runnable.leftOutContainers)
-        : object,
+      object === (servers[0] ?? objects[0]) ? annotated(object, annotations) : object,
     ),
     description: (servers.length > 0 ? servers : kept.slice(0, 1)).map(objectName).join(', '),
     standIns: [
@@ -87,21 +101,28 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
       ),
     ],
     notes: [
-      ...(runnable.leftOutContainers.length > 0 ? [containersNote] : []),
+      ...(unchecked === '' ? [] : [warning]),
       ...clusterNotes(objects, redis),
       ...addressNotes(input, objects),
     ],
   };
 }
 
-function withLeftOut(object: KubeObject, containers: readonly string[]): KubeObject {
-  if (containers.length === 0) return object;
-  const { metadata } = object;
-  const annotations = {
-    ...metadata.annotations,
-    [leftOutContainersAnnotation]: containers.join(', '),
-  };
-  return { ...object, metadata: { ...metadata, annotations } };
+/** An empty text gives no annotation. */
+function annotated(object: KubeObject, texts: Readonly<Record<string, string>>): KubeObject {
+  const added = Object.entries(texts).filter(([, text]) => text !== '');
+  if (added.length === 0) return object;
+  const annotations = { ...object.metadata.annotations, ...Object.fromEntries(added) };
+  return { ...object, metadata: { ...object.metadata, annotations } };
+}
+
+/** Whether a stand-in can change how Redis behaves. */
+function mayMatter({ object, path, before, after }: Change): boolean {
+  return (
+    !path.includes('annotations') &&
+    withoutComments(before) !== withoutComments(after) &&
+    !exportersIn(object).some(({ origin }) => origin.path.every((step, at) => path[at] === step))
+  );
 }
 
 function noServer(input: readonly KubeObject[], selector: string | null): UsageError {
@@ -118,13 +139,25 @@ function noServer(input: readonly KubeObject[], selector: string | null): UsageE
   );
 }
 
+interface Change {
+  readonly object: KubeObject;
+  readonly path: YamlPath;
+  readonly before: string;
+  readonly after: string;
+}
+
 /** Names the places whose text differs. */
-function changeLines(before: KubeObject, after: KubeObject): readonly string[] {
-  const old = textsOf([before]);
-  const places = textsOf([after])
-    .filter(({ text }, index) => text !== old[index]?.text)
-    .map(({ path }) => placeName(after, path));
-  return places.length === 0 ? [] : [`${objectName(after)}: ${[...new Set(places)].join(', ')}`];
+function changeLines(
+  original: KubeObject,
+  object: KubeObject,
+  counts: (change: Change) => boolean = () => true,
+): readonly string[] {
+  const old = textsOf([original]);
+  const places = textsOf([object])
+    .map(({ path, text }, index) => ({ object, path, before: old[index]?.text ?? '', after: text }))
+    .filter((change) => change.before !== change.after && counts(change))
+    .map(({ path }) => placeName(object, path));
+  return places.length === 0 ? [] : [`${objectName(object)}: ${[...new Set(places)].join(', ')}`];
 }
 
 /** `redis.args` or `redis.env.TOKEN` for a container, and `data.redis.conf` for a key. */

@@ -13,7 +13,13 @@ export interface TextPlace {
   readonly isContent: boolean;
 }
 
-const contentFields: readonly unknown[] = ['data', 'command', 'args', 'annotations'];
+const contentFields: readonly unknown[] = [
+  'data',
+  'command',
+  'args',
+  'annotations',
+  'volumeAttributes',
+];
 
 /** A copy with each text replaced. */
 export function mapTexts(

@@ -8,6 +8,7 @@ export type KubeEvent =
   | ListedEvent
   | AllowanceEvent
   | StandInSecretsEvent
+  | SnapshotChangesEvent
   | PlacementEvent
   | PreStopEvent
   | HookFailedEvent
@@ -64,6 +65,13 @@ export interface AllowanceEvent {
 interface StandInSecretsEvent {
   readonly kind: 'stand-in-secrets';
   readonly names: readonly string[];
+}
+
+/** Recorded only for a snapshot whose own changes may make the set-up fail. */
+interface SnapshotChangesEvent {
+  readonly kind: 'snapshot-changes';
+  /** The changes, and what would decide. */
+  readonly message: string;
 }
 
 /** Recorded once the set-up has formed, and only where there are several nodes. */

@@ -68,6 +68,7 @@ export const verdictStepIds = [
   'missing-evidence',
   'claims',
   'earlier-damage',
+  'snapshot-changes',
   'repeat',
   'expected-failure',
 ] as const;

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { snapshotOf } from '../../../src/init/snapshot/snapshot.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { spelledPasswords } from '../../../src/source/server/passwords.ts';
-import { snapshotRemarks } from '../../../src/source/snapshot-remarks.ts';
+import { snapshotRemarks, uncheckedChanges } from '../../../src/source/snapshot-remarks.ts';
 import { unknownValues } from '../../support/unknown-values.ts';
 import { object, service, workload } from '../cli/searched-repository.ts';
 
@@ -101,10 +102,54 @@ test('a sidecar whose command is harmless stays, with stand-ins for its variable
     { name: 'backup', image: 'acme/backup:1', env },
   ]);
   const { objects, standIns } = snapshotOf([given], null);
-  expect(JSON.stringify(objects)).toBe(
-    JSON.stringify([given]).replace('k3J9xQ2mZp81LwTt', 'stand-in'),
+  expect(objects).toMatchObject(
+    JSON.parse(JSON.stringify([given]).replace('k3J9xQ2mZp81LwTt', 'stand-in')),
   );
   expect(standIns).toEqual(['StatefulSet kv: backup.env.BUCKET_KEY']);
+  expect(uncheckedChanges(objects)).toEqual([
+    'a stand-in in StatefulSet kv: backup.env.BUCKET_KEY',
+  ]);
+});
+
+test('keeps the shipped role labeller, exporter and proxy', () => {
+  const given = ['sentinel', 'sentinel-proxy'].flatMap((name) =>
+    parsed(readFileSync(`manifests/${name}.yaml`, 'utf8')),
+  );
+  expect(snapshotOf(given, null)).toMatchObject({ standIns: [], notes: [] });
+});
+
+test.each([
+  ['acme/kubectl:1', ['sh', '-c', 'kubectl label pod $(cat /shared/master) master=true'], [], true],
+  ['acme/labeller:1', ['label', 'k3J9xQ2mZp81'], ['no container side in StatefulSet kv'], false],
+  ['oliver006/redis_exporter:v1', ['export', 'k3J9xQ2mZp81'], [], false],
+])(
+  'a sidecar of %s is an unchecked change only if Redis may miss it',
+  (image, command, changes, isKept) => {
+    const containers = [
+      { name: 'redis', image: 'redis:8.0' },
+      { name: 'side', image, command },
+    ];
+    const { objects } = snapshotOf([deployed('StatefulSet', 'kv', containers)], null);
+    expect(uncheckedChanges(objects)).toEqual(changes);
+    expect(JSON.stringify(objects).includes(image)).toBe(isKept);
+  },
+);
+
+test("replaces a generated password anywhere in Redis's own container", () => {
+  const script = 'sshpass -p Xk29fLq0Zp scp a:dump.rdb . && sha256sum dump.rdb; redis-server';
+  const env = variables({ REDIS_BACKUP: 'https://blob/b?sig=Xk29fLq0Zp' });
+  const server = { name: 'redis', image: 'redis:8.0', command: ['sh', '-c', script], env };
+  const given = [deployed('StatefulSet', 'kv', [server])];
+  const expected = JSON.stringify(given).replaceAll('Xk29fLq0Zp', 'stand-in');
+  expect(snapshotOf(given, null).objects).toMatchObject(JSON.parse(expected));
+});
+
+test("each of an ACL user's passwords gets its own made-up one", () => {
+  const rule = (words: string) =>
+    parsed(workload('kv', `image: redis:8.0\nargs: [--user, "app on ${words} +@all"]`));
+  const { objects } = snapshotOf(rule('>swordfish >marlinspike >lanternfish'), null);
+  expect(JSON.stringify(objects)).toMatch(/on( >made-up-password-\d){3} \+@all/);
+  expect(uncheckedChanges(objects)).toEqual([]);
 });
 
 test("Redis keeps a probe's script that a left-out sidecar also mounts", () => {

@@ -9,6 +9,7 @@ import { serviceClients } from '../../../source/parts/services/service-clients.t
 import { recoveringWorkloads, workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { placesOf } from '../../../source/places.ts';
 import { factsOfServers } from '../../../source/server-facts.ts';
+import { howToCheckChanges, uncheckedChanges } from '../../../source/snapshot-remarks.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import type { ObservedContext, RunContext } from '../../context.ts';
@@ -47,6 +48,9 @@ export async function deploy(context: RunContext): Promise<void> {
   });
   const names = (setup.standIns ?? []).flatMap(({ kind, name }) => (kind === 'secret' ? name : []));
   context.recorder.record({ kind: 'stand-in-secrets', names: [...new Set(names)] });
+  const changes = uncheckedChanges(setup.objects).join('; ');
+  const message = `the snapshot has ${changes}; ${howToCheckChanges}`;
+  if (changes !== '') context.recorder.record({ kind: 'snapshot-changes', message });
   const containers = preStopHooks(workloadsOf(setup));
   if (containers.length > 0) context.recorder.record({ kind: 'pre-stop', containers });
   const now = setup.applied.filter(

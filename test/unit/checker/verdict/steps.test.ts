@@ -45,3 +45,16 @@ test('expected-failure excuses the failure that the plan asks for', () => {
     { step: 'expected-failure', from: 'fail', to: 'excused' },
   ]);
 });
+
+test.each([
+  ['partition', 'fail', 'inconclusive'],
+  ['cluster', 'pass', 'pass'],
+] as const)('snapshot-changes turns the verdict of %s from %s to %s', (name, without, verdict) => {
+  const stored = evidenceOf(storedRun(name));
+  const assert = { ...stored.plan.assert, loss: 'strict' } as const;
+  const evidence = { ...stored, plan: { ...stored.plan, assert } };
+  const changes = { atUs: 0, kind: 'snapshot-changes', message: 'the snapshot has less' } as const;
+  const result = evaluate({ ...evidence, events: [changes, ...evidence.events] });
+  expect([evaluate(evidence).verdict, result.verdict]).toEqual([without, verdict]);
+  expect(result.reasons.join().includes(changes.message)).toBe(verdict !== 'pass');
+});
