@@ -18,6 +18,7 @@ import { inBase } from '../base/base-checkout.ts';
 import type { ChangeContext, ChangeRequest } from '../context.ts';
 import { comparisonObstacle, doubtAbout, doubtOfMove } from './doubts.ts';
 import { withoutDrawn } from './drawn-values.ts';
+import { refuseLostFiles } from './lost-files.ts';
 import { type SetupDigest, setupDigest } from './setup-digest.ts';
 import { weakenedAssertions } from './weaker-plan.ts';
 
@@ -54,7 +55,8 @@ interface Skip {
 
 /**
  * Compares the working folder with the base. Whatever cannot be read counts as a change.
- * @throws UsageError for a command's settings with which no change could ever be compared
+ * @throws UsageError for a command's settings with which no change could ever be compared, and for
+ * a change that loses a generator's file
  */
 export async function compareWithBase(inputs: ChangeContext): Promise<Comparison> {
   const { base, plan, defaultProvider, signal } = inputs;
@@ -88,6 +90,7 @@ export async function compareWithBase(inputs: ChangeContext): Promise<Comparison
     return notCompared(doubt ? 'warning' : 'notice', `the base has no such set-up${doubt ?? ''}`);
   }
 
+  await refuseLostFiles(old.missingFiles ?? [], head.missingFiles ?? [], signal);
   const weakened = weakenedAssertions(old.plan.assert, plan.assert);
   // A second rendering of each side shows which values a chart draws anew.
   const isEqual = isDeepStrictEqual(old.inputs, head.inputs);

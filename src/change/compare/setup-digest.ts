@@ -26,6 +26,7 @@ import { destructiveWorkloads, relatedLeftOut } from '../../source/select/left-o
 import { textsIn } from '../../source/select/object-facts.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
 import { clusterReads } from './cluster-reads.ts';
+import { missingGeneratorFiles } from './lost-files.ts';
 
 export interface DigestContext extends FileContext {
   readonly where: Where;
@@ -43,6 +44,8 @@ export interface SetupDigest {
   readonly hidden?: unknown;
   /** What a run deploys. */
   readonly objects: readonly KubeObject[];
+  /** The files that generators of Secrets lack. */
+  readonly missingFiles?: readonly string[];
 }
 
 /**
@@ -62,6 +65,7 @@ export async function setupDigest(plan: Plan, context: DigestContext): Promise<S
     rendered: [files, ...parts.map(({ rendered }) => rendered)],
     hidden: parts.flatMap(({ hidden }) => hidden ?? []),
     objects: parts.flatMap(({ objects }) => objects),
+    missingFiles: parts.flatMap(({ missingFiles = [] }) => missingFiles),
   };
 }
 
@@ -95,8 +99,15 @@ async function sourceParts(plan: Plan, context: DigestContext): Promise<SetupDig
     destructive: destructiveWorkloads(source).map((one) => [objectName(one.workload), one.effect]),
     blocked: blockedRoutes({ objects, leftOut, servers: subjectsOf(objects) }),
   };
+  const missingFiles = missingGeneratorFiles([...objects, ...leftOut]);
   if (!chart) {
-    return { inputs: [compared, harm], effects: [compared, harm], rendered: compared, objects };
+    return {
+      inputs: [compared, harm],
+      effects: [compared, harm],
+      rendered: compared,
+      objects,
+      missingFiles,
+    };
   }
 
   const { release } = chart;
@@ -120,7 +131,7 @@ async function sourceParts(plan: Plan, context: DigestContext): Promise<SetupDig
   const unapplied = declaration?.isPartlyApplied || mayHaveStandIn ? declaration.files : null;
   // Steps may add APIs, for which the chart renders more.
   const effects = setup.steps ? inputs : [rendered, harm, release.actions, unapplied];
-  return { inputs, effects, rendered, hidden, objects };
+  return { inputs, effects, rendered, hidden, objects, missingFiles };
 }
 
 /** Secrets are decoded, so that a drawn password can be told from the text around it. */

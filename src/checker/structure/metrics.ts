@@ -52,8 +52,18 @@ export function metricsFinding(run: RunIndex): Finding | null {
 
 /** Pods that had a working exporter at some time, by name, with its container. */
 function exportersOf(run: RunIndex): ReadonlySet<string> {
+  const eventsByPod = Map.groupBy(ofKind(run.events, 'pod'), ({ pod }) => pod.name);
+  // An upgrade may remove the container, or bring an image that the embedded provider leaves out.
+  const isRemoved = ({ pod, container }: Scrape): boolean => {
+    const states = (eventsByPod.get(pod) ?? [])
+      .filter((event) => event.pod.containers.length > 0)
+      .map((event) => event.pod.containers.some(({ name }) => name === container));
+    return states.includes(true) && states.at(-1) === false;
+  };
   return new Set(
-    ofKind(run.events, 'metrics').flatMap((scrape) => (scrape.up === null ? [] : [nameOf(scrape)])),
+    ofKind(run.events, 'metrics').flatMap((scrape) =>
+      scrape.up === null || isRemoved(scrape) ? [] : [nameOf(scrape)],
+    ),
   );
 }
 

@@ -38,6 +38,13 @@ export function absentValue(file: string): string {
   return `${absentStart}${file}]`;
 }
 
+/** The missing files of a Secret's generator, from the folder that was built. */
+export function absentFilesOf(secret: KubeObject): readonly string[] {
+  return [...new Set(textsByKey(secret).values())]
+    .filter((text) => text.startsWith(absentStart))
+    .flatMap((text) => text.slice(absentStart.length, -1).split(' and '));
+}
+
 /** The key that stands for those of an env file that is not committed. */
 export const otherKeys = 'rkc-other-keys';
 
@@ -192,9 +199,7 @@ function templated(data: unknown): readonly Entry[] {
 
 function encryptedSecret(secret: KubeObject): Declaration {
   const texts = textsByKey(secret);
-  const absent = [...new Set(texts.values())]
-    .filter((text) => text.startsWith(absentStart))
-    .map((text) => text.slice(absentStart.length, -1));
+  const absent = absentFilesOf(secret);
   // SOPS may be told to leave some values as they are.
   const entries = [...texts]
     .filter(([key]) => key !== otherKeys)

@@ -1,7 +1,8 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { checkChange, lint } from '../../../src/api.ts';
+import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { commitAsMain, openSample } from '../../support/tutorial.ts';
 
 /** Goal: the API compares uncommitted files with a revision, and refuses what would compare them with themselves. */
@@ -43,3 +44,26 @@ test('no call overlaps the check', async () => {
   await expect(lint({ plan: 'plan.yaml' })).rejects.toThrow('cannot overlap');
   await check;
 });
+
+test.skipIf(!(await findOnPath('kustomize', process.env)))(
+  "a change that loses a generator's file is refused, unless Git ignores the file",
+  async () => {
+    rmSync('.git', { recursive: true });
+    mkdirSync('k8s');
+    renameSync('redis.yaml', 'k8s/redis.yaml');
+    const generators = '[{name: app, envs: [app.env]}, {name: never, envs: [never.env]}]';
+    writeFileSync(
+      'k8s/kustomization.yaml',
+      `resources: [redis.yaml]\nsecretGenerator: ${generators}\n`,
+    );
+    writeFileSync('k8s/app.env', 'KEY=value\n');
+    commitAsMain(process.cwd());
+    const check = () =>
+      checkChange({ manifests: 'k8s', onlyRedis: true, base: 'main', lintOnly: true });
+    expect((await check()).blocks).toBe(false);
+    rmSync('k8s/app.env');
+    await expect(check()).rejects.toThrow('k8s/app.env: a secretGenerator needs this file');
+    writeFileSync('.gitignore', 'app.env\n');
+    expect((await check()).blocks).toBe(false);
+  },
+);

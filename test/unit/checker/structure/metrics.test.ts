@@ -69,6 +69,36 @@ describe('metrics', () => {
     expect(busy({ up: false, role: null, asked: 5 })).toBe('fail');
     expect(busy({ role: 'slave' })).toBe('fail');
   });
+  test.each([
+    [true, 'inconclusive'],
+    [false, undefined],
+  ])('where the pods keep their silent exporter (%s) are %s', (isKept, verdict) => {
+    const { findings } = judge({
+      events: (events) => {
+        const firsts = Map.groupBy(
+          events.filter(({ kind }) => kind === 'pod'),
+          ({ pod }) => pod.name,
+        );
+        return events.flatMap((event) => {
+          if (event.kind !== 'pod') return [event];
+          const { pod, atUs } = event;
+          const containers = [...pod.containers, { ...pod.containers[0], name: 'exporter' }];
+          const exporting = { ...event, pod: { ...pod, containers } };
+          if (firsts.get(pod.name)[0] !== event) return [isKept ? exporting : event];
+          const said = {
+            kind: 'metrics',
+            atUs,
+            pod: pod.name,
+            uid: pod.uid,
+            container: 'exporter',
+          };
+          const before = { ...said, stage: 'before', asked: 1, up: true, role: null, error: null };
+          return [exporting, before, isKept ? exporting : event];
+        });
+      },
+    });
+    expect(findings.find(({ id }) => id === 'metrics')?.verdict).toBe(verdict);
+  });
   test('are not judged without an exporter, or when it exports no Redis metrics', () => {
     const ids = (evaluation: ReturnType<typeof judge>) => evaluation.findings.map(({ id }) => id);
     expect(ids(judge())).not.toContain('metrics');

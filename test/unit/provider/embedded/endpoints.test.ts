@@ -6,7 +6,10 @@ import {
   recordTypes,
 } from '../../../../src/provider/embedded/agent/network/dns-message.ts';
 import { lookUp } from '../../../../src/provider/embedded/agent/network/dns-records.ts';
-import { readyTargets } from '../../../../src/provider/embedded/agent/network/endpoints.ts';
+import {
+  namedPort,
+  readyTargets,
+} from '../../../../src/provider/embedded/agent/network/endpoints.ts';
 import {
   forwardsOf,
   serviceRules,
@@ -183,4 +186,16 @@ test('session affinity: each endpoint has its clients, for as long as the Servic
   const loose = serviceRules([{ ...forward, targets, affinitySeconds: null }]);
   expect(loose).not.toContain('@of_');
   expect(loose).toContain('numgen random mod 2');
+});
+
+test.each([
+  ['Always', 26379],
+  [undefined, undefined],
+])('a named port of an init container with restartPolicy %s is %s', (restartPolicy, port) => {
+  const ports = [{ name: 'sentinel', containerPort: 26379 }];
+  const spec = {
+    containers: [{ name: 'c' }],
+    initContainers: [{ name: 's', restartPolicy, ports }],
+  };
+  expect(namedPort({ spec }, 'sentinel')).toBe(port);
 });

@@ -117,7 +117,10 @@ function resolvePorts(service: Service, pod: Pod): EndpointSlice['ports'] {
 }
 
 export function namedPort(pod: Pod, name: string): number | undefined {
-  return pod.spec.containers
+  const sidecars = (pod.spec.initContainers ?? []).filter(
+    ({ restartPolicy }) => restartPolicy === 'Always',
+  );
+  return [...pod.spec.containers, ...sidecars]
     .flatMap((container) => container.ports ?? [])
     .find((port) => port.name === name)?.containerPort;
 }
