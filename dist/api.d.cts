@@ -111,7 +111,7 @@ export type ChangeResult = {
     }>;
     /** The findings that an annotation suppresses. */
     readonly suppressed: ReadonlyArray<LintFinding>;
-    /** What `--only-redis` left out, and the servers that are not supported; one line each. */
+    /** What `--only-redis` left out, unsupported servers and hidden variables; one line each. */
     readonly notes?: ReadonlyArray<string> | undefined;
     /** No source was named, so the default shipped manifests were read. */
     readonly isDefaultSource?: true | undefined;
@@ -659,7 +659,7 @@ export type ChangeResult = {
     };
     readonly note?: string | undefined;
     readonly adjustments?: ReadonlyArray<{
-      readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "repeat";
+      readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "repeat" | "snapshot-changes";
       readonly from: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
       readonly to: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
     }> | undefined;
@@ -767,7 +767,7 @@ export type CheckResult = {
   };
   readonly note?: string | undefined;
   readonly adjustments?: ReadonlyArray<{
-    readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "repeat";
+    readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "repeat" | "snapshot-changes";
     readonly from: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
     readonly to: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
   }> | undefined;
@@ -885,6 +885,8 @@ export type FixResult = {
     }>;
     /** Other effects on the servers' pods, and the other pods that the change restarts. */
     readonly sideEffects: ReadonlyArray<string>;
+    /** Only for an edit of a shared base: the other overlays that it reaches, which no run tested. */
+    readonly untestedOverlays?: ReadonlyArray<string> | undefined;
     /** What had the finding without the patch, and does not have it with the patch. */
     readonly provedBy: "lint" | "nothing" | "run";
     /** Empty without a run. */
@@ -1009,7 +1011,7 @@ export type LintResult = {
   readonly findings: ReadonlyArray<LintFinding>;
   /** The findings that an annotation suppresses. */
   readonly suppressed: ReadonlyArray<LintFinding>;
-  /** What `--only-redis` left out, and the servers that are not supported; one line each. */
+  /** What `--only-redis` left out, unsupported servers and hidden variables; one line each. */
   readonly notes?: ReadonlyArray<string> | undefined;
   /** No source was named, so the default shipped manifests were read. */
   readonly isDefaultSource?: true | undefined;
@@ -1060,6 +1062,11 @@ export type Report = {
       readonly kind: "claim";
       readonly name: string;
       readonly text: string;
+    }> | undefined;
+    readonly replacedImages?: ReadonlyArray<{
+      readonly image: string;
+      readonly original: string;
+      readonly reason: "denied" | "no-address" | "no-registry" | "not-found";
     }> | undefined;
     readonly loweredRequests?: string | undefined;
     readonly redisService?: undefined | {

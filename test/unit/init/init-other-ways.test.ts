@@ -14,7 +14,7 @@ const { PATH } = process.env;
 const lone = workload('kv') + service('kv');
 const needsCertificate = workload(
   'kv',
-  'image: redis:8.0\nenv: [{name: CERT, valueFrom: {secretKeyRef: {name: tls, key: tls.crt}}}]',
+  'image: redis:8.0\nenv: [{name: REDIS_CERT, valueFrom: {secretKeyRef: {name: tls, key: tls.crt}}}]',
 );
 const ownChart = { 'a/Chart.yaml': chart('redis'), 'a/templates/kv.yaml': lone };
 const helm = (script: string) => ({ helm: `#!/bin/sh\n${script}\n` });
