@@ -1,4 +1,4 @@
-/** From an export to what somebody declared: without what the cluster added. Pure. */
+/** The declared objects of an export, without the fields that the cluster added. Pure. */
 
 import { claimTemplateNames } from '../../kube/claims.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
