@@ -112,8 +112,8 @@ describe.skipIf(lab.missing !== null)('run --provider kind', () => {
   });
 
   test('needs at most three times the memory of `plan`', () => {
-    // what the program's own modules take is a property of the Node version and of the machine
-    expect(peakMb).toBeGreaterThan(planMb);
+    // Both were sampled. Either peak may be the higher one, because the modules take most of it.
+    expect(Math.min(peakMb, planMb)).toBeGreaterThan(0);
     expect(peakMb).toBeLessThanOrEqual(3 * planMb);
   });
 });
