@@ -1,6 +1,6 @@
 import { basename, dirname, join } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
-import { positionOf } from '../kube/manifest-source.ts';
+import { objectName, positionOf } from '../kube/manifest-source.ts';
 import { isFile } from '../kube/place.ts';
 import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
@@ -19,6 +19,7 @@ import { planFrom, readPlan } from '../source/plan-from.ts';
 import { prepareSteps } from '../source/prepare-steps.ts';
 import { kustomizationNames } from '../source/render/kustomize-words.ts';
 import { selectionRemarks } from '../source/select/plan-selection.ts';
+import { bringsOperator, isRedisResource } from '../source/select/select-redis.ts';
 import {
   refuseUnsupported,
   unsupportedRemarks,
@@ -136,13 +137,14 @@ export async function lintSource(
     base === null &&
     result.servers.length === 0 &&
     !setup.steps &&
+    !bringsOperator(objects) &&
     serverWorkloads(objects, setup.selector).redis.length === 0
   ) {
     if (setup.selector === null) refuseUnsupported([...objects, ...leftOut]);
     const wanted = setup.selector === null ? '' : ` whose pods match ${setup.selector}`;
     const source = setup.manifests?.replaceAll('\n', ', ') ?? setup.chart;
     const hint =
-      releaseHint(setup.manifests) ?? 'lint cannot see the pods that an operator creates';
+      releaseHint(setup.manifests) ?? 'only a run can see the pods that an operator creates';
     throw new UsageError(`${source}: no workload${wanted} runs a Redis server; ${hint}`);
   }
   const isNamed = !isShipped(setup) || planPath !== null || flags.values.topology !== undefined;
@@ -154,6 +156,7 @@ export async function lintSource(
     ...releaseRemarks(read),
     ...selectionRemarks(remarks),
     ...unsupported,
+    ...operatorNotes(objects),
     ...missingConfigMapNotes(plan, objects),
     ...(result.notes ?? []),
   ];
@@ -171,6 +174,15 @@ export async function lintSource(
   const first = { plan, source: read, where, result: whole, commandWith };
   const compared = await withNextRelease(first, locatorOf, signal);
   return (flags.values.loss ?? file.values.loss) === 'any' ? withAllowedLoss(compared) : compared;
+}
+
+function operatorNotes(objects: readonly KubeObject[]): string[] {
+  const names = objects.filter(isRedisResource).map(objectName).join(', ');
+  return names === ''
+    ? []
+    : [
+        `only a run can see the objects that an operator creates for ${names}; it applies these rules to them`,
+      ];
 }
 
 /** Only a note, because the namespace that these manifests are meant for may have it already. */

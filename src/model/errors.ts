@@ -45,6 +45,8 @@ export type UsageErrorKind =
   | 'pasted'
   /** Helm refused to render, install or upgrade a release. */
   | 'refused-by-helm'
+  /** The source declares no server, but a Redis resource with its operator. */
+  | 'brings-operator'
   /** Every server is scaled to zero. */
   | 'no-server-pods'
   /** The objects are in more than one namespace. */

@@ -295,6 +295,6 @@ export const setupFields = {
     codec: setupSteps(),
     defaultText: null,
     description: 'what to install before your own manifests or chart, such as an operator',
-    of: (plan) => plan.setup.steps ?? null,
+    of: (plan) => (plan.setup.steps?.length ? plan.setup.steps : null),
   }),
 };

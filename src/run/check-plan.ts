@@ -1,26 +1,24 @@
 import { assignments } from '../kube/helm/chart-values.ts';
 import type { Plan, ProviderName } from '../model/plan.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
-import { requireReferences } from '../source/login/secret-references.ts';
 import { checkOneSetup } from '../source/parts/declared-setups.ts';
 import { serversIn } from '../source/parts/redis-service.ts';
-import { type PreparedStep, prepareSteps } from '../source/prepare-steps.ts';
+import type { PreparedStep } from '../source/prepare-steps.ts';
 import { crlfWarnings } from '../source/render/crlf-scripts.ts';
 import { checkScheduling } from '../source/scheduling/unschedulable.ts';
 import { unsupportedRemarks } from '../source/server/unsupported.ts';
 import type { Setup } from '../source/setup.ts';
-import { withStepStandIns } from '../source/stand-ins/steps.ts';
 import { chooseProvider, obstacleOf } from '../source/target/choose-provider.ts';
 import { refuseUnfitFaults } from '../source/target/fault-fit.ts';
 import { imageWarnings } from '../source/target/image-warnings.ts';
 import { whereOf } from '../source/target/where.ts';
 import { disksOf, refuseMissingDisks } from './setup/disks.ts';
-import { prepareSetup } from './setup/prepare.ts';
+import { readSetup } from './setup/read-setup.ts';
 import { bothSides } from './setup/replace-images.ts';
 
 export interface CheckedPlan {
   readonly setup: Setup;
-  /** Null when the plan has no steps. */
+  /** Null when the set-up is simply deployed. */
   readonly steps: readonly PreparedStep[] | null;
   /** What a run may hit; one line each. */
   readonly warnings: readonly string[];
@@ -33,12 +31,9 @@ export interface CheckedPlan {
  * nothing.
  * @throws UsageError for what a run would refuse
  */
-export async function checkPlan(plan: Plan, signal: AbortSignal): Promise<CheckedPlan> {
-  const where = await whereOf(plan, 'r0', signal);
-  const { setup, steps } = plan.setup.steps
-    ? withStepStandIns(plan, 'r0', await prepareSteps(plan, 'r0', where, { signal }))
-    : { steps: null, setup: await prepareSetup(plan, 'r0', where, { signal }) };
-  if (steps !== null) requireReferences(plan, setup.objects, { namespace: setup.namespace, where });
+export async function checkPlan(given: Plan, signal: AbortSignal): Promise<CheckedPlan> {
+  const where = await whereOf(given, 'r0', signal);
+  const { plan, setup, steps } = await readSetup(given, 'r0', where, signal);
   const warnings = [
     ...crlfWarnings(setup.objects),
     ...imageWarnings(plan, bothSides(plan, setup).flat()),

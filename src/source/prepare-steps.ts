@@ -128,11 +128,12 @@ export async function prepareSteps(
     const files =
       step.manifests === undefined
         ? none
-        : await manifestsOf(
+        : (where.read?.get(step.manifests) ??
+          (await manifestsOf(
             step.manifests,
             { ...search, kubeVersion: where.capabilities?.kubeVersion },
             isPartial,
-          );
+          )));
     if (step.chart === undefined) return files;
     const known = where.capabilities ?? { kubeVersion: null };
     const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));

@@ -24,6 +24,7 @@ import { requireAccess } from '../../source/parts/server-access.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { checkProbes, refuseHiddenValues } from '../../source/probe-targets.ts';
 import type { ProgramSearch } from '../../source/render/kustomize-program.ts';
+import { bringsOperator } from '../../source/select/select-redis.ts';
 import { refuseUnsupported, unsupportedRemarks } from '../../source/server/unsupported.ts';
 import type { Setup } from '../../source/setup.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
@@ -178,6 +179,7 @@ async function prepareOne(
         ];
   if (redis.length === 0) {
     refuseUnsupported([...userObjects, ...(source.leftOut ?? [])]);
+    if (!existing && first === null && bringsOperator(userObjects)) throw operatorError(plan);
     throw noServersError(setup, existing ? namespace : null);
   }
   withoutUnsupportedHolds(plan, redis); // rejects an impossible plan before anything is created
@@ -361,6 +363,13 @@ function cronJobRemarks(userObjects: readonly KubeObject[]): readonly string[] {
     const { schedule } = asMap(spec);
     return `CronJob ${name} (${schedule}): its effects were tested only if it ran during the run`;
   });
+}
+
+function operatorError({ provider }: Plan): UsageError {
+  const why = 'an operator creates the servers of this set-up';
+  return isUsersCluster(provider.name)
+    ? new UsageError(`${why}; install it yourself and use --existing, or use --provider kind`)
+    : new UsageError(why, { kind: 'brings-operator' });
 }
 
 /** `namespace` is where an existing set-up was looked for; null for manifests. */

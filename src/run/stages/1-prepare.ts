@@ -1,9 +1,7 @@
 import type { Plan } from '../../model/plan.ts';
-import { requireReferences } from '../../source/login/secret-references.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
-import { type PreparedStep, prepareSteps } from '../../source/prepare-steps.ts';
+import type { PreparedStep } from '../../source/prepare-steps.ts';
 import type { Setup } from '../../source/setup.ts';
-import { withStepStandIns } from '../../source/stand-ins/steps.ts';
 import { chooseProvider } from '../../source/target/choose-provider.ts';
 import { withNeededWorker } from '../../source/target/fault-fit.ts';
 import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
@@ -14,7 +12,7 @@ import {
 } from '../clients/prepare-clients.ts';
 import type { RunOptions } from '../run-options.ts';
 import { explainingFallback } from '../setup/no-provider.ts';
-import { prepareSetup } from '../setup/prepare.ts';
+import { readSetup } from '../setup/read-setup.ts';
 
 /** What a run is about, read from its manifests; nothing has been touched yet. */
 export interface PreparedRun extends PreparedClients {
@@ -28,11 +26,8 @@ export interface PreparedRun extends PreparedClients {
 
 /** @throws UsageError for a plan or manifests that cannot be used */
 export async function prepareRun(options: RunOptions): Promise<PreparedRun> {
-  const { plan, runId, where, signal } = options;
-  const { steps, setup } = plan.setup.steps
-    ? withStepStandIns(plan, runId, await prepareSteps(plan, runId, where, { signal }))
-    : { steps: null, setup: await prepareSetup(plan, runId, where, { signal }) };
-  if (steps !== null) requireReferences(plan, setup.objects, { namespace: setup.namespace, where });
+  const { runId, where, signal } = options;
+  const { plan, steps, setup } = await readSetup(options.plan, runId, where, signal);
   const servers = serversIn(setup.objects);
   const placed = withNeededWorker(plan, { objects: setup.objects, servers });
   const adjusted = withoutUnsupportedHolds(placed, servers);

@@ -26,7 +26,7 @@ export function canFailOver(
     clusterEnabled.length > 0 && clusterEnabled.every((one) => one === value);
   if (topology === 'standalone' || (topology === null && allSay('no'))) {
     // A step may add servers, or install an operator that does.
-    return !steps?.length && clusterEnabled.length <= 1 && hasOnePod(setup) ? false : null;
+    return !steps && clusterEnabled.length <= 1 && hasOnePod(setup) ? false : null;
   }
   if (topology === null && !allSay('yes')) return null;
   if (clusterReplicas === 0) return false;

@@ -4,6 +4,7 @@ import { indexSource, isEncrypted } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { operatorsIn } from '../parts/operators.ts';
 import { redisPort, sentinelPort } from '../parts/server-container.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
@@ -73,12 +74,17 @@ function sidecarRemarks(index: SourceIndex, { servers }: Core): readonly string[
 /** These resources order a managed Redis from a cloud, and make no pods. */
 const cloudGroup = /(cloud\.google\.com|upbound\.io|crossplane\.io|azure\.com|k8s\.aws)$/;
 
-function isRedisResource(object: KubeObject): boolean {
+export function isRedisResource(object: KubeObject): boolean {
   if (!isCustomResource(object) || cloudGroup.test(groupOf(object))) return false;
   const { clusterDef, clusterDefinitionRef } = asMap(object.spec);
   return /redis|valkey/i.test(
     [object.kind, groupOf(object), clusterDef, clusterDefinitionRef].join(' '),
   );
+}
+
+/** Whether the objects have a Redis resource, and an operator that may create its pods. */
+export function bringsOperator(objects: readonly KubeObject[]): boolean {
+  return objects.some(isRedisResource) && operatorsIn(objects).length > 0;
 }
 
 function coreOf(index: SourceIndex, all: readonly KubeObject[], options: SelectOptions): Core {

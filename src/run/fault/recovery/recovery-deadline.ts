@@ -69,7 +69,7 @@ function restartsAtUs(event: RunEvent): number {
 
 /** Whether an operator, a Job or a sidecar may correct a server, and be slowed by the host. */
 function mayBeRepaired({ plan, recorder }: TopologyContext): boolean {
-  if (plan.setup.existing || plan.setup.steps?.length) return true;
+  if (plan.setup.existing || plan.setup.steps) return true;
   return [...recorder.world.pods.values()].some(({ part, pod }) =>
     part === 'redis'
       ? pod.owner?.kind !== 'StatefulSet' ||

@@ -1,0 +1,63 @@
+import { UsageError } from '../../model/errors.ts';
+import type { Plan } from '../../model/plan.ts';
+import { standardInput } from '../../platform/input-text.ts';
+import { requireReferences } from '../../source/login/secret-references.ts';
+import { type PreparedStep, prepareSteps } from '../../source/prepare-steps.ts';
+import type { Setup } from '../../source/setup.ts';
+import { manifestsOf, type Where } from '../../source/source.ts';
+import { withStepStandIns } from '../../source/stand-ins/steps.ts';
+import { prepareSetup } from './prepare.ts';
+
+export interface ReadSetup {
+  /** With an empty list of steps if the source brings its own operator. */
+  readonly plan: Plan;
+  readonly setup: Setup;
+  /** The plan's steps and then the set-up; null when the set-up is simply deployed. */
+  readonly steps: readonly PreparedStep[] | null;
+}
+
+/**
+ * Reads all that a plan deploys; touches nothing.
+ * @throws UsageError for a plan or manifests that cannot be used
+ */
+export async function readSetup(
+  plan: Plan,
+  runId: string,
+  given: Where,
+  signal: AbortSignal,
+): Promise<ReadSetup> {
+  if (plan.setup.steps) return readSteps(plan, runId, given, signal);
+  const where = await withPipedManifests(plan, given, signal);
+  try {
+    return { plan, steps: null, setup: await prepareSetup(plan, runId, where, { signal }) };
+  } catch (error) {
+    if (!(error instanceof UsageError) || error.kind !== 'brings-operator') throw error;
+    return readSteps({ ...plan, setup: { ...plan.setup, steps: [] } }, runId, where, signal);
+  }
+}
+
+async function readSteps(
+  plan: Plan,
+  runId: string,
+  where: Where,
+  signal: AbortSignal,
+): Promise<ReadSetup> {
+  const first = withStepStandIns(plan, runId, await prepareSteps(plan, runId, where, { signal }));
+  const { steps, setup } = first;
+  requireReferences(plan, setup.objects, { namespace: setup.namespace, where });
+  return { plan, steps, setup };
+}
+
+/** A source may be read twice, and standard input only once. */
+async function withPipedManifests(
+  { setup: { manifests, onlyRedis } }: Plan,
+  where: Where,
+  signal: AbortSignal,
+): Promise<Where> {
+  if (where.read || !manifests?.split('\n').includes(standardInput)) return where;
+  const search = { signal, kubeVersion: where.capabilities?.kubeVersion };
+  return {
+    ...where,
+    read: new Map([[manifests, await manifestsOf(manifests, search, onlyRedis)]]),
+  };
+}
