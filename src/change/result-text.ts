@@ -1,4 +1,5 @@
 /** The check's result for people: the verdict, what changed, why, and the way through. */
+
 import { isOfRelease } from '../lint/catalogue.ts';
 import { totalLines } from '../lint/text.ts';
 import { manualLink } from '../model/text/manual-link.ts';
@@ -13,6 +14,7 @@ import { evidenceBlocks } from '../report/summary-markdown.ts';
 import { shortCauseLines } from '../report/text/cause-lines.ts';
 import { placeText, snippetMarkdown } from '../report/text/fix-text.ts';
 import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
+import { warningLink } from '../report/text/warning-text.ts';
 import { lossMark, markedTitle } from '../report/verdict-marks.ts';
 import type { ChangeResult, ChangeRun, Difference, WayThrough } from './result.ts';
 
@@ -111,7 +113,7 @@ function idsOf(items: readonly Item[]): string {
 function itemMarkdown({ kind, id, message, fix }: Item): string {
   const where = fix?.place ? ` At ${cell(placeText(fix.place))}.` : '';
   return [
-    `- [\`${id}\`](${manualLink(kind, id)}): ${cell(message)}`,
+    `- [\`${id}\`](${kind === 'warning' ? warningLink(id) : manualLink(kind, id)}): ${cell(message)}`,
     ...(fix ? [`  - **Fix:** ${cell(fix.summary)}.${where}`] : []),
     ...(fix?.snippet ? snippetMarkdown(fix.snippet).map((line) => `    ${line}`) : []),
     // A text that is too long is cut between two blocks.

@@ -103,6 +103,7 @@ function wordsFor(symptom: Symptom, run: RunIndex, { id, faultId, cause }: Findi
     case 'rollout-stuck':
       return 'A workload did not become ready after the upgrade';
     case 'change-refused':
+    case 'change-ignored':
     case 'setting-kept':
     case 'replicas-behind-service':
     case 'inconsistent-values':

@@ -48,7 +48,9 @@ export function indexFaults(
     const whole = worlds.get(part.togetherSince.place) ?? emptyWorld;
     const upgrade = upgrades.find(({ faultId }) => faultId === part.first.faultId);
     const expectation = resized(topology, topology.expect(whole), upgrade?.resize);
-    return { ...recorded(events, part), before, after, expectation };
+    const fault = recorded(events, part);
+    const targets = fault.targets.filter(({ uid }) => !upgrade?.operator?.spared.includes(uid));
+    return { ...fault, targets, before, after, expectation };
   });
 }
 

@@ -14,8 +14,8 @@ import { expectedServerLines } from '../run/find/found-text.ts';
 import { livePlan } from '../run/find/live-plan.ts';
 import { releaseRemarks } from '../source/helm/render-plan-chart.ts';
 import { planFrom } from '../source/plan-from.ts';
-import type { PreparedStep } from '../source/prepare-steps.ts';
 import { selectionRemarks } from '../source/select/plan-selection.ts';
+import type { PreparedStep } from '../source/step.ts';
 import { refuseObstacle } from '../source/target/choose-provider.ts';
 
 export interface PlanInvocation {

@@ -40,3 +40,6 @@ export function withElection(
 ): { readonly recoveryMs: number } {
   return { recoveryMs: timing.recoveryMs + timing.silenceMs + timing.failedElectionMs };
 }
+
+/** How long an operator may pause between two steps. Those that were measured requeue within 60 s. */
+export const operatorCycleMs = 75_000;

@@ -73,6 +73,19 @@ export function compareSettings(sides: SettingSides): SettingsComparison {
   return { kept, compared: [...compared], undecided, secret: [...secret] };
 }
 
+/** The settings to which a server has got another value since `before`, other than by a new role or address. */
+export function changedSettings(
+  before: readonly ServerSettings[],
+  server: ServerSettings,
+): string[] {
+  const peers = peersOf(server, before);
+  return Object.keys(server.settings).filter((name) => {
+    const old = peers.flatMap((one) => valueIn(one, name) ?? []);
+    const isOwn = !ofPlace.test(name) && !isOldAlias(name, server);
+    return isOwn && old.length > 0 && !old.includes(valueIn(server, name) ?? '');
+  });
+}
+
 /** The servers of the same workload, or its Sentinels. */
 function peersOf(
   server: ServerSettings,

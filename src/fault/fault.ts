@@ -20,6 +20,8 @@ export interface Rollout {
   /** The workloads without a server whose pods are replaced, such as a proxy or the app. */
   readonly rolledOthers: readonly KubeObject[];
   readonly resize: Resize;
+  /** Set when an operator decides which pods are replaced, so that any may be. */
+  readonly byOperator?: object;
   /** Rolls out the objects; left out when they are simply applied. */
   readonly rollOut?: (objects: readonly KubeObject[]) => Promise<void>;
 }

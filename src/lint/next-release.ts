@@ -1,19 +1,20 @@
 /** Compares a release with the one that the `--to-…` settings name. */
+
 import { builtFaults, findFault } from '../fault/catalogue.ts';
 import { mapImages, mappedImage } from '../kube/images.ts';
 import { objectName, withSourceOf } from '../kube/manifest-source.ts';
 import { withImages } from '../kube/pod-template.ts';
-import { UsageError } from '../model/errors.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import { targetFieldIds } from '../plan/upgrade.ts';
 import { shellWord } from '../report/replay.ts';
+import { prepareSteps } from '../source/prepare-steps.ts';
 import type { Setup } from '../source/setup.ts';
 import { objectsOf, type Source, type Where } from '../source/source.ts';
 import { objectsAfter } from '../source/upgrade/rollout.ts';
-import { hasUpgrade, upgradedPlan } from '../source/upgrade/upgraded-plan.ts';
+import { blameNextSetup, hasUpgrade, upgradedPlan } from '../source/upgrade/upgraded-plan.ts';
 import { isComparison, isOfRelease } from './catalogue.ts';
 import { comparisonContext, type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
@@ -145,14 +146,13 @@ async function readNext(
   const release = source.chart?.release;
   const namespace = plan.provider.namespace ?? release?.namespace ?? where.namespace;
   const nextPlan = upgradedPlan(plan, namespace, release?.name);
-  try {
-    const previous = { ...source, isOnlyCompared: true } as const;
-    const next = await objectsOf(nextPlan, { ...where, previous }, { signal });
-    return { ...next, plan: nextPlan };
-  } catch (error) {
-    if (error instanceof UsageError) error.message += ' (in the set-up to upgrade to)';
-    throw error;
-  }
+  const previous = { ...source, isOnlyCompared: true } as const;
+  const reading = plan.setup.steps
+    ? prepareSteps({ ...plan, setup: nextPlan.setup }, 'r0', where, { signal }).then(
+        ({ setup }) => setup,
+      )
+    : objectsOf(nextPlan, { ...where, previous }, { signal });
+  return { ...(await reading.catch(blameNextSetup)), plan: nextPlan };
 }
 
 /** The flags of the run that rolls out the next release. `commandWith` adds those of an upgrade. */

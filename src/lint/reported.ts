@@ -1,6 +1,7 @@
 /** The rules about settings, applied to what the running servers report. */
 
 import { ignoreEntries } from '../kube/ignore-annotation.ts';
+import { operatorOwner } from '../kube/owned-workloads.ts';
 import { placeOf } from '../kube/place.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isRunRule, isSettingRule, type ReportedSettings } from '../model/setting-rules.ts';
@@ -14,7 +15,10 @@ import { type Subject, subjectsOf } from './subject.ts';
 /** CONFIG GET cannot tell these defaults from the same save points set on purpose. */
 const defaultSaves = ['3600 1 300 100 60 10000', '900 1 300 10 60 10000'];
 
-/** The findings that lint does not give or a run does not show, and that no annotation suppresses. */
+/**
+ * The findings that lint does not give or a run does not show, and that no annotation suppresses.
+ * Lint never sees an operator's workloads, so all rules apply to those.
+ */
 export function lintSettings(
   objects: readonly KubeObject[],
   reports: readonly ReportedSettings[],
@@ -26,14 +30,16 @@ export function lintSettings(
   );
   return subjects.flatMap((declared) => {
     const report = decisive(reportsOf(declared, reports));
-    if (!report) return [];
-    const running = asRunning(declared, report, reports, sentinels);
+    const isOwned = operatorOwner(declared.workload) !== undefined;
+    if (!report && !isOwned) return [];
+    const running = report ? asRunning(declared, report, reports, sentinels) : declared;
     return serverRules.flatMap((rule): ProposedFinding[] => {
       const { id, of, check } = rule;
       const applies = of === 'both' || of === declared.kind;
-      if (!isRunRule(id) || !applies) return [];
+      if (!(isOwned || isRunRule(id)) || !applies) return [];
       // The servers confirm what lint only infers.
-      if (isSettingRule(id) && !declared.settings.isInferred && check(declared) !== null) return [];
+      const isLinted = !isOwned && isSettingRule(id) && !declared.settings.isInferred;
+      if (isLinted && check(declared) !== null) return [];
       const asked = new Set<string>();
       const problem = check({
         ...running,
@@ -51,11 +57,19 @@ export function lintSettings(
       const server = isSettingRule(id) ? { ...running, setting } : declared;
       const { fix, proposal } = fixFor(rule, problem, server);
       const evidence = [...asked].flatMap((name) => {
-        const words = report.settings[name];
-        return words ? `${report.pod} reports ${name} ${words.join(' ') || '""'}` : [];
+        const words = report?.settings[name];
+        return words ? `${report?.pod} reports ${name} ${words.join(' ') || '""'}` : [];
       });
       const place = placeOf(object, path, line);
-      return [{ id, message: problem.message, evidence, fix: { ...fix, place }, proposal }];
+      return [
+        {
+          id,
+          message: problem.message,
+          evidence,
+          fix: { ...fix, place },
+          proposal: isOwned ? null : proposal,
+        },
+      ];
     });
   });
 }

@@ -8,7 +8,8 @@ export function isReleaseFile(chart: string | null | undefined): boolean {
 /** A run executes what the repository describes anyway, so it may start `helmfile`. */
 export function allowingHelmfile(plan: Plan): Plan {
   const { setup, faults } = plan;
-  const charts = [setup.chart, faults.toChart, ...(setup.steps ?? []).map(({ chart }) => chart)];
+  const steps = [...(setup.steps ?? []), ...(faults.toSteps ?? [])];
+  const charts = [setup.chart, faults.toChart, ...steps.map(({ chart }) => chart)];
   return charts.some(isReleaseFile) ? { ...plan, setup: { ...setup, runHelmfile: true } } : plan;
 }
 

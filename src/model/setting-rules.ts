@@ -31,7 +31,7 @@ export function isRunRule(id: string): id is RunRuleId {
 }
 
 /** The rules that do not apply with `--loss any`, because the data may go. */
-export const lossRuleIds: readonly RunRuleId[] = [
+export const lossRuleIds: readonly string[] = [
   'persistence-off',
   'data-not-persistent',
   'aof-never-synced',
@@ -54,7 +54,8 @@ export interface ReportedSettings {
 
 /** A finding that the manifests alone do not give, or whose effect a run does not show. */
 export interface SettingFinding {
-  readonly id: RunRuleId;
+  /** A `RunRuleId`, or any rule for an operator's workload. */
+  readonly id: string;
   readonly message: string;
   readonly evidence: readonly string[];
   readonly fix: Fix;

@@ -34,7 +34,7 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
   const charts = [
     values.chart,
     values.toChart,
-    ...(values.setupSteps ?? []).map(({ chart }) => chart),
+    ...[...(values.setupSteps ?? []), ...(values.toSteps ?? [])].map(({ chart }) => chart),
   ];
   if (values.helmfileEnvironment !== undefined && !charts.some(isReleaseFile)) {
     refuse(

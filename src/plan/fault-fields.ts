@@ -3,6 +3,7 @@ import type { FaultStep } from '../model/fault-step.ts';
 import { targetForms } from '../model/target.ts';
 import { choice, duration, flag, integer, listOf, paths, positive, text } from './codec/codec.ts';
 import { chartReference, chartValues, chartVersion, imagePair } from './codec/setup.ts';
+import { setupSteps } from './codec/setup-steps.ts';
 import { type StepValues, steps } from './codec/steps.ts';
 import { target } from './codec/target.ts';
 import { field } from './field.ts';
@@ -141,6 +142,15 @@ export const faultFields = {
     defaultText: 'the same; of another chart, the latest',
     description: 'version of the remote chart that the fault upgrade rolls out',
     of: (plan) => plan.faults.toChartVersion ?? null,
+  }),
+  toSteps: field({
+    path: 'faults.toSteps',
+    flag: null,
+    placeholder: null,
+    codec: setupSteps(),
+    defaultText: 'the same steps',
+    description: 'setup.steps after the upgrade, such as with a new version of the operator',
+    of: (plan) => plan.faults.toSteps ?? null,
   }),
   toValues: field({
     path: 'faults.toValues',

@@ -119,6 +119,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.toManifests && { toManifests: values.toManifests }),
       ...(values.toChart && { toChart: values.toChart }),
       ...(values.toChartVersion && { toChartVersion: values.toChartVersion }),
+      ...(values.toSteps && { toSteps: values.toSteps }),
       ...(values.toValues && { toValues: values.toValues }),
       ...(values.toSet && { toSet: values.toSet }),
       ...(values.operator && { operator: values.operator }),

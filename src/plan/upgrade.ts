@@ -8,6 +8,7 @@ export const targetFieldIds = [
   'toChartVersion',
   'toValues',
   'toSet',
+  'toSteps',
 ] as const;
 const standardInput = /^(-|\/dev\/stdin)$/m;
 
@@ -30,8 +31,8 @@ export function checkUpgrade(
       'an upgrade cannot be undone, so it is refused on an existing set-up; test a copy with --manifests or --chart',
     );
   }
-  if (values.setupSteps !== undefined) {
-    refuse(named, 'upgrade rolls out StatefulSets; a set-up with setup.steps is not supported');
+  if (values.toSteps && values.toSteps.length !== values.setupSteps?.length) {
+    refuse('toSteps', 'expected one step for each of setup.steps, in the same order');
   }
   if (manifests === undefined && chart === undefined) {
     refuse(named, 'upgrade starts from a set-up of your own; name it with --manifests or --chart');

@@ -18,15 +18,11 @@ import { secretsOf } from './secrets.ts';
  * cannot find them. One that no left-out object has either is judged as an app's value.
  */
 export function undeployedSecrets(
-  { setup, faults }: Plan,
+  plan: Plan,
   objects: readonly KubeObject[],
   leftOut: readonly KubeObject[],
 ): readonly string[] {
-  const texts = [setup, ...(setup.steps ?? [])].flatMap(({ set = [], setString = [] }) => [
-    ...set,
-    ...setString,
-  ]);
-  const given = assignments([...texts, ...(faults.toSet ?? [])]).flatMap(({ value }) =>
+  const given = assignments(singleValues(plan)).flatMap(({ value }) =>
     (listItems(value) ?? [value]).map(unescaped),
   );
   const absent = notIn(objects, given);
@@ -35,6 +31,15 @@ export function undeployedSecrets(
   const unused = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'values' }, data };
   const redact = redactor(secretsOf([...leftOut, unused], []));
   return absent.filter((value) => redact(value) !== value);
+}
+
+/** The `KEY=VALUE` texts of all charts of a plan. */
+export function singleValues({ setup, faults }: Plan): readonly string[] {
+  const charts = [setup, ...(setup.steps ?? []), ...(faults.toSteps ?? [])];
+  return [
+    ...charts.flatMap(({ set = [], setString = [] }) => [...set, ...setString]),
+    ...(faults.toSet ?? []),
+  ];
 }
 
 function notIn(objects: readonly KubeObject[], values: readonly string[]): readonly string[] {
@@ -55,10 +60,11 @@ export function hideChartSecrets(plan: Plan, redact: Redact): Plan {
   });
   const { steps } = plan.setup;
   const toSet = plan.faults.toSet && hide(plan.faults.toSet);
+  const toSteps = plan.faults.toSteps?.map(hidden);
   return {
     ...plan,
     setup: { ...hidden(plan.setup), ...(steps && { steps: steps.map(hidden) }) },
-    faults: { ...plan.faults, ...(toSet && { toSet }) },
+    faults: { ...plan.faults, ...(toSet && { toSet }), ...(toSteps && { toSteps }) },
     ...(plan.probes && { probes: plan.probes.map((probe) => hideProbeSecrets(probe, redact)) }),
   };
 }

@@ -24,12 +24,12 @@ const sentences = [
 ] as const;
 
 /** The keys of these maps are not field names, and their values are judged. */
-const maps = ['labels', 'settings'] as const;
+const maps = ['digests', 'labels', 'settings'] as const;
 
 /** These are judged, or are written without secrets. A verdict must not depend on a password. */
 // biome-ignore format: One name in each line would fill pages.
 type Kept =
-  | 'addedSentinels' | 'addedServers' | 'address' | 'addresses' | 'among' | 'announceIp'
+  | 'actions' | 'addedSentinels' | 'addedServers' | 'address' | 'addresses' | 'among' | 'announceIp'
   | 'announced' | 'answeredId' | 'appendfsync' | 'as' | 'astray' | 'boot' | 'by' | 'changes'
   | 'claims' | 'cli' | 'clusterState' | 'command' | 'configFile' | 'configPath' | 'container' | 'containers'
   | 'cronJob' | 'dataClaim' | 'delivered' | 'dialled' | 'diskMyselfIp' | 'drawn' | 'entries'
@@ -38,11 +38,11 @@ type Kept =
   | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'master'
   | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'masters' | 'maxmemoryPolicy' | 'members'
   | 'modules' | 'monitor' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
-  | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'own' | 'owner' | 'path'
+  | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'outdated' | 'own' | 'owner' | 'path'
   | 'pattern' | 'permissions' | 'phase' | 'pod' | 'podIpVariable' | 'pods' | 'probe'
   | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'replicationId' | 'runId' | 'save'
   | 'script' | 'secret' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'shard' | 'silent'
-  | 'size' | 'slots' | 'spreadKeys' | 'state' | 'status' | 'summary' | 'template' | 'uid'
+  | 'size' | 'slots' | 'spared' | 'spreadKeys' | 'state' | 'status' | 'summary' | 'template' | 'uid'
   | 'untried' | 'value' | 'variable' | 'version' | 'was' | 'who' | 'withFailover' | 'working' | 'workload' | 'zone';
 
 /** The names of the fields that take any string. */

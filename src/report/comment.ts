@@ -1,5 +1,4 @@
 import { type Report, standInsOf } from '../model/report.ts';
-import { manualLink } from '../model/text/manual-link.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { answers, answersMarkdown } from './answers/answers.ts';
 import { causesOf } from './causes.ts';
@@ -14,7 +13,7 @@ import {
   hasChosenPath,
   loadPathLines,
 } from './text/projection-text.ts';
-import { shortPlaces } from './text/warning-text.ts';
+import { shortPlaces, warningLink } from './text/warning-text.ts';
 import { markedTitle, verdictMarks } from './verdict-marks.ts';
 
 export const commentFile = 'comment.md';
@@ -137,7 +136,7 @@ function caveats(
   return [
     ...[...Map.groupBy(warnings, ({ id }) => id)].flatMap(([id, same]) =>
       named(
-        `⚠️ [${cell(id)}](${manualLink('warning', id)})`,
+        `⚠️ [${cell(id)}](${warningLink(id)})`,
         same.flatMap((warning) => [warning.message, ...shortPlaces(warning)]),
       ),
     ),

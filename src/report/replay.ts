@@ -19,6 +19,7 @@ function sourcesOf({ setup, faults }: Plan): readonly Source[] {
   return [
     setup,
     ...(setup.steps ?? []),
+    ...(faults.toSteps ?? []),
     { manifests: faults.toManifests, values: faults.toValues, set: faults.toSet },
   ];
 }

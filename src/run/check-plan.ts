@@ -1,13 +1,14 @@
 import { assignments } from '../kube/helm/chart-values.ts';
 import type { Plan, ProviderName } from '../model/plan.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
+import { singleValues } from '../redact/chart-secrets.ts';
 import { checkOneSetup } from '../source/parts/declared-setups.ts';
 import { serversIn } from '../source/parts/redis-service.ts';
-import type { PreparedStep } from '../source/prepare-steps.ts';
 import { crlfWarnings } from '../source/render/crlf-scripts.ts';
 import { checkScheduling } from '../source/scheduling/unschedulable.ts';
 import { unsupportedRemarks } from '../source/server/unsupported.ts';
 import type { Setup } from '../source/setup.ts';
+import type { PreparedStep } from '../source/step.ts';
 import { chooseProvider, obstacleOf } from '../source/target/choose-provider.ts';
 import { refuseUnfitFaults } from '../source/target/fault-fit.ts';
 import { imageWarnings } from '../source/target/image-warnings.ts';
@@ -66,9 +67,8 @@ export async function checkStart(
 }
 
 /** A report's plan.yaml has the mark in place of each value that may be a secret. */
-function hiddenValueWarnings({ setup, faults }: Plan): readonly string[] {
-  const { set = [], setString = [] } = setup;
-  const keys = assignments([...set, ...setString, ...(faults.toSet ?? [])])
+function hiddenValueWarnings(plan: Plan): readonly string[] {
+  const keys = assignments(singleValues(plan))
     .filter(({ value }) => value.includes(redactionMark))
     .map(({ key }) => key);
   return keys.length === 0

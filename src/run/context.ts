@@ -1,13 +1,16 @@
 import type { HistoryBuilder } from '../checker/history.ts';
 import type { ProbeTally } from '../expectations/liveness.ts';
+import type { OwnedWorkload } from '../kube/owned-workloads.ts';
 import type { WriteError } from '../model/errors.ts';
 import { type ChaosErrorOptions, DeadlineError, type ErrorSubject } from '../model/errors.ts';
 import type { SetupFailure } from '../model/event/lifecycle.ts';
+import type { ServerSettings } from '../model/event/settings.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { PodState } from '../model/kube/pod.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Violation } from '../model/verdict/violation.ts';
 import type { Clock } from '../platform/clock.ts';
+import { inNamespace } from '../provider/in-namespace.ts';
 import type { Provider, Undo } from '../provider/provider.ts';
 import type { Redact } from '../redact/redact.ts';
 import type { Setup } from '../source/setup.ts';
@@ -56,6 +59,14 @@ export interface RunContext {
   readonly state: RunState;
 }
 
+/** The provider for a step's namespace. Where there is only one namespace, every step is in that. */
+export function providerFor(
+  { provider, setup }: Pick<RunContext, 'provider' | 'setup'>,
+  namespace: string = setup.namespace,
+): Provider {
+  return (namespace !== setup.namespace && inNamespace(provider, namespace)) || provider;
+}
+
 /** Some key names of each database. `weight` is how many keys each of them stands for. */
 export type KeySample = readonly {
   readonly database: string;
@@ -93,6 +104,16 @@ interface RunState {
   transientKeys?: ReadonlySet<string>;
   /** The servers' settings between the steps of an upgrade. The values may be secret. */
   valuesBeforeRestart?: readonly ServerValues[];
+  /** What an operator had made when an upgrade was applied. */
+  beforeOperator?: OperatorState;
+  /** The namespace's objects once the operator has carried that upgrade out. */
+  upgradedObjects?: readonly KubeObject[];
+}
+
+/** What an operator has made, at one moment. */
+export interface OperatorState {
+  readonly workloads: readonly OwnedWorkload[];
+  readonly settings: readonly ServerSettings[];
 }
 
 /** A server's settings by name, and the fingerprint of its certificate. */

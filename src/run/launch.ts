@@ -25,7 +25,13 @@ export function newRunId(): string {
 interface LaunchOptions
   extends Pick<
     RunOptions,
-    'lintSettings' | 'patchLint' | 'freshInstall' | 'onFirstFault' | 'triesRoutes' | 'newImages'
+    | 'lintSettings'
+    | 'patchLint'
+    | 'freshInstall'
+    | 'onFirstFault'
+    | 'onEnd'
+    | 'triesRoutes'
+    | 'newImages'
   > {
   readonly runId: string;
   /** Holds the journal and the kubeconfigs of created clusters; it must outlive the run. */
@@ -75,6 +81,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     triesRoutes: options.triesRoutes,
     newImages: options.newImages,
     onFirstFault: options.onFirstFault,
+    onEnd: options.onEnd,
     where: { ...(await whereOf(plan, runId, signal)), ...(read && { read }) },
     ...(verifyFix && { runPatched }),
     // The provider is chosen only now, so that mistakes in the plan or the manifests are reported

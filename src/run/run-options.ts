@@ -6,6 +6,7 @@ import type { RunPatched } from '../patch/verify.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider, ProviderOptions } from '../provider/provider.ts';
 import type { Comparison } from '../report/compare/compare.ts';
+import type { Setup } from '../source/setup.ts';
 import type { Where } from '../source/source.ts';
 import type { ProviderNeeds } from '../source/target/choose-provider.ts';
 import type { NewImages } from '../source/upgrade/new-images.ts';
@@ -36,6 +37,8 @@ export interface RunOptions {
   readonly triesRoutes?: boolean | undefined;
   /** Called right before the first fault is injected. */
   readonly onFirstFault?: ((installed: Installed) => void) | undefined;
+  /** Gets the set-up as the run found it in the end. That holds secrets. */
+  readonly onEnd?: ((setup: Setup) => void) | undefined;
   /** Lint's rules for the settings that the servers report; left out: they are not linted. */
   readonly lintSettings?: LintSettings | undefined;
   /** Left out: a failed run writes no fix.patch. */

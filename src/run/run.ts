@@ -40,6 +40,7 @@ export async function runPlan(options: RunOptions): Promise<RunResult> {
     records.progress.say(text);
   }
   const execution = await executeRun(options, prepared, records, signal);
+  options.onEnd?.(execution.setup);
   if (options.lintSettings) recordSettingFindings(options.lintSettings, execution.setup, records);
   const environment = execution.provider?.environment() ?? null;
   const judgement = judgeRun(execution, records);

@@ -7,7 +7,7 @@ import { UsageError } from '../model/errors.ts';
 import type { HiddenChanges } from '../model/event/fault.ts';
 import { restartFault, upgradeFault } from '../model/fault.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { isShipped, type Plan } from '../model/plan.ts';
+import { isShipped, type Plan, type SetupStep } from '../model/plan.ts';
 import { allowingHelmfile, isReleaseFile } from '../model/release-file.ts';
 import { planField } from '../plan/fields.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
@@ -43,6 +43,10 @@ export interface PlannedUpgrade {
   readonly canFailOver: boolean | null;
   /** False when production would leave every Redis pod as it is. */
   readonly affectsServers: boolean;
+  /** An operator rolls the pods in its own way, so a plain restart explains nothing. */
+  readonly isByOperator?: boolean;
+  /** True when no step and no resource of an operator's set-up differs. */
+  readonly appliesNothing?: boolean;
   /** For the log: what the upgrade leaves out of the plan. */
   readonly note?: string;
 }
@@ -75,6 +79,7 @@ export async function upgradeFromBase(
       Object.entries(settings.values).filter(([id]) => appliesToSuite(id as PlanFieldId)),
     ),
     ...(await sourceValues(sides)),
+    ...(await stepValues(sides)),
     fault: upgradeFault,
     // A second time would only restart what the first has upgraded.
     failovers: 1,
@@ -102,6 +107,8 @@ export async function upgradeFromBase(
       restart: restartOfBase(own, sides),
       canFailOver: canFailOver(sides.from.setup, setup),
       affectsServers: setup.upgrade?.affectsServers !== false,
+      isByOperator: setup.upgrade?.byOperator !== undefined,
+      appliesNothing: setup.upgrade?.byOperator?.steps.length === 0,
     });
     if (!clients?.length) return planned(plan);
     if (!mayChangePassword(setup)) return planned((await checked(values)).plan);
@@ -138,11 +145,17 @@ async function obstacleTo({ base, from, to }: UpgradeSides): Promise<string | nu
   if (!old.chart !== !next.chart || !old.manifests !== !next.manifests) {
     return 'the set-up moves between manifests and a chart';
   }
+  // The user has agreed to the commands of this plan, and not to those of an older one.
+  const commandsOf = ({ steps = [] }: Plan['setup']) => steps.map(({ command }) => command);
+  if (!isDeepStrictEqual(commandsOf(old), commandsOf(next))) {
+    return 'an upgrade cannot add or remove one of setup.steps, or change its command';
+  }
+  const sources = [next, ...(next.steps ?? [])];
   const differing = sharedIds.find(
     (id) => !isDeepStrictEqual(planField(id).of(from), planField(id).of(to)),
   );
   if (differing) return `an upgrade cannot change ${planField(differing).path}`;
-  if (base !== '' && next.repo?.startsWith('file://'))
+  if (base !== '' && sources.some(({ repo }) => repo?.startsWith('file://')))
     return 'an upgrade has one file:// repository for both sides';
   if (withoutReplaced(old.set ?? [], next.set ?? []).length > 0) {
     return 'an upgrade cannot take a value out of setup.set';
@@ -150,9 +163,9 @@ async function obstacleTo({ base, from, to }: UpgradeSides): Promise<string | nu
   if (old.chartVersion !== undefined && next.chartVersion === undefined) {
     return 'an upgrade cannot take setup.chartVersion out';
   }
-  for (const file of filesSet(next.setFile)) {
-    const before = await readFile(join(base, file));
-    if (!before.equals(await readFile(file)))
+  for (const file of sources.flatMap(({ setFile }) => filesSet(setFile))) {
+    const before = await readFile(join(base, file)).catch(() => null);
+    if (!before?.equals(await readFile(file)))
       return `an upgrade cannot change the set-file ${file}`;
   }
   return null;
@@ -161,26 +174,57 @@ async function obstacleTo({ base, from, to }: UpgradeSides): Promise<string | nu
 /** An undefined value takes the pull request's setting out of the first set-up. */
 async function sourceValues({ base, from, to }: UpgradeSides): Promise<Record<string, unknown>> {
   const [old, next] = [from.setup, to.setup];
-  const inBase = (path: string): string => join(base, path);
   const manifests = {
-    manifests: old.manifests?.split('\n').map(inBase).join('\n'),
+    manifests: old.manifests === null ? undefined : pathsIn(base, old.manifests),
     toManifests: next.manifests ?? undefined,
   };
   if (old.chart === null || next.chart === null) return manifests;
-  const isDeclared = isReleaseFile(old.chart);
-  const isLocal =
-    isDeclared || (old.repo === undefined && (await pathKind(inBase(old.chart))) !== 'missing');
   return {
     ...manifests,
-    chart: isLocal ? inBase(old.chart) : old.chart,
+    ...(await chartInBase(base, { ...old, chart: old.chart })),
     toChart: next.chart,
     chartVersion: old.chartVersion,
     toChartVersion: next.chartVersion,
-    values: old.values.map(inBase),
     toValues: next.values,
     set: old.set,
     toSet: isDeepStrictEqual(old.set, next.set) ? undefined : next.set,
-    // Otherwise a chart at the root would be named after the base's folder.
-    releaseName: old.releaseName ?? (isDeclared ? undefined : releaseName(old.chart)),
+  };
+}
+
+async function stepValues({ base, from, to }: UpgradeSides): Promise<Record<string, unknown>> {
+  const inBase = async (step: SetupStep): Promise<SetupStep> => ({
+    ...step,
+    ...(step.manifests && { manifests: pathsIn(base, step.manifests) }),
+    ...(step.chart && (await chartInBase(base, { ...step, chart: step.chart }))),
+  });
+  const { steps } = from.setup;
+  return { setupSteps: steps && (await Promise.all(steps.map(inBase))), toSteps: to.setup.steps };
+}
+
+function pathsIn(base: string, paths: string): string {
+  return paths
+    .split('\n')
+    .map((path) => join(base, path))
+    .join('\n');
+}
+
+async function chartInBase(
+  base: string,
+  {
+    chart,
+    repo,
+    values = [],
+    releaseName: given,
+  }: Omit<SetupStep, 'manifests'> & { readonly chart: string },
+): Promise<SetupStep> {
+  const isDeclared = isReleaseFile(chart);
+  const isLocal =
+    isDeclared || (repo === undefined && (await pathKind(join(base, chart))) !== 'missing');
+  // Otherwise a chart at the root would be named after the base's folder.
+  const name = given ?? (isDeclared ? undefined : releaseName(chart));
+  return {
+    chart: isLocal ? join(base, chart) : chart,
+    values: values.map((path) => join(base, path)),
+    ...(name && { releaseName: name }),
   };
 }

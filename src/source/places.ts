@@ -29,7 +29,7 @@ import { type Server, serversOf } from './server/server.ts';
 import { isSentinelConfig } from './server/texts.ts';
 import type { Setup } from './setup.ts';
 
-type Deployed = Pick<Setup, 'objects' | 'before' | 'selector' | 'app' | 'shipped'>;
+type Deployed = Pick<Setup, 'objects' | 'before' | 'owners' | 'selector' | 'app' | 'shipped'>;
 type Found = readonly [Anchor, Origin | null | undefined];
 
 /** Where an anchor is in the objects: the path and line that an edit would start from. */
@@ -44,16 +44,21 @@ export function placesOf(setup: Deployed): readonly AnchoredPlace[] {
   const placeAt = ({ object, path, line }: Origin): Place => {
     // The shipped manifests are no files of the user's.
     if (setup.shipped) return { object: objectName(object) };
-    // An operator would undo a change to what it made, so the place is its custom resource.
-    const owner = setup.before?.find(({ kind, metadata }) =>
-      object.metadata.ownerReferences?.some(
-        (one) => one.kind === kind && one.name === metadata.name,
-      ),
-    );
-    return owner ? placeOf(owner) : placeOf(object, path, line);
+    return resourcePlace(setup, objectName(object)) ?? placeOf(object, path, line);
   };
   const all = originsOf(setup).map(({ origin, ...rest }) => ({ ...rest, place: placeAt(origin) }));
   return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+/** An operator would undo a change to an object that it made, so the place is its custom resource. */
+export function resourcePlace(
+  { before, owners }: Pick<Setup, 'before' | 'owners'>,
+  name: string,
+): Place | null {
+  const owner = owners?.get(name);
+  if (owner === undefined) return null;
+  const resource = before?.find((one) => objectName(one) === owner);
+  return resource ? placeOf(resource) : { object: owner };
 }
 
 /** The servers that the run tests, and their Sentinels. */

@@ -5,6 +5,7 @@ import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import { parsePlan } from '../plan/parse.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
+import { emptySource } from '../plan/plan-source.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { inputLabel, readInputText } from '../platform/input-text.ts';
 
@@ -38,4 +39,12 @@ export async function readPlan(path: string, signal?: AbortSignal): Promise<Plan
     );
   }
   return parsePlan(await readInputText(path, 'the plan', signal), inputLabel(path));
+}
+
+/** The plan that only installs this one's set-up, with no load and no fault. */
+export async function installOnly({ probes: _, ...plan }: Plan): Promise<Plan> {
+  const values = { assertOnly: true };
+  const { faults, load } = await planFrom(null, { ...emptySource, values }, 'kind');
+  const { mustFail: _expected, ...assert } = plan.assert;
+  return { ...plan, faults, load, assert, keep: 'never' };
 }

@@ -14,19 +14,8 @@ import { selectForPlan } from './select/plan-selection.ts';
 import { refuseOnlyDragonfly } from './server/unsupported.ts';
 import type { Setup } from './setup.ts';
 import { manifestsOf, type Where } from './source.ts';
-
-/** A step of the plan, ready to be carried out. */
-export interface PreparedStep {
-  /** The name in messages: `step 1 (operator.yaml)`. */
-  readonly called: string;
-  /** The step's own, or the run's. */
-  readonly namespace: string;
-  readonly objects: readonly KubeObject[];
-  /** The chart that some or all of the objects are from. */
-  readonly chart?: StepChart;
-  readonly command: string | null;
-  readonly waitFor: readonly AwaitedObject[];
-}
+import type { PreparedStep, StepChart } from './step.ts';
+import { hasUpgrade } from './upgrade/upgraded-plan.ts';
 
 interface Loaded {
   readonly objects: readonly KubeObject[];
@@ -44,7 +33,7 @@ export async function prepareSteps(
 ): Promise<{ readonly steps: readonly PreparedStep[]; readonly setup: Setup }> {
   const { steps: given = [], manifests, chart, images, ...settings } = plan.setup;
   const own: SetupStep = { ...settings, ...(manifests && { manifests }), ...(chart && { chart }) };
-  const loaded: (Omit<PreparedStep, 'namespace'> &
+  const loaded: (Omit<PreparedStep, 'namespace' | 'unmapped'> &
     Loaded & { readonly wanted?: string | undefined })[] = [];
   let leftOut: readonly KubeObject[] | undefined;
   for (const [index, step] of [...given, own].entries()) {
@@ -70,9 +59,11 @@ export async function prepareSteps(
   const { probes = [] } = plan;
   const all = loaded.flatMap(({ objects }) => objects);
   if (plan.setup.selector === null) refuseOnlyDragonfly(all);
-  // An image may be in any step, or be that of our own pods, of a client or of a probe.
+  // An image may be in any step, or be that of our own pods, of a client, of a probe or of
+  // the other side of an upgrade.
   const hasNamedClient = plan.load.clients?.some(({ informational }) => !informational) ?? false;
-  const allowUnused = hasNamedClient || probes.some(({ target }) => target.kind === 'image');
+  const allowUnused =
+    hasUpgrade(plan) || hasNamedClient || probes.some(({ target }) => target.kind === 'image');
   mapImages([...all, ...(await observerManifests())], images, { allowUnused });
   const named = loaded.map(({ wanted, objects }) => (wanted ? null : namespaceOf(objects)));
   const runNamespace =
@@ -93,7 +84,13 @@ export async function prepareSteps(
       const chart = rendered && {
         chart: { rendered, namespace, finish, ...(select && { select }) },
       };
-      return { ...step, ...chart, namespace, objects: addRunLabels(objects, labels) };
+      return {
+        ...step,
+        ...chart,
+        namespace,
+        unmapped: step.objects,
+        objects: addRunLabels(objects, labels),
+      };
     },
   );
   const objects = steps.flatMap((step) => step.objects);
@@ -187,14 +184,4 @@ function pendingSetup(
     tls: false,
     sentinelPassword: null,
   };
-}
-
-/** The chart of a step, or of the set-up. */
-export interface StepChart {
-  readonly rendered: RenderedChart;
-  readonly namespace: string;
-  /** Only with `--only-redis`: what is kept of the chart when Helm has rendered it again. */
-  readonly select?: (live: RenderedChart) => RenderedChart;
-  /** Gives objects the run's labels and images. */
-  readonly finish: (objects: readonly KubeObject[]) => readonly KubeObject[];
 }

@@ -45,6 +45,8 @@ export interface Setup {
   readonly before?: readonly KubeObject[];
   /** The operators that the steps installed in other namespaces. */
   readonly operators?: readonly KubeObject[];
+  /** For each object that an operator has created: the resource among `before`, both by `objectName`. */
+  readonly owners?: ReadonlyMap<string, string>;
   /** The chart that rendered the objects; absent without a chart, or if steps precede it. */
   readonly chart?: SetupChart;
   /** With steps: their charts and the set-up's own, in order. */

@@ -22,6 +22,7 @@ import type { ProgramSearch } from './render/kustomize-program.ts';
 import { loadManifests, readManifests } from './render/manifests.ts';
 import { keptBeside, type Surroundings, selectForPlan } from './select/plan-selection.ts';
 import { snapshotRemarks } from './snapshot-remarks.ts';
+import type { OperatorChange } from './step.ts';
 import { withFluxForce } from './upgrade/refused-updates.ts';
 import { renderedAsUpgrade } from './upgrade/render-upgrade.ts';
 
@@ -34,6 +35,8 @@ export interface Where extends Surroundings {
   readonly existing?: readonly KubeObject[];
   /** The operators that the plan's steps installed in other namespaces. */
   readonly operators?: readonly KubeObject[];
+  /** What the fault `upgrade` applies after the plan's steps. */
+  readonly operatorChange?: OperatorChange | undefined;
   /** What charts are told about the cluster; left out when the plan has none. */
   readonly capabilities?: Capabilities;
   /** The plan's chart, if it is rendered already. */

@@ -4,9 +4,8 @@ import {
   type FileContext,
   filesDigest,
   pathDigest,
+  releaseParts,
 } from '../../kube/helm/chart-files.ts';
-import { filesSet } from '../../kube/helm/chart-values.ts';
-import type { Release } from '../../kube/helm/release.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { isEncryptedSecret } from '../../kube/resolved/declared-secrets.ts';
 import { blockedRoutes } from '../../lint/rules/lost-access.ts';
@@ -172,17 +171,5 @@ async function declarationParts(path: string, context: DigestContext): Promise<D
     isPartlyApplied: releases.some(
       ({ problems, remarks }) => problems.length + remarksOfKind(remarks, 'not-applied').length > 0,
     ),
-  };
-}
-
-async function releaseParts(release: Release, context: DigestContext): Promise<unknown> {
-  const { name, namespace, values } = release;
-  const { declared, set = [], setString = [], setFile = [] } = values;
-  const files = [...(values.values ?? []), ...filesSet(setFile)];
-  return {
-    name,
-    namespace,
-    values: [declared, set, setString, setFile],
-    files: await Promise.all(files.map((file) => pathDigest(file, context))),
   };
 }

@@ -1,4 +1,5 @@
 /** Compares the clients' routes on fresh installs of both sides of a pull request. */
+
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -12,10 +13,10 @@ import { ImageGoneError, UsageError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Plan } from '../../model/plan.ts';
 import { yaml } from '../../model/verdict/fix.ts';
-import { emptySource, type PlanSource } from '../../plan/plan-source.ts';
+import type { PlanSource } from '../../plan/plan-source.ts';
 import { routeTable } from '../../report/tables/route-table.ts';
 import { sectionLines } from '../../report/tables/section-lines.ts';
-import { planFrom } from '../../source/plan-from.ts';
+import { installOnly, planFrom } from '../../source/plan-from.ts';
 import { openReportFolder } from '../../stored/report-folder.ts';
 import { inBase } from '../base/base-checkout.ts';
 import type { Block, Runner, RunningContext } from '../context.ts';
@@ -56,11 +57,8 @@ export async function routesStep(
 }
 
 /** Installs the plan's set-up and tries its clients' routes, with no load and no fault. */
-async function install({ probes: _, ...plan }: Plan, runner: Runner): Promise<readonly RunEvent[]> {
-  const values = { assertOnly: true };
-  const { faults, load } = await planFrom(null, { ...emptySource, values }, 'kind');
-  const { mustFail: _expected, ...assert } = plan.assert;
-  const ran = await runner.run({ ...plan, faults, load, assert, keep: 'never' }, 'routes');
+async function install(plan: Plan, runner: Runner): Promise<readonly RunEvent[]> {
+  const ran = await runner.run(await installOnly(plan), 'routes');
   if (ran.failure !== null) throw ran.failure;
   return ran.events();
 }

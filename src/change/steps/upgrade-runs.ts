@@ -78,7 +78,8 @@ async function fromFailover(upgrade: PlannedUpgrade, runner: UpgradeRunner): Pro
 
   const ran = withoutFailover(whole);
   if (isBlocking(ran, runner)) {
-    const isOpen = upgrade.affectsServers && mayComeFromRestart(ran, runner);
+    const isOpen =
+      upgrade.affectsServers && !upgrade.isByOperator && mayComeFromRestart(ran, runner);
     const defect = isOpen
       ? await defectInRestart(ran, afterFailover(upgrade.restart), runner)
       : null;

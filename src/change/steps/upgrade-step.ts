@@ -2,8 +2,10 @@ import { relative } from 'node:path';
 import { reasonsOf } from '../../checker/compose.ts';
 import { evaluate } from '../../checker/evaluate.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
+import { ofKind } from '../../checker/run-index.ts';
+import { judgeOperator } from '../../checker/structure/operator-rollout.ts';
 import { warningsOf } from '../../checker/warnings/warnings.ts';
-import { ImageGoneError, UsageError } from '../../model/errors.ts';
+import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { upgradeFault } from '../../model/fault.ts';
 import { notTestedPrefix, type Report } from '../../model/report.ts';
 import { isRunRule } from '../../model/setting-rules.ts';
@@ -11,7 +13,7 @@ import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { upgradeFromBase } from '../../run/upgrade-from-base.ts';
 import { allObjects } from '../../source/select/left-out.ts';
-import { readEvidence } from '../../stored/stored-evidence.ts';
+import { readEvents, readEvidence } from '../../stored/stored-evidence.ts';
 import { type BaseSetup, planFile, settingsOf } from '../compare/compare-with-base.ts';
 import { unreadSettings } from '../compare/unread-settings.ts';
 import type { Block, ChangeState, Launched, RunningContext } from '../context.ts';
@@ -48,11 +50,15 @@ export async function upgradeStep(
   const { head, base: old } = linted?.sides ?? {};
   const unread = head && old ? unreadSettings(head.objects, old.objects) : [];
   for (const line of unread) state.notTested(line);
+  if (upgrade.appliesNothing) {
+    state.skipped(upgradeFault, 'the objects to deploy are the same as in the base', 'notice');
+    return null;
+  }
 
   const reviewOf = ({ report, reportDir }: Ran): Review =>
     reviewUpgrade(report, {
       waivers: linted?.waivers ?? [],
-      untestable,
+      untestable: [...untestable, ...operatorGaps({ report, reportDir }).map(({ text }) => text)],
       withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
     });
   let hasRun = false;
@@ -75,12 +81,18 @@ export async function upgradeStep(
   const reportDir = relative('.', ran.reportDir);
   const defect = defectOfBase(from, ran.report, ran.failure);
   if (defect) return skip(`${defect}; see ${reportDir}`);
+  if (ran.failure instanceof UnsuitableFaultError)
+    return skip(`${ran.failure.message}; see ${reportDir}`);
   for (const text of ran.warnings) state.warn('not held against the change', text);
   for (const line of gapsOfRun(from, ran.report)) state.notTested(line);
   if (ran.failure !== null)
     return gateRun({ stage: 'upgrade', reportDir, report: ran.report }, ran.failure, context);
 
   const review = reviewOf(ran);
+  for (const { text, isSkip } of operatorGaps(ran)) {
+    if (isSkip && review.verdict === 'pass') return skip(`${text}; see ${reportDir}`);
+    state.notTested(text);
+  }
   const ofBase = warningsBeforeRollout(ran);
   for (const id of ofBase) state.warningsOfBase.add(id);
   // The fresh install has those of the base's warnings that the change keeps.
@@ -90,6 +102,21 @@ export async function upgradeStep(
   return block && review.verdict === 'fail'
     ? { ...block, waysThrough: await waysAfter(review, linted) }
     : block;
+}
+
+/** What an operator's rollout has left untested, in the words of `upgrade-accepted`. */
+function operatorGaps({ report, reportDir }: Pick<Ran, 'report' | 'reportDir'>): readonly {
+  readonly text: string;
+  readonly isSkip: boolean;
+}[] {
+  const events = report.plan.setup.steps ? readEvents(reportDir) : [];
+  return ofKind(events, 'rollout').flatMap(({ operator }) => {
+    if (!operator) return [];
+    const { outcome, observed } = judgeOperator(events, operator);
+    return outcome === 'untested'
+      ? { text: observed, isSkip: operator.end === 'left-to-owner' }
+      : [];
+  });
 }
 
 /** The ids of the warnings that the base had earned before the change reached it. */

@@ -86,9 +86,11 @@ function unconfirmed({ events, plan }: RunIndex, fault: IndexedFault): readonly 
   if (traitsOf(fault.name).harmless) return [];
   if (fault.targets.length === 0) {
     // An upgrade that only adds pods stops none. The structure's checks require the new ones.
+    // Whether an operator had to stop any is for `upgrade-accepted` to say.
     const rollout = ofKind(events, 'rollout').find(({ faultId }) => faultId === fault.id);
     const stopsNone =
-      rollout && (plan.faults.skipsOwnRestart || changesReplicaCount(rollout.resize));
+      rollout &&
+      (rollout.operator || plan.faults.skipsOwnRestart || changesReplicaCount(rollout.resize));
     return stopsNone ? [] : ['a target of the fault'];
   }
   return fault.targets

@@ -11,7 +11,7 @@ import { phaseUs, phaseWithin } from '../phases.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { judgeUntilGivenUp } from './given-up.ts';
 import type { Deadlines, Judgement } from './judgement.ts';
-import { rolloutProgress, withResumedRollout } from './rollout.ts';
+import { operatorRollout, rolloutProgress, withResumedRollout } from './rollout.ts';
 import { withCoverage } from './structure.ts';
 import { runsOf, type ViolationSpan, violationSpans } from './violation-spans.ts';
 
@@ -178,7 +178,7 @@ function lastVictimGoneUs({ events }: RunIndex, fault: IndexedFault, baseUs: num
 /**
  * The periods that count as recovery. A rollout or a drain takes its targets one after the other, so
  * a calm time between two of them is no recovery, and the next one's restart is no relapse. The same
- * holds for the time between the two steps of an upgrade.
+ * holds for the time between the two steps of an upgrade, and before an operator's first step.
  */
 export function afterLastTarget(
   run: RunIndex,
@@ -190,7 +190,9 @@ export function afterLastTarget(
   if (step) return spansSince(parts, lastVictimGoneUs(run, fault, step.atUs));
   return spansSince(
     parts,
-    fault.targets.length > 1 ? lastVictimGoneUs(run, fault, baseUs) : baseUs,
+    fault.targets.length > 1 || operatorRollout(run, fault)
+      ? lastVictimGoneUs(run, fault, baseUs)
+      : baseUs,
   );
 }
 

@@ -5,8 +5,7 @@ import type { Finding } from '../../model/verdict/finding.ts';
 import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { clientsInStep } from './first-step-clients.ts';
-import { rolloutProgress } from './rollout.ts';
-import { judgeWorkload } from './upgrade.ts';
+import { judgeWorkload, rolloutProgress } from './rollout.ts';
 
 type Evidence = Pick<RunIndex, 'events' | 'history'>;
 type Upgrade = Pick<IndexedFault, 'id' | 'beginUs' | 'endUs'>;

@@ -12,6 +12,7 @@ import { serversBehind } from '../../topology/behind-service.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { shortened } from '../evidence.ts';
 import { inOrder, ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { operatorRollout } from './rollout.ts';
 import { plainRoutes, routesToReplicas } from './service-routes.ts';
 
 /** What an upgrade stores of the run with these events, so that it can be judged without that run. */
@@ -21,6 +22,7 @@ export function freshInstall(events: readonly RunEvent[]): FreshInstallEvent {
   return {
     kind: 'fresh-install',
     servers: installed?.servers ?? [],
+    ...(installed?.digests && { digests: installed.digests }),
     routes: installed ? plainRoutes(ordered, worldAt(ordered, installed.atUs)) : [],
   };
 }
@@ -34,7 +36,10 @@ function settingSides({ events, faults }: RunIndex): SettingSides | null {
   // A pod that the rollout did not reach has its old settings for that reason.
   const last = faults.at(-1);
   const isWhole = last?.targets.every(({ uid }) => last.confirmed.has(uid));
-  return { base: at('installed'), upgraded: isWhole ? at('upgraded') : [], fresh: fresh.servers };
+  const { end, outdated = [] } = (last && operatorRollout({ events }, last)) ?? {};
+  const reached = isWhole && end !== 'stalled' ? at('upgraded') : [];
+  const upgraded = reached.filter(({ pod }) => !outdated.includes(pod));
+  return { base: at('installed'), upgraded, fresh: fresh.servers };
 }
 
 /** `settings-applied`; null where nothing can be compared, which `uncomparedSettings` says. */
@@ -60,7 +65,8 @@ export function settingsFinding(run: RunIndex, hasRecovered: boolean): Finding |
   );
   if (lines[0] !== undefined) {
     if (untriedHooks(run).length > 0) return null;
-    return { ...result('fail', lines[0], lines), symptoms: [{ kind: 'setting-kept' }] };
+    const kind = operatorRollout(run, fault) ? 'change-ignored' : 'setting-kept';
+    return { ...result('fail', lines[0], lines), symptoms: [{ kind }] };
   }
   const silent = Object.values(sides)
     .flat()

@@ -2,7 +2,8 @@ import type { ServiceEvent, UpgradeEvent, WorkloadRolloutEvent } from '../../mod
 import type { Finding } from '../../model/verdict/finding.ts';
 import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
-import { crashText, onlyStopped } from './pod-trouble.ts';
+import { judgeOperator, type OperatorJudgement } from './operator-rollout.ts';
+import { judgeWorkload, type RolloutOutcome } from './rollout.ts';
 
 /**
  * `upgrade-accepted`: the API server accepted the new set-up, and afterwards every server accepts
@@ -63,6 +64,21 @@ export function upgradeFinding(
     const stuck = result('fail', workloads.broken[0], workloads.broken);
     return { ...stuck, expected: rollsOut, symptoms: [{ kind: 'rollout-stuck' }] };
   }
+  const operator = upgrade.operator && judgeOperator(events, upgrade.operator);
+  const ofOperator = (
+    verdict: Finding['verdict'],
+    { observed, evidence }: OperatorJudgement,
+  ): Finding => ({
+    ...result(verdict, observed, evidence),
+    expected: 'the operator carries the change out',
+  });
+  if (operator?.outcome === 'broken') {
+    return { ...ofOperator('fail', operator), headline: "The operator's rollout did not finish" };
+  }
+  // A new operator that did not start has ignored nothing.
+  if (operator?.outcome === 'ignored' && workloads.undecided.length === 0) {
+    return { ...ofOperator('fail', operator), symptoms: [{ kind: 'change-ignored' }] };
+  }
   const services = judgeServices(
     ofKind(events, 'service').filter(({ faultId }) => faultId === fault.id),
   );
@@ -86,6 +102,7 @@ export function upgradeFinding(
   if (newPassword && logins.length === 0) {
     return result('inconclusive', 'the new password was not tried');
   }
+  if (operator && operator.outcome !== 'done') return ofOperator('inconclusive', operator);
   if (hidden?.undecided[0] !== undefined) {
     const undecided = result('inconclusive', hidden.undecided[0]);
     return { ...undecided, expected: 'the run makes every change that production would' };
@@ -94,10 +111,15 @@ export function upgradeFinding(
     changes.length === 0 ? 'the two set-ups are identical' : 'the new set-up was applied';
   const passed = result(
     'pass',
-    `${applied}${newPassword ? ', and every server accepts the new password' : ''}`,
-    [...workloads.working, ...services.working],
+    `${applied}${newPassword ? ', and every server accepts the new password' : ''}${operator ? `; ${operator.observed}` : ''}`,
+    [...(operator?.evidence ?? []), ...workloads.working, ...services.working],
   );
-  const notes = [...(hidden?.assumed ?? []), ...restartNotes(upgrade), ...workloads.untested];
+  const notes = [
+    ...(hidden?.assumed ?? []),
+    ...restartNotes(upgrade),
+    ...workloads.untested,
+    ...(operator?.note ? [operator.note] : []),
+  ];
   const exemptions: Finding['exemptions'] = ofKind(events, 'workload-rollout')
     .filter(({ faultId, stage, ready }) => faultId === fault.id && stage === 'before' && !ready)
     .map(({ workload }) => ({
@@ -122,13 +144,12 @@ function restartNotes({ changes, restarted, notRestarted = [] }: UpgradeEvent): 
 }
 
 type ServiceOutcome = 'working' | 'broken' | 'undecided';
-type WorkloadOutcome = ServiceOutcome | 'untested';
 
 /** One line for each workload without a server that the upgrade rolled. */
 function judgeWorkloads(
   events: readonly WorkloadRolloutEvent[],
-): Readonly<Record<WorkloadOutcome, readonly string[]>> {
-  const lines: Record<WorkloadOutcome, string[]> = {
+): Readonly<Record<RolloutOutcome, readonly string[]>> {
+  const lines: Record<RolloutOutcome, string[]> = {
     working: [],
     broken: [],
     undecided: [],
@@ -142,29 +163,6 @@ function judgeWorkloads(
     lines[outcome].push(`${before.workload} ${text}`);
   }
   return lines;
-}
-
-export function judgeWorkload(
-  before: Pick<WorkloadRolloutEvent, 'ready'>,
-  after: Pick<WorkloadRolloutEvent, 'ready' | 'pods' | 'serversUnready'> | undefined,
-  failed = 'did not roll out',
-): readonly [WorkloadOutcome, string] {
-  if (!before.ready) return ['untested', 'was not ready before the upgrade, so it is not judged'];
-  if (after === undefined) return ['undecided', 'was not observed after the upgrade'];
-  if (after.ready) return ['working', 'rolled out'];
-  const { pods, serversUnready } = after;
-  if (serversUnready) return ['undecided', `${failed}, but not every server is ready`];
-  const crash = pods.map(crashText).find((text) => text !== null);
-  // A liveness probe also stops a container that a busy machine made slow.
-  if (crash) return [onlyStopped(pods) ? 'undecided' : 'broken', `${failed}: ${crash}`];
-  const unready = pods.find(({ ready }) => !ready);
-  if (unready?.phase === 'Running') {
-    return ['broken', `${failed}: ${unready.name} runs, but does not become ready`];
-  }
-  const why = unready
-    ? `${unready.name} is ${unready.phase}${unready.reason ? ` (${unready.reason})` : ''}`
-    : 'not all of its new pods were created';
-  return ['undecided', `${failed}: ${why}`];
 }
 
 /** One line for each port that reached Redis before the upgrade, or may have. */

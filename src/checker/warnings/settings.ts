@@ -1,4 +1,4 @@
-import { lossRuleIds, type RunRuleId, runRuleIds } from '../../model/setting-rules.ts';
+import { isRunRule, lossRuleIds, type RunRuleId, runRuleIds } from '../../model/setting-rules.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
 import { shortened } from '../evidence.ts';
@@ -38,12 +38,18 @@ export function withSettingWarnings(
     ...findings.map(({ cause }) => cause?.id),
   ]);
   const found = ofKind(events, 'setting-finding').map(({ finding }) => finding);
-  const added = runRuleIds.flatMap((id): Warning[] => {
+  const ids = new Set([...runRuleIds, ...found.map(({ id }) => id)]);
+  const added = [...ids].flatMap((id): Warning[] => {
     const all = found.filter((one) => one.id === id);
     const [first] = all;
     const isAllowed = plan.assert.loss === 'any' && lossRuleIds.includes(id);
-    if (!first || isAllowed || saidBy[id]?.some((other) => said.has(other))) return [];
-    return [{ ...first, evidence: shortened(all.flatMap(({ evidence }) => evidence)) }];
+    const sayers = isRunRule(id) ? (saidBy[id] ?? []) : [id];
+    if (!first || isAllowed || sayers.some((other) => said.has(other))) return [];
+    const lines = all.flatMap(({ message, evidence }) => [
+      ...(message === first.message ? [] : [message]),
+      ...evidence,
+    ]);
+    return [{ ...first, evidence: shortened(lines) }];
   });
   return [...warnings, ...added];
 }

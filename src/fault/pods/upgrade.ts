@@ -57,7 +57,7 @@ export function rolledOut(
 
 /** The servers and Sentinels whose pods the rollout replaces or removes. */
 function replacedServers(choice: Choice): readonly FaultTarget[] {
-  const { rolled, resize } = required(choice.rollout);
+  const { rolled, resize, byOperator } = required(choice.rollout);
   const servers = everyServer(choice, 'upgrade');
   const sentinels = sentinelTargets(choice.world).filter(
     ({ uid }) => !servers.some((server) => server.uid === uid),
@@ -65,7 +65,7 @@ function replacedServers(choice: Choice): readonly FaultTarget[] {
   return [...servers, ...sentinels].filter(({ uid, pod: name }) => {
     const pod = choice.world.pods.get(uid)?.pod;
     const isRolled = pod && rolled.some(({ metadata }) => metadata.name === workloadOf(pod));
-    return isRolled || resize.removed.includes(name);
+    return byOperator || isRolled || resize.removed.includes(name);
   });
 }
 

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { readChartArchive } from './chart-archive.ts';
+import { filesSet } from './chart-values.ts';
 import type { Release } from './release.ts';
 
 export interface FileContext {
@@ -73,4 +74,17 @@ async function entriesAt(path: string, name: string, context: FileContext): Prom
 
 function digest(content: string | Buffer): string {
   return createHash('sha256').update(content).digest('hex');
+}
+
+/** What a release is rendered from, apart from its chart. It may hold secrets. */
+export async function releaseParts(release: Release, context: FileContext): Promise<unknown> {
+  const { name, namespace, values } = release;
+  const { declared, set = [], setString = [], setFile = [] } = values;
+  const files = [...(values.values ?? []), ...filesSet(setFile)];
+  return {
+    name,
+    namespace,
+    values: [declared, set, setString, setFile],
+    files: await Promise.all(files.map((file) => pathDigest(file, context))),
+  };
 }

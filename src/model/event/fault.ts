@@ -136,6 +136,29 @@ export interface UpgradeEvent {
   /** The servers or the Sentinels get another password. */
   readonly newPassword: boolean;
   readonly hidden?: HiddenChanges;
+  /** With this, the event is recorded at the end of the rollout. */
+  readonly operator?: OperatorRollout;
+}
+
+/** What an operator did about an upgrade. */
+export interface OperatorRollout {
+  /**
+   * `stalled`: the pods or the topology did not become whole. Otherwise they did, and outdated pods
+   * remain if it is `abandoned`, or `left-to-owner` by the resource's own update strategy.
+   */
+  readonly end: 'ended' | 'stalled' | 'abandoned' | 'left-to-owner';
+  /** As `changed StatefulSet cache` and `set maxmemory on cache-0`; empty if nothing began. */
+  readonly actions: readonly string[];
+  /** How long nothing had happened at the end. */
+  readonly idleMs: number;
+  /** The uids of the fault's targets that were not replaced, and so are none. */
+  readonly spared: readonly string[];
+  /** The pods that lack their workload's newest revision. */
+  readonly outdated: readonly string[];
+  /** The workloads that have not rolled out, with their unready pods. */
+  readonly unready: readonly Pick<WorkloadRolloutEvent, 'workload' | 'pods'>[];
+  /** The operator's last error; null without one. */
+  readonly error: string | null;
 }
 
 /** The changes of an upgrade that the run cannot test, because of stand-ins or replaced images. */

@@ -10,6 +10,8 @@ interface ServerSettingsEvent {
   /** The remarks about hooks that production runs in this upgrade, and the run did not. */
   readonly untried?: readonly string[];
   readonly servers: readonly ServerSettings[];
+  /** Only where an operator creates the servers. */
+  readonly digests?: WorkloadDigests;
 }
 
 /** What another run saw of the set-up that this run upgrades to, before its first fault. */
@@ -17,8 +19,19 @@ export interface FreshInstallEvent {
   readonly kind: 'fresh-install';
   /** Empty when that run did not get so far. */
   readonly servers: readonly ServerSettings[];
+  /** Only where an operator creates the servers. */
+  readonly digests?: WorkloadDigests;
   readonly routes: readonly ServiceRoute[];
 }
+
+/** The fields that decide an operator's pods, by workload and path. */
+export type WorkloadDigests = Readonly<Record<string, Readonly<Record<string, FieldDigests>>>>;
+
+/**
+ * Digests of a value without its secrets and generated parts: of all of it, and of its numbers, its
+ * switches and the words that the custom resources have too.
+ */
+export type FieldDigests = readonly [whole: string, explained: string];
 
 export interface ServerSettings {
   readonly pod: string;

@@ -1,3 +1,5 @@
+import type { KubeObject } from './kube-object.ts';
+
 /** What Kubernetes says about one pod, reduced to what the run needs. */
 export interface PodState {
   readonly name: string;
@@ -84,4 +86,10 @@ export interface LivenessCount {
   readonly passed: number;
   /** The attempts that failed or had no result. */
   readonly other: number;
+}
+
+export function isPodOf({ kind, metadata: { name } }: KubeObject, pod: PodState): boolean {
+  return (
+    pod.owner?.kind === (kind === 'Deployment' ? 'ReplicaSet' : kind) && workloadOf(pod) === name
+  );
 }

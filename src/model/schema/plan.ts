@@ -221,6 +221,7 @@ export const plan = object('The plan as carried out', {
     toChartVersion: optional(text('Version of the chart that upgrade rolls out')),
     toValues: optional(list(text('File'), 'Values of the chart after the upgrade')),
     toSet: optional(list(text('KEY=VALUE'), 'Single values that the upgrade adds')),
+    toSteps: optional(list(setupStep, 'The set-up’s steps after the upgrade')),
     fromBase: optional(flag('Whether the Action added this upgrade from a pull request’s base')),
     skipsOwnRestart: optional(
       flag('Whether that upgrade restarts no server that it does not affect'),

@@ -134,6 +134,7 @@ interface ConsumerSymptom {
 interface UpgradeSymptom {
   readonly kind:
     | 'change-refused'
+    | 'change-ignored'
     | 'upgrade-hook-failed'
     | 'new-password-rejected'
     | 'restart-missing'

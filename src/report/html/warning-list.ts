@@ -1,5 +1,5 @@
-import { manualLink } from '../../model/text/manual-link.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
+import { warningLink } from '../text/warning-text.ts';
 import { fixBox } from './fix-box.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
@@ -9,7 +9,7 @@ export function warningList(warnings: readonly Warning[] = []): Markup {
   const items = warnings.map(({ id, message, evidence, fix }) => {
     const text = html`<b>${id}</b>: ${message}`;
     const lines = evidence.map((line) => html`${line}\n`);
-    const link = html`<a href="${manualLink('warning', id)}">About this warning</a>`;
+    const link = html`<a href="${warningLink(id)}">About this warning</a>`;
     return html`<li><details><summary>${text}</summary>${lines.length === 0 ? nothing : html`<pre>${lines}</pre>`}${fixBox(fix, 'open')}${link}</details></li>`;
   });
   return html`<div id="warnings" class="why inconclusive"><h2>Warnings</h2><ul class="plain">${items}</ul></div>`;

@@ -1,3 +1,4 @@
+import { warningCatalogue } from '../../checker/warnings/catalogue.ts';
 import { manualLink } from '../../model/text/manual-link.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Warning } from '../../model/verdict/warning.ts';
@@ -31,10 +32,15 @@ export function shortWarningLines(warnings: readonly Warning[] = []): Line[] {
   ]);
 }
 
+/** A run's warning is one of its own, or the finding of a lint rule. */
+export function warningLink(id: string): string {
+  return manualLink(Object.hasOwn(warningCatalogue, id) ? 'warning' : 'lint rule', id);
+}
+
 /** The warnings as a section of a summary; empty without any. */
 export function warningsMarkdown(warnings: readonly Warning[] = []): string {
   const lines = warnings.flatMap(({ id, message, evidence, fix }) => [
-    `- ⚠️ [**${escapedCell(id)}**](${manualLink('warning', id)}): ${escapedCell(message)}`,
+    `- ⚠️ [**${escapedCell(id)}**](${warningLink(id)}): ${escapedCell(message)}`,
     ...evidence.slice(0, maxEvidenceLines).map((line) => `  - ${escapedCell(line)}`),
     ...fixMarkdown(fix),
   ]);

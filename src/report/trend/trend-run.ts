@@ -221,6 +221,9 @@ function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' | 'condi
         ...given(faults.toManifests, faults.toChart, faults.toChartVersion),
         ...(faults.toValues ?? []),
         ...(faults.toSet ?? []),
+        ...(faults.toSteps ?? []).flatMap((step) =>
+          given(step.manifests, step.chart, step.chartVersion),
+        ),
       ],
     },
     conditions: {

@@ -1,7 +1,8 @@
 import type { TopologyContext } from '../context.ts';
 import { probeUnauthenticated } from '../fault/recovery/auth-probe.ts';
+import { appliedUpgrade } from '../fault/rollout/applied-upgrade.ts';
 import { recordOldValues } from '../fault/rollout/old-values.ts';
-import { appliedUpgrade, probeNewPasswords } from '../fault/rollout/upgrade.ts';
+import { probeNewPasswords } from '../fault/rollout/upgrade.ts';
 import { dialServicesAfter, dialServicesBefore } from '../fault/rollout/upgrade-services.ts';
 import { awaitOtherWorkloads, recordOtherWorkloads } from '../fault/rollout/upgrade-workloads.ts';
 import { awaitFreshPolls } from '../watch/fresh-polls.ts';

@@ -4,7 +4,7 @@ import { noRedisUp } from '../../pod/observer/observer-protocol.ts';
 import { exporterPorts } from '../../source/parts/exporters.ts';
 import { livePods } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
-import { currentObjects } from '../fault/rollout/upgrade.ts';
+import { currentObjects } from '../fault/rollout/applied-upgrade.ts';
 import { type RedisServer, serverOf } from '../watch/world.ts';
 
 /** How long an exporter is retried, because it may still report the previous server. */

@@ -99,8 +99,9 @@ export function openRecords({ plan, setup, clock, ...options }: RecordsOptions):
 export function hidingSecretsOf(plan: Plan, setup: Setup): Redact {
   const { before = [], liveSecrets = [], objects, password, sentinelPassword, upgrade } = setup;
   const all = [...before, ...objects, ...liveSecrets, ...(upgrade?.objects ?? [])];
-  const releases = [...releasesOf(setup), upgrade?.chart?.release];
-  const leftOut = [setup, upgrade?.clientSource].flatMap((source) => source?.leftOut ?? []);
+  const next = upgrade?.byOperator?.next;
+  const releases = [...releasesOf(setup), upgrade?.chart?.release, ...(next?.releases ?? [])];
+  const leftOut = [setup, upgrade?.clientSource, next].flatMap((source) => source?.leftOut ?? []);
   const given = [
     ...releases.flatMap((release) => release?.passwords ?? []),
     ...undeployedSecrets(plan, all, leftOut),

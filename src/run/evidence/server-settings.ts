@@ -7,6 +7,7 @@ import { serversUnderTest } from '../../source/places.ts';
 import type { TopologyContext } from '../context.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
 import { withUnloadedConfig } from './unloaded-config.ts';
+import { listOwnedWorkloads, workloadDigests } from './workload-digests.ts';
 
 type Setting = readonly [name: string, value: string];
 
@@ -32,11 +33,13 @@ export async function recordSettings(
 ): Promise<void> {
   // The run does not know every secret of a set-up that it did not deploy.
   if (context.plan.setup.existing) return;
-  const servers = await Promise.all([
-    ...redisServers(context).map((server) => readSettings(context, server, false)),
-    ...sentinelServers(context).map((server) => readSettings(context, server, true)),
+  const [servers, owned] = await Promise.all([
+    readAllSettings(context),
+    listOwnedWorkloads(context),
   ]);
-  const { objects } = (stage === 'upgraded' && context.setup.upgrade) || context.setup;
+  const { before = [], upgrade } = context.setup;
+  const resources = (stage === 'upgraded' && upgrade?.byOperator?.next.objects) || before;
+  const { objects } = (stage === 'upgraded' && upgrade) || context.setup;
   const declared = serversUnderTest({ ...context.setup, objects });
   const untried = remarksOfKind(context.setup.remarks, 'untested-hook');
   context.recorder.record({
@@ -44,7 +47,15 @@ export async function recordSettings(
     stage,
     servers: servers.map((one) => withUnloadedConfig(one, declared)),
     ...(stage === 'upgraded' && { untried }),
+    ...(owned.length > 0 && { digests: workloadDigests(owned, resources, context) }),
   });
+}
+
+export function readAllSettings(context: TopologyContext): Promise<ServerSettings[]> {
+  return Promise.all([
+    ...redisServers(context).map((server) => readSettings(context, server, false)),
+    ...sentinelServers(context).map((server) => readSettings(context, server, true)),
+  ]);
 }
 
 export async function readSettings(

@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import { ignoreEntries } from '../../kube/ignore-annotation.ts';
+import { objectName } from '../../kube/manifest-source.ts';
 import { describeError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -11,6 +13,7 @@ import {
 import type { NodeView } from '../../model/view.ts';
 import type { Redact } from '../../redact/redact.ts';
 import type { ProposedFinding } from '../../remedy/remedy.ts';
+import { resourcePlace } from '../../source/places.ts';
 import { factsOfServers } from '../../source/server-facts.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { Records } from '../evidence/records.ts';
@@ -31,7 +34,10 @@ export function recordSettingFindings(
   try {
     const reports = reportedSettings(recorder.events, setup);
     recordReportedFacts(setup, reports, recorder);
-    const findings = reports.length === 0 ? [] : lint(setup.unmapped ?? setup.objects, reports);
+    const isLinted = reports.length > 0 || setup.owners !== undefined;
+    const findings = (isLinted ? lint(setup.unmapped ?? setup.objects, reports) : []).flatMap(
+      (finding) => atResource(finding, setup) ?? [],
+    );
     // These objects are an upgrade's old files, and the new ones may correct them.
     for (const finding of findings.filter(({ id }) => !setup.upgrade || isSettingRule(id))) {
       recorder.record({ kind: 'setting-finding', finding: redacted(finding, redact) });
@@ -40,6 +46,21 @@ export function recordSettingFindings(
     const text = `the servers' settings were not linted: ${describeError(error)}`;
     recorder.record({ kind: 'note', text });
   }
+}
+
+/** Moves a finding from an operator's object to its resource; null if an annotation there suppresses it. */
+function atResource(finding: SettingFinding, setup: Setup): SettingFinding | null {
+  const { id, message, fix } = finding;
+  const object = fix.place?.object ?? '';
+  const place = resourcePlace(setup, object);
+  if (place === null) return finding;
+  const resource = setup.before?.find((one) => objectName(one) === place.object);
+  if (resource && ignoreEntries(resource).some((entry) => entry.id === id)) return null;
+  return {
+    ...finding,
+    message: `${object} of ${place.object}: ${message}`,
+    fix: { ...fix, place },
+  };
 }
 
 /** The checker writes its fixes from the last `places` event of a set-up. */

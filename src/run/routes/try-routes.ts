@@ -1,4 +1,5 @@
 /** Has the observer try the route of every client, once the set-up has formed and after each recovery. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
 import { routeChanges, seenAtMaster } from '../../expectations/route-changes.ts';
@@ -15,7 +16,11 @@ import { isOfServers } from '../../topology/state.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import type { HealedFault } from '../applications/watcher.ts';
 import type { TopologyContext } from '../context.ts';
-import { appliedUpgrade, currentExpectation, currentObjects } from '../fault/rollout/upgrade.ts';
+import {
+  currentExpectation,
+  currentObjects,
+  upgradedClientSource,
+} from '../fault/rollout/applied-upgrade.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { type Dial, tryDial } from './dial.ts';
 import { type PlannedClient, planTries } from './plan-tries.ts';
@@ -46,7 +51,7 @@ export async function tryRoutes(
 
   let lost: readonly string[] = [];
   return async ({ faultId, healedUs, deadlineMs }) => {
-    const next = appliedUpgrade(context) && setup.upgrade?.clientSource;
+    const next = upgradedClientSource(context);
     const { clients } = next ? await readClients(context, next, first.routing) : first;
     const changesOf = (tried: readonly TriedClient[]) =>
       routeChanges(before, tried, {

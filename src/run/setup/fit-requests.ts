@@ -2,9 +2,9 @@ import { objectName } from '../../kube/manifest-source.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { markedPart } from '../../source/parts/redis-service.ts';
-import type { PreparedStep } from '../../source/prepare-steps.ts';
 import { requestCeilings, withLoweredRequests } from '../../source/scheduling/lower-requests.ts';
 import type { Setup } from '../../source/setup.ts';
+import type { PreparedStep } from '../../source/step.ts';
 
 /**
  * Makes our own real cluster lower the requests that it has no room for. The ceilings are fixed for

@@ -31,7 +31,7 @@ import { objectsOf, type Where } from '../../source/source.ts';
 import { standInFields, withStandIns } from '../../source/stand-ins/stand-ins.ts';
 import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 import { changesByToImages, serverImages } from '../../source/upgrade/image-changes.ts';
-import { hasUpgrade, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
+import { blameNextSetup, hasUpgrade, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
 import { dialableServices, newAccess } from './harness/access.ts';
 import { appUnderLoad, defaultAppService } from './harness/app-under-load.ts';
 import { withBullmq } from './harness/bullmq-app.ts';
@@ -58,6 +58,7 @@ import { bothOpenings, openingsOf } from './harness/used-ports.ts';
 import { withAddedLogin } from './login/added-login.ts';
 import { openQuestions, upgradedCredentials } from './login/pending-login.ts';
 import { withPrintedSecrets, withPrintedTls } from './printed-secrets.ts';
+import { withOperatorUpgrade } from './upgrade/operator-upgrade.ts';
 import { type PreparedSetup, withUpgrade } from './upgrade/prepare-upgrade.ts';
 
 const observerService = 'rkc-observer';
@@ -77,15 +78,16 @@ export async function prepareSetup(
     const setup = { ...first.setup, ...standInFields(plan, [first.completed]) };
     return withLogin(setup, first, async (found) => (await first.assemble(found)).setup);
   }
+  const { operatorChange: change } = where;
+  if (change) {
+    const upgradable = (one: PreparedSetup): Setup => withOperatorUpgrade(plan, runId, one, change);
+    return withLogin(upgradable(first), first, async (found) =>
+      upgradable(await first.assemble(found)),
+    );
+  }
   const nextPlan = upgradedPlan(plan, first.setup.namespace, first.source.chart?.release.name);
   const nextWhere = { ...where, chart: where.nextChart, previous: first.source };
-  const next = await prepareOne(nextPlan, runId, nextWhere, search, first).catch(
-    (error: unknown) => {
-      if (!(error instanceof UsageError)) throw error;
-      error.message += ' (in the set-up to upgrade to)';
-      throw error;
-    },
-  );
+  const next = await prepareOne(nextPlan, runId, nextWhere, search, first).catch(blameNextSetup);
   const standIns = standInFields(plan, [first.completed, next.completed]);
   const openings = bothOpenings(first.openings, next.openings);
   const added = {
@@ -179,7 +181,7 @@ async function prepareOne(
         ];
   if (redis.length === 0) {
     refuseUnsupported([...userObjects, ...(source.leftOut ?? [])]);
-    if (!existing && first === null && bringsOperator(userObjects)) throw operatorError(plan);
+    if (!existing && first === null && bringsOperator(userObjects)) throw ownOperatorError(plan);
     throw noServersError(setup, existing ? namespace : null);
   }
   withoutUnsupportedHolds(plan, redis); // rejects an impossible plan before anything is created
@@ -365,7 +367,7 @@ function cronJobRemarks(userObjects: readonly KubeObject[]): readonly string[] {
   });
 }
 
-function operatorError({ provider }: Plan): UsageError {
+function ownOperatorError({ provider }: Plan): UsageError {
   const why = 'an operator creates the servers of this set-up';
   return isUsersCluster(provider.name)
     ? new UsageError(`${why}; install it yourself and use --existing, or use --provider kind`)

@@ -2,11 +2,14 @@ import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import { standardInput } from '../../platform/input-text.ts';
 import { requireReferences } from '../../source/login/secret-references.ts';
-import { type PreparedStep, prepareSteps } from '../../source/prepare-steps.ts';
+import { prepareSteps } from '../../source/prepare-steps.ts';
 import type { Setup } from '../../source/setup.ts';
 import { manifestsOf, type Where } from '../../source/source.ts';
 import { withStepStandIns } from '../../source/stand-ins/steps.ts';
+import type { PreparedStep } from '../../source/step.ts';
+import { hasUpgrade } from '../../source/upgrade/upgraded-plan.ts';
 import { prepareSetup } from './prepare.ts';
+import { withNextSteps, withOneUpgrade } from './upgrade/operator-upgrade.ts';
 
 export interface ReadSetup {
   /** With an empty list of steps if the source brings its own operator. */
@@ -45,7 +48,9 @@ async function readSteps(
   const first = withStepStandIns(plan, runId, await prepareSteps(plan, runId, where, { signal }));
   const { steps, setup } = first;
   requireReferences(plan, setup.objects, { namespace: setup.namespace, where });
-  return { plan, steps, setup };
+  if (!hasUpgrade(plan)) return { plan, steps, setup };
+  const upgradable = await withNextSteps(plan, runId, first, { where, signal });
+  return { plan: withOneUpgrade(plan), steps, setup: upgradable };
 }
 
 /** A source may be read twice, and standard input only once. */

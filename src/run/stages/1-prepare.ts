@@ -1,7 +1,7 @@
 import type { Plan } from '../../model/plan.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
-import type { PreparedStep } from '../../source/prepare-steps.ts';
 import type { Setup } from '../../source/setup.ts';
+import type { PreparedStep } from '../../source/step.ts';
 import { chooseProvider } from '../../source/target/choose-provider.ts';
 import { withNeededWorker } from '../../source/target/fault-fit.ts';
 import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';

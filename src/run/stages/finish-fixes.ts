@@ -63,10 +63,25 @@ export async function finishFixes(
     const { place, snippet } =
       patch?.report.changes.find(({ cause }) => cause === one.cause?.id) ?? {};
     const patched = one.fix && place && { ...one.fix, place, ...(snippet && { snippet }) };
-    const fix = finished.get(JSON.stringify(one.fix)) ?? patched;
-    return fix ? { ...one, fix } : one;
+    const fix = finished.get(JSON.stringify(one.fix)) ?? patched ?? one.fix;
+    return fix ? { ...one, fix: forOperator(fix, setup) } : one;
   };
   return { findings: findings.map(withFix), warnings: warnings.map(withFix) };
+}
+
+/** An operator would undo an edit of its objects, and only it knows the fields of its resource. */
+function forOperator(fix: Fix, { owners = new Map() }: Setup): Fix {
+  const { summary, place } = fix;
+  const isOwned = place
+    ? [...owners.values()].includes(place.object)
+    : owners.size > 0 && fix.snippet?.language === 'yaml';
+  if (!isOwned) return fix;
+  return place
+    ? {
+        summary: `${summary}; an operator owns the pods, so any change to them goes through ${place.object}`,
+        place,
+      }
+    : { summary };
 }
 
 function openFix(

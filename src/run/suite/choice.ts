@@ -1,4 +1,6 @@
-import { classOfRow } from '../../fault/catalogue.ts';
+import { classOfRow, findFault } from '../../fault/catalogue.ts';
+import { objectName } from '../../kube/manifest-source.ts';
+import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { formatMs } from '../../model/duration.ts';
 import { UsageError } from '../../model/errors.ts';
 import { defaultFault } from '../../model/fault.ts';
@@ -48,6 +50,7 @@ export function chooseRows(
       const claimed = base.faults.claims.includes(classOfRow(entry));
       const obstacle =
         whyNoGroup(entry, base, facts) ??
+        whyLeftToOperator(entry, facts) ??
         obstacleOf(plan, facts) ??
         missingFailover(entry, facts) ??
         (named ? null : missingClient(entry, plan, facts)) ??
@@ -136,6 +139,14 @@ function whyNoGroup({ group }: BatteryEntry, { setup }: Plan, facts: SetupFacts)
   return replicaCount(facts) >= 2 && sets.length === 1
     ? null
     : 'it needs one master with two or more replicas, and the manifests do not show that';
+}
+
+/** An operator may undo our change of its workload, or roll its pods in another order. */
+function whyLeftToOperator({ fault }: BatteryEntry, { servers }: SetupFacts): string | null {
+  const owned = findFault(fault).rollsTo && servers.find(operatorOwner);
+  return owned
+    ? `an operator decides how the pods of ${objectName(owned)} roll; test that with a changed resource and --fault upgrade`
+    : null;
 }
 
 function missingFailover({ needsFailover }: BatteryEntry, facts: SetupFacts): string | null {

@@ -1,7 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError, InterruptedError, UsageError } from '../../model/errors.ts';
-import { defaultFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
 import { allowingHelmfile } from '../../model/release-file.ts';
 import type { SuiteReport, SuiteSelection } from '../../model/suite.ts';
@@ -9,26 +8,15 @@ import type { Part, StoredPart } from '../../model/suite-part.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import { buildSuite, emptyRow, type RowResult } from '../../report/suite/suite.ts';
-import { serversIn } from '../../source/parts/redis-service.ts';
-import type { Setup } from '../../source/setup.ts';
-import { chooseProvider } from '../../source/target/choose-provider.ts';
 import { writeSuite } from '../../stored/part-folders.ts';
 import { checkReportFolder, openReportFolder } from '../../stored/report-folder.ts';
-import { topologyOf } from '../../topology/catalogue.ts';
-import { checkPlan } from '../check-plan.ts';
 import { defaultJobs, refuseSharedCluster, whyAllAlone } from '../jobs/capacity.ts';
 import type { RunLint } from '../jobs/job.ts';
 import { openRunner } from '../jobs/runner.ts';
 import type { Progress } from '../watch/progress.ts';
-import {
-  chooseRows,
-  type PlannedRow,
-  planOf,
-  refuseUnrunnableRows,
-  type SetupFacts,
-} from './choice.ts';
+import { chooseRows, type PlannedRow, refuseUnrunnableRows } from './choice.ts';
 import { renderingsOf, suiteDigests } from './digests.ts';
-import { canFailOver } from './failover-ability.ts';
+import { readFacts, type SuiteFacts } from './facts.ts';
 import { assignRows, rowsOfPart } from './parts.ts';
 import { runRows } from './rows.ts';
 
@@ -53,7 +41,7 @@ export interface SuiteResult {
  * @throws UsageError for a plan or a set-up that cannot be used
  */
 export async function runSuite(plan: Plan, options: SuiteOptions): Promise<SuiteResult> {
-  const { suiteId, progress, signal, budgetMs } = options;
+  const { suiteId, stateDir, progress, signal, budgetMs } = options;
   const startedAt = new Date().toISOString();
   const startUs = systemClock.nowUs();
   const elapsedMs = () => (systemClock.nowUs() - startUs) / 1000;
@@ -67,8 +55,8 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
   }
   refuseSharedCluster(plan, options.jobs);
   checkReportFolder(plan.reportDir);
-  const facts = await readFacts(plan, suiteId, signal);
-  const allRows = chooseRows(plan, facts, options.only);
+  const facts = await readFacts(plan, { runId: suiteId, stateDir, progress, signal });
+  const allRows = chooseRows(facts.plan, facts, options.only);
   refuseUnrunnableRows(allRows);
   const part: StoredPart | undefined = options.part && {
     ...options.part,
@@ -89,7 +77,7 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
     const suite = { ...head, wallMs: 0, interrupted: true };
     writeSuite(folder, buildSuite({ tool, suite, results: rows.map(unfinished), errors: [] }));
   }
-  const jobs = jobsFor(plan, facts, rows, options);
+  const jobs = jobsFor(facts.plan, facts, rows, options);
   const runner = openRunner({ ...options, id: suiteId, jobs });
   const errors: string[] = [];
   let results: readonly RowResult[];
@@ -116,7 +104,7 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
 /** No more than there are rows to run. */
 function jobsFor(
   plan: Plan,
-  facts: SetupFacts & { readonly setup: Setup },
+  facts: SuiteFacts,
   rows: readonly PlannedRow[],
   { jobs, progress }: SuiteOptions,
 ): number {
@@ -130,24 +118,4 @@ function unfinished(row: PlannedRow): RowResult {
   if (row.obstacle !== null) return { row: emptyRow(row, 'skipped', row.obstacle), report: null };
   const empty = emptyRow(row, 'not-run', 'its part did not finish');
   return { row: { ...empty, decides: true }, report: null };
-}
-
-/** Reads the set-up as a run would, so that a mistake in it is found before anything is touched. */
-async function readFacts(
-  base: Plan,
-  id: string,
-  signal: AbortSignal,
-): Promise<SetupFacts & { readonly setup: Setup }> {
-  // A delete without a hold suits every set-up and provider.
-  const plan = planOf(base, { id, fault: defaultFault, hold: 'none' }, { failovers: 1 });
-  const { setup } = await checkPlan(allowingHelmfile(plan), signal);
-  const topology = setup.topology ?? (setup.sentinelPorts.size > 0 ? 'sentinel' : 'unknown');
-  return {
-    provider: await chooseProvider(plan, signal, setup),
-    setup,
-    objects: setup.objects,
-    servers: serversIn(setup.objects),
-    failovers: topologyOf(topology).failovers,
-    canFailOver: canFailOver(plan.setup, setup),
-  };
 }

@@ -16,6 +16,7 @@ import { closestName } from '../../model/text/suggestion.ts';
 import { probedObjects } from '../probe-targets.ts';
 import type { RenderedChart } from '../render/chart.ts';
 import { refuseUnsupported } from '../server/unsupported.ts';
+import { hasUpgrade } from '../upgrade/upgraded-plan.ts';
 import { isCalled } from './closure.ts';
 import { podReferences } from './named-objects.ts';
 import { groupOf, textsIn } from './object-facts.ts';
@@ -57,7 +58,7 @@ export function selectForPlan(
   const own = [...manifests, ...(chart?.objects ?? [])];
   const hooks = chart?.laterHooks ?? [];
   // In an upgrade the object may be in either set-up, so the second one checks.
-  if (previous !== undefined || !namesNextSetup(plan)) {
+  if (previous !== undefined || !hasUpgrade(plan)) {
     const before = [...ofSteps, ...(previous?.objects ?? []), ...(previous?.leftOut ?? [])];
     requireIncluded(plan.setup.include ?? [], [...own, ...hooks, ...before]);
   }
@@ -121,11 +122,6 @@ export function wouldLeaveOut(plan: Plan, objects: readonly KubeObject[]): reado
 /** Those of a set-up's remarks that say what was selected. */
 export function selectionRemarks(remarks: readonly Remark[]): readonly string[] {
   return remarksOfKind(remarks, 'selection');
-}
-
-function namesNextSetup({ faults }: Plan): boolean {
-  const { toManifests, toChart, toChartVersion, toValues, toSet } = faults;
-  return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet) !== undefined;
 }
 
 function optionsOf(

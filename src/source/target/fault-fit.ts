@@ -2,6 +2,7 @@
 
 import { findFault } from '../../fault/catalogue.ts';
 import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
+import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
@@ -28,7 +29,7 @@ import { groupObstacle, type Layout } from './group-fit.ts';
 /** What is known of a set-up before anything runs. */
 export interface DeclaredFacts {
   readonly provider: ProviderName;
-  /** The servers' workloads; empty when an operator creates them. */
+  /** The servers' workloads; empty until an operator has created them. */
   readonly servers: readonly KubeObject[];
   /** All objects, with the labels of their parts. */
   readonly objects: readonly KubeObject[];
@@ -60,7 +61,8 @@ export function refuseUnfitFaults(plan: Plan, facts: DeclaredFacts): void {
     );
   }
   // Only the cluster shows what exists already, and what a step creates.
-  if (plan.setup.existing || plan.setup.steps || facts.servers.length === 0) return;
+  const isKnown = !plan.setup.steps || facts.servers.some(operatorOwner);
+  if (plan.setup.existing || !isKnown || facts.servers.length === 0) return;
   requireServerPods(facts.objects, facts.servers);
   for (const step of stepsOf(plan.faults)) {
     const { harmless, rollsTo } = findFault(step.fault);

@@ -2,11 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { findFault } from '../../fault/catalogue.ts';
 import { parseImageName } from '../../kube/image-name.ts';
 import { mappedImage } from '../../kube/images.ts';
+import { objectName } from '../../kube/manifest-source.ts';
 import { originalOf, startsPlainly } from '../../kube/original-image.ts';
 import { containersOf } from '../../kube/resolved/pod.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
+import { mapsIn } from '../stand-ins/specs.ts';
 import { nameOf } from './rollout.ts';
 
 /** The image of a container that runs a data server or a Sentinel, as the manifests name it. */
@@ -94,4 +96,27 @@ function asRun(image: string, isPlain: boolean): string {
 
 function isSameImage(one: string, other: string): boolean {
   return isDeepStrictEqual(parseImageName(one), parseImageName(other));
+}
+
+/** One line for each new image that `--image` replaces with the same as the old one. */
+export function hiddenImages(
+  { setup: { images } }: Plan,
+  first: readonly KubeObject[],
+  next: readonly KubeObject[],
+): readonly string[] {
+  return next.flatMap((object) => {
+    const called = objectName(object);
+    const before = first.filter((one) => objectName(one) === called).flatMap(mapsIn);
+    return mapsIn(object).flatMap(({ name, image: to }) => {
+      // A custom resource may have several images without a name.
+      const old = before.flatMap((one) =>
+        one.name === name && typeof one.image === 'string' ? one.image : [],
+      );
+      if (typeof to !== 'string' || old.includes(to)) return [];
+      const from = old.find((one) => mappedImage(images, one) === mappedImage(images, to));
+      return from === undefined
+        ? []
+        : `${called} changes from image ${from} to ${to}, but --image runs the same for both; give each its own --image to test that change`;
+    });
+  });
 }

@@ -26,6 +26,7 @@ import { declaredPodNames } from '../parts/declared-pods.ts';
 import { declaredSentinel } from '../parts/declared-servers.ts';
 import { partLabel } from '../parts/part.ts';
 import type { SetupChart } from '../source.ts';
+import type { OperatorChange } from '../step.ts';
 import { asksForReload } from './reloader.ts';
 
 /** A rollout with what the report says about it. */
@@ -45,6 +46,7 @@ export interface DescribedRollout extends Rollout {
   readonly deleted?: readonly string[];
   /** The new chart; left out for manifests. */
   readonly chart?: SetupChart;
+  readonly byOperator?: OperatorChange;
 }
 
 /**
@@ -191,7 +193,7 @@ function isForcedAnew(old: KubeObject, next: KubeObject): boolean {
 }
 
 /** The rollout as production would make it, without the restarts of the second step. */
-export function firstStepOf(rollout: DescribedRollout): Rollout {
+export function firstStepOf(rollout: DescribedRollout): DescribedRollout {
   const deferred = new Set(rollout.deferred?.map(nameOf));
   const isDue = (workload: KubeObject) => !deferred.has(nameOf(workload));
   const { rolled, rolledOthers } = rollout;
@@ -304,9 +306,13 @@ function resizeOf(
       removed: from.filter((name) => !to.includes(name)),
     };
   });
+  return sumOfResizes(resized);
+}
+
+export function sumOfResizes(resizes: readonly Resize[]): Resize {
   return {
-    addedServers: resized.flatMap(({ addedServers }) => addedServers),
-    addedSentinels: resized.flatMap(({ addedSentinels }) => addedSentinels),
-    removed: resized.flatMap(({ removed }) => removed),
+    addedServers: resizes.flatMap(({ addedServers }) => addedServers),
+    addedSentinels: resizes.flatMap(({ addedSentinels }) => addedSentinels),
+    removed: resizes.flatMap(({ removed }) => removed),
   };
 }

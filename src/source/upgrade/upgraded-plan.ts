@@ -1,12 +1,13 @@
 import { withoutReplaced } from '../../kube/helm/chart-values.ts';
+import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
 import { releaseName } from '../render/chart.ts';
 
 /** Whether the plan names a set-up to roll out. */
 export function hasUpgrade({ faults }: Plan): boolean {
-  const { toManifests, toChart, toChartVersion, toValues, toSet } = faults;
-  return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet) !== undefined;
+  const { toManifests, toChart, toChartVersion, toValues, toSet, toSteps } = faults;
+  return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet ?? toSteps) !== undefined;
 }
 
 /**
@@ -33,7 +34,8 @@ export function upgradedPlan(plan: Plan, namespace: string, installed?: string):
     setup: {
       ...rest,
       ...faults.toLogin,
-      manifests: faults.toManifests ?? (hasBoth ? setup.manifests : null),
+      manifests: faults.toManifests ?? (hasBoth || chart === null ? setup.manifests : null),
+      ...(faults.toSteps && { steps: faults.toSteps }),
       chart,
       ...(isInRepo && { repo }),
       ...(version !== undefined && { chartVersion: version }),
@@ -45,4 +47,10 @@ export function upgradedPlan(plan: Plan, namespace: string, installed?: string):
       ...(release !== null && { releaseName: release }),
     },
   };
+}
+
+/** Throws the error again, and says in a UsageError that it is about the new set-up. */
+export function blameNextSetup(error: unknown): never {
+  if (error instanceof UsageError) error.message += ' (in the set-up to upgrade to)';
+  throw error;
 }

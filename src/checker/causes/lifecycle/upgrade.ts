@@ -89,6 +89,20 @@ export const upgradeCauses = [
     },
   },
   {
+    id: 'operator-ignored-change',
+    checks: ['upgrade-accepted', 'settings-applied'],
+    evidence:
+      "The set-up was healthy and its operator idle, but a pod lacked its workload's newest revision, or a workload or setting differed from a fresh install",
+    explanation: 'The operator does not bring this change to servers that already exist',
+    headline: 'The operator did not carry the change out',
+    matches: anySymptom('change-ignored'),
+    fix: {
+      summary:
+        "Read the operator's log in logs/; keep the old value, or plan the step that the operator leaves to you, such as restarting the pods or recreating the workload; if the operator is only slow, raise --green-within",
+      at: ['server-workload'],
+    },
+  },
+  {
     id: 'setting-kept-from-base',
     checks: ['settings-applied'],
     evidence:

@@ -15,7 +15,7 @@ import { serverIn } from '../../watch/world.ts';
 import { incarnationOf } from '../inject/incarnation.ts';
 import { maxBackOffMs } from '../inject/landing.ts';
 import type { ConsumersInFault } from '../recovery/await-applications.ts';
-import { currentExpectation } from '../rollout/upgrade.ts';
+import { currentExpectation } from '../rollout/applied-upgrade.ts';
 import { awaitServed } from './await-served.ts';
 
 /** A master waits for its replicas for up to ten seconds, and may then save. */

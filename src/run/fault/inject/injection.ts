@@ -11,7 +11,7 @@ import type { AimedFault } from '../../injected-fault.ts';
 import type { RunKeys } from '../../keys.ts';
 import { type RedisServer, redisServers, sentinelServers, serverIn } from '../../watch/world.ts';
 import { dataClaimOf } from '../disk/durability.ts';
-import { currentPassword } from '../rollout/upgrade.ts';
+import { currentPassword } from '../rollout/applied-upgrade.ts';
 import { companionsBeforeFault, workloadsBeforeFault } from '../rollout/workloads-before.ts';
 import { findClients } from './client-outage.ts';
 import { runningContainers } from './container-restarts.ts';

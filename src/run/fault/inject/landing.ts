@@ -8,6 +8,7 @@ import { type InjectedFault, recordFault } from '../../injected-fault.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { serverIn } from '../../watch/world.ts';
 import { awaitReplacedPods } from '../rollout/await-rollout.ts';
+import { awaitOperatorRollout } from '../rollout/operator-rollout.ts';
 import { podAt, runningContainers, survivingContainers } from './container-restarts.ts';
 import { incarnationOf } from './incarnation.ts';
 
@@ -31,7 +32,11 @@ export async function confirmLanded(
   context: TopologyContext,
   injected: InjectedFault,
 ): Promise<void> {
-  if (injected.fault.rollsTo !== undefined) return awaitReplacedPods(context, injected);
+  const { rollsTo } = injected.fault;
+  if (rollsTo === 'to-setup' && context.setup.upgrade?.byOperator) {
+    return awaitOperatorRollout(context, injected);
+  }
+  if (rollsTo !== undefined) return awaitReplacedPods(context, injected);
   await Promise.all(
     injected.targets.map(async (target, index) => {
       const { landed, detail } = await landing(context, injected, target, injected.holds[index]);

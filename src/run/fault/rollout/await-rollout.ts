@@ -1,6 +1,7 @@
 import { formatMs } from '../../../model/duration.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
+import { isPodOf } from '../../../model/kube/pod.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import type { TopologyContext } from '../../context.ts';
 import { type InjectedFault, recordFault } from '../../injected-fault.ts';
@@ -10,7 +11,6 @@ import { recoveryTimeoutMs } from '../../watch/fault-timing.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { recoveryDeadline } from '../recovery/recovery-deadline.ts';
 import { RolloutProgress } from './rollout-progress.ts';
-import { isPodOf } from './upgrade-workloads.ts';
 
 const pollMs = 20;
 
@@ -29,11 +29,7 @@ export async function awaitReplacedPods(
   const withinMs = recoveryTimeoutMs(context, injected);
   let left = injected.targets;
   const areAllGone = () => {
-    const gone = left.filter(({ uid }) => !context.recorder.world.pods.has(uid));
-    for (const target of gone) {
-      recordFault(context, { ...injected, targets: [target] }, 'landed', `${target.pod}: UID gone`);
-    }
-    left = left.filter((target) => !gone.includes(target));
+    left = recordGonePods(context, injected, left);
     const all = injected.targets.length;
     context.progress.status(`${all - left.length} of ${all} old pods are gone`);
     return left.length === 0;
@@ -46,6 +42,19 @@ export async function awaitReplacedPods(
     recordFault(context, { ...injected, targets: [target] }, 'missed', detail);
   }
   recordOutcome(context, injected.id, outcome);
+}
+
+/** Records that the fault has hit those of the targets whose pods are gone, and returns the others. */
+export function recordGonePods(
+  context: TopologyContext,
+  injected: InjectedFault,
+  targets: InjectedFault['targets'],
+): InjectedFault['targets'] {
+  const gone = targets.filter(({ uid }) => !context.recorder.world.pods.has(uid));
+  for (const target of gone) {
+    recordFault(context, { ...injected, targets: [target] }, 'landed', `${target.pod}: UID gone`);
+  }
+  return targets.filter((target) => !gone.includes(target));
 }
 
 /**
@@ -157,7 +166,7 @@ function hasStalled({ recorder }: TopologyContext, faultId: string): boolean {
   );
 }
 
-function recordOutcome(
+export function recordOutcome(
   context: TopologyContext,
   faultId: string,
   { lastUs, stall }: Outcome,
@@ -170,7 +179,7 @@ function noProgress(withinMs: number): string {
   return `no progress within --green-within, ${formatMs(withinMs)}`;
 }
 
-function stallText(context: TopologyContext, why: string): string {
+export function stallText(context: TopologyContext, why: string): string {
   const unready = serverPods(context).filter(({ ready, terminating }) => !ready || terminating);
   const where = unready.length === 0 ? '' : ` at ${unready.map(({ name }) => name).join(', ')}`;
   return `the rollout stopped${where} (${why})`;

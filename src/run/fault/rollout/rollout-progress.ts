@@ -60,7 +60,6 @@ export class RolloutProgress {
    * @throws InfrastructureError at the overall deadline, because being slow is no failure
    */
   async isStalled(pods: readonly PodState[]): Promise<boolean> {
-    const { recorder } = this.#context;
     const signs = [
       ...pods.map((pod) => this.#advances(pod)),
       this.#hasPodGone(pods),
@@ -68,10 +67,7 @@ export class RolloutProgress {
       await this.#isClusterWorking(pods),
     ];
     this.#isFirstPoll = false;
-    if (signs.includes(true)) {
-      this.lastUs = recorder.nowUs();
-      this.#stalledMs = this.#stallsFromNow();
-    }
+    if (signs.includes(true)) this.advance();
     const idleMs = this.#msSince(this.lastUs);
     const isLate = idleMs >= this.#withinMs && idleMs >= this.#withinMs + this.#stalledMs();
     // A pod that had crashed may yet stay ready. Its next crash ends this.
@@ -80,6 +76,12 @@ export class RolloutProgress {
     throw new InfrastructureError(
       `the rollout was still under way after ${formatMs(this.#overallMs)}; test with fewer pods, less data or shorter grace periods`,
     );
+  }
+
+  /** Counts this moment as progress. */
+  advance(): void {
+    this.lastUs = this.#context.recorder.nowUs();
+    this.#stalledMs = this.#stallsFromNow();
   }
 
   /** The time until the deadline, unless the rollout makes progress. */

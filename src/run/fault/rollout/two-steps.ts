@@ -15,10 +15,10 @@ import { recoveryTimeoutMs } from '../../watch/fault-timing.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { stallExtension, transferExtension } from '../../watch/stall-aware-wait.ts';
 import type { ConsumersInFault } from '../recovery/await-applications.ts';
+import { appliedUpgrade, currentExpectation } from './applied-upgrade.ts';
 import { awaitFirstServers } from './await-rollout.ts';
 import { awaitMountedFiles } from './mounted-files.ts';
 import { rejectedPasswords, rememberValues } from './old-values.ts';
-import { appliedUpgrade, currentExpectation } from './upgrade.ts';
 import { awaitWorkloadsOfStep, workloadsAfterFirstStep } from './upgrade-workloads.ts';
 
 /** The first step is watched for this long, plus the time that the old pods' probes need. */

@@ -1,4 +1,5 @@
 import { findFault } from '../../../fault/catalogue.ts';
+import { operatorOwner } from '../../../kube/owned-workloads.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { ServiceEvent } from '../../../model/event/fault.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
@@ -6,7 +7,7 @@ import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { TopologyContext } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
-import { appliedUpgrade, currentObjects } from './upgrade.ts';
+import { appliedUpgrade, currentObjects } from './applied-upgrade.ts';
 
 /** What answered at one port of a Service. */
 type Dialled = Pick<ServiceEvent, 'port' | 'reached' | 'role' | 'answer'>;
@@ -35,7 +36,8 @@ export async function dialServicesBefore(context: TopologyContext, faultId: stri
   if (!step || findFault(step.fault).rollsTo !== 'to-setup' || appliedUpgrade(context)) return;
   const kept = setup.objects.filter((object) => {
     const { name } = object.metadata;
-    const isKept = serviceIn(setup.upgrade?.objects ?? [], name) !== undefined;
+    // No diff shows that an operator drops a Service.
+    const isKept = operatorOwner(object) ?? serviceIn(setup.upgrade?.objects ?? [], name);
     return isDialable(object) && isKept && name !== setup.app.service;
   });
   await Promise.all(

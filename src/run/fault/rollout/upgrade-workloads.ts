@@ -6,13 +6,15 @@ import { podState } from '../../../kube/pod-state.ts';
 import type { FirstStepEvent } from '../../../model/event/fault.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import { type PodState, restartsOf, workloadOf } from '../../../model/kube/pod.ts';
+import { isPodOf, type PodState, restartsOf } from '../../../model/kube/pod.ts';
 import { nameOf, replicasOf } from '../../../source/upgrade/rollout.ts';
 import { lateObjects } from '../../../source/upgrade/sync-waves.ts';
 import type { TopologyContext } from '../../context.ts';
+import { providerFor } from '../../context.ts';
+import { among } from '../../setup/chart/release-steps.ts';
 import { showWait } from '../../watch/shown-wait.ts';
+import { appliedUpgrade, currentObjects } from './applied-upgrade.ts';
 import { RolloutProgress } from './rollout-progress.ts';
-import { appliedUpgrade, currentObjects } from './upgrade.ts';
 import { areServersReady } from './upgrade-services.ts';
 
 /** A container without a readiness probe counts as ready until it crashes, so one poll is not enough. */
@@ -27,7 +29,8 @@ export async function recordOtherWorkloads(
   const step = stepOfFault(plan.faults, faultId);
   if (!step || findFault(step.fault).rollsTo !== 'to-setup') return;
   const rolled = setup.upgrade?.rolledOthers.map(nameOf) ?? [];
-  for (const workload of currentObjects(context).filter((one) => rolled.includes(nameOf(one)))) {
+  const deployed = setup.before ?? currentObjects(context);
+  for (const workload of deployed.filter((one) => rolled.includes(nameOf(one)))) {
     const pods = await livePodsOf(context, workload);
     recorder.record({
       kind: 'workload-rollout',
@@ -75,14 +78,27 @@ export async function awaitWorkloadsOfStep(
   faultId: string,
   step: 1 | 'late-waves' | 2,
 ): Promise<void> {
-  const { setup, clock, signal } = context;
-  const { objects = [], restarted = [], chart } = setup.upgrade ?? {};
+  const { objects = [], restarted = [], rolledOthers = [], chart } = context.setup.upgrade ?? {};
   const late = chart?.isLive ? [] : lateObjects(objects).map(nameOf);
   const stepOf = (one: KubeObject) => {
     if (restarted.includes(nameOf(one))) return 2;
     return late.includes(nameOf(one)) ? 'late-waves' : 1;
   };
-  const rolled = readyBefore(context, faultId).filter((one) => stepOf(one) === step);
+  await awaitReplacedWorkloads(
+    context,
+    faultId,
+    rolledOthers.filter((one) => stepOf(one) === step),
+  );
+}
+
+/** The same for these workloads. */
+export async function awaitReplacedWorkloads(
+  context: TopologyContext,
+  faultId: string,
+  workloads: readonly KubeObject[],
+): Promise<void> {
+  const { clock, signal } = context;
+  const rolled = among(readyBefore(context, faultId), workloads);
   await Promise.all(
     rolled.map(async (workload) => {
       if (!(await awaitNewPods(context, workload, faultId)).ready) return;
@@ -153,17 +169,12 @@ async function awaitNewPods(
 }
 
 async function podsOf(
-  { provider, signal }: TopologyContext,
+  context: TopologyContext,
   workload: KubeObject,
 ): Promise<readonly KubeObject[]> {
-  return (await provider.list('Pod', null, signal)).filter((pod) =>
+  const provider = providerFor(context, workload.metadata.namespace);
+  return (await provider.list('Pod', null, context.signal)).filter((pod) =>
     isPodOf(workload, podState(pod)),
-  );
-}
-
-export function isPodOf({ kind, metadata: { name } }: KubeObject, pod: PodState): boolean {
-  return (
-    pod.owner?.kind === (kind === 'Deployment' ? 'ReplicaSet' : kind) && workloadOf(pod) === name
   );
 }
 

@@ -1,22 +1,18 @@
 import type { Fault, Hold, Injection } from '../../../fault/fault.ts';
 import { rolledOut, throwAsRefusal, UpgradeRefused } from '../../../fault/pods/upgrade.ts';
 import { ForeignObjectError, UsageError } from '../../../model/errors.ts';
-import {
-  changesReplicaCount,
-  type LoginEvent,
-  type UpgradeEvent,
-} from '../../../model/event/fault.ts';
+import { changesReplicaCount, type LoginEvent } from '../../../model/event/fault.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { AskReply } from '../../../pod/observer/observer-protocol.ts';
-import { firstStepOf, nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
-import { resized } from '../../../topology/resize.ts';
-import type { Expectation } from '../../../topology/topology.ts';
+import { firstStepOf, nameOf } from '../../../source/upgrade/rollout.ts';
 import { NoFaultTarget, SetupBroken, type TopologyContext } from '../../context.ts';
 import { allowingAll, loadPolicySelector } from '../../setup/harness/network-policies.ts';
 import { removeObject } from '../../setup/upgrade/recreate.ts';
 import { finishSync, startSync } from '../../setup/upgrade/sync.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
+import { appliedUpgrade, upgradeEvent } from './applied-upgrade.ts';
 import { awaitWave } from './await-wave.ts';
+import { applyOperatorChange } from './operator-rollout.ts';
 
 /**
  * Injects a fault. For an upgrade it also records what changes and what the API server answered.
@@ -30,17 +26,18 @@ export async function injectAndRecordUpgrade(
   const { setup, recorder, progress, installation } = context;
   const { upgrade } = setup;
   if (fault.rollsTo !== 'to-setup' || !upgrade) return fault.inject(injection);
-  const { changes, restarted, notRestarted = [], resize, hidden } = upgrade;
-  const newPassword =
-    upgrade.password !== setup.password || upgrade.sentinelPassword !== setup.sentinelPassword;
-  const { faultId } = injection;
-  const event = { kind: 'rollout', faultId, changes, restarted, resize, newPassword } as const;
+  const { changes, restarted, resize } = upgrade;
+  const event = upgradeEvent(setup, upgrade, injection.faultId);
   for (const change of changes) progress.say(change);
   // After an earlier upgrade every pod has the new values already.
   const inTwoSteps = (upgrade.deferred ?? []).length > 0 && appliedUpgrade(context) === null;
   const rollout = inTwoSteps ? firstStepOf(upgrade) : upgrade;
   await openLoadPolicies(context);
   try {
+    if (upgrade.byOperator) {
+      await applyOperatorChange(context, upgrade.byOperator, event.faultId).catch(throwAsRefusal);
+      return [];
+    }
     const rollOut = async (objects: readonly KubeObject[]) => {
       // These go first, so that no new pod starts just in time with what it must do without.
       const deleted = installation?.upgrade ? [] : (upgrade.deleted ?? []);
@@ -57,13 +54,7 @@ export async function injectAndRecordUpgrade(
     if (installation?.upgrade && inTwoSteps && !rolls && !changesReplicaCount(resize)) {
       await installation.finished().catch(throwAsRefusal);
     }
-    recorder.record({
-      ...event,
-      notRestarted,
-      refusal: null,
-      ...(inTwoSteps && { inTwoSteps }),
-      ...(hidden && { hidden }),
-    });
+    recorder.record({ ...event, refusal: null, ...(inTwoSteps && { inTwoSteps }) });
     recorder.record({
       kind: 'places',
       upgraded: true,
@@ -103,7 +94,7 @@ export async function awaitUpgradeEnd(
   const { installation, recorder } = context;
   const { upgrade } = context.setup;
   const applied = appliedUpgrade(context);
-  if (!upgrade || applied?.faultId !== faultId) return;
+  if (!upgrade || upgrade.byOperator || applied?.faultId !== faultId) return;
   try {
     if (installation?.upgrade) await installation.finished(isEnough);
     const objects = rolledOut(applied.inTwoSteps ? firstStepOf(upgrade) : upgrade, [], faultId);
@@ -146,31 +137,6 @@ async function closeLoadPolicies(
   const unwanted = isApplied ? removed : [...added, ...removed];
   if (isApplied && added.length > 0) await provider.apply(added, signal);
   if (unwanted.length > 0) await provider.remove(loadPolicySelector(unwanted), signal);
-}
-
-/** The last upgrade that was accepted; null before the first. */
-export function appliedUpgrade({
-  recorder,
-}: Pick<TopologyContext, 'recorder'>): UpgradeEvent | null {
-  const event = recorder.events.findLast((one) => one.kind === 'rollout' && one.refusal === null);
-  return event?.kind === 'rollout' ? event : null;
-}
-
-/** What must hold now: the state before the first fault, with the new set-up's replica counts. */
-export function currentExpectation(context: TopologyContext, initial: Expectation): Expectation {
-  return resized(context.topology, initial, appliedUpgrade(context)?.resize);
-}
-
-/** The objects that are deployed now. Those that an upgrade dropped stay, unless Helm deleted them. */
-export function currentObjects(context: TopologyContext): readonly KubeObject[] {
-  const { objects, upgrade } = context.setup;
-  return upgrade && appliedUpgrade(context) ? objectsAfter(objects, upgrade) : objects;
-}
-
-/** The servers' password, which is the new set-up's once that is applied. */
-export function currentPassword(context: TopologyContext): string | null {
-  const { password, upgrade } = context.setup;
-  return upgrade && appliedUpgrade(context) ? upgrade.password : password;
 }
 
 const maxLoginAttempts = 5;

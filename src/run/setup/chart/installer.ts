@@ -60,8 +60,7 @@ export async function openInstaller(
     async render(command, chart) {
       const { release, definitions } = chart;
       // A dry run does not check the name.
-      const records = `owner=helm,name=${release.name}`;
-      if (command === 'install' && (await provider.list('Secret', records, signal)).length > 0) {
+      if (command === 'install' && (await isReleaseInstalled(context, release.name))) {
         return `namespace ${namespace} has a release of that name already`;
       }
       const { stdout, error } = await renderLive({ ...context, helm, namespace }, command, chart);
@@ -156,6 +155,13 @@ async function renderLive(
     objects: lists.flat(),
     expected: (chart.whole ?? chart).objects,
   });
+}
+
+export async function isReleaseInstalled(
+  { provider, signal }: ChartContext,
+  name: string,
+): Promise<boolean> {
+  return (await provider.list('Secret', `owner=helm,name=${name}`, signal)).length > 0;
 }
 
 /** RBAC's wording; a quota or an immutable field is "forbidden" too. */

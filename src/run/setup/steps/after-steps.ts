@@ -1,15 +1,17 @@
 import { serversIn } from '../../../source/parts/redis-service.ts';
-import type { PreparedStep } from '../../../source/prepare-steps.ts';
 import type { ProgramSearch } from '../../../source/render/kustomize-program.ts';
 import type { Setup } from '../../../source/setup.ts';
 import type { Where } from '../../../source/source.ts';
+import type { PreparedStep } from '../../../source/step.ts';
 import { withoutUnsupportedHolds } from '../../../source/target/fault-needs.ts';
 import type { RunContext } from '../../context.ts';
 import { prepareSetup } from '../prepare.ts';
 import { supplyStandIns } from '../start/supply-stand-ins.ts';
+import { listCreatedObjects, owningResources } from './created-objects.ts';
 import { operatorsElsewhere } from './operator-logs.ts';
 import { awaitOperatorPods } from './operator-pods.ts';
 import { runSteps } from './run-steps.ts';
+import { renderedAgainst } from './upgrade-steps.ts';
 
 /**
  * Applies the plan's steps and then the set-up, waits until the servers' pods exist, and continues
@@ -33,16 +35,25 @@ export async function afterSteps(
     objects: step.objects.filter((object) => supplied.applied.includes(object)),
   }));
   const made = await runSteps({ ...context, setup: supplied }, own, onChange);
-  const existing = await awaitOperatorPods(context);
+  await awaitOperatorPods(context);
+  const existing = await listCreatedObjects(context);
+  const owners = await owningResources(context, existing, made.applied);
+  const change = made.upgrade?.byOperator;
+  const operatorChange = change && (await renderedAgainst(context, change, made.applied));
   const operators = await operatorsElsewhere(context);
-  const setup = await prepareSetup(context.plan, runId, { ...where, existing, operators }, search);
+  const setup = await prepareSetup(
+    context.plan,
+    runId,
+    { ...where, existing, operators, operatorChange },
+    search,
+  );
   const { plan, remark } = withoutUnsupportedHolds(context.plan, serversIn(setup.objects));
   if (remark !== null) {
     recorder.record({ kind: 'note', text: remark });
     progress.say(remark);
   }
   const remarks = [...made.remarks, ...setup.remarks];
-  const ofSteps = { operators, before: made.applied, releases: made.releases ?? [] };
+  const ofSteps = { operators, owners, before: made.applied, releases: made.releases ?? [] };
   const { standIns } = made;
   const clientSource = setup.clientSource && { ...setup.clientSource, leftOut: made.leftOut };
   return {

@@ -57,22 +57,30 @@ async function podsIn(providers: readonly Context['provider'][], signal: AbortSi
 export async function operatorErrorText(
   context: Context & Pick<RunContext, 'redact'>,
 ): Promise<string> {
+  const error = await operatorError(context);
+  return error === null ? '' : `; ${error}`;
+}
+
+/** The same as a line of its own. */
+export async function operatorError(
+  context: Context & Pick<RunContext, 'redact'>,
+): Promise<string | null> {
   const { plan, setup, signal, redact } = context;
   const names = [
     ...operatorsIn(setup.objects, plan.faults.operator ?? null),
     ...(setup.operators ?? []),
   ].map(({ metadata }) => metadata.name);
-  if (names.length === 0) return '';
+  if (names.length === 0) return null;
   for (const { pod, provider } of await podsIn([context.provider, ...elsewhere(context)], signal)) {
     if (!names.includes(workloadOf(pod))) continue;
     for (const { name } of pod.containers) {
       const line = lastError(
         redact(await provider.logs(pod.name, name, {}, signal).catch(() => '')),
       );
-      if (line !== null) return `; operator ${workloadOf(pod)} logs: ${line}`;
+      if (line !== null) return `operator ${workloadOf(pod)} logs: ${line}`;
     }
   }
-  return '';
+  return null;
 }
 
 /** A failed start with the operator's last error, which usually says why. */

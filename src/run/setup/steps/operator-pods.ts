@@ -1,22 +1,11 @@
-import { asGiven, existingKinds } from '../../../kube/existing-objects.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { DeadlineError } from '../../../model/errors.ts';
-import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { quantity } from '../../../model/text/quantity.ts';
 import { partOf } from '../../../source/parts/part.ts';
 import { isLasting } from '../../../topology/state.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { throwIfStepBlocked, watchStuckPods } from './stuck-pods.ts';
-
-/**
- * The kinds to read besides the workloads: roles, which reveal an operator, and objects that may
- * contain passwords.
- */
-const kinds = [
-  ...existingKinds,
-  ...['Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding', 'NetworkPolicy'],
-];
 
 /**
  * How long the number of pods must stay the same, ms, because an operator may create one pod after
@@ -26,13 +15,12 @@ const unchangedMs = 10_000;
 const madeTimeoutMs = 300_000;
 
 /**
- * Waits until there are Redis pods, all of them ready, and no more appear. Returns the objects that
- * run then.
+ * Waits until there are Redis pods, all of them ready, and no more appear.
  * @throws SetupBroken when none appear, because whoever should create them did not
  */
 export async function awaitOperatorPods(
   context: Pick<RunContext, 'provider' | 'recorder' | 'progress' | 'clock' | 'signal'>,
-): Promise<readonly KubeObject[]> {
+): Promise<void> {
   const { provider, recorder, progress, signal } = context;
   let known = '';
   let sinceUs = recorder.nowUs();
@@ -59,6 +47,4 @@ export async function awaitOperatorPods(
     await throwIfStepBlocked(context);
     throw new SetupBroken(error.message, { cause: error });
   });
-  const lists = await Promise.all(kinds.map((kind) => provider.list(kind, null, signal)));
-  return asGiven(lists.flat());
 }

@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isConfiguration } from '../../../kube/helm/chart-hooks.ts';
-import { mappedImage } from '../../../kube/images.ts';
 import { addRunLabels } from '../../../kube/labels.ts';
 import { isAlwaysRecreated } from '../../../kube/sync-annotations.ts';
-import { UsageError } from '../../../model/errors.ts';
+import { UnsuitableFaultError, UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { declaredFacts } from '../../../source/declared-facts.ts';
@@ -14,9 +13,12 @@ import { factsOfServers } from '../../../source/server-facts.ts';
 import type { Setup } from '../../../source/setup.ts';
 import type { Source } from '../../../source/source.ts';
 import { hiddenChanges } from '../../../source/stand-ins/hidden-changes.ts';
-import { mapsIn } from '../../../source/stand-ins/specs.ts';
 import type { Completed } from '../../../source/stand-ins/stand-ins.ts';
-import { changesBetween, type ServerImage } from '../../../source/upgrade/image-changes.ts';
+import {
+  changesBetween,
+  hiddenImages,
+  type ServerImage,
+} from '../../../source/upgrade/image-changes.ts';
 import { isOfArgoCd } from '../../../source/upgrade/render-upgrade.ts';
 import { nameOf, objectsAfter, rolloutBetween } from '../../../source/upgrade/rollout.ts';
 import { loadPolicies, type Openings, ownPodsPolicies } from '../harness/network-policies.ts';
@@ -74,9 +76,7 @@ export function withUpgrade(
       : next.setup;
   const { user, password } = holderOf(auth);
   const { sentinelPassword } = holderOf(sentinelAuth);
-  if (password !== setup.password || sentinelPassword !== setup.sentinelPassword) {
-    refuseJudgedClients(plan);
-  }
+  if (changesPassword(setup, { password, sentinelPassword })) refuseJudgedClients(plan);
   const harness = withNextPassword(
     setup.applied.filter((object) => !tested.includes(object)),
     setup,
@@ -102,7 +102,10 @@ export function withUpgrade(
     ...(hidden?.undecided ?? []),
     ...(ofHelm ? notRecreatedByHelm(tested, rollout.objects) : []),
   ];
-  const assumed = [...(hidden?.assumed ?? []), ...hiddenImages(plan, first.source, next.source)];
+  const assumed = [
+    ...(hidden?.assumed ?? []),
+    ...hiddenImages(plan, first.source.objects, next.source.objects),
+  ];
   return {
     ...setup,
     objects: applied,
@@ -166,20 +169,6 @@ function notRecreatedByHelm(
     );
 }
 
-/** One line for each new image that `--image` replaces with the same as the old one. */
-function hiddenImages({ setup: { images } }: Plan, first: Source, next: Source): readonly string[] {
-  return next.objects.flatMap((object) => {
-    const before = first.objects.filter((one) => nameOf(one) === nameOf(object)).flatMap(mapsIn);
-    return mapsIn(object).flatMap(({ name, image: to }) => {
-      const from = before.find((one) => one.name === name && one.image)?.image;
-      if (typeof from !== 'string' || typeof to !== 'string' || from === to) return [];
-      return mappedImage(images, from) === mappedImage(images, to)
-        ? `${nameOf(object)} changes from image ${from} to ${to}, but --image runs the same for both; give each its own --image to test that change`
-        : [];
-    });
-  });
-}
-
 function withoutHarness({ setup, harness }: PreparedSetup): readonly KubeObject[] {
   return without(setup.applied, harness);
 }
@@ -191,7 +180,7 @@ function without(objects: readonly KubeObject[], others: readonly KubeObject[]):
 }
 
 /** A client library's app keeps its first password, so it would fail a healthy set-up. */
-function refuseJudgedClients({ load: { clients = [] } }: Plan): void {
+export function refuseJudgedClients({ load: { clients = [] } }: Plan): void {
   const judged = clients.find(({ informational }) => !informational);
   if (!judged) return;
   throw new UsageError(
@@ -201,23 +190,39 @@ function refuseJudgedClients({ load: { clients = [] } }: Plan): void {
 
 /** Our pods keep their settings, so they would lose the servers and the verdict would be wrong. */
 function refuseChangedAccess(first: PreparedSetup, next: PreparedSetup): void {
-  for (const ports of ['redisPorts', 'sentinelPorts'] as const) {
-    for (const [container, port] of first.setup[ports]) {
-      const nextPort = next.setup[ports].get(container) ?? port;
-      if (nextPort === port) continue;
-      throw new UsageError(
-        `fault upgrade cannot follow a server to another port, and that of ${container} changes from ${port} to ${nextPort}`,
-      );
-    }
-  }
-  if (!keepsTlsAccess(first.credentials.tls, next.credentials.tls)) {
-    throw new UsageError(
-      'fault upgrade cannot follow a change of the CA or the client certificate; give both set-ups the same ones',
-    );
-  }
+  refuseChangedPorts(first.setup, next.setup);
+  refuseChangedTls(first.credentials.tls, next.credentials.tls);
   if (!isDeepStrictEqual(first.setup.app, next.setup.app)) {
     throw new UsageError(
       `fault upgrade keeps the load on Service ${first.setup.app.service}, so both set-ups must have the same app Service, or neither`,
     );
   }
+}
+
+type Ports = Readonly<Record<'redisPorts' | 'sentinelPorts', ReadonlyMap<string, number>>>;
+
+export function refuseChangedPorts(first: Ports, next: Ports): void {
+  for (const ports of ['redisPorts', 'sentinelPorts'] as const) {
+    for (const [container, port] of first[ports]) {
+      const nextPort = next[ports].get(container) ?? port;
+      if (nextPort === port) continue;
+      throw new UnsuitableFaultError(
+        `fault upgrade cannot follow a server to another port, and that of ${container} changes from ${port} to ${nextPort}`,
+      );
+    }
+  }
+}
+
+export function refuseChangedTls(first: Credentials['tls'], next: Credentials['tls']): void {
+  if (!keepsTlsAccess(first, next)) {
+    throw new UsageError(
+      'fault upgrade cannot follow a change of the CA or the client certificate; give both set-ups the same ones',
+    );
+  }
+}
+
+type Passwords = Pick<Setup, 'password' | 'sentinelPassword'>;
+
+export function changesPassword(first: Passwords, next: Passwords): boolean {
+  return first.password !== next.password || first.sentinelPassword !== next.sentinelPassword;
 }

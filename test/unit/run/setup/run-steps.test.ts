@@ -3,7 +3,7 @@ import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
 import { runSteps } from '../../../../src/run/setup/steps/run-steps.ts';
-import type { PreparedStep } from '../../../../src/source/prepare-steps.ts';
+import type { PreparedStep } from '../../../../src/source/step.ts';
 
 /** Each step waits for its objects, and a failed step quotes its pod's log. */
 const object = (kind: string, name: string, status?: object): KubeObject => ({

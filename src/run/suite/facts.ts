@@ -1,0 +1,70 @@
+/** Reads what decides the suite's rows. */
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { defaultFault } from '../../model/fault.ts';
+import type { Plan } from '../../model/plan.ts';
+import { allowingHelmfile } from '../../model/release-file.ts';
+import { serversIn } from '../../source/parts/redis-service.ts';
+import { installOnly } from '../../source/plan-from.ts';
+import type { Setup } from '../../source/setup.ts';
+import { chooseProvider } from '../../source/target/choose-provider.ts';
+import { topologyOf } from '../../topology/catalogue.ts';
+import { checkPlan } from '../check-plan.ts';
+import { launch } from '../launch.ts';
+import type { SetupFacts } from './choice.ts';
+import { planOf } from './choice.ts';
+import { canFailOver } from './failover-ability.ts';
+
+export interface SuiteFacts extends SetupFacts {
+  /** As the user's files declare it. */
+  readonly setup: Setup;
+  /** The user's plan; with an empty list of steps if its source brings an operator. */
+  readonly plan: Plan;
+}
+
+type Options = Pick<Parameters<typeof launch>[1], 'runId' | 'stateDir' | 'progress' | 'signal'>;
+
+/** Reads the set-up as a run would, so that a mistake in it is found before anything is touched. */
+export async function readFacts(given: Plan, options: Options): Promise<SuiteFacts> {
+  const { runId: id, signal } = options;
+  // A delete without a hold suits every set-up and provider.
+  const trial = planOf(given, { id, fault: defaultFault, hold: 'none' }, { failovers: 1 });
+  const { setup, steps } = await checkPlan(allowingHelmfile(trial), signal);
+  const plan = steps ? { ...given, setup: { steps: [], ...given.setup } } : given;
+  const provider = await chooseProvider(trial, signal, setup);
+  const running = (steps && (await installed(plan, options))) ?? setup;
+  const topology = running.topology ?? (running.sentinelPorts.size > 0 ? 'sentinel' : 'unknown');
+  return {
+    plan,
+    provider,
+    setup,
+    objects: running.objects,
+    servers: serversIn(running.objects),
+    failovers: topologyOf(topology).failovers,
+    canFailOver: canFailOver(plan.setup, running),
+  };
+}
+
+/**
+ * Installs the set-up once, because only the cluster shows what steps and operators create. If that
+ * fails, the first row says why.
+ */
+async function installed(plan: Plan, options: Options): Promise<Setup | null> {
+  options.progress.say('suite: installing the set-up, to see which rows apply');
+  const folder = await mkdtemp(join(tmpdir(), 'rkc-suite-'));
+  let seen: Setup | null = null;
+  const onEnd = (setup: Setup): void => {
+    seen = setup;
+  };
+  try {
+    await launch(
+      { ...(await installOnly(plan)), reportDir: join(folder, 'report') },
+      { ...options, onEnd },
+    );
+    return seen;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
