@@ -14,7 +14,9 @@ export function planTables(): string {
     field.flag === null ? '' : `\`--${field.flag}\``,
     cell(valueText(field)),
   ]);
-  return [table(['field', 'flag', 'value'], rows), ...fields.flatMap(stepTable)].join('\n');
+  // These steps have the keys of setup.steps.
+  const lists = fields.filter(({ path }) => path !== 'faults.toSteps');
+  return [table(['field', 'flag', 'value'], rows), ...lists.flatMap(stepTable)].join('\n');
 }
 
 function valueText({ codec }: PlanField<unknown>): string {

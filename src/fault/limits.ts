@@ -27,7 +27,7 @@ export const faultLimits: LimitsById<FaultName> = {
   ],
   upgrade: [
     'An upgrade cannot be undone, so it is refused with `--existing`.',
-    'The servers must be in a StatefulSet or Deployment that updates all its pods. Plans with `setup.steps`, as for operators, are refused.',
+    'The servers must be in a StatefulSet or Deployment that updates all its pods. With `setup.steps`, an operator must create them instead.',
     "An upgrade cannot rename that StatefulSet or Deployment, or change the servers' port or CA. A new client certificate must be signed by that CA. It also cannot turn authentication off, and only the required check's upgrade can turn it on.",
     'The built-in app and the client libraries keep the Service port that they started with, so outside Redis Cluster their load fails if an upgrade drops it.',
     'The apps of `--client` keep their first password, so you cannot combine that flag with an upgrade that changes the password.',

@@ -89,18 +89,7 @@ export interface Setup {
   /** The set-up's Secrets as they are in the cluster; left out when they were not read. */
   readonly liveSecrets?: readonly KubeObject[];
   /** What the fault `upgrade` rolls out, with its passwords; left out without that fault. */
-  readonly upgrade?: DescribedRollout &
-    Pick<Setup, 'user' | 'password' | 'sentinelPassword' | 'clientSource'> & {
-      /** Where the set-up's parts are in the user's files. */
-      readonly places: readonly AnchoredPlace[];
-      readonly servers: readonly ServerFacts[];
-      readonly declared: DeclaredFacts;
-      /** Our policies for the load that only the new set-up needs, and those that only the old one does. */
-      readonly loadPolicies: {
-        readonly added: readonly KubeObject[];
-        readonly removed: readonly KubeObject[];
-      };
-    };
+  readonly upgrade?: PreparedUpgrade;
   /** The servers' images that the plan's faults change; left out when there are none. */
   readonly imageChanges?: readonly ImageChange[];
   /** What the pods of client libraries need; left out when the plan has none. */
@@ -127,6 +116,20 @@ export interface Setup {
   /** Remarks of one line each: replaced images, ignored fields. */
   readonly remarks: readonly Remark[];
 }
+
+/** A rollout, with what the run needs to know of the set-up after it. */
+export type PreparedUpgrade = DescribedRollout &
+  Pick<Setup, 'user' | 'password' | 'sentinelPassword' | 'clientSource'> & {
+    /** Where the set-up's parts are in the user's files. */
+    readonly places: readonly AnchoredPlace[];
+    readonly servers: readonly ServerFacts[];
+    readonly declared: DeclaredFacts;
+    /** Our policies for the load that only the new set-up needs, and those that only the old one does. */
+    readonly loadPolicies: {
+      readonly added: readonly KubeObject[];
+      readonly removed: readonly KubeObject[];
+    };
+  };
 
 /** Every chart that the run installs. */
 export function releasesOf({ releases = [], chart }: Setup): readonly Release[] {

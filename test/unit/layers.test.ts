@@ -243,7 +243,7 @@ test('fault-specific logic stays in the fault’s file: no other layer tests its
             (name) =>
               !(
                 name === 'upgrade' &&
-                /^(kube\/helm|run\/setup\/chart)\/|\/helm-installs\.ts$/.test(file)
+                /^(kube\/helm|run\/setup\/chart)\/|\/(helm-installs|upgrade-steps)\.ts$/.test(file)
               ),
           )
           // the required check has a stage upgrade

@@ -17,7 +17,7 @@ export interface OperatorJudgement {
 
 export function judgeOperator(
   events: readonly RunEvent[],
-  { end, actions, idleMs, spared, outdated, unready, error }: OperatorRollout,
+  { end, actions, idleMs, spared, outdated, unready, undecided, error }: OperatorRollout,
 ): OperatorJudgement {
   const result = (
     outcome: OperatorJudgement['outcome'],
@@ -68,6 +68,7 @@ export function judgeOperator(
       `the resource's update strategy leaves it to you to delete ${outdated.join(', ')}, so their rollout was not tested`,
     );
   }
+  if (undecided[0]) return result('untested', `nothing shows ${undecided[0]}`, undecided);
   const done = `the operator ${actions[0]}`;
   if (!fresh) {
     const how = 'run --base compares the result with a fresh install';

@@ -157,6 +157,8 @@ export interface OperatorRollout {
   readonly outdated: readonly string[];
   /** The workloads that have not rolled out, with their unready pods. */
   readonly unready: readonly Pick<WorkloadRolloutEvent, 'workload' | 'pods'>[];
+  /** What changed in the files of servers that kept running, and no server reports. */
+  readonly undecided: readonly string[];
   /** The operator's last error; null without one. */
   readonly error: string | null;
 }

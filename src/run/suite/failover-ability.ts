@@ -1,13 +1,10 @@
 import type { Plan } from '../../model/plan.ts';
 import { declaredPodCount } from '../../source/parts/declared-pods.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
-import { wantedPods, workloadsOf } from '../../source/parts/wanted-pods.ts';
+import { minPodsWithReplicas, wantedPods, workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { serversUnderTest } from '../../source/places.ts';
 import { settingValue } from '../../source/server/server.ts';
 import type { Setup } from '../../source/setup.ts';
-
-/** Three masters, with a replica each. */
-const minPodsWithReplicas = 6;
 
 /**
  * Whether a replica can take over from a master, by the manifests and the plan; null when only the

@@ -12,7 +12,7 @@ import {
   type SettingRuleId,
   settingRuleIds,
 } from '../../../src/model/setting-rules.ts';
-import { manualLink } from '../../../src/model/text/manual-link.ts';
+import { warningLink } from '../../../src/report/text/warning-text.ts';
 import { reportedSettings } from '../../../src/run/profile/lint-settings.ts';
 import { profile } from '../checker/profile/build-profile.ts';
 import { evidenceOf, storedRun } from '../checker/stored/stored-run.ts';
@@ -111,7 +111,7 @@ describe('the rules on reported settings', () => {
     expect(lintRules.map(({ id }) => id)).toEqual(expect.arrayContaining([...settingRuleIds]));
     const known = [...Object.keys(warningCatalogue), ...causes.map(({ id }) => id)];
     expect(known).toEqual(expect.arrayContaining(Object.values(saidBy).flat()));
-    expect(manualLink('warning', 'no-write-fence')).toMatch(/lint\.md#no-write-fence$/);
+    expect(warningLink('no-write-fence')).toMatch(/lint\.md#no-write-fence$/);
   });
 });
 

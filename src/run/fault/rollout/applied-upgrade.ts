@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { operatorsIn } from '../../../source/parts/operators.ts';
 import { markedPart } from '../../../source/parts/redis-service.ts';
 import { serverWorkloads } from '../../../source/parts/workloads.ts';
-import type { ClientSource, Setup } from '../../../source/setup.ts';
+import type { ClientSource, PreparedUpgrade, Setup } from '../../../source/setup.ts';
 import { nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
 import { resized } from '../../../topology/resize.ts';
 import type { Expectation } from '../../../topology/topology.ts';
@@ -15,7 +15,7 @@ import { changesPassword } from '../../setup/upgrade/prepare-upgrade.ts';
 /** What is known of an upgrade before it is applied. */
 export function upgradeEvent(
   setup: Setup,
-  upgrade: NonNullable<Setup['upgrade']>,
+  upgrade: PreparedUpgrade,
   faultId: string,
 ): Omit<UpgradeEvent, 'refusal'> {
   const { changes, restarted, notRestarted = [], resize, hidden } = upgrade;

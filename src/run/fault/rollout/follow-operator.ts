@@ -66,7 +66,8 @@ export async function followOperator(
     // Each action counts once, so that an operator that changes a value back and forth has an end.
     for (const action of actionsBetween(before, now).filter((one) => !actions.has(one))) {
       actions.add(action);
-      context.progress.say(`operator: ${action}`, 'detail');
+      context.progress.say(`the operator ${action}`, 'detail');
+      context.progress.status(`the operator ${action}`);
       progress.advance();
     }
     const isStalled = await progress.isStalled(workloads.flatMap(({ pods }) => pods.map(podState)));
@@ -149,7 +150,7 @@ function endOf({ setup }: TopologyContext, workloads: readonly OwnedWorkload[]):
     const resource = setup.upgrade?.byOperator?.next.objects.find(
       (one) => objectName(one) === owner,
     );
-    return /"OnDelete"|"partition":[1-9]/.test(JSON.stringify(resource?.spec ?? {}));
+    return /"(OnDelete"|partition":[1-9])/.test(JSON.stringify(resource?.spec ?? {}));
   };
   return waiting.every(isOwnersChoice) ? 'left-to-owner' : 'abandoned';
 }

@@ -12,6 +12,7 @@ import { serverWorkloads } from '../../../source/parts/workloads.ts';
 import { placesOf } from '../../../source/places.ts';
 import type { OperatorChange } from '../../../source/step.ts';
 import { changedObjects, rolloutOfStep } from '../../../source/upgrade/operator-rollout.ts';
+import { unreadSettings } from '../../../source/upgrade/unread-settings.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
 import { readAllSettings } from '../../evidence/server-settings.ts';
@@ -81,6 +82,9 @@ export async function awaitOperatorRollout(
         workload: name,
         pods: pods.map(podState).filter(({ ready }) => !ready),
       })),
+    undecided: spared.some(({ role }) => role !== 'sentinel')
+      ? unreadSettings(state.upgradedObjects, setup.objects)
+      : [],
     error: await operatorError(context),
   };
   recorder.record({

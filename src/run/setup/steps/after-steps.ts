@@ -5,6 +5,7 @@ import type { Where } from '../../../source/source.ts';
 import type { PreparedStep } from '../../../source/step.ts';
 import { withoutUnsupportedHolds } from '../../../source/target/fault-needs.ts';
 import type { RunContext } from '../../context.ts';
+import { SetupBroken } from '../../context.ts';
 import { prepareSetup } from '../prepare.ts';
 import { supplyStandIns } from '../start/supply-stand-ins.ts';
 import { listCreatedObjects, owningResources } from './created-objects.ts';
@@ -35,9 +36,17 @@ export async function afterSteps(
     objects: step.objects.filter((object) => supplied.applied.includes(object)),
   }));
   const made = await runSteps({ ...context, setup: supplied }, own, onChange);
-  await awaitOperatorPods(context);
-  const existing = await listCreatedObjects(context);
-  const owners = await owningResources(context, existing, made.applied);
+  const readCreated = async () => {
+    const objects = await listCreatedObjects(context);
+    return { objects, owners: await owningResources(context, objects, made.applied) };
+  };
+  await awaitOperatorPods(context, made.applied).catch(async (error: unknown) => {
+    // Lint's rules may say why the pods do not start.
+    if (error instanceof SetupBroken)
+      onChange({ ...made, ...(await readCreated()), before: made.applied });
+    throw error;
+  });
+  const { objects: existing, owners } = await readCreated();
   const change = made.upgrade?.byOperator;
   const operatorChange = change && (await renderedAgainst(context, change, made.applied));
   const operators = await operatorsElsewhere(context);

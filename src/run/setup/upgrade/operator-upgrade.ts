@@ -12,7 +12,7 @@ import { declaredFacts } from '../../../source/declared-facts.ts';
 import { withNextPassword } from '../../../source/login/password.ts';
 import { serversIn } from '../../../source/parts/redis-service.ts';
 import { prepareSteps } from '../../../source/prepare-steps.ts';
-import type { Setup } from '../../../source/setup.ts';
+import type { PreparedUpgrade, Setup } from '../../../source/setup.ts';
 import type { Where } from '../../../source/source.ts';
 import { standInFields } from '../../../source/stand-ins/stand-ins.ts';
 import { type PreparedSteps, withStepStandIns } from '../../../source/stand-ins/steps.ts';
@@ -108,7 +108,7 @@ export function withOperatorUpgrade(
   return { ...setup, applied, objects: [...theirs, ...applied], upgrade: { ...upgrade, ...login } };
 }
 
-function upgradeOf(setup: Setup, change: OperatorChange): NonNullable<Setup['upgrade']> {
+function upgradeOf(setup: Setup, change: OperatorChange): PreparedUpgrade {
   const { user, password, sentinelPassword } = setup;
   return {
     ...rolloutOfChange(change),

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { linesIn } from '../../source/server/likely.ts';
-import { type Server, serversOf } from '../../source/server/server.ts';
+import { linesIn } from '../server/likely.ts';
+import { type Server, serversOf } from '../server/server.ts';
 
 /** CONFIG GET does not report these, so `settings-applied` cannot compare them. */
 const unreported = ['user', 'rename-command', 'loadmodule'];
