@@ -83,7 +83,11 @@ export async function init(
   const files = planned.map((one, index) => {
     const name = names[index] ?? one.choice.name;
     const path = planned.length === 1 ? planPath : namedPlanPath(name);
-    const inputs = [...one.choice.inputs, ...withCheckedPaths(root, one.plan.values).paths];
+    const inputs = [
+      ...one.choice.inputs,
+      ...(one.plan.stepInputs ?? []),
+      ...withCheckedPaths(root, one.plan.values).paths,
+    ];
     const needsSubmodules = submodules.some((folder) =>
       inputs.some((input) => input === folder || isBelow(input, folder)),
     );

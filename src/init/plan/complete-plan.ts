@@ -1,12 +1,12 @@
 /** From a source to a plan that `plan` accepts, or to what the user has to supply. */
 
 import { join, resolve } from 'node:path';
-import { stringify } from 'yaml';
 import { fetchChart, withDependencies } from '../../kube/helm/chart-source.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, SetupStep } from '../../model/plan.ts';
+import { isReleaseFile } from '../../model/release-file.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import { parsePlan } from '../../plan/parse.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
@@ -18,18 +18,22 @@ import { type DeclaredSetup, separateSetups } from '../../source/parts/declared-
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { renderChart } from '../../source/render/chart.ts';
+import { outsideReference } from '../../source/render/outside-references.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { selectionRemarks } from '../../source/select/plan-selection.ts';
 import { hasDataVolume } from '../../source/server/persistence.ts';
 import { objectsOf, type Source } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
+import type { OperatorSource } from '../search/operators.ts';
 import { isOperatorResource } from '../search/signs.ts';
+import { chooseOperator } from './choose-operator.ts';
 import {
   acceptedClients,
   type LeftOutClient,
   leftOutClients,
   possibleClientNotes,
 } from './clients.ts';
+import { hasOperator, type RenderStep } from './operator-step.ts';
 import { findPlaceholders, placeholder, type Render } from './placeholders.ts';
 import { type Comments, planPath, planText } from './plan-file.ts';
 
@@ -49,6 +53,8 @@ export interface CompletedPlan {
   readonly needsOtherSource?: boolean;
   /** Whether the embedded provider is known not to run it. */
   readonly needsKind?: boolean;
+  /** The files and folders that its step is made from. */
+  readonly stepInputs?: readonly string[];
   /** The plan file has these clients as comments. */
   readonly clients?: readonly LeftOutClient[];
   /** Where the source has several set-ups and the plan selects none. */
@@ -70,12 +76,12 @@ export interface Advisers {
 
 /** What the repository has besides the source. */
 interface Around {
-  readonly operators: readonly SetupStep[];
+  readonly operators: readonly OperatorSource[];
   /** The values files for all sites that the source does not use. */
   readonly commonValues: readonly string[];
 }
 
-type Draft = Pick<CompletedPlan, 'values' | 'comments' | 'notes'>;
+type Draft = Pick<CompletedPlan, 'values' | 'comments' | 'notes' | 'needsKind' | 'stepInputs'>;
 
 /** Renders the source, adds the settings that its objects call for, and checks the result. */
 export async function completePlan(
@@ -99,6 +105,12 @@ export async function completePlan(
   const read = async (more: PlanValues = {}): Promise<Source | UsageError> => {
     const plan = await planOf({ ...draft.values, ...more });
     return objectsOf(plan, await whereOf(plan, 'r0', signal), { signal }).catch(usageError);
+  };
+  const renderStep: RenderStep = async (step) => {
+    const outside = await outsideReference(root, step);
+    if (outside !== null) throw new UsageError(outside);
+    const plan = await planOf(step);
+    return objectsOf(plan, await whereOf(plan, 'r0', signal), { signal });
   };
   const staysCache = async (): Promise<boolean> => {
     if (commonValues.length === 0) return true;
@@ -132,13 +144,13 @@ export async function completePlan(
       ...notAppliedWarnings(rendered.remarks),
       ...selectionRemarks(rendered.remarks),
     ]);
-    if (resource)
-      return {
-        ...draft,
-        status: 'refused',
-        problem: operatorProblem(resource, operators),
-        needsKind: true,
-      };
+    if (resource) draft = onKind(draft);
+    if (resource && !hasOperator(objects, resource)) {
+      const chosen = await chooseOperator(resource, source, operators, renderStep);
+      signal.throwIfAborted();
+      if ('problem' in chosen) return { ...draft, ...chosen };
+      draft = withNotes(withOperator(draft, chosen.step, chosen.operator), chosen.notes);
+    }
     draft = withNodes(draft, objects);
     const reason = cacheReason(objects, redis);
     if (reason !== null) {
@@ -158,7 +170,7 @@ export async function completePlan(
       };
     }
     const warnings = checked.warnings.map((warning) => `warning: ${warning}`);
-    const needsKind = checked.needsKind !== null;
+    const needsKind = draft.needsKind ?? checked.needsKind !== null;
     const found = leftOutClients(rendered, source.selector ?? null);
     const { clients, notes } = await acceptedClients(found, (some) =>
       checkWith(some).catch((error: unknown) => usageError(error).message),
@@ -191,15 +203,18 @@ function usageError(error: unknown): UsageError {
 }
 
 /** A plan's paths start at the working directory, which need not be the repository's root. */
-function located(root: string, values: PlanValues): PlanValues {
+function located<T extends PlanValues>(root: string, values: T): T {
   if (resolve(root) === process.cwd()) return values;
-  const { manifests, chart, repo, values: files } = values;
+  const { manifests, chart, repo, values: files, setupSteps } = values;
   const at = (path: string) => resolve(root, path);
   return {
     ...values,
     ...(manifests && { manifests: manifests.split('\n').map(at).join('\n') }),
-    ...(chart && repo === undefined && !chart.includes('://') && { chart: at(chart) }),
+    ...(chart &&
+      (repo === undefined || isReleaseFile(chart)) &&
+      !chart.includes('://') && { chart: at(chart) }),
     ...(files && { values: files.map(at) }),
+    ...(setupSteps && { setupSteps: setupSteps.map((step) => located(root, step)) }),
   };
 }
 
@@ -236,6 +251,7 @@ function withNotes(draft: Draft, notes: readonly string[]): Draft {
 
 function withSetting(draft: Draft, values: PlanValues, comments: Comments, note: string): Draft {
   return {
+    ...draft,
     values: { ...draft.values, ...values },
     comments: { ...draft.comments, ...comments },
     notes: [...draft.notes, note],
@@ -301,20 +317,22 @@ async function withLoneServer(
   );
 }
 
-/** Several operators have charts of one name, so the user has to confirm the repository's. */
-function operatorProblem(resource: KubeObject, operators: readonly SetupStep[]): string {
-  const example = {
-    chart: 'NAME',
-    repo: 'URL',
-    chartVersion: 'VERSION',
-    namespace: 'redis-operator',
-  };
-  const [what, steps] =
-    operators.length === 0
-      ? ["the operator's chart, in the version that you use,", [example]]
-      : ['its release, from those that this repository has,', operators];
-  return [
-    `${objectName(resource)} (${resource.apiVersion}) has no pods until its operator runs. Add ${what} to the plan's setup.steps:`,
-    ...stringify({ steps }).trimEnd().split('\n'),
-  ].join('\n  ');
+function onKind(draft: Draft): Draft {
+  return withSetting(
+    { ...draft, needsKind: true },
+    { provider: 'kind' },
+    { provider: "The embedded provider cannot pull an operator's image." },
+    'provider kind, because an operator makes the servers',
+  );
+}
+
+function withOperator(draft: Draft, step: SetupStep, { path, inputs }: OperatorSource): Draft {
+  return withSetting(
+    { ...draft, stepInputs: [path, ...inputs] },
+    { setupSteps: [step] },
+    {
+      setupSteps: `Installs the operator of ${path}.${step.chartVersion ? ' When its version changes there, change it here too.' : ''}`,
+    },
+    `a step installs the operator of ${path}`,
+  );
 }

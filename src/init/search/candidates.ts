@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import { imagesOf } from '../../kube/pod-template.ts';
-import type { SetupStep } from '../../model/plan.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
 import { Charts } from './charts.ts';
@@ -8,6 +7,7 @@ import { type Found, type Refused, withAdvice } from './found.ts';
 import { joinServers } from './join-servers.ts';
 import { Kustomizations } from './kustomizations.ts';
 import { findManifests, isPlainTemplate, withoutRefusedFiles } from './manifests.ts';
+import { findOperators, type OperatorSource } from './operators.ts';
 import { namesOf, rankCandidates, stageOfFound, withCopies } from './ranking.ts';
 import { followReferences } from './references.ts';
 import { findRedisReleases } from './releases.ts';
@@ -54,8 +54,7 @@ export interface SearchResult {
   readonly candidates: readonly Candidate[];
   /** Bases, duplicates and test data, which a flag may still name. */
   readonly others: readonly Candidate[];
-  /** The steps that would install the repository's releases of Redis operators. */
-  readonly operators: readonly SetupStep[];
+  readonly operators: readonly OperatorSource[];
   readonly invalid: readonly InvalidFile[];
   /** Dragonfly, KeyDB, forms that are not read, and sources that refer to files outside the repository. */
   readonly unsupported: readonly Refused[];
@@ -114,7 +113,7 @@ export async function findCandidates(
   return {
     candidates,
     others: named(repository, others),
-    operators: releases.operators,
+    operators: findOperators(repository, releases.all, kustomizations, charts),
     invalid: invalidFiles(repository, candidates),
     unsupported: [...unsupported, ...refused, ...unread, ...traces],
   };

@@ -19,6 +19,12 @@ interface Kustomization {
   readonly isSelfContained: boolean;
 }
 
+interface PossibleDefiner {
+  readonly folder: string;
+  readonly content: JsonMap;
+  readonly inputs: readonly string[];
+}
+
 const partFields = ['resources', 'bases', 'components'];
 const pluginFields = ['generators', 'transformers', 'validators'];
 /** Fields that name files and nothing to run, or that name nothing. */
@@ -88,6 +94,19 @@ export class Kustomizations {
       for (const path of paths) if (countsFor(stage(folder), stage(path))) covered.add(path);
     }
     return found;
+  }
+
+  /** Those that may define a kind: with a chart, a remote base or a definition at any depth. */
+  possibleDefiners(isWanted: (names: string) => boolean): PossibleDefiner[] {
+    const mayDefine = (path: string): boolean =>
+      outsideNames(this.#byFolder.get(path)?.content ?? {}).length > 0 ||
+      this.#repository.text(path).includes('CustomResourceDefinition');
+    return [...this.#byFolder].flatMap(([folder, { content, otherFiles }]) => {
+      if (content.kind === 'Component' || !isWanted(`${folder} ${outsideNames(content)}`))
+        return [];
+      const paths = this.#closure(folder);
+      return paths.some(mayDefine) ? { folder, content, inputs: [...paths, ...otherFiles] } : [];
+    });
   }
 
   /** The folder, and all parts at any depth. */
@@ -180,6 +199,12 @@ export class Kustomizations {
     // A URL may hold a login, so it is not repeated.
     return namesIn(content, partFields).some(isRedisBase) ? 'a remote base' : null;
   }
+}
+
+/** Its charts and remote bases. */
+function outsideNames(content: JsonMap): string[] {
+  const bases = namesIn(content, partFields).filter((name) => remote.test(name));
+  return [...namesIn(content, ['helmCharts'], 'name'), ...bases];
 }
 
 function chartHome({ helmGlobals }: JsonMap): string {

@@ -2,7 +2,6 @@ import { posix } from 'node:path';
 import { declaredSecrets } from '../../kube/resolved/declared-secrets.ts';
 import { asList, asMap, asText, canonicalJson } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { SetupStep } from '../../model/plan.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
 import { findReleases } from '../../source/gitops/find-releases.ts';
 import { leavesOf } from '../../source/gitops/values.ts';
@@ -26,7 +25,8 @@ export function findRedisReleases(
 ): {
   readonly found: Found[];
   readonly unsupported: Unsupported[];
-  readonly operators: SetupStep[];
+  /** Also those without Redis. */
+  readonly all: Release[];
 } {
   const releases = findReleases(
     repository.root,
@@ -60,27 +60,8 @@ export function findRedisReleases(
   return {
     found,
     unsupported: releases.flatMap(unsupportedIn),
-    operators: releases.flatMap(operatorStep),
+    all: releases,
   };
-}
-
-/** The step that installs a release of a Redis operator. */
-function operatorStep({
-  chartName,
-  file,
-  name,
-  namespace,
-  isOneOfSeveral,
-  isOnlyBase,
-}: Release): SetupStep[] {
-  if (isOnlyBase || !/(redis|valkey)[\w-]*-operator$/.test(chartName ?? '')) return [];
-  return [
-    {
-      chart: file,
-      ...(isOneOfSeveral && name && { releaseName: name }),
-      ...(namespace && { namespace }),
-    },
-  ];
 }
 
 /** The files that are applied beside a release, with a claim or a Secret's template that its values name. */

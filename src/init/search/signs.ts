@@ -94,9 +94,7 @@ export function switchesAbove(values: JsonMap, path: readonly string[]): string[
 }
 
 /** The servers or an operator's resources among objects; null for none. */
-export function redisIn(
-  objects: readonly KubeObject[],
-): { readonly description: string; readonly advice?: string } | null {
+export function redisIn(objects: readonly KubeObject[]): { readonly description: string } | null {
   const workloads = new Set(
     serversOf(objects)
       .filter(({ workload }) => unsupportedServers([workload]).length === 0)
@@ -104,12 +102,7 @@ export function redisIn(
   );
   if (workloads.size > 0) return { description: [...workloads].join(', ') };
   const resources = objects.filter(isOperatorResource);
-  const [first] = resources;
-  if (first === undefined) return null;
-  return {
-    description: resources.map(objectName).join(', '),
-    advice: `Install the operator of ${first.kind} in the plan's setup.steps.`,
-  };
+  return resources.length === 0 ? null : { description: resources.map(objectName).join(', ') };
 }
 
 /** Resources of these groups order a cloud's managed Redis, which has no pods. */

@@ -71,7 +71,7 @@ test.each([
   expect(setup.manifests).toEqual(manifests);
 });
 
-test("prints the step for the repository's own operator, and a run on kind", async () => {
+test('prints the step for an operator that it cannot render, and a run on kind', async () => {
   const { problem, output } = await repository({
     'store.yaml': object('RedisFailover', 'store', 'spec: {}', 'databases.spotahome.com/v1'),
     'system/operator.yaml': release('redis-operator', 'targetNamespace: operators'),
