@@ -13,6 +13,10 @@ import { withStepStandIns } from '../source/stand-ins/steps.ts';
 import { chooseProvider, obstacleOf } from '../source/target/choose-provider.ts';
 import { refuseUnfitFaults } from '../source/target/fault-fit.ts';
 import { imageWarnings } from '../source/target/image-warnings.ts';
+import {
+  operatorImageWarnings,
+  undefinedKindWarnings,
+} from '../source/target/operator-warnings.ts';
 import { whereOf } from '../source/target/where.ts';
 import { disksOf, refuseMissingDisks } from './setup/disks.ts';
 import { prepareSetup } from './setup/prepare.ts';
@@ -64,6 +68,8 @@ export async function checkStart(
     ...unsupportedRemarks(objects, servers),
     ...checkOneSetup(plan, setup),
     ...hiddenValueWarnings(plan),
+    ...undefinedKindWarnings(plan, objects),
+    ...(await operatorImageWarnings(plan, setup, signal)),
   ];
   const provider = await providerOfFaults(plan, setup, signal);
   refuseUnfitFaults(plan, { provider, servers, objects });

@@ -26,7 +26,11 @@ export async function chooseProvider(
   const { probeEmbedded } = await import('../../provider/embedded/probe.ts');
   const probe = await probeEmbedded(signal);
   if (probe.ok) {
-    const obstacle = name === 'auto' ? await obstacleOf(plan, needs) : null;
+    const { operatorObstacle } = await import('./embedded-obstacle.ts');
+    const obstacle =
+      name === 'auto'
+        ? ((await obstacleOf(plan, needs)) ?? operatorObstacle(plan, needs.objects ?? []))
+        : null;
     if (obstacle === null || (await whyNotKind(plan, signal)) !== null) {
       return providerForImageChanges(plan, needs.imageChanges ?? [], say);
     }

@@ -10,11 +10,13 @@ import { missingProgram } from '../../provider/embedded/agent/image/programs.ts'
 import { validateObject } from '../../provider/embedded/agent/store/validate.ts';
 import {
   containersOf,
+  imagesWithoutStandIn,
   isBitnami,
   podSpecOf,
   refuseImageScripts,
   whyNoStandIn,
 } from '../../provider/embedded/image-scripts.ts';
+import { operatorsIn } from '../parts/operators.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
 import { wouldLeaveOut } from '../select/plan-selection.ts';
@@ -64,6 +66,17 @@ export function bitnamiObstacle(plan: Plan, objects: readonly KubeObject[]): str
       const why = whyNoStandIn(container, pod, objects);
       if (why) return `${objectName(workload)}: image ${container.image} cannot be pulled: ${why}`;
     }
+  }
+  return null;
+}
+
+/** The first operator whose image embedded lacks. Without steps, `embeddedObstacle` covers it. */
+export function operatorObstacle(plan: Plan, objects: readonly KubeObject[]): string | null {
+  if (!plan.setup.steps) return null;
+  for (const operator of operatorsIn(forEmbedded(objects).objects)) {
+    const [image] = imagesWithoutStandIn([operator]);
+    if (image === undefined || !mustStart(plan, operator)) continue;
+    return `operator ${operator.metadata.name} needs the image ${image}, which embedded cannot pull; run with --provider kind`;
   }
   return null;
 }
