@@ -1,7 +1,7 @@
+import { definedApis } from '../kube/defined-kinds.ts';
 import { mapImages } from '../kube/images.ts';
 import { addRunLabels, namespaceOf } from '../kube/labels.ts';
 import { observerManifests } from '../kube/shipped.ts';
-import { asList, asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../model/plan.ts';
 import type { Remark } from '../model/remark.ts';
@@ -143,16 +143,6 @@ export async function prepareSteps(
     const remarks = [...rendered.remarks, ...files.remarks];
     return { objects: [...files.objects, ...rendered.objects], remarks, rendered };
   }
-}
-
-/** The APIs that a CustomResourceDefinition adds, which the charts of later steps may ask for. */
-function definedApis({ kind, spec }: KubeObject): readonly string[] {
-  if (kind !== 'CustomResourceDefinition') return [];
-  const { group, names, versions } = asMap(spec);
-  return asList(versions)
-    .map(asMap)
-    .filter(({ served }) => served !== false)
-    .flatMap(({ name }) => [`${group}/${name}`, `${group}/${name}/${asMap(names).kind}`]);
 }
 
 /** Objects that others can use only once they are ready. */
