@@ -1,6 +1,7 @@
 import { ChaosError, InfrastructureError } from '../../model/errors.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { definedApis } from '../defined-kinds.ts';
 import { withoutRepeatedVariables } from '../repeated-variables.ts';
 import type { KubeConnection } from './connection.ts';
 import { isNotFound, KubeApiError, lacksAccount, objectRefusal } from './errors.ts';
@@ -58,6 +59,7 @@ export async function applyObjects(
   signal: AbortSignal,
 ): Promise<readonly KubeObject[]> {
   const definesKinds = objects.some(({ kind }) => kind === 'CustomResourceDefinition');
+  const defined = objects.flatMap(definedApis);
   const ownNamespaces = objects
     .filter(({ kind }) => kind === 'Namespace')
     .map(({ metadata }) => metadata.name);
@@ -69,8 +71,9 @@ export async function applyObjects(
       return { object, resource: await findResource(connection, object, signal) };
     } catch (error) {
       if (error instanceof InfrastructureError) throw error;
+      const isUnserved = monitoring.test(object.apiVersion) && !defined.includes(object.apiVersion);
+      if (isUnserved) return { object, resource: null };
       if (definesKinds) return { object, resource: 'later' };
-      if (monitoring.test(object.apiVersion)) return { object, resource: null };
       throw error;
     }
   });

@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { applyObjects } from '../../../../src/kube/client/apply.ts';
 import { connectKube, type KubeConnection } from '../../../../src/kube/client/connection.ts';
+import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { type ScriptedApi, scriptedApi } from './scripted-api.ts';
 
 /** Goal: what only a monitoring reads is no reason not to run. Method: an API server that knows Services alone. */
@@ -11,7 +12,7 @@ afterEach(async () => {
   await api?.close();
 });
 
-async function apply(apiVersion: string, kind: string) {
+async function apply(apiVersion: string, kind: string, ...more: KubeObject[]) {
   api = await scriptedApi({
     answer: (request, response, body) => {
       const known = request.method === 'PATCH';
@@ -23,6 +24,7 @@ async function apply(apiVersion: string, kind: string) {
   const objects = [
     { apiVersion: 'v1', kind: 'Service', metadata: { name: 'redis' }, spec: {} },
     { apiVersion, kind, metadata: { name: 'other' }, spec: {} },
+    ...more,
   ];
   return applyObjects(connection, 'ns', objects, AbortSignal.timeout(10_000));
 }
@@ -33,6 +35,15 @@ test('a ServiceMonitor is applied only where its API is served', async () => {
   expect(api?.seen.filter((line) => line.startsWith('PATCH') && !line.includes('dryRun'))).toEqual([
     expect.stringContaining('/services/redis?'),
   ]);
+});
+
+test('a ServiceMonitor is also left out beside the definition of another kind', async () => {
+  const leftOut = await apply('monitoring.coreos.com/v1', 'ServiceMonitor', {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: 'caches.example.org' },
+  });
+  expect(leftOut.map(({ kind }) => kind)).toEqual(['ServiceMonitor']);
 });
 
 test.each([
