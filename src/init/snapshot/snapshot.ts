@@ -6,11 +6,12 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
+import { operatorsIn } from '../../source/parts/operators.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import type { Client } from '../../source/routes/route.ts';
 import { textsIn } from '../../source/select/object-facts.ts';
 import { hasWord } from '../../source/select/pod-texts.ts';
-import { selectRedis } from '../../source/select/select-redis.ts';
+import { isRedisResource, selectRedis } from '../../source/select/select-redis.ts';
 import { spelledPasswords } from '../../source/server/passwords.ts';
 import { withoutComments } from '../../source/server/texts.ts';
 import { refuseUnsupported } from '../../source/server/unsupported.ts';
@@ -44,7 +45,7 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
     selectRedis(objects, { selector, evicts: true });
   const whole = select(declaredObjects(input));
   if (whole.kept.length === 0) throw noServer(input, selector);
-  const runnable = runnableObjects(whole.kept);
+  const runnable = runnableObjects(withoutOperator(whole.kept));
   const { kept, leftOut } = select([...runnable.objects, ...whole.leftOut]);
   const routing = routingBeside(kept, leftOut, selector);
   const ofRoutes = routeObjects(routing, routing.clients);
@@ -106,6 +107,15 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
       ...addressNotes(input, objects),
     ],
   };
+}
+
+/** Stand-ins would break a definition's schema and the operator's command, so a step installs both. */
+function withoutOperator(objects: readonly KubeObject[]): readonly KubeObject[] {
+  if (!objects.some(isRedisResource)) return objects;
+  const operators = operatorsIn(objects);
+  return objects.filter(
+    (one) => one.kind !== 'CustomResourceDefinition' && !operators.includes(one),
+  );
 }
 
 /** An empty text gives no annotation. */

@@ -47,6 +47,13 @@ function application(host: string): string {
   return object('Application', 'operator', spec, 'argoproj.io/v1alpha1');
 }
 
+test('a snapshot keeps the resource, and asks for its operator', async () => {
+  const { root, run, read } = repository({ 'all.yaml': definition() + operator() + resource });
+  const { plans, written } = await run(['--snapshot', `${root}/all.yaml`]);
+  expect(read(written[1] ?? '').match(/^kind: (?!Role).*/gm)).toEqual(['kind: RedisFailover']);
+  expect(plans[0]?.problem).toContain('chartVersion: VERSION');
+});
+
 describe.skipIf(helm === null)("an operator's chart", () => {
   test('is the step if it defines the resource, whatever else has its name', async () => {
     const { status, plan, output } = await init({
