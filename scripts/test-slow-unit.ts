@@ -67,6 +67,7 @@ export const slowUnit: string[] = [
   'fix/shared-base',
   'fuzz/parsers',
   'init/init',
+  'init/init-operators',
   'init/init-other-ways',
   'init/init-plan',
   'init/init-search',

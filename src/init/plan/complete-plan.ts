@@ -21,6 +21,7 @@ import { renderChart } from '../../source/render/chart.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { selectionRemarks } from '../../source/select/plan-selection.ts';
+import { bringsOperator } from '../../source/select/select-redis.ts';
 import { hasDataVolume } from '../../source/server/persistence.ts';
 import { objectsOf, type Source } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
@@ -33,7 +34,7 @@ import {
   leftOutClients,
   possibleClientNotes,
 } from './clients.ts';
-import { hasOperator, type RenderStep } from './operator-step.ts';
+import type { RenderStep } from './operator-step.ts';
 import { findPlaceholders, placeholder, type Render } from './placeholders.ts';
 import { type Comments, planPath, planText } from './plan-file.ts';
 
@@ -145,7 +146,7 @@ export async function completePlan(
       ...selectionRemarks(rendered.remarks),
     ]);
     if (resource) draft = onKind(draft);
-    if (resource && !hasOperator(objects, resource)) {
+    if (resource && !bringsOperator(objects)) {
       const chosen = await chooseOperator(resource, source, operators, renderStep);
       signal.throwIfAborted();
       if ('problem' in chosen) return { ...draft, ...chosen };

@@ -25,7 +25,7 @@ export interface OperatorStep {
   readonly notes: readonly string[];
 }
 
-export function hasOperator(objects: readonly KubeObject[], resource: KubeObject): boolean {
+function hasOperator(objects: readonly KubeObject[], resource: KubeObject): boolean {
   return undefinedResources([resource], objects).length === 0 && operatorsIn(objects).length > 0;
 }
 
