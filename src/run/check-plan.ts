@@ -12,6 +12,10 @@ import type { PreparedStep } from '../source/step.ts';
 import { chooseProvider, obstacleOf } from '../source/target/choose-provider.ts';
 import { refuseUnfitFaults } from '../source/target/fault-fit.ts';
 import { imageWarnings } from '../source/target/image-warnings.ts';
+import {
+  operatorImageWarnings,
+  undefinedKindWarnings,
+} from '../source/target/operator-warnings.ts';
 import { whereOf } from '../source/target/where.ts';
 import { disksOf, refuseMissingDisks } from './setup/disks.ts';
 import { readSetup } from './setup/read-setup.ts';
@@ -60,6 +64,8 @@ export async function checkStart(
     ...unsupportedRemarks(objects, servers),
     ...checkOneSetup(plan, setup),
     ...hiddenValueWarnings(plan),
+    ...undefinedKindWarnings(plan, objects),
+    ...(await operatorImageWarnings(plan, setup, signal)),
   ];
   const provider = await providerOfFaults(plan, setup, signal);
   refuseUnfitFaults(plan, { provider, servers, objects });
