@@ -1,6 +1,7 @@
 import { basename, dirname, join } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { objectName, positionOf } from '../kube/manifest-source.ts';
+import { operatorOwner } from '../kube/owned-workloads.ts';
 import { isFile } from '../kube/place.ts';
 import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
@@ -178,7 +179,8 @@ export async function lintSource(
 
 function operatorNotes(objects: readonly KubeObject[]): string[] {
   const names = objects.filter(isRedisResource).map(objectName).join(', ');
-  return names === ''
+  // The export of a namespace has those objects.
+  return names === '' || objects.some(operatorOwner)
     ? []
     : [
         `only a run can see the objects that an operator creates for ${names}; it applies these rules to them`,

@@ -130,9 +130,7 @@ describe("lint's rules in a run", () => {
       { ...setup, objects, owners, before: setup.applied },
       { recorder, redact: (one) => one },
     );
-    return events
-      .map(({ finding }) => finding)
-      .filter(({ message }) => message.includes('daemonize'));
+    return events.map(({ finding }) => finding).filter(({ id }) => id === 'server-daemonizes');
   }
 
   test('name the declared resource above a nested one, unless it suppresses the rule', async () => {
