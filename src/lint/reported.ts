@@ -40,6 +40,8 @@ export function lintSettings(
       // The servers confirm what lint only infers.
       const isLinted = !isOwned && isSettingRule(id) && !declared.settings.isInferred;
       if (isLinted && check(declared) !== null) return [];
+      // The reported roles say nothing of how a server starts, so they may only disprove these.
+      if (!isRunRule(id) && check(declared) === null) return [];
       const asked = new Set<string>();
       const problem = check({
         ...running,

@@ -38,6 +38,7 @@ import { awaitAcknowledgedLoad, steadyLoad } from './load/load.ts';
 import { openWorkload } from './load/open-workload.ts';
 import { plainClients } from './load/plain-clients.ts';
 import type { Load } from './load/recorded-load.ts';
+import { awaitOperatorServices } from './load/refusing-services.ts';
 import { prepareKeyRemoval, removeOwnKeys } from './load/remove-keys.ts';
 import { phase } from './phase.ts';
 import { measureRates } from './profile/measure-rates.ts';
@@ -88,6 +89,7 @@ async function runPhases(context: RunContext): Promise<void> {
   const expectation = await phase(context, 'settle', () => awaitSettled(observed)).catch(
     blameSelector,
   );
+  await awaitOperatorServices(observed);
   await recordPlacement(observed, formedBy === 'tool' ? 'tool' : 'set-up');
   if (context.plan.faults.assertOnly) {
     if (context.triesRoutes) {

@@ -69,6 +69,7 @@ export async function prepareSteps(
   const runNamespace =
     plan.provider.namespace ??
     named.at(-1) ??
+    loaded.at(-1)?.rendered?.release.namespace ??
     named.find((name) => name !== null) ??
     where.namespace;
   const { clusterScoped } = where;
@@ -136,7 +137,10 @@ export async function prepareSteps(
     const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));
     const capabilities = { ...known, apiVersions: [...(known.apiVersions ?? []), ...defined] };
     const chart = { ...step, path: step.chart, namespace: inNamespace, capabilities };
-    const rendered = await renderPlanChart(plan, chart, { beside: null, isNext: false }, search);
+    // A chart without a namespace of its own is rendered already, for the namespace of the run.
+    const mayMove = step === own && given.every((one) => !one.chart || one.namespace);
+    const beside = mayMove ? files.objects : null;
+    const rendered = await renderPlanChart(plan, chart, { beside, isNext: false }, search);
     const remarks = [...rendered.remarks, ...files.remarks];
     return { objects: [...files.objects, ...rendered.objects], remarks, rendered };
   }

@@ -1,13 +1,46 @@
 /** Finds a Service that leads nowhere, as with a wrong targetPort, by connecting to it. */
+
+import { operatorCycleMs } from '../../expectations/green-within.ts';
+import { objectName } from '../../kube/manifest-source.ts';
 import { isHeadless, portsOf } from '../../kube/service-ports.ts';
+import { DeadlineError } from '../../model/errors.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
 import { servicesOfClients } from '../../source/parts/services/service-clients.ts';
 import { SetupBroken, type TopologyContext } from '../context.ts';
+import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { redisServers } from '../watch/world.ts';
 
 /** A node's rules for a Service follow its pods a moment later. */
 const attempts = 10;
 const pauseMs = 500;
+
+/**
+ * An operator may give its pods their role labels a whole cycle after the set-up has formed. A Service
+ * that stays empty is left to those who use it.
+ */
+export async function awaitOperatorServices(context: TopologyContext): Promise<void> {
+  const { setup, recorder } = context;
+  const names = setup.objects
+    .filter((one) => one.kind === 'Service' && setup.owners?.has(objectName(one)))
+    .map(({ metadata }) => metadata.name);
+  if (names.length === 0) return;
+  const empty = (): string[] => names.filter((name) => !recorder.world.endpoints.get(name)?.length);
+  const moreMs = (): number =>
+    empty().includes(setup.redisService?.name ?? '') ? operatorCycleMs : 0;
+  const wait = {
+    what: "the operator's Services",
+    timeoutMs: operatorCycleMs,
+    everyMs: 200,
+    moreMs,
+  };
+  await waitExcludingStalls(context, wait, () =>
+    empty().length === 0
+      ? { done: true, value: null }
+      : { done: false, seen: `no pod is behind ${empty().join(', ')}` },
+  ).catch((error: unknown) => {
+    if (!(error instanceof DeadlineError)) throw error;
+  });
+}
 
 /**
  * The load may take another Service than a deployed workload does, so it would not show this.

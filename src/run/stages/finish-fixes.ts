@@ -78,7 +78,7 @@ function forOperator(fix: Fix, { owners = new Map() }: Setup): Fix {
   if (!isOwned) return fix;
   return place
     ? {
-        summary: `${summary}; an operator owns the pods, so any change to them goes through ${place.object}`,
+        summary: `${summary}. The operator makes the pods from ${place.object}`,
         place,
       }
     : { summary };

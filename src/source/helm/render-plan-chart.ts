@@ -10,7 +10,7 @@ import type { ProgramSearch } from '../render/kustomize-program.ts';
 import { selectRedis } from '../select/select-redis.ts';
 
 interface ChartUse {
-  /** The set-up's manifests; null among a plan's steps, which choose the namespace. */
+  /** The set-up's manifests; null where a plan's steps choose the namespace. */
   readonly beside: readonly KubeObject[] | null;
   /** Whether this is the set-up to upgrade to. */
   readonly isNext: boolean;

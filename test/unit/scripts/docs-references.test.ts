@@ -105,7 +105,7 @@ test('every message in docs/troubleshooting.md is in the source', () => {
   expect(messages.filter((message) => !source.includes(message))).toEqual([]);
 });
 
-test.each(['docs/reference/plan.md', 'docs/reference/your-setup.md'])(
+test.each(['docs/reference/plan.md', 'docs/reference/operators.md'])(
   'the example plan in %s is valid',
   (page) => {
     const [, text = ''] = /^```yaml\n([\s\S]*?)^```/m.exec(read(page)) ?? [];

@@ -6,6 +6,7 @@ import { lint } from '../../../../src/lint/lint.ts';
 import { lintSettings } from '../../../../src/lint/reported.ts';
 import { formatPlan } from '../../../../src/plan/format.ts';
 import { hideChartSecrets } from '../../../../src/redact/chart-secrets.ts';
+import { awaitOperatorServices } from '../../../../src/run/load/refusing-services.ts';
 import { recordSettingFindings } from '../../../../src/run/profile/lint-settings.ts';
 import { readSetup } from '../../../../src/run/setup/read-setup.ts';
 import { owningResources } from '../../../../src/run/setup/steps/created-objects.ts';
@@ -152,6 +153,39 @@ describe("lint's rules in a run", () => {
   });
 });
 
+/** A run whose time passes only in its waits. */
+function timedContext() {
+  let nowUs = 0;
+  const clock = {
+    nowUs: () => nowUs,
+    async sleep(ms) {
+      nowUs += ms * 1000;
+    },
+  };
+  return { clock, signal, recorder: { ...clock, events: [] }, progress: { status() {}, say() {} } };
+}
+
+test.each([
+  [60e6, 1],
+  [Number.POSITIVE_INFINITY, 0],
+])(
+  "the wait for an operator's Service that gets its pod at %d µs ends with %d pods",
+  async (atUs, pods) => {
+    const context = timedContext();
+    const endpoints = { get: () => (context.clock.nowUs() > atUs ? ['10.244.0.5'] : []) };
+    const setup = {
+      objects: [{ kind: 'Service', metadata: { name: 'master' } }],
+      owners: new Map([['Service master', 'Redis cache']]),
+    };
+    await awaitOperatorServices({
+      ...context,
+      setup,
+      recorder: { ...context.recorder, world: { endpoints } },
+    });
+    expect(endpoints.get()).toHaveLength(pods);
+  },
+);
+
 describe("the wait for an operator's pods", () => {
   const declared = (kind) => ({
     apiVersion: 'cache.example/v1',
@@ -175,27 +209,14 @@ describe("the wait for an operator's pods", () => {
     ['a resource without pods', ['Redis', 'RedisSentinel'], [first], true],
     ['replicas without a Sentinel', ['Redis'], [first, second], true],
   ])('with %s', async (_, kinds, pods, awaitsSentinel) => {
-    let nowUs = 0;
     let hasListedSentinel = false;
-    const clock = {
-      nowUs: () => nowUs,
-      async sleep(ms) {
-        nowUs += ms * 1000;
-      },
-    };
+    const context = timedContext();
     const list = async (kind) => {
       if (kind !== 'Pod') return [];
-      hasListedSentinel = nowUs > 60e6;
+      hasListedSentinel = context.clock.nowUs() > 60e6;
       return hasListedSentinel ? [...pods, pod(kinds.at(-1), 's', 'redis-sentinel')] : pods;
     };
-    const context = {
-      clock,
-      signal,
-      provider: { list },
-      recorder: { ...clock, events: [] },
-      progress: { status() {}, say() {} },
-    };
-    await awaitOperatorPods(context, kinds.map(declared));
+    await awaitOperatorPods({ ...context, provider: { list } }, kinds.map(declared));
     expect(hasListedSentinel).toBe(awaitsSentinel);
   });
 });
