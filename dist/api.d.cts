@@ -137,7 +137,7 @@ export type ChangeResult = {
     } | {
       readonly kind: "bus-protected";
     } | {
-      readonly kind: "change-refused" | "new-password-rejected" | "replicas-behind-service" | "restart-missing" | "rollout-stuck" | "service-broken" | "setting-kept" | "upgrade-hook-failed";
+      readonly kind: "change-ignored" | "change-refused" | "new-password-rejected" | "replicas-behind-service" | "restart-missing" | "rollout-stuck" | "service-broken" | "setting-kept" | "upgrade-hook-failed";
     } | {
       readonly kind: "clients-astray" | "peer-address";
       readonly pod: string;
@@ -1532,6 +1532,24 @@ export type Report = {
       readonly toChartVersion?: string | undefined;
       readonly toValues?: ReadonlyArray<string> | undefined;
       readonly toSet?: ReadonlyArray<string> | undefined;
+      readonly toSteps?: ReadonlyArray<{
+        readonly repo?: string | undefined;
+        readonly chartVersion?: string | undefined;
+        readonly set?: ReadonlyArray<string> | undefined;
+        readonly setString?: ReadonlyArray<string> | undefined;
+        readonly setFile?: ReadonlyArray<string> | undefined;
+        readonly releaseName?: string | undefined;
+        readonly manifests?: string | undefined;
+        readonly chart?: string | undefined;
+        readonly command?: string | undefined;
+        readonly namespace?: string | undefined;
+        readonly values?: ReadonlyArray<string> | undefined;
+        readonly waitFor?: ReadonlyArray<{
+          readonly kind: string;
+          readonly name: string;
+          readonly condition: string;
+        }> | undefined;
+      }> | undefined;
       readonly fromBase?: boolean | undefined;
       readonly skipsOwnRestart?: boolean | undefined;
       readonly toLogin?: undefined | {
@@ -2022,10 +2040,10 @@ export declare class UsageError extends ChaosError {
   constructor(message: string, options?: {
     readonly position?: Position | undefined;
     readonly cause?: unknown;
-    readonly kind?: "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "several-namespaces" | "several-setups" | undefined;
+    readonly kind?: "brings-operator" | "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "several-namespaces" | "several-setups" | undefined;
   });
   readonly position: Position | null;
-  readonly kind: "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "several-namespaces" | "several-setups" | null;
+  readonly kind: "brings-operator" | "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "several-namespaces" | "several-setups" | null;
   /** The message without the position. */
   readonly problem: string;
 }
