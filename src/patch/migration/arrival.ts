@@ -39,7 +39,9 @@ export function checkArrival(
 ): Step {
   const { subject, files } = names[way];
   const sentences = [
-    'This looks in the live objects for each value that the patch changes.',
+    probes.length > 0
+      ? 'This looks in the live objects for each value that the patch changes.'
+      : 'The patch changes no value that these commands can look for, so they check nothing. Compare the live objects with the patch yourself before you go on.',
     unchecked.length > 0 &&
       `It cannot tell from ${unchecked.join(', ')} without quoting what may be a secret, so compare that yourself.`,
     `If it lists a difference, keep the copy, and find out why your deployment did not bring ${files}: it may still be running, or have taken another revision or overlay.`,

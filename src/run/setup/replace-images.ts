@@ -1,8 +1,12 @@
 /** Runs an image that cannot be had as its public original. The manifests keep the declared one. */
+
 import { mapImages } from '../../kube/images.ts';
+import { objectName } from '../../kube/manifest-source.ts';
 import { allImagesOf, originalsIn } from '../../kube/original-image.ts';
 import { withReplacedImages } from '../../kube/replaced-images.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
+import { declaredSecrets } from '../../kube/resolved/declared-secrets.ts';
+import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import {
@@ -15,7 +19,7 @@ import {
 import type { ImagePulls, Provider } from '../../provider/provider.ts';
 import type { Setup } from '../../source/setup.ts';
 import { isPullSecret } from '../../source/target/image-warnings.ts';
-import { type NewImages, newImagesBetween } from '../../source/upgrade/new-images.ts';
+import { imageSource, type NewImages, newImagesBetween } from '../../source/upgrade/new-images.ts';
 
 type Declared = Pick<Setup, 'objects'> & Partial<Setup>;
 type Replace = NonNullable<Provider['replaceImages']>;
@@ -97,7 +101,14 @@ function afterRefusal(
   differences: Differences,
 ): Replace {
   const [before, after] = bothSides(plan, setup);
-  const brought = new Map([...newImagesBetween(before, after), ...(newImages ?? [])]);
+  const brought = new Map([
+    ...newImagesBetween(before, after).brought,
+    ...(newImages?.brought ?? []),
+  ]);
+  // A login that moves into a secret store is not lost.
+  const stored = declaredSecrets(setup.leftOut ?? []).map(({ name }) => name);
+  const lostLogins =
+    newImages?.formerLogins.filter(({ metadata }) => !stored.includes(metadata.name)) ?? [];
   const answers = new Map<string, Promise<PullRefusal | 'loaded' | null>>();
   const decisions = new Map<string, Promise<void>>();
   const replacements = new Map<string, string>();
@@ -125,6 +136,12 @@ function afterRefusal(
         replacements.set(image, image);
         return say(`the nodes cannot pull ${image}, so it was loaded from this machine`);
       }
+      // This pull leaves the image on the node, so the pods would not show the loss.
+      if (lostLogins.length > 0 && (await pulls.refusalOf(image, lostLogins, signal)) === null) {
+        throw new InfrastructureError(
+          `image ${image} cannot be pulled, because the change removes or alters ${lostLogins.map(objectName).join(', ')}; restore that pull secret, or log in to the registry before the run`,
+        );
+      }
       const stays = `image ${image} is not replaced although ${refusalTexts[reason]}`;
       const former = brought.get(image);
       if (former && !(await Promise.all(former.map(isRefused))).includes(true)) {
@@ -133,6 +150,11 @@ function afterRefusal(
       }
       if (await isRefused(original))
         return say(`${stays}: its original ${original} cannot be pulled either`);
+      if (former?.every((one) => imageSource(one) !== imageSource(image))) {
+        differences.notTested(
+          `whether production can pull ${image}, whose registry the change brings`,
+        );
+      }
       replacements.set(image, original);
       differences.replaced({ image, original, reason });
     };

@@ -1,11 +1,23 @@
+import { isDeepStrictEqual } from 'node:util';
 import { parseImageName } from '../../kube/image-name.ts';
 import { allImagesOf } from '../../kube/original-image.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
+import { textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isPullSecret } from '../target/image-warnings.ts';
 import { nameOf } from './rollout.ts';
 
-/** The images that a change brings, each with the former images that it is compared with. */
-export type NewImages = ReadonlyMap<string, readonly string[]>;
+export interface NewImages {
+  /** The images that a change brings, each with the former images that it is compared with. */
+  readonly brought: ReadonlyMap<string, readonly string[]>;
+  /** The pull secrets that the change removes or alters. */
+  readonly formerLogins: readonly KubeObject[];
+}
+
+/** An image's registry, or its owner on Docker Hub. */
+export function imageSource(image: string): string | undefined {
+  return parseImageName(image).name.split('/')[0];
+}
 
 /** A container that the change adds is compared with the former images of its registry or owner. */
 export function newImagesBetween(
@@ -18,15 +30,19 @@ export function newImagesBetween(
         ({ name, spec }) => [`${nameOf(object)}/${name}`, String(spec.image)] as const,
       ),
     );
-  const sourceOf = (image: string): string | undefined => parseImageName(image).name.split('/')[0];
   const known = allImagesOf(before);
   const [old, next] = [new Map(imagesByPlace(before)), imagesByPlace(after)];
   const added = [...allImagesOf(after)].filter((image) => !known.has(image));
-  return new Map(
+  const brought = new Map(
     added.map((image) => {
       const former = next.flatMap(([place, own]) => (own === image && old.get(place)) || []);
-      const related = [...known].filter((other) => sourceOf(other) === sourceOf(image));
+      const related = [...known].filter((other) => imageSource(other) === imageSource(image));
       return [image, former.length > 0 ? [...new Set(former)] : related];
     }),
   );
+  const logins = after.filter(isPullSecret).map(textsByKey);
+  const formerLogins = before
+    .filter(isPullSecret)
+    .filter((one) => !logins.some((login) => isDeepStrictEqual(login, textsByKey(one))));
+  return { brought, formerLogins };
 }

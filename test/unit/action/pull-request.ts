@@ -68,7 +68,7 @@ export async function pullRequest(before: Files, changes: Files, options: Option
   const installs: Plan[] = [];
   const newImages: [string, readonly string[]][] = [];
   const run = async (one: Plan, kind: RunKind, _fresh?: unknown, brought?: NewImages) => {
-    newImages.push(...(brought ?? []));
+    newImages.push(...(brought?.brought ?? []));
     const ran = {
       report: reportOf(),
       failure: null,

@@ -100,6 +100,23 @@ describe('on kind', () => {
     const world = { base: [old], refused: [mirror('8'), ...refused] };
     expect((await deploy([workload(mirror('8'))], world)).images).toEqual([image]);
   });
+
+  test('a pull request that removes a working pull secret gets no replacement', async () => {
+    const type = 'kubernetes.io/dockerconfigjson';
+    const login = { apiVersion: 'v1', kind: 'Secret', type, metadata: { name: 'pull' } };
+    const base = [workload(mirror('8')), login];
+    const world = { base, refused: [mirror('8')] };
+    expect((await deploy(base, world)).images).toEqual([mirror('8')]);
+    await expect(deploy([workload(mirror('8'))], world)).rejects.toThrow('alters Secret pull');
+  });
+
+  test.each([
+    [mirror('8'), 0],
+    ['b.invalid/library/redis:7', 1],
+  ])('a move from a refused mirror to %s has %d untested parts', async (image, count) => {
+    const world = { base: [workload(mirror('7'))], refused: [mirror('7'), image] };
+    expect((await deploy([workload(image)], world)).fidelity).toHaveLength(count);
+  });
 });
 
 describe('on embedded', () => {
