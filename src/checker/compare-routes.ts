@@ -25,7 +25,8 @@ export function compareRoutes(
 ): { readonly finding: Finding | null; readonly warnings: readonly string[] } {
   const changes = routeChanges(triedClients(base) ?? [], triedClients(head) ?? [], {
     working: seenAtMaster(ofKind(head, 'connections-before').slice(0, 1)),
-    isLinted: true,
+    // Where the files declare no server, as with an operator, lint has followed no route.
+    isLinted: !ofKind(head, 'places').some(({ servers }) => servers?.length === 0),
     isFresh: true,
   });
   const warnings = fallsOf(changes.filter(({ result }) => result !== 'lost')).map(

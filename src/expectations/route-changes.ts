@@ -1,4 +1,5 @@
 /** Compares two tries of the clients' routes: around a fault, or on the two sides of a pull request. */
+
 import {
   bestOf,
   rankOf,
@@ -8,6 +9,7 @@ import {
   works,
 } from '../model/application/routes.ts';
 import type { RunEvent } from '../model/event.ts';
+import type { Plan } from '../model/plan.ts';
 import { serversIn } from './workloads/connected.ts';
 
 export interface Circumstances {
@@ -17,6 +19,11 @@ export interface Circumstances {
   readonly isLinted: boolean;
   /** Both tries are of fresh installs. */
   readonly isFresh: boolean;
+}
+
+/** An upgrade with steps is an operator's, whose Services lint cannot see. */
+export function isLintedUpgrade({ faults, setup }: Plan): boolean {
+  return faults.fromBase === true && setup.steps === undefined;
 }
 
 export interface ClientChange {

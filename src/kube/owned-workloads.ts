@@ -86,11 +86,12 @@ export function isAtRest({ object, pods }: OwnedWorkload): boolean {
 /** What decides a workload's pods, by the path of each value. */
 export function podFields({ object, pods }: OwnedWorkload): ReadonlyMap<string, string> {
   if (object !== null) {
-    const { replicas, template, volumeClaimTemplates } = asMap(object.spec);
+    // An operator may steer its rollout through the strategy.
+    const { updateStrategy: _, volumeClaimTemplates, ...rest } = asMap(object.spec);
     const claims = asList(volumeClaimTemplates)
       .map(asMap)
       .map(({ metadata, spec }) => ({ name: asMap(metadata).name, spec }));
-    return new Map(leavesOf({ replicas, template, volumeClaimTemplates: claims }, 'spec'));
+    return new Map(leavesOf({ ...rest, volumeClaimTemplates: claims }, 'spec'));
   }
   // Kubernetes gives each pod its own node and token volume, and the operator its own name and claim.
   const leaves = pods.flatMap(({ metadata, spec }) =>

@@ -2,6 +2,7 @@
 
 import { imagesOf } from '../kube/pod-template.ts';
 import type { Origin } from '../kube/resolved/origin.ts';
+import { isCustomResource } from '../kube/scope.ts';
 import { asList, asMap, isMap, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { hideUrlSecrets, redactionMark } from '../model/text/hidden-values.ts';
@@ -15,7 +16,7 @@ import { vocabularyOf } from './words.ts';
 /** A text of an object that a report hides, whole or in part. */
 export interface HiddenPlace extends Origin {
   /** A `file` is a ConfigMap's key, and a `request` a header or the path of an HTTP probe or hook. */
-  readonly kind: 'variable' | 'argument' | 'file' | 'request' | 'annotation';
+  readonly kind: 'variable' | 'argument' | 'file' | 'request' | 'annotation' | 'field';
   /** Of the variable, header, key or annotation; for an argument the one before it. */
   readonly name: string;
   readonly value: string;
@@ -111,6 +112,7 @@ function valuesOf(object: KubeObject, parts: RedisParts, known: Known): readonly
   }
 
   visit(object, [], false);
+  if (isCustomResource(object)) return [...found, ...drawnFields(object, found, known)];
   if (object.kind !== 'ConfigMap') return found;
   for (const entry of entriesOf(object, 'data')) {
     const { name, value } = entry;
@@ -122,6 +124,28 @@ function valuesOf(object: KubeObject, parts: RedisParts, known: Known): readonly
   for (const entry of entriesOf(object, 'binaryData'))
     found.push({ ...entry, kind: 'file', shown: redactionMark, isOfRedis: false });
   return found;
+}
+
+/** Any field of a custom resource may hold a key. Images, and settings of several words, stay readable. */
+function drawnFields(
+  { spec }: KubeObject,
+  judged: readonly Candidate[],
+  known: Known,
+): readonly Candidate[] {
+  const paths = new Set(judged.map(({ path }) => path.join()));
+  const visit = (value: unknown, path: YamlPath): readonly Candidate[] => {
+    const name = String(path.findLast((step) => typeof step === 'string'));
+    if (/image$/i.test(name) || paths.has(path.join())) return [];
+    if (typeof value === 'string') {
+      const isShown = /\s/.test(value.trim()) || known.isWords(value);
+      return isShown
+        ? []
+        : [{ kind: 'field', name, value, path, shown: redactionMark, isOfRedis: false }];
+    }
+    const inner = Array.isArray(value) ? [...value.entries()] : Object.entries(asMap(value));
+    return inner.flatMap(([step, one]) => visit(one, [...path, step]));
+  };
+  return visit(spec, ['spec']);
 }
 
 type Entry = Pick<HiddenPlace, 'name' | 'value' | 'path'>;

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { filesSet, withoutReplaced } from '../kube/helm/chart-values.ts';
 import { textsByKey } from '../kube/resolved/objects.ts';
+import { isCustomResource } from '../kube/scope.ts';
 import { UsageError } from '../model/errors.ts';
 import type { HiddenChanges } from '../model/event/fault.ts';
 import { restartFault, upgradeFault } from '../model/fault.ts';
@@ -16,6 +17,7 @@ import { appliesToSuite } from '../plan/suite-fields.ts';
 import { pathKind } from '../platform/files.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { releaseName } from '../source/render/chart.ts';
+import { textsIn } from '../source/select/object-facts.ts';
 import type { Setup } from '../source/setup.ts';
 import { untestedImages } from '../source/target/choose-provider.ts';
 import { checkPlan } from './check-plan.ts';
@@ -45,7 +47,7 @@ export interface PlannedUpgrade {
   readonly affectsServers: boolean;
   /** An operator rolls the pods in its own way, so a plain restart explains nothing. */
   readonly isByOperator?: boolean;
-  /** True when no step and no resource of an operator's set-up differs. */
+  /** True when an operator's set-up has nothing to roll out. */
   readonly appliesNothing?: boolean;
   /** For the log: what the upgrade leaves out of the plan. */
   readonly note?: string;
@@ -108,7 +110,7 @@ export async function upgradeFromBase(
       canFailOver: canFailOver(sides.from.setup, setup),
       affectsServers: setup.upgrade?.affectsServers !== false,
       isByOperator: setup.upgrade?.byOperator !== undefined,
-      appliesNothing: setup.upgrade?.byOperator?.steps.length === 0,
+      appliesNothing: appliesNothing(setup),
     });
     if (!clients?.length) return planned(plan);
     if (!mayChangePassword(setup)) return planned((await checked(values)).plan);
@@ -119,6 +121,17 @@ export async function upgradeFromBase(
     if (error instanceof UsageError) return error.message;
     throw error;
   }
+}
+
+/** Only an upgrade shows that a client's host no longer leads to the operator's Services. */
+function appliesNothing({ objects, leftOut, upgrade }: Setup): boolean {
+  if (upgrade?.byOperator?.steps.length !== 0) return false;
+  const names = objects.filter(isCustomResource).map(({ metadata }) => metadata.name);
+  const mentionsIn = (clients: readonly KubeObject[] = []): readonly string[] =>
+    clients
+      .flatMap((one) => [...textsIn(one.spec), ...textsByKey(one).values()])
+      .filter((text) => names.some((name) => text.includes(name)));
+  return isDeepStrictEqual(mentionsIn(leftOut), mentionsIn(upgrade.byOperator.next.leftOut));
 }
 
 function restartOfBase({ probes = [], ...upgrade }: Plan, { from, to }: UpgradeSides): Plan {

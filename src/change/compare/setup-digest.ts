@@ -23,6 +23,7 @@ import { Repository } from '../../source/gitops/repository.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { destructiveWorkloads, relatedLeftOut } from '../../source/select/left-out.ts';
 import { textsIn } from '../../source/select/object-facts.ts';
+import { bringsOperator } from '../../source/select/select-redis.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
 import { clusterReads } from './cluster-reads.ts';
 import { missingGeneratorFiles } from './lost-files.ts';
@@ -90,8 +91,8 @@ async function sourceParts(plan: Plan, context: DigestContext): Promise<SetupDig
   const { where, signal } = context;
   const source = await objectsOf(allowingHelmfile(plan), where, { signal });
   const { objects, chart, leftOut = [] } = source;
-  // With steps, what is left out depends on those.
-  const related = setup.steps ? leftOut : relatedLeftOut(source);
+  // With steps, what is left out depends on those. Only a run shows who uses an operator's Services.
+  const related = setup.steps || bringsOperator(objects) ? leftOut : relatedLeftOut(source);
   const ignored = new Set(leftOut.filter((object) => !related.includes(object)));
   const compared = comparable([...objects, ...related, ...(chart?.laterHooks ?? [])]);
   const harm = {

@@ -2,6 +2,7 @@
 
 import {
   type ClientChange,
+  isLintedUpgrade,
   routeChanges,
   sameRoute,
   seenAtMaster,
@@ -61,7 +62,7 @@ export function judgeRoutes(
         .flatMap(({ verdict, subjects = [] }) => (verdict === 'pass' ? subjects : []))
         .map(({ name }) => name),
     ];
-    const isLinted = run.plan.faults.fromBase === true;
+    const isLinted = isLintedUpgrade(run.plan);
     const all = routeChanges(before, after, { working, isLinted, isFresh: false });
     // A loss counts against the fault that caused it.
     const changes = all.filter((one) => one.result !== 'lost' || !lost.includes(one.workload));

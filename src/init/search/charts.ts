@@ -9,7 +9,14 @@ import {
 } from '../../model/json-value.ts';
 import type { Found } from './found.ts';
 import { addTo, foldersAbove, pathFrom, type Repository } from './repository.ts';
-import { imagesIn, isServerImage, redisChart, redisWord, switchesAbove } from './signs.ts';
+import {
+  imagesIn,
+  isOperatorResource,
+  isServerImage,
+  redisChart,
+  redisWord,
+  switchesAbove,
+} from './signs.ts';
 import { valuesFilesOf } from './sites.ts';
 import { countsFor, stageOf, stageOfSite } from './stage.ts';
 import { type Switch, switchesAt } from './template-conditions.ts';
@@ -257,13 +264,17 @@ function imageLines(text: string): { readonly image: string; readonly offset: nu
   }));
 }
 
-/** Where a template names a server's program, or spells out its image. */
+/** Where a template names a server's program or an operator's resource, or spells out a server's image. */
 function serverPlaces(text: string): number[] {
   const images = imageLines(text).filter(({ image }) =>
     isServerImage(image.replaceAll(/\{\{[^{}]*\}\}|["'\s]/g, '')),
   );
   const program = text.search(serverProgram);
-  return [...images.map(({ offset }) => offset), ...(program < 0 ? [] : [program])]
+  // The rendering shows the API group.
+  const resources = [...text.matchAll(/^kind: *["']?(\w+)/gm)].flatMap(({ 1: kind = '', index }) =>
+    isOperatorResource({ kind, apiVersion: '' }) ? index : [],
+  );
+  return [...resources, ...images.map(({ offset }) => offset), ...(program < 0 ? [] : [program])]
     .slice(0, 20)
     .filter((offset) => mayServe(text, offset));
 }

@@ -108,7 +108,10 @@ export function redisIn(objects: readonly KubeObject[]): { readonly description:
 /** Resources of these groups order a cloud's managed Redis, which has no pods. */
 const cloudGroup = /crossplane\.io|upbound\.io|cnrm\.cloud\.google\.com|azure\.com|k8s\.aws/;
 
-export function isOperatorResource({ kind, apiVersion }: KubeObject): boolean {
+export function isOperatorResource({
+  kind,
+  apiVersion,
+}: Pick<KubeObject, 'kind' | 'apiVersion'>): boolean {
   return (
     /^(Distributed)?(Redis|Valkey)/.test(kind) &&
     !/(Insight|User|Backup|Restore|Exporter|ACL)/.test(kind) &&

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
-import { routeChanges, seenAtMaster } from '../../expectations/route-changes.ts';
+import { isLintedUpgrade, routeChanges, seenAtMaster } from '../../expectations/route-changes.ts';
 import { withSourceOf } from '../../kube/manifest-source.ts';
 import { isWorkload, textsByKey } from '../../kube/resolved/objects.ts';
 import { bestOf, type RouteTry, type TriedClient } from '../../model/application/routes.ts';
@@ -60,7 +60,7 @@ export async function tryRoutes(
             (one) => one.kind === 'connections-recovered' && one.atUs > healedUs,
           ),
         ),
-        isLinted: plan.faults.fromBase === true,
+        isLinted: isLintedUpgrade(plan),
         isFresh: false,
       });
     const leftMs = Math.max(followWithinMs, deadlineMs - (recorder.nowUs() - healedUs) / 1000);

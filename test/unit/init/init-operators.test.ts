@@ -66,6 +66,16 @@ describe.skipIf(helm === null)("an operator's chart", () => {
     expect(output).not.toContain('warning');
   });
 
+  test("is the step for a resource without an image in a chart's template", async () => {
+    const { setup } = await init({
+      'apps/prod/store.yaml': '',
+      'shop/Chart.yaml': chart('shop'),
+      'shop/templates/store.yaml': resource,
+      'b.yaml': application('public'),
+    });
+    expect(setup).toMatchObject({ chart: 'shop', steps: [{ chart: 'b.yaml' }] });
+  });
+
   test('is found in a Helmfile, which stands for its local chart', async () => {
     const { setup } = await init({
       ...operatorChart('redis-operator'),

@@ -210,3 +210,19 @@ test('texts that overlap get one mark', () => {
     `${mark} abcdefghi`,
   );
 });
+
+test('hides the random fields of a custom resource, and keeps its images and settings', () => {
+  const kept = {
+    image: `redis@sha256:${'0a'.repeat(32)}`,
+    config: ['maxmemory-policy allkeys-lru'],
+    mode: 'ReadWriteOnce',
+  };
+  const spec = { ...kept, license: 'Zq7kPw92xLm4', users: [{ passwords: ['Zq3hTn81vBc6'] }] };
+  const objects = [
+    { apiVersion: 'cache.example/v1', kind: 'Redis', metadata: { name: 'kv' }, spec },
+  ];
+  const redact = redactor(secretsOf(objects, []));
+  const stored = storedManifests(objects, redact);
+  expect(stored + redact('operator: bad license Zq7kPw92xLm4')).not.toContain('Zq');
+  for (const text of Object.values(kept).flat()) expect(stored).toContain(text);
+});

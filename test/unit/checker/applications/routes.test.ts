@@ -125,3 +125,16 @@ test.each([
   ];
   expect(compareRoutes([tried([web])], [tried([web, added])]).finding?.verdict).toBe(verdict);
 });
+
+test.each([
+  ['declared', [{}], false],
+  ["an operator's", [], true],
+])(
+  'a route to a lost port of %s servers is left to lint only if lint sees them',
+  (_, servers, fails) => {
+    const head = [{ kind: 'places', servers }, tried([client(['defect'])])];
+    expect(compareRoutes([tried([client(['master'])])], head).finding?.verdict === 'fail').toBe(
+      fails,
+    );
+  },
+);

@@ -111,6 +111,12 @@ describe('a workload that stays as it was', () => {
     ]);
   });
 
+  test('lacks a new selector, which no update can change', () => {
+    const old = statefulSet();
+    const fresh = { ...old, spec: { ...old.spec, selector: { matchLabels: { role: 'data' } } } };
+    expect(compared(old, fresh).missing).toEqual([expect.stringContaining('spec.selector')]);
+  });
+
   test('keeps a field that the fresh install has dropped', () => {
     expect(compared(noted('a'), statefulSet()).missing).toHaveLength(1);
   });
