@@ -8,6 +8,11 @@ export interface Arrival {
   readonly undecided: readonly string[];
 }
 
+/** Whether a field is the size of a claim. That is kept in bytes, and not as a digest. */
+export function isClaimSize(path: string): boolean {
+  return /^spec\.volumeClaimTemplates.*\.storage$/.test(path);
+}
+
 export function compareWorkloads({
   base,
   upgraded,
@@ -31,7 +36,7 @@ export function compareWorkloads({
       const [whole, explained] = wanted[path] ?? [];
       if ([now, base[name] ?? {}].some((side) => side[path]?.[0] === whole)) continue;
       const line = `${path} of ${name} is not as on a fresh install`;
-      if (now[path] && whole && /^spec\.volumeClaimTemplates.*\.storage$/.test(path)) {
+      if (isClaimSize(path) && Number(whole) > Number(now[path]?.[0])) {
         undecided.push(`${line}, but the run's volumes cannot grow`);
       } else if (now[path]?.[1] === explained) undecided.push(`${line}, but may be generated`);
       else missing.push(line);

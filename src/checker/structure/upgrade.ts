@@ -79,8 +79,11 @@ export function upgradeFinding(
   if (operator?.outcome === 'ignored' && workloads.undecided.length === 0) {
     return { ...ofOperator('fail', operator), symptoms: [{ kind: 'change-ignored' }] };
   }
+  const { removed = [] } = upgrade.operator ?? {};
   const services = judgeServices(
-    ofKind(events, 'service').filter(({ faultId }) => faultId === fault.id),
+    ofKind(events, 'service').filter(
+      ({ faultId, service }) => faultId === fault.id && !removed.includes(service),
+    ),
   );
   const expected = 'every Service that reached Redis before the upgrade reaches it afterwards';
   if (services.broken[0] !== undefined) {
@@ -118,6 +121,7 @@ export function upgradeFinding(
     ...(hidden?.assumed ?? []),
     ...restartNotes(upgrade),
     ...workloads.untested,
+    ...removed.map((name) => `the operator deleted Service ${name}`),
     ...(operator?.note ? [operator.note] : []),
   ];
   const exemptions: Finding['exemptions'] = ofKind(events, 'workload-rollout')

@@ -157,7 +157,9 @@ export interface OperatorRollout {
   readonly outdated: readonly string[];
   /** The workloads that have not rolled out, with their unready pods. */
   readonly unready: readonly Pick<WorkloadRolloutEvent, 'workload' | 'pods'>[];
-  /** What changed in the files of servers that kept running, and no server reports. */
+  /** The Services that went with a changed resource. Their clients' routes decide about those. */
+  readonly removed: readonly string[];
+  /** The open questions about changed files of servers that kept running. */
   readonly undecided: readonly string[];
   /** The operator's last error; null without one. */
   readonly error: string | null;

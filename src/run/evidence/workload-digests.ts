@@ -1,6 +1,7 @@
 /** Describes an operator's workloads, so that two runs can compare them without storing a value. */
 
 import { createHash } from 'node:crypto';
+import { isClaimSize } from '../../expectations/arrival.ts';
 import { suggestsSecret } from '../../kube/helm/chart-values.ts';
 import {
   type OwnedWorkload,
@@ -9,6 +10,7 @@ import {
   podFields,
 } from '../../kube/owned-workloads.ts';
 import { isCustomResource } from '../../kube/scope.ts';
+import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import type { FieldDigests, WorkloadDigests } from '../../model/event/settings.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
@@ -45,6 +47,10 @@ export function workloadDigests(
     return texts.has(text) ? shown : shown.replaceAll(generated, 'ID');
   };
   const digestsOf = ([path, value]: readonly [string, string]): [string, FieldDigests] => {
+    if (isClaimSize(path)) {
+      const bytes = String((quantityOf(value) ?? 0n) / oneUnit);
+      return [portable(path), [bytes, bytes]];
+    }
     // The digest of a password could be guessed.
     const variable = /env\[([^\]]+)\]\.value$/.exec(path)?.[1] ?? '';
     const text = suggestsSecret(variable) ? '' : portable(value);

@@ -269,7 +269,7 @@ function changeText(old: KubeObject | undefined, next: KubeObject): string {
 }
 
 /** Whether the workload's pods mount one of these ConfigMaps or Secrets, or read variables from it. */
-function readsAny(workload: KubeObject, names: readonly string[]): boolean {
+export function readsAny(workload: KubeObject, names: readonly string[]): boolean {
   const read = new Set(configurationIn(asMap(workload.spec).template));
   return names.some((name) => read.has(name));
 }

@@ -1,23 +1,35 @@
 /** The fault `upgrade` where an operator creates the servers: applies the change, and records its effect. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { operatorCycleMs } from '../../../expectations/green-within.ts';
 import { rolledOut } from '../../../fault/pods/upgrade.ts';
-import { isAtRest, type OwnedWorkload, outdatedPods } from '../../../kube/owned-workloads.ts';
+import {
+  isAtRest,
+  type OwnedWorkload,
+  operatorOwner,
+  outdatedPods,
+} from '../../../kube/owned-workloads.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { isCustomResource } from '../../../kube/scope.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { UnsuitableFaultError } from '../../../model/errors.ts';
 import type { OperatorRollout } from '../../../model/event/fault.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { isPodOf } from '../../../model/kube/pod.ts';
+import { serversIn } from '../../../source/parts/redis-service.ts';
 import { serverWorkloads } from '../../../source/parts/workloads.ts';
 import { placesOf } from '../../../source/places.ts';
+import type { Setup } from '../../../source/setup.ts';
 import type { OperatorChange } from '../../../source/step.ts';
 import { changedObjects, rolloutOfStep } from '../../../source/upgrade/operator-rollout.ts';
+import { nameOf, readsAny } from '../../../source/upgrade/rollout.ts';
 import { unreadSettings } from '../../../source/upgrade/unread-settings.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
 import { readAllSettings } from '../../evidence/server-settings.ts';
 import { listOwnedWorkloads } from '../../evidence/workload-digests.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
+import { among } from '../../setup/chart/release-steps.ts';
 import { listCreatedObjects } from '../../setup/steps/created-objects.ts';
 import { operatorError } from '../../setup/steps/operator-logs.ts';
 import { applyChangedStep } from '../../setup/steps/upgrade-steps.ts';
@@ -82,9 +94,10 @@ export async function awaitOperatorRollout(
         workload: name,
         pods: pods.map(podState).filter(({ ready }) => !ready),
       })),
-    undecided: spared.some(({ role }) => role !== 'sentinel')
-      ? unreadSettings(state.upgradedObjects, setup.objects)
+    removed: changesResource(upgrade.byOperator)
+      ? removedServices(setup, state.upgradedObjects)
       : [],
+    undecided: unloadedFiles(context, spared, state.upgradedObjects),
     error: await operatorError(context),
   };
   recorder.record({
@@ -109,18 +122,50 @@ export async function awaitOperatorRollout(
   }
 }
 
+function changesResource({ steps }: OperatorChange): boolean {
+  return steps.some(({ old, next }) => changedObjects(old, next.objects).some(isCustomResource));
+}
+
+function removedServices({ objects }: Setup, live: readonly KubeObject[]): readonly string[] {
+  return objects
+    .filter(
+      (one) => one.kind === 'Service' && operatorOwner(one) && among(live, [one]).length === 0,
+    )
+    .map(({ metadata }) => metadata.name);
+}
+
+/** A server that keeps running has not read its changed files. Only a fresh install starts with them. */
+function unloadedFiles(
+  { setup, recorder }: TopologyContext,
+  spared: InjectedFault['targets'],
+  live: readonly KubeObject[],
+): readonly string[] {
+  const pods = spared.flatMap(({ uid }) => recorder.world.pods.get(uid)?.pod ?? []);
+  const running = serversIn(setup.objects).filter((one) => pods.some((pod) => isPodOf(one, pod)));
+  if (running.length === 0) return [];
+  const hasFreshInstall = recorder.events.some(({ kind }) => kind === 'fresh-install');
+  const untried = (hasFreshInstall ? [] : setup.objects)
+    .filter((one) => one.kind === 'ConfigMap' && !operatorOwner(one))
+    .filter((one) => !isDeepStrictEqual(one.data, among(live, [one])[0]?.data))
+    .map(nameOf)
+    .filter((name) => running.some((workload) => readsAny(workload, [name])))
+    .map(
+      (name) =>
+        `whether the servers start with the changed ${name}, because the operator did not restart them`,
+    );
+  return [...untried, ...unreadSettings(live, setup.objects)];
+}
+
 /**
  * Returns a poll that ends the run when a changed resource takes the servers out of our pods' reach.
  * Only the operator knows which field is a port or a password, and the checks would blame the set-up.
  */
 function watchAccess(
   { recorder }: TopologyContext,
-  { steps }: OperatorChange,
+  change: OperatorChange,
   before: readonly OwnedWorkload[],
 ): (now: readonly OwnedWorkload[]) => void {
-  if (!steps.some(({ old, next }) => changedObjects(old, next.objects).some(isCustomResource))) {
-    return () => {};
-  }
+  if (!changesResource(change)) return () => {};
   const portsOf = (workloads: readonly OwnedWorkload[]) =>
     serverWorkloads(
       workloads.flatMap(({ object }) => object ?? []),

@@ -47,7 +47,7 @@ export async function awaitOperatorPods(
     const now = pods.map(({ uid, ready: is }) => `${uid} ${is}`).join();
     if (now !== known) sinceUs = recorder.nowUs();
     known = now;
-    const seen = `${ready} of ${quantity(pods.length, 'Redis pod')} are ready`;
+    const seen = `${ready} of ${quantity(pods.length, 'Redis pod')} ready`;
     progress.status(seen);
     const restMs = (recorder.nowUs() - sinceUs) / 1000;
     if (ready === 0 || ready < pods.length || restMs < unchangedMs) return { done: false, seen };

@@ -105,6 +105,7 @@ describe('a workload that stays as it was', () => {
     ['image', { container: { image: 'redis:8' } }],
     ['limits.memory', { container: { resources: { limits: { memory: '1Gi' } } } }],
     ['replicas', { replicas: 2 }],
+    ['storage', { size: '512Mi' }],
   ])('lacks a new %s', (field, change) => {
     expect(compared(statefulSet(), statefulSet(change)).missing).toEqual([
       expect.stringContaining(field),
@@ -193,6 +194,32 @@ describe('upgrade-accepted with an operator', () => {
   const rolled = { actions: ['changed StatefulSet cache'], spared: [] };
   const unready = [{ workload: 'StatefulSet cache', pods: [podState(pod('new', 'False'))] }];
   const silent = [{ pod: 'cache-0', role: 'master', unread: { answer: 'ERR', isRefused: true } }];
+
+  test.each([
+    ['fail', []],
+    ['pass', ['extra']],
+  ])('%s: a Service no longer answers, and the resource has removed %j', (verdict, removed) => {
+    const dialled = {
+      kind: 'service',
+      faultId: 'f1',
+      service: 'extra',
+      port: 6379,
+      portBefore: 6379,
+    };
+    const events = [
+      { ...dialled, stage: 'before', reached: true },
+      {
+        kind: 'rollout',
+        faultId: 'f1',
+        refusal: null,
+        changes: [],
+        restarted: [],
+        operator: { ...idle, ...rolled, removed },
+      },
+      { ...dialled, stage: 'after', reached: false },
+    ];
+    expect(upgradeFinding({ events }, { id: 'f1' })?.verdict).toBe(verdict);
+  });
 
   test.each([
     ['pass', 'changed StatefulSet cache', rolled, next, null],
