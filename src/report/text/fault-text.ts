@@ -170,7 +170,7 @@ export function withoutRefusedUpgrade(report: Report): Report {
 }
 
 function withoutFault({ verdict, checks }: Report): string {
-  if (checks.some((check) => check.id === 'upgrade-accepted' && check.verdict !== 'inconclusive')) {
+  if (checks.some((check) => check.id === 'upgrade-accepted')) {
     return 'New set-up applied without stopping a pod';
   }
   if (verdict === 'inconclusive') return 'No fault injected';

@@ -111,7 +111,7 @@ function refuseChangedResources(before: readonly KubeObject[], after: readonly K
     const secret = sides.flat().find((one) => !sides.every((side) => side.includes(one)));
     if (secret !== undefined) {
       throw new UsageError(
-        `fault upgrade cannot follow ${nameOf(old)} to another login or certificate, and only one of the two set-ups names Secret ${secret} there`,
+        `fault upgrade cannot follow ${nameOf(old)} to another login or certificate, and only one of the two set-ups names Secret ${secret} there; check yourself that every client follows`,
       );
     }
   }
