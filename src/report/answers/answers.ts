@@ -136,7 +136,7 @@ function inLowerCase(clauses: string): string {
 
 function noTargetText({ checks }: Report): string {
   const isUpgraded = checks.some(
-    ({ id, verdict }) => id === 'upgrade-accepted' && verdict === 'pass',
+    ({ id, verdict }) => id === 'upgrade-accepted' && verdict !== 'fail',
   );
   return isUpgraded ? 'the upgrade stopped no pod' : 'no fault was injected';
 }

@@ -22,12 +22,11 @@ const operator = `${fixture('library.yaml')}---\n${fixture('failover-operator.ya
 const resource = (...fields: string[]) =>
   `${fixture('failover.yaml')}${fields.map((one) => `  ${one}\n`).join('')}`;
 const plan = `provider: {name: embedded}
-setup: {steps: [{manifests: operator.yaml}], manifests: cache.yaml}
-workload: {rate: 40}
-assert: {greenWithin: 40s}
+setup: {steps: [{manifests: operator.yaml}]}
+assert: {greenWithin: 40s, outageBudget: 60s}
 `;
 const installed = { 'plan.yaml': plan, 'operator.yaml': operator, 'cache.yaml': resource() };
-const flags = ['--client', 'none'];
+const flags = ['--manifests', 'cache.yaml', '--client', 'none', '--rate', '40'];
 
 function write(dir: string, files: Record<string, string>) {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
@@ -41,7 +40,7 @@ async function upgrade(files: Record<string, string>, args: string[]) {
 }
 
 async function check(files: Record<string, string>) {
-  using _slot = await takeRunSlot('many');
+  using _slot = await takeRunSlot('few');
   using workspace = openWorkspace();
   write(workspace.dir, installed);
   commitAsMain(workspace.dir);
@@ -88,9 +87,9 @@ test.concurrent('follows a new operator that rolls an unchanged resource with On
 
 test.concurrent('passes a live setting of a source that brings its operator, and lints its objects', async () => {
   const files = {
-    'all.yaml': `${resource()}---\n${operator}`,
+    'cache.yaml': `${resource()}---\n${operator}`,
     'next.yaml': `${resource('maxmemory: 64mb')}---\n${operator}`,
-    'plan.yaml': plan.replace(/^setup.*/m, 'setup: {manifests: all.yaml}'),
+    'plan.yaml': plan.replace(/^setup.*/m, ''),
   };
   const { exitCode, output, report } = await upgrade(files, toNext);
   expect(exitCode, output).toBe(0);
@@ -100,7 +99,7 @@ test.concurrent('passes a live setting of a source that brings its operator, and
   expect(message).toMatch(/^StatefulSet cache of RedisFailover cache: /);
   expect(fix).toEqual({
     summary: expect.any(String),
-    place: expect.objectContaining({ file: 'all.yaml', object: 'RedisFailover cache' }),
+    place: expect.objectContaining({ file: 'cache.yaml', object: 'RedisFailover cache' }),
   });
 });
 
@@ -178,6 +177,7 @@ test.concurrent("the suite chooses its rows by the operator's objects", nightly,
     'plan.yaml',
     '--budget',
     '1s',
+    ...flags,
     '--json',
   ]).result;
   const rows = Object.fromEntries(
