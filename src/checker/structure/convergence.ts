@@ -178,7 +178,7 @@ function lastVictimGoneUs({ events }: RunIndex, fault: IndexedFault, baseUs: num
 /**
  * The periods that count as recovery. A rollout or a drain takes its targets one after the other, so
  * a calm time between two of them is no recovery, and the next one's restart is no relapse. The same
- * holds for the time between the two steps of an upgrade, and before an operator's first step.
+ * holds for the time between the two steps of an upgrade, and before an operator's last step.
  */
 export function afterLastTarget(
   run: RunIndex,
@@ -188,11 +188,12 @@ export function afterLastTarget(
 ): readonly ViolationSpan[] {
   const step = ofKind(run.events, 'first-step').find(({ faultId }) => faultId === fault.id);
   if (step) return spansSince(parts, lastVictimGoneUs(run, fault, step.atUs));
+  const operator = operatorRollout(run, fault);
+  if (operator)
+    return spansSince(parts, Math.max(operator.actedUs, lastVictimGoneUs(run, fault, baseUs)));
   return spansSince(
     parts,
-    fault.targets.length > 1 || operatorRollout(run, fault)
-      ? lastVictimGoneUs(run, fault, baseUs)
-      : baseUs,
+    fault.targets.length > 1 ? lastVictimGoneUs(run, fault, baseUs) : baseUs,
   );
 }
 

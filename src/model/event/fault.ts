@@ -149,6 +149,8 @@ export interface OperatorRollout {
   readonly end: 'ended' | 'stalled' | 'abandoned' | 'left-to-owner';
   /** As `changed StatefulSet cache` and `set maxmemory on cache-0`; empty if nothing began. */
   readonly actions: readonly string[];
+  /** When the last of them was seen, µs since run start; 0 without one. */
+  readonly actedUs: number;
   /** How long nothing had happened at the end. */
   readonly idleMs: number;
   /** The uids of the fault's targets that were not replaced, and so are none. */

@@ -28,7 +28,7 @@ import { RolloutProgress } from './rollout-progress.ts';
 const pollMs = 500;
 const readSettingsEveryMs = 5000;
 
-export interface Followed extends Pick<OperatorRollout, 'end' | 'actions' | 'idleMs'> {
+export interface Followed extends Pick<OperatorRollout, 'end' | 'actions' | 'actedUs' | 'idleMs'> {
   readonly workloads: readonly OwnedWorkload[];
   readonly resize: Resize;
   /** When the operator or a pod last made progress, µs since run start. */
@@ -51,6 +51,14 @@ export async function followOperator(
   const givesUp = watchForGivingUp(context);
   using shown = showWait(context);
   const actions = new Set<string>();
+  const layouts = new Set([layoutOf(before.expectation)]);
+  let actedUs = 0;
+  const noteAction = (action: string): void => {
+    actions.add(action);
+    actedUs = recorder.nowUs();
+    context.progress.status(`the operator ${action}`);
+    progress.advance();
+  };
   let { settings } = before;
   let readUs = recorder.nowUs();
   let rest: { readonly sinceUs: number; leftMs(): number } | null = null;
@@ -64,12 +72,7 @@ export async function followOperator(
     }
     const now = { workloads, settings };
     // Each action counts once, so that an operator that changes a value back and forth has an end.
-    for (const action of actionsBetween(before, now).filter((one) => !actions.has(one))) {
-      actions.add(action);
-      context.progress.say(`the operator ${action}`, 'detail');
-      context.progress.status(`the operator ${action}`);
-      progress.advance();
-    }
+    for (const action of actionsBetween(before, now)) if (!actions.has(action)) noteAction(action);
     const isStalled = await progress.isStalled(workloads.flatMap(({ pods }) => pods.map(podState)));
     const resize = resizeBetween(context.setup, before.workloads, workloads);
     const violations = topology.violations(
@@ -77,12 +80,17 @@ export async function followOperator(
       resized(topology, before.expectation, resize),
     );
     const isWhole = areAtRest && violations.length === 0;
+    const layout = isWhole ? layoutOf(topology.expect(recorder.world)) : null;
+    if (layout !== null && !layouts.has(layout)) {
+      layouts.add(layout);
+      noteAction('moved slots');
+    }
     // An operator may itself wait for a whole topology before its next step.
     if (rest === null || rest.sinceUs < progress.lastUs) rest = isWhole ? beginRest(context) : null;
     const { lastUs } = progress;
     const result = (end: Followed['end']): Followed => {
       const idleMs = Math.round((recorder.nowUs() - lastUs) / 1000);
-      return { end, actions: [...actions], idleMs, workloads, resize, lastUs };
+      return { end, actions: [...actions], actedUs, idleMs, workloads, resize, lastUs };
     };
     const isResting = rest !== null && rest.leftMs() > 0;
     if (rest !== null && !isResting && areAtRest) {
@@ -102,6 +110,14 @@ export async function followOperator(
     );
     await clock.sleep(pollMs, signal);
   }
+}
+
+/** A cluster's shards are named after their slots. */
+function layoutOf({ shards }: Expectation): string {
+  return shards
+    .map(({ name }) => name)
+    .sort()
+    .join(' ');
 }
 
 function beginRest(context: TopologyContext): { readonly sinceUs: number; leftMs(): number } {

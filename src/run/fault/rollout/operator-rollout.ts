@@ -72,7 +72,7 @@ export async function awaitOperatorRollout(
   const before = { ...state.beforeOperator, expectation: topology.expect(injected.before) };
   const refuseLostAccess = watchAccess(context, upgrade.byOperator, before.workloads);
   let spared = injected.targets;
-  const { end, actions, idleMs, workloads, resize, lastUs } = await followOperator(
+  const { workloads, resize, lastUs, ...followed } = await followOperator(
     context,
     before,
     recoveryTimeoutMs(context, injected),
@@ -83,9 +83,7 @@ export async function awaitOperatorRollout(
   );
   state.upgradedObjects = await listCreatedObjects(context);
   const operator: OperatorRollout = {
-    end,
-    actions,
-    idleMs,
+    ...followed,
     spared: spared.map(({ uid }) => uid),
     outdated: workloads.flatMap(outdatedPods).map(({ metadata }) => metadata.name),
     unready: workloads
@@ -114,10 +112,10 @@ export async function awaitOperatorRollout(
     servers: [],
     declared: upgrade.declared,
   });
-  if (end === 'stalled') {
+  if (followed.end === 'stalled') {
     recordOutcome(context, injected.id, {
       lastUs,
-      stall: stallText(context, `no progress for ${formatMs(idleMs)}`),
+      stall: stallText(context, `no progress for ${formatMs(followed.idleMs)}`),
     });
   }
 }

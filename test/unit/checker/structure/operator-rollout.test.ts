@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { afterLastTarget } from '../../../../src/checker/structure/convergence.ts';
 import { upgradeFinding } from '../../../../src/checker/structure/upgrade.ts';
 import { compareWorkloads } from '../../../../src/expectations/arrival.ts';
 import { isAtRest, outdatedPods, ownedWorkloads } from '../../../../src/kube/owned-workloads.ts';
@@ -266,3 +267,20 @@ describe('upgrade-accepted with an operator', () => {
     });
   });
 });
+
+test.each([
+  ['part of the rollout', 30, []],
+  ['a relapse', 5, ['disagreement']],
+])(
+  "a violation between 20 and 30 is %s if the operator's last step is at %d",
+  (_, actedUs, counted) => {
+    const spans = [
+      { fromUs: 0, toUs: 20, violations: [] },
+      { fromUs: 20, toUs: 30, violations: ['disagreement'] },
+      { fromUs: 30, toUs: 90, violations: [] },
+    ];
+    const events = [{ kind: 'rollout', faultId: 'f1', operator: { actedUs } }];
+    const left = afterLastTarget({ events }, { id: 'f1', targets: [] }, spans, 0);
+    expect(left.flatMap(({ violations }) => violations)).toEqual(counted);
+  },
+);
