@@ -259,6 +259,7 @@ function outcomesText(faults: readonly FaultRecord[]): string {
 function outcomeClause(fault: FaultRecord): string {
   if (fault.missed) return 'a target was not hit';
   if (endedByHandover(fault)) return 'the master handed over';
+  if (fault.removed && fault.mode === 'unrecovered') return 'a target was removed';
   const ofTarget = {
     restarted: 'a target came back in its old role',
     wiped: 'a target came back empty',
