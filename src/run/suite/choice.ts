@@ -50,7 +50,7 @@ export function chooseRows(
       const claimed = base.faults.claims.includes(classOfRow(entry));
       const obstacle =
         whyNoGroup(entry, base, facts) ??
-        whyLeftToOperator(entry, facts) ??
+        (named ? null : whyLeftToOperator(entry, facts)) ??
         obstacleOf(plan, facts) ??
         missingFailover(entry, facts) ??
         (named ? null : missingClient(entry, plan, facts)) ??
