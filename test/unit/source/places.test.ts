@@ -156,12 +156,10 @@ test("what an operator made is placed at the user's custom resource", async () =
   const setup = await prepared('--manifests', fileWith(withArgument), ...withPassword);
   const text = 'apiVersion: example.com/v1\nkind: Cache\nmetadata: { name: shop }\n';
   const file = fileWith(text);
-  const ownerReferences = [{ kind: 'Cache', name: 'shop', uid: 'u' }];
-  const objects = setup.objects.map((one) => ({
-    ...one,
-    metadata: { ...one.metadata, ownerReferences },
-  }));
-  const places = placesOf({ ...setup, objects, before: parseManifests(text, file) });
+  const owners = new Map(
+    setup.objects.map(({ kind, metadata }) => [`${kind} ${metadata.name}`, 'Cache shop']),
+  );
+  const places = placesOf({ ...setup, owners, before: parseManifests(text, file) });
   expect([...new Set(places.map(({ place }) => JSON.stringify(place)))]).toEqual([
     JSON.stringify({ object: 'Cache shop', file, line: 1 }),
   ]);

@@ -127,6 +127,7 @@ describe('where only the running servers can tell, there is a warning', () => {
   ])('%s', async (_, objects) => {
     expect(await warningsOf(objects)).toEqual([
       expect.stringMatching(/seem to hold 2 .*--selector app=cache.*--selector app=queue/),
+      ...(objects.includes(operated) ? [expect.stringContaining('to define Replication')] : []),
     ]);
   });
 });
