@@ -4,6 +4,7 @@ import { wasEverConnected } from '../../expectations/workloads/connected.ts';
 import type { AssumedLogin } from '../../model/application/assumed-login.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
+import type { Occurrence } from '../warnings/warning.ts';
 
 type Run = Pick<RunIndex, 'events'>;
 
@@ -42,12 +43,11 @@ export function assumedLoginFindings(run: Run): readonly Finding[] {
 }
 
 /** One value encrypts differently each time, so different ciphertexts are no sign of a mistake. */
-export function uncomparedPasswords(
-  run: Run,
-): readonly { readonly message: string; readonly evidence: readonly string[] }[] {
+export function uncomparedPasswords(run: Run): readonly Occurrence[] {
   return ofClients(run)
     .filter(({ isFromOtherPlace }) => !isFromOtherPlace)
     .map(({ workload, text }) => ({
+      subject: workload,
       message: `A stand-in gave ${workload} the servers' password, and the source does not show that it has the same one in production`,
       evidence: [text],
     }));

@@ -85,6 +85,7 @@ export function growingConnections(run: SampledRun) {
         maxclients > 0 ? `maxclients (${maxclients}) in about ${formatMs(leftMs)}` : 'maxclients';
       return {
         perSecond: growth.perSecond,
+        subject: workload,
         message: `The connections of ${workload} grow by ${paceText(growth)} and did not level off. At that pace ${pod} reaches ${limit}, and then refuses new clients`,
         evidence: [`connections of ${workload} to ${pod}: ${growthText(growth)}`],
       };
@@ -130,6 +131,7 @@ export function unevictableKeys(run: SampledRun) {
     // Keys that move between shards are not new.
     if (!growth || netIncrease < (growth.last.count - growth.first.count) / 2) return [];
     return {
+      subject: pod,
       message: `Keys without an expiry grow by ${paceText(growth)} on ${pod}, and ${policy} never evicts them. Once they fill maxmemory (${formatBytes(maxBytes)}), Redis refuses writes with OOM`,
       evidence: [
         `${pod} gained ${growth.last.count - growth.first.count} keys without an expiry between ${momentText(growth.first.atUs)} and ${momentText(growth.last.atUs)}`,

@@ -48,7 +48,13 @@ export function withBystanders(
   const [firstIncident] = incidents;
   if (firstIncident === undefined) {
     if (finding.verdict !== 'pass') return finding;
-    const risks = all.map(({ text }): Risk => ({ id: 'unrelated-disruption', message: text }));
+    const risks = all.map(
+      ({ text, subject }): Risk => ({
+        id: 'unrelated-disruption',
+        message: text,
+        ...(subject && { subject }),
+      }),
+    );
     return withUntestedProbes(run, fault, withRisks(finding, risks));
   }
   const explained = ({ kind, atUs }: Incident) =>
@@ -115,8 +121,16 @@ function withUntestedProbes({ events }: RunIndex, fault: IndexedFault, finding: 
   if (probe === undefined) return finding;
   const description = `the liveness probe of ${probe.pod}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
   if (probe.state === 'failing') {
-    const message = `${description} kept failing without a restart so far`;
-    return withRisks(finding, [{ id: 'liveness-probe-failing', message }]);
+    const risks = [probe, ...others]
+      .filter(({ state }) => state === 'failing')
+      .map(
+        ({ pod }): Risk => ({
+          id: 'liveness-probe-failing',
+          subject: pod,
+          message: `the liveness probe of ${pod} kept failing without a restart so far`,
+        }),
+      );
+    return withRisks(finding, risks);
   }
   const note =
     probe.state === 'unreported'
@@ -142,7 +156,7 @@ function sentinelRestarts(run: RunIndex, fault: IndexedFault): readonly Incident
       event.part === 'sentinel' &&
       before &&
       restartOf(run, { fromUs: fault.beginUs, toUs: fault.endUs }, before, event, notTargeted);
-    return restart ? [{ ...restart, kind: 'beside' }] : [];
+    return restart ? [{ ...restart, kind: 'beside', subject: event.pod.name }] : [];
   });
 }
 

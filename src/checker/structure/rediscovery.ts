@@ -46,9 +46,9 @@ export function allowingRediscovery(
   );
   if (judgement.verdict !== 'pass' || affecting.size === 0) return judgement;
   const periods = [...affecting];
-  const who = [...new Set(periods.map(({ sentinel }) => sentinel))].join(', ');
+  const who = [...new Set(periods.map(({ sentinel }) => sentinel))];
   const firstUs = Math.min(...periods.map(({ fromUs }) => fromUs));
-  const forgot = `${who} forgot replicas or other Sentinels at ${momentText(firstUs)}, as after SENTINEL RESET`;
+  const forgot = `${who.join(', ')} forgot replicas or other Sentinels at ${momentText(firstUs)}, as after SENTINEL RESET`;
   if (periods.some(({ toUs }) => toUs === spans.at(-1)?.toUs)) {
     return inconclusive(
       `${judgement.observed}; ${forgot}, and the run ended before all were found`,
@@ -56,7 +56,8 @@ export function allowingRediscovery(
   }
   const longestMs = Math.max(...periods.map(({ fromUs, toUs }) => toUs - fromUs)) / 1000;
   const message = `${forgot}, and found them again within ${formatMs(longestMs)}; a failover in that time may find no replica or no quorum`;
-  return { ...judgement, risks: [...(judgement.risks ?? []), { id: 'sentinel-reset', message }] };
+  const risks = who.map((subject) => ({ id: 'sentinel-reset', message, subject }) as const);
+  return { ...judgement, risks: [...(judgement.risks ?? []), ...risks] };
 }
 
 function rediscoveries(spans: readonly ViolationSpan[]): readonly Rediscovery[] {

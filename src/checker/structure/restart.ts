@@ -7,6 +7,8 @@ import { wasStopped } from './pod-trouble.ts';
 export interface Incident {
   readonly atUs: number;
   readonly text: string;
+  /** The pod of a restart beside the server. */
+  readonly subject?: string;
   /**
    * `crash`: its process ended. `killed`: it was ended from outside, for example by a probe.
    * `gone`: its pod was removed. `beside`: the server kept running, but another container in its
@@ -36,7 +38,7 @@ export function restartOf(
   if (isStillRunning === null) {
     return { atUs, kind: 'unseen', text: `${text}; it is unknown whether its server kept running` };
   }
-  if (isStillRunning) return { atUs, text, kind: 'beside' };
+  if (isStillRunning) return { atUs, text, kind: 'beside', subject: pod.name };
   return { atUs, text, kind: wasStopped(exit) ? 'killed' : 'crash' };
 }
 

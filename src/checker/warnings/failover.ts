@@ -70,6 +70,7 @@ export function emptyMasterServices(run: RunIndex, findings: readonly Finding[])
         const forMs = (toUs - fromUs) / 1000;
         if (addresses.length > 0 || forMs - stalledMs(run, fromUs, toUs) <= emptyForMs) return [];
         return {
+          subject: service,
           message:
             "The master's Service had no endpoint although a replica had taken over. Clients that use only this Service could not write meanwhile",
           evidence: [`during fault ${fault.id}, ${service} had none for ${formatMs(forMs)}`],

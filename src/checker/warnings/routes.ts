@@ -17,6 +17,7 @@ function atStart({ events }: Run, fits: (route: TriedRoute) => boolean) {
 
 export function brokenRoutes(run: Run): readonly Occurrence[] {
   return atStart(run, (route) => stateOf(route) === 'broken').map(({ workload, route }) => ({
+    subject: workload,
     message: `A route was broken before any fault, by ${routeText(workload, route)}`,
     evidence: [],
     place: route.place,
@@ -26,6 +27,7 @@ export function brokenRoutes(run: Run): readonly Occurrence[] {
 /** For an install without load. A whole run has `app-may-reach-replica`. */
 export function mixedRoutes(run: Run): readonly Occurrence[] {
   return atStart(run, ({ outcome }) => outcome === 'mixed').map(({ workload, route }) => ({
+    subject: workload,
     message: `A route may reach a replica, by ${routeText(workload, route)}`,
     evidence: [],
   }));
@@ -33,6 +35,7 @@ export function mixedRoutes(run: Run): readonly Occurrence[] {
 
 export function needlessPasswords(run: Run): readonly Occurrence[] {
   return atStart(run, ({ login }) => login === 'needless').map(({ workload, route }) => ({
+    subject: workload,
     message: `${workload} has a password for Redis, but the server has none. It lets everybody in, and answers AUTH with an error that most client libraries raise`,
     evidence: [routeText(workload, route)],
   }));
@@ -41,6 +44,7 @@ export function needlessPasswords(run: Run): readonly Occurrence[] {
 export function fallsOf(changes: readonly ClientChange[]): readonly Occurrence[] {
   return changes.flatMap(({ workload, fallen }) =>
     fallen.map((route) => ({
+      subject: workload,
       message: `A route that worked ${stateOf(route) === 'reads' ? 'now only reads' : 'is now broken'}, by ${routeText(workload, route)}`,
       evidence: [],
       place: route.place,

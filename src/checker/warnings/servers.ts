@@ -63,6 +63,7 @@ function unloadedSnapshots({ events }: Run): readonly Occurrence[] {
   return ofKind(events, 'server-profile').flatMap(({ pod, unloadedSnapshot }) => {
     if (unloadedSnapshot === undefined) return [];
     return {
+      subject: pod,
       message:
         'A master started empty beside a snapshot that has keys. With appendonly on, it loads only its append-only file, and its next save overwrites the snapshot',
       evidence: [
@@ -76,6 +77,7 @@ function unloadedConfigs({ events }: Run): readonly Occurrence[] {
   return (ofKind(events, 'server-settings').at(-1)?.servers ?? []).flatMap(({ pod, unloaded }) => {
     if (unloaded === undefined) return [];
     return {
+      subject: pod,
       message: `The mounted configuration file ${unloaded.path} is not loaded, so the run tested the server without its settings`,
       evidence: [
         `${pod} reports no configuration file, and differs in ${unloaded.names.join(', ')}`,

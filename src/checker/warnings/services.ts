@@ -27,7 +27,8 @@ export function clientsOfAllRoles(run: RunIndex): readonly Occurrence[] {
   return routesToReplicas(plainRoutes(run.events, world))
     .filter(({ masters }) => masters.length > 0)
     .map(({ workload, service, replicas }) => ({
-      message: `A workload reaches the master through Service ${service}, which also selects replicas. Any new connection may reach a replica, which answers writes with READONLY`,
+      subject: workload,
+      message: `${workload} reaches the master through Service ${service}, which also selects replicas. Any new connection may reach a replica, which answers writes with READONLY`,
       evidence: [`${workload} names Service ${service}, which also selects ${replicas.join(', ')}`],
     }));
 }
@@ -41,7 +42,8 @@ export function clientsOfEmptyServices(run: RunIndex): readonly Occurrence[] {
     .flatMap(({ clients }) => clients)
     .filter(({ service }) => world !== null && !world.endpoints.get(service)?.length)
     .map(({ workload, service }) => ({
-      message: `Service ${service} had no endpoint although the servers were ready, so a workload that names it cannot reach Redis`,
+      subject: workload,
+      message: `Service ${service} had no endpoint although the servers were ready, so ${workload} cannot reach Redis`,
       evidence: [`${workload} names Service ${service}`],
     }));
 }
@@ -69,6 +71,7 @@ export function readinessDelays(run: RunIndex): readonly Occurrence[] {
       );
       if (!gap) return [];
       return {
+        subject: delay.pod,
         message: `The wait for readiness took ${formatMs(lengthMs(delay))} of an outage of ${formatMs(lengthMs(gap))}: ${delay.pod} took writes, but Service ${delay.service} did not list it until its probes had passed`,
         evidence: [`during fault ${fault.id}`],
         fault,

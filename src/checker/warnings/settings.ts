@@ -1,6 +1,6 @@
 import { isRunRule, lossRuleIds, type RunRuleId, runRuleIds } from '../../model/setting-rules.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import type { Warning } from '../../model/verdict/warning.ts';
+import { namingAll, type Warning } from '../../model/verdict/warning.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
@@ -49,7 +49,10 @@ export function withSettingWarnings(
       ...(message === first.message ? [] : [message]),
       ...evidence,
     ]);
-    return [{ ...first, evidence: shortened(lines) }];
+    const objects = new Set(all.flatMap(({ fix }) => fix.place?.object ?? []));
+    // The fix's place names a single one.
+    const named = namingAll(first.message, objects.size > 1 ? [...objects] : []);
+    return [{ ...first, ...named, evidence: shortened(lines) }];
   });
   return [...warnings, ...added];
 }

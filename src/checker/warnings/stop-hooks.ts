@@ -10,6 +10,7 @@ export function failedHooks(run: RunIndex) {
   return ofKind(events, 'hook-failed')
     .filter(({ faultId }) => faults.some((fault) => fault.id === faultId && isGraceful(fault)))
     .map(({ faultId, pod, container, lines }) => ({
+      subject: container === null ? pod : `${pod}/${container}`,
       message: `A preStop hook failed, so its pod may have stopped without what the hook is for, such as a handover${hasSentinelWithoutHook(run, faultId, pod) ? sentinelStops : ''}`,
       evidence: [
         `during fault ${faultId}, the hook of ${pod}${container === null ? '' : `/${container}`}: ${lines.join(' | ') || "its output is not available; look in the kubelet's log on that node"}`,
@@ -49,6 +50,7 @@ export function hooksOverGrace(run: RunIndex) {
         const text = overGraceText(run, fault, target, container);
         if (text === null) return [];
         return {
+          subject: `${target.pod}/${container}`,
           message:
             'A container with a preStop hook used up its grace period, which leaves the server at most 2 s to stop before it is killed. Shorten the hook or raise terminationGracePeriodSeconds',
           evidence: [text],

@@ -7,6 +7,8 @@ import type { IndexedFault, RunIndex } from '../run-index.ts';
 export interface Occurrence {
   readonly message: string;
   readonly evidence: readonly string[];
+  /** Whom it concerns, such as `Deployment/web`. The warning names those of all its occurrences. */
+  readonly subject?: string;
   /** For a fix that belongs in the workload of this fault's victim. */
   readonly fault?: IndexedFault;
   /** The line that the evidence names. */

@@ -1,5 +1,5 @@
 import type { Finding } from '../../model/verdict/finding.ts';
-import type { Warning } from '../../model/verdict/warning.ts';
+import { namingAll, type Warning } from '../../model/verdict/warning.ts';
 import { shortened } from '../evidence.ts';
 import { fixContext, fixOf } from '../fixes/fix.ts';
 import type { RunIndex } from '../run-index.ts';
@@ -8,7 +8,7 @@ import type { Occurrence } from './warning.ts';
 
 /**
  * One warning for each risk that the run saw. It has the message of the last occurrence, which
- * includes what earlier faults left behind, and the evidence of all, the newest first.
+ * includes what earlier faults left behind, the subjects of all, and their evidence, the newest first.
  */
 export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonly Warning[] {
   return Object.entries(warningCatalogue).flatMap(([id, { detect, fix: advice }]) => {
@@ -23,13 +23,19 @@ export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonl
       ]);
     const placed = { ...advice, ...(last.place && { place: last.place }) };
     const fix = fixOf(placed, fixContext(run, last.fault ?? null));
-    return { id, message: last.message, evidence: shortened([...new Set(lines)]), fix };
+    const subjects = occurrences.flatMap(({ subject }) => subject ?? []);
+    return {
+      id,
+      ...namingAll(last.message, subjects),
+      evidence: shortened([...new Set(lines)]),
+      fix,
+    };
   });
 }
 
 function reportedByChecks(id: string, findings: readonly Finding[]): readonly Occurrence[] {
   return findings.flatMap(({ id: check, faultId, risks = [] }) => {
     const evidence = [`seen by ${check}${faultId === undefined ? '' : ` after fault ${faultId}`}`];
-    return risks.filter((risk) => risk.id === id).map(({ message }) => ({ message, evidence }));
+    return risks.filter((risk) => risk.id === id).map((risk) => ({ ...risk, evidence }));
   });
 }

@@ -17,6 +17,7 @@ const adjustment = object('A change that one step made', {
 export const warning = object('A risk that the run saw but did not provoke', {
   id: text('Stable id of the warning'),
   message: text('What was seen, and why it is a risk'),
+  subjects: optional(list(text('A workload, pod or container'), 'Whom the warning concerns')),
   evidence: list(text('A line that a person can verify'), 'Evidence'),
   fix: optional(fix),
 });

@@ -22,6 +22,23 @@ export interface Risk {
     | 'workload-restarted'
     | 'liveness-probe-failing';
   readonly message: string;
+  /** Whom it concerns. */
+  readonly subject?: string;
+}
+
+/** A message about one observation, completed with the subjects that it does not name yet. */
+export function namingAll(
+  message: string,
+  all: readonly string[],
+): Pick<Warning, 'message' | 'subjects'> {
+  const subjects = [...new Set(all)];
+  if (subjects.length === 0) return { message };
+  // Whole names only: `web-2` does not name `web`.
+  const names = new Set(message.match(/[\w./-]*\w/g));
+  const others = subjects.filter((one) => !one.split(' ').every((word) => names.has(word)));
+  if (others.length === 0) return { message, subjects };
+  const label = others.length < subjects.length ? 'Also affected' : 'Affected';
+  return { message: `${message.replace(/\.$/, '')}. ${label}: ${others.join(', ')}`, subjects };
 }
 
 /** The values of `--fail-on`: the least severe result that fails the command. */

@@ -4,7 +4,7 @@ import { faultsText } from '../../model/fault-step.ts';
 import type { FailoverStatistics, OperationTotals, Report } from '../../model/report.ts';
 import type { NotJudged } from '../../model/verdict/exemption.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
-import type { Warning } from '../../model/verdict/warning.ts';
+import { namingAll, type Warning } from '../../model/verdict/warning.ts';
 import { type AppOutageAnswer, appOutageAnswer } from '../answers/app-outage.ts';
 import { findingOfLoss } from '../answers/losses.ts';
 import { type Rto, rtoOf } from '../answers/rto.ts';
@@ -112,7 +112,7 @@ export function mergeReports(reports: readonly Report[]): MergedReport {
 
 function mergeWarnings(reports: readonly Report[]): readonly Warning[] {
   const raised = reports.flatMap(({ run, warnings = [] }) =>
-    warnings.map(({ id, message, fix }) => ({ id, message, fix, run })),
+    warnings.map((warning) => ({ ...warning, run })),
   );
   return [...Map.groupBy(raised, ({ id }) => id)].map(([id, all]) => {
     const message = all[0]?.message ?? '';
@@ -123,7 +123,11 @@ function mergeWarnings(reports: readonly Report[]): readonly Warning[] {
     // The runs of a matrix may test different set-ups, so a fix is kept only if all have the same.
     const fix = all[0]?.fix;
     const isShared = all.every((one) => JSON.stringify(one.fix) === JSON.stringify(fix));
-    return { id, message, evidence: shortened(lines), ...(fix && isShared && { fix }) };
+    const named = namingAll(
+      message,
+      all.flatMap(({ subjects = [] }) => subjects),
+    );
+    return { id, ...named, evidence: shortened(lines), ...(fix && isShared && { fix }) };
   });
 }
 

@@ -3,7 +3,7 @@ import type { Report } from '../../model/report.ts';
 import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
 import { missingParts, partText, type SuiteHead } from '../../model/suite-part.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
-import type { Warning } from '../../model/verdict/warning.ts';
+import { namingAll, type Warning } from '../../model/verdict/warning.ts';
 import { appOutageAnswer } from '../answers/app-outage.ts';
 import { headline } from '../answers/headline.ts';
 import { findingOfLoss } from '../answers/losses.ts';
@@ -165,10 +165,14 @@ function warningsOf(results: readonly RowResult[]): readonly Warning[] {
   const sawPromotion = results.some(
     ({ report }) => report?.faults.length && report.warnings?.some(deniesFailover) === false,
   );
-  return results
+  const all = results
     .flatMap(({ row, report }) => (row.claimed || row.decides ? (report?.warnings ?? []) : []))
-    .filter((warning) => !(sawPromotion && deniesFailover(warning)))
-    .filter(({ id }, at, all) => all.findIndex((one) => one.id === id) === at);
+    .filter((warning) => !(sawPromotion && deniesFailover(warning)));
+  return [...Map.groupBy(all, ({ id }) => id).values()].flatMap((same) => {
+    const [first] = same;
+    const subjects = same.flatMap((one) => one.subjects ?? []);
+    return first ? { ...first, ...namingAll(first.message, subjects) } : [];
+  });
 }
 
 /** The worst deciding row gives the verdict. A suite that ended early or tested no claim does not pass. */

@@ -74,6 +74,6 @@ export function idlePods(
     )
       return [];
     const message = `${pod} of ${activity.name} did no job for ${formatMs((pause.toUs - pause.fromUs) / 1000)} in ${account.fault.id}, while other pods did ${quantity(doneByOthers, 'job')}; unless it was stopped, it may be stuck`;
-    return [{ id: 'worker-pod-idle', message }];
+    return [{ id: 'worker-pod-idle', message, subject: pod }];
   });
 }
