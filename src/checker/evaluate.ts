@@ -161,7 +161,16 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   );
   const workloads = workloadResults({ run, perFault }, findings);
   const probes = probeResults({ run, perFault }, findings);
-  const routes = routeResults(run.events);
+  const routes = routeResults(
+    run.events,
+    input.routes.outages.filter(({ faultId }) =>
+      superseded.every(
+        (one) =>
+          one.faultId !== faultId ||
+          (one.id !== 'routes-kept' && one.id !== 'outage-within-budget'),
+      ),
+    ),
+  );
   const attempts = markedAttempts({ run, perFault }, all, records, lost);
   const projection = project(run);
   const untested = embeddedGaps(run);

@@ -31,6 +31,7 @@ interface LiveInput {
   readonly perFault: readonly FaultAccount[];
   /** The event lines are judged only after the run has ended. */
   readonly lines?: ReturnType<typeof judgeLines> | null;
+  readonly routes?: JudgedRoutes;
 }
 
 /** Adds the results that several families, or a family and the report's figures, share. */
@@ -96,7 +97,11 @@ const families: Readonly<Record<string, CheckFamily>> = {
     wasReached: hasInjected,
     check: ({ clients }) => clients.flatMap(({ finding }) => finding ?? []),
   },
-  routes: { live: false, wasReached: hasInjected, check: ({ routes }) => routes.findings },
+  routes: {
+    live: true,
+    wasReached: hasInjected,
+    check: (input) => (input.routes ?? judgeRoutes(input)).findings,
+  },
   applications: {
     live: true,
     wasReached: hasInjected,

@@ -15,10 +15,14 @@ import { serversIn } from './workloads/connected.ts';
 export interface Circumstances {
   /** The deployed workloads that were seen to work after the change. */
   readonly working: readonly string[];
+  /** Those that were only seen connected to a master. */
+  readonly atMaster?: readonly string[];
   /** Lint has compared the manifests, and has decided on their defects. */
   readonly isLinted: boolean;
   /** Both tries are of fresh installs. */
   readonly isFresh: boolean;
+  /** An upgrade lies between the tries, so the clients may have new settings. */
+  readonly isUpgraded?: boolean;
 }
 
 /** An upgrade with steps is an operator's, whose Services lint cannot see. */
@@ -40,14 +44,20 @@ export interface ClientChange {
 export function routeChanges(
   before: readonly TriedClient[],
   after: readonly TriedClient[],
-  { working, isLinted, isFresh }: Circumstances,
+  { working, atMaster = [], isLinted, isFresh, isUpgraded }: Circumstances,
 ): readonly ClientChange[] {
   return after.flatMap((client): ClientChange | [] => {
     const { workload, reason } = client;
     const old = formerSelf(client, before, after);
-    const [had, has] = [counted(old), counted(client)];
-    const [was, best] = [bestOf(had), bestOf(has.filter((one) => stateOf(one) !== 'unknown'))];
     const fallen = client.routes.filter((one) => hasFallen(sameRoute(one, old), one));
+    // A client does not start to write to its replicas because one of them was promoted.
+    const isCapped = !isFresh && !isUpgraded && fallen.some(({ counts }) => counts);
+    const had = counted(old);
+    const has = counted(client).map((one) => {
+      const former = sameRoute(one, old);
+      return isCapped && former && works(one) && rankOf(former) < rankOf(one) ? former : one;
+    });
+    const [was, best] = [bestOf(had), bestOf(has.filter((one) => stateOf(one) !== 'unknown'))];
     const change = (result: ClientChange['result'], route = best ?? client.routes[0]) =>
       route ? { workload, result, route, fallen } : ([] as []);
     if (best && stateOf(best) === 'writes') return change('kept');
@@ -74,6 +84,10 @@ export function routeChanges(
     const [route = best] = successors;
     // A connection through a Service of all roles reaches the master by chance.
     if (working.includes(workload) && route.outcome !== 'mixed') return change('kept');
+    // So does one for reading from a replica that was promoted.
+    const hasRisen = has.some((one) => !client.routes.includes(one));
+    if (atMaster.includes(workload) && route.outcome !== 'mixed' && !hasRisen)
+      return change('kept');
     if (client.isTool && works(best)) return { workload, result: 'kept', route, fallen: [] };
     const heirKeeps = ({ key }: TriedRoute): boolean =>
       key !== undefined &&
@@ -104,7 +118,10 @@ function hasFallen(was: TriedRoute | undefined, now: TriedRoute): boolean {
   return was !== undefined && works(was) && stateOf(now) !== 'unknown' && rankOf(now) < rankOf(was);
 }
 
-export function sameRoute(route: TriedRoute, client?: TriedClient): TriedRoute | undefined {
+export function sameRoute(
+  route: TriedRoute,
+  client?: Pick<TriedClient, 'routes'>,
+): TriedRoute | undefined {
   const same = client?.routes.filter(
     ({ container, name }) => container === route.container && name === route.name,
   );

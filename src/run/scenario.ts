@@ -43,7 +43,7 @@ import { prepareKeyRemoval, removeOwnKeys } from './load/remove-keys.ts';
 import { phase } from './phase.ts';
 import { measureRates } from './profile/measure-rates.ts';
 import { recordProfiles } from './profile/record-profiles.ts';
-import { type RetryRoutes, tryRoutes } from './routes/try-routes.ts';
+import { type RouteWatch, tryRoutes } from './routes/try-routes.ts';
 import { connect } from './setup/start/connect.ts';
 import { deploy, watchAndObserve } from './setup/start/deploy.ts';
 import { form } from './setup/start/form.ts';
@@ -110,7 +110,7 @@ async function runPhases(context: RunContext): Promise<void> {
   let audited = false;
 
   try {
-    const retryRoutes = await tryRoutes(observed, expectation);
+    const routes = await tryRoutes(observed, expectation, keys.clients);
     await using clients = startClients(
       observed,
       (context.clients ?? []).map(
@@ -126,7 +126,10 @@ async function runPhases(context: RunContext): Promise<void> {
     // The load is drained before the keys are removed, or requests in flight would recreate them.
     await using load = await phase(context, 'load-before', async () => {
       await clients.startLoad();
-      return { ...(await steadyLoad(observed, keys, session)), ofClients: clients.acknowledged };
+      return {
+        ...(await steadyLoad(observed, keys, session, routes?.requests)),
+        ofClients: clients.acknowledged,
+      };
     });
     await takeControlSamples(observed);
     await using churn = startChurn(observed, data);
@@ -138,7 +141,7 @@ async function runPhases(context: RunContext): Promise<void> {
       await recordKeyspaces(observed, 'verified', faultId);
     };
     const consumers = watchConsumers(observed);
-    const during = { keys, load, expectation, clients, applications, consumers, retryRoutes };
+    const during = { keys, load, expectation, clients, applications, consumers, routes };
     await injectFaults(observed, during, verify, load.contradiction);
     await consumers.finish();
     await applications.finish();
@@ -160,7 +163,7 @@ interface UnderLoad {
   readonly clients: Clients;
   readonly applications: Applications;
   readonly consumers: ConsumerWatch;
-  readonly retryRoutes: RetryRoutes | null;
+  readonly routes: RouteWatch | undefined;
 }
 
 type VerifyData = (faultId: string, recovered: boolean) => Promise<void>;
@@ -250,7 +253,7 @@ async function failover(
       ]);
       // These deadlines count from the injection, so the waits above have used part of them.
       await Promise.all([clients.afterFault(healed), applications.afterFault(healed)]);
-      if (results[0]) await during.retryRoutes?.(healed);
+      if (results[0]) await during.routes?.afterRecovery(healed);
       return results;
     });
     recovered = stayed;

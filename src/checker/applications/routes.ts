@@ -1,4 +1,4 @@
-/** `routes-kept`: a client fails if it loses what its routes could do before the first fault. */
+/** `routes-kept`: a client fails if its routes lose what they could do, for good or for too long. */
 
 import {
   type ClientChange,
@@ -8,6 +8,7 @@ import {
   seenAtMaster,
 } from '../../expectations/route-changes.ts';
 import {
+  isForWrites,
   type RouteResult,
   rankOf,
   stateOf,
@@ -17,6 +18,7 @@ import {
   works,
 } from '../../model/application/routes.ts';
 import { workloadNameOf } from '../../model/application/workload.ts';
+import { lengthMs } from '../../model/duration.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { CheckExemption } from '../../model/verdict/exemption.ts';
@@ -25,6 +27,13 @@ import type { WorldState } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { during, ofKind } from '../run-index.ts';
 import type { ApplicationEvidence } from './judge-applications.ts';
+import { lateRoutes } from './late-routes.ts';
+import {
+  type JudgedRoute,
+  judgeRouteOutages,
+  longestFailure,
+  timedClients,
+} from './route-outages.ts';
 
 const id = 'routes-kept';
 
@@ -39,6 +48,13 @@ export function triedClients(
 export interface JudgedRoutes {
   readonly findings: readonly Finding[];
   readonly exemptions: readonly CheckExemption[];
+  readonly outages: readonly FaultOutages[];
+}
+
+interface FaultOutages {
+  readonly faultId: string;
+  readonly clients: readonly TriedClient[];
+  readonly routes: readonly JudgedRoute[];
 }
 
 /** @param ofLines the findings of the event lines, which show a worker that polls of connections miss */
@@ -50,12 +66,16 @@ export function judgeRoutes(
   const findings: Finding[] = [];
   const exemptions: CheckExemption[] = [];
   let lost: readonly string[] = [];
-  for (const { fault } of perFault) {
+  const outages: FaultOutages[] = [];
+  for (const account of perFault) {
+    const { fault } = account;
+    const routes = judgeRouteOutages(run, account);
+    outages.push({ faultId: fault.id, clients: timedClients(run, fault), routes });
     // Without a recovery there is no try, and Redis's own checks have the reason.
     const after = triedClients(run.events, fault.id);
     if (!after) continue;
+    const atMaster = seenAtMaster(during(ofKind(run.events, 'connections-recovered'), fault));
     const working = [
-      ...seenAtMaster(during(ofKind(run.events, 'connections-recovered'), fault)),
       ...workloadsUnderLoad(run.events, fault.before),
       ...ofLines
         .filter((one) => one.id === 'work-resumes' && one.faultId === fault.id)
@@ -63,12 +83,22 @@ export function judgeRoutes(
         .map(({ name }) => name),
     ];
     const isLinted = isLintedUpgrade(run.plan);
-    const all = routeChanges(before, after, { working, isLinted, isFresh: false });
+    const isUpgraded = ofKind(run.events, 'rollout').some(
+      ({ atUs, refusal }) => refusal === null && atUs <= fault.endUs,
+    );
+    const how = { working, atMaster, isLinted, isFresh: false, isUpgraded };
+    const all = routeChanges(before, after, how);
     // A loss counts against the fault that caused it.
     const changes = all.filter((one) => one.result !== 'lost' || !lost.includes(one.workload));
     lost = all.flatMap(({ workload, result }) => (result === 'lost' ? workload : []));
-    const finding = routesFinding(changes, 'after the recovery');
-    if (finding) findings.push({ ...finding, faultId: fault.id });
+    const hasFallen = (workload: string, route: TriedRoute): boolean =>
+      all.some((one) => one.workload === workload && sameRoute(route, { routes: one.fallen }));
+    const late = lateRoutes(run, { fault, routes, inTime: working, hasFallen });
+    const kept = routesFinding(changes, 'after the recovery');
+    const found = [kept?.verdict === 'pass' && late.finding ? null : kept, late.finding];
+    for (const [at, one] of found.filter((one) => one !== null).entries())
+      findings.push({ ...one, faultId: fault.id, ...(at === 0 && { risks: late.risks }) });
+    exemptions.push(...late.exemptions);
     for (const change of changes) {
       const { workload: name, result } = change;
       // `app-survives` judges a deployed client whose route tells nothing.
@@ -79,7 +109,7 @@ export function judgeRoutes(
       if (exemption) exemptions.push({ ...exemption, check: id, subject, faultId: fault.id });
     }
   }
-  return { findings, exemptions };
+  return { findings, exemptions, outages };
 }
 
 /** The load's own checks see whether these work. */
@@ -142,12 +172,16 @@ export function routesFinding(changes: readonly ClientChange[], when: string): F
 }
 
 /** The rows of the report; undefined when no routes were tried. */
-export function routeResults(events: readonly RunEvent[]): readonly RouteResult[] | undefined {
+export function routeResults(
+  events: readonly RunEvent[],
+  outages: readonly FaultOutages[] = [],
+): readonly RouteResult[] | undefined {
   const later = ofKind(events, 'routes').flatMap((one) =>
     one.faultId === null ? [] : one.clients,
   );
-  return triedClients(events)?.flatMap(({ workload, routes }) =>
-    routes.map((route) => {
+  return triedClients(events)?.flatMap((first) =>
+    first.routes.map((route) => {
+      const { workload } = first;
       const [worst] = later
         .flatMap((client) => (client.workload === workload && sameRoute(route, client)) || [])
         .sort((a, b) => rankOf(a) - rankOf(b));
@@ -161,7 +195,36 @@ export function routeResults(events: readonly RunEvent[]): readonly RouteResult[
         before: stateOf(route),
         after: worst ? stateOf(worst) : null,
         detail: text,
+        ...figuresOf(first, route, outages),
       };
     }),
   );
+}
+
+/** The route's longest outages in any of the faults. */
+function figuresOf(
+  client: TriedClient,
+  route: TriedRoute,
+  outages: readonly FaultOutages[],
+): Partial<RouteResult> {
+  const all = outages.flatMap(({ faultId, clients, routes }) => {
+    const then = clients.find(({ workload }) => workload === client.workload);
+    const { timing } = (then === client ? route : sameRoute(route, then)) ?? {};
+    return routes.filter((one) => one.timing.id === timing?.id).map((one) => ({ ...one, faultId }));
+  });
+  const worstOf = (kind: 'gaps' | 'keptGaps') =>
+    all
+      .filter((one) => one[kind] !== null)
+      .map(({ faultId, budgetMs, [kind]: gaps }) => {
+        const gap = longestFailure(gaps);
+        const figure = { ms: Math.round(lengthMs(gap)), ended: gap?.recovered ?? true, faultId };
+        return { figure, budgetMs };
+      })
+      .sort((a, b) => b.figure.ms - a.figure.ms)[0];
+  const [fresh, kept] = [worstOf('gaps'), worstOf('keptGaps')];
+  return {
+    ...(fresh && { outage: fresh.figure, isForWrites: isForWrites(client, route) }),
+    ...(kept && { keptOutage: kept.figure }),
+    ...(fresh?.budgetMs && { budgetMs: fresh.budgetMs }),
+  };
 }

@@ -25,9 +25,13 @@ export interface Endpoint {
   readonly ledOnlyToMaster: boolean;
 }
 
+export function plainAnswers({ events }: RunIndex): readonly Answers[] {
+  return ofKind(events, 'client').filter(({ route }) => route === undefined);
+}
+
 /** The addresses at which a server answered just before the fault. */
 export function answeringEndpoints(run: RunIndex, fault: IndexedFault): readonly Endpoint[] {
-  const byAddress = Map.groupBy(ofKind(run.events, 'client'), ({ address }) => address);
+  const byAddress = Map.groupBy(plainAnswers(run), ({ address }) => address);
   return [...byAddress].flatMap(([address, all]) => {
     const term = masterTermOf(run, fault, all[0]?.key ?? '');
     const before = all.filter(

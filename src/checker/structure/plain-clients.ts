@@ -10,6 +10,7 @@ import {
   answeringEndpoints,
   countOf,
   type Endpoint,
+  plainAnswers,
   sinceReplaced,
 } from './client-answers.ts';
 import { type EndpointResult, mergeResult } from './endpoint-result.ts';
@@ -41,7 +42,7 @@ export function withPlainClients(
   healthyFromUs: number | null,
   findings: readonly Finding[],
 ): readonly Finding[] {
-  const allAnswers = ofKind(run.events, 'client');
+  const allAnswers = plainAnswers(run);
   if (allAnswers.length === 0) return findings;
   const byAddress = Map.groupBy(allAnswers, ({ address }) => address);
   const endpoints = answeringEndpoints(run, fault);
@@ -252,12 +253,12 @@ function refusedByOldMasterNote(endpoint: Endpoint): string | null {
  * sooner, so this is a warning and no verdict on the set-up.
  */
 function hangingClientNote(
-  { events }: RunIndex,
+  run: RunIndex,
   { address }: Endpoint,
   served: readonly Answers[],
 ): string | null {
   const stayed = (series: Answers) => series.stays && series.address === address;
-  if (served.some(stayed) || !ofKind(events, 'client').some(stayed)) return null;
+  if (served.some(stayed) || !plainAnswers(run).some(stayed)) return null;
   return `a client that stayed connected to ${address} was not served again after the recovery: give clients a timeout after which they reconnect`;
 }
 

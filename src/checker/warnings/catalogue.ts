@@ -32,7 +32,7 @@ import { restartedByLiveness } from './liveness-restarts.ts';
 import { oldValueWarnings } from './old-values.ts';
 import { notSpread } from './placement.ts';
 import { projectionWarnings } from './projection.ts';
-import { brokenRoutes, fallenRoutes, needlessPasswords } from './routes.ts';
+import { brokenRoutes, fallenRoutes, needlessPasswords, singleSeeds } from './routes.ts';
 import { serverWarnings } from './servers.ts';
 import {
   clientsOfAllRoles,
@@ -115,6 +115,22 @@ const entries = {
     summary: "a client's own address and login did not work before any fault",
     detect: brokenRoutes,
     fix: { summary: 'Correct the setting, or remove it if the client does not use it', at: [] },
+  },
+  'route-late': {
+    summary: 'a route could not write for longer than the budget, and its client did not fail',
+    fix: {
+      summary: 'If the client writes there, give it an address that follows the master sooner',
+      at: [],
+    },
+  },
+  'route-single-seed': {
+    summary: 'a client knows only one Sentinel, or only one node of a cluster',
+    detect: singleSeeds,
+    fix: {
+      summary:
+        'Give the client the addresses of all Sentinels or nodes, or a Service that leads to all',
+      at: [],
+    },
   },
   'route-degraded': {
     summary:
@@ -284,7 +300,8 @@ const entries = {
     },
   },
   'hanging-connection': {
-    summary: 'a client that kept its connection was not served again after the recovery',
+    summary:
+      'a client that kept its connection was served much later than new connections, or never',
     fix: {
       summary:
         'Give clients a command timeout and let them reconnect, and let a proxy close its connections to a replaced master',

@@ -1,7 +1,7 @@
 /** What the tries of the clients' routes show without failing a client. */
 
 import { type ClientChange, routeChanges } from '../../expectations/route-changes.ts';
-import { stateOf, type TriedRoute } from '../../model/application/routes.ts';
+import { isForWrites, seedsOf, stateOf, type TriedRoute } from '../../model/application/routes.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { routeText, triedClients } from '../applications/routes.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
@@ -61,4 +61,19 @@ export function fallenRoutes({ events }: Run, findings: readonly Finding[]): rea
     .filter(({ faultId }) => faultId !== null)
     .flatMap(({ clients }) => routeChanges(triedClients(events) ?? [], clients, circumstances));
   return fallsOf(changes.filter(({ workload }) => !failed.includes(workload)));
+}
+
+export function singleSeeds({ events }: Run): readonly Occurrence[] {
+  const clients = ofKind(events, 'routes').findLast(({ isTimed }) => isTimed)?.clients ?? [];
+  return clients.flatMap((client) => {
+    const [pod, ...more] = seedsOf(client);
+    const route = client.routes.find((one) => one.timing?.pods && isForWrites(client, one));
+    if (!route || more.length > 0) return [];
+    return {
+      subject: client.workload,
+      message: `${client.workload} can ask only ${pod} for the master, by ${route.name}. While that pod is down, a client that starts, or has learnt of no other server, cannot write`,
+      evidence: [],
+      place: route.place,
+    };
+  });
 }

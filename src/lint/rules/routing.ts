@@ -6,7 +6,12 @@ import { asMap } from '../../model/json-value.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
 import { oneServer } from '../../remedy/workload.ts';
-import { type ProxyLine, type Section, sectionsOf } from '../../source/routes/proxy-config.ts';
+import {
+  durationMsOf,
+  type ProxyLine,
+  type Section,
+  sectionsOf,
+} from '../../source/routes/proxy-config.ts';
 import { isProxyProgram } from '../../source/routes/proxy-program.ts';
 import { likelyNumber } from '../../source/server/likely.ts';
 import { settingValue } from '../../source/server/server.ts';
@@ -14,22 +19,13 @@ import { isDefault, type LintRule } from '../rule.ts';
 import { hasSeveralPods, type Namespace } from '../subject.ts';
 import { servicesOf } from './access.ts';
 
-const unitsMs: Readonly<Record<string, number>> = {
-  '': 1,
-  ms: 1,
-  s: 1e3,
-  m: 6e4,
-  h: 36e5,
-  d: 864e5,
-};
 /** A longer limit is taken for a deliberate one. */
 const minIdleMs = 3_600_000;
 
 function timeoutOf({ lines }: Section, name: string) {
   const line = lines.findLast(({ words }) => words[0] === 'timeout' && words[1] === name);
-  const [, digits, unit = ''] = /^(\d+)([a-z]*)$/.exec(line?.words[2] ?? '') ?? [];
   // Zero is no limit, and what a variable gives is not known.
-  return line && { line, name, ms: Number(digits) * (unitsMs[unit] ?? 0) || Infinity };
+  return line && { line, name, ms: durationMsOf(line.words[2] ?? '') || Infinity };
 }
 
 /** The backends that close an idle connection too soon. A tunnel's timeout replaces the others. */

@@ -29,6 +29,22 @@ export interface RouteTry {
   readonly login?: 'assumed' | 'needless' | 'limited' | 'refused';
   /** The settings name no master, so the Sentinels were asked for the one that they monitor. */
   readonly isMasterAssumed?: true;
+  /** The set-up has TLS, the settings do not mention it, and the port answered only without it. */
+  readonly isWithoutTls?: true;
+}
+
+/** How long the observer waits for a connection, and for an answer on a new one. */
+export const routeTimeoutMs = 1000;
+
+/** The observer uses this route through the faults. */
+export interface RouteTiming {
+  /** Equal routes share an id, which the observer's answers have as `route`. */
+  readonly id: number;
+  readonly everyMs: number;
+  /** The intervals of its readiness probe, labeller and proxy, by which a default budget grows. */
+  readonly followMs: number;
+  /** The Sentinels or cluster nodes that it can ask for the master; left out if it asks none. */
+  readonly pods?: readonly string[];
 }
 
 export interface TriedRoute extends RouteTry {
@@ -43,6 +59,7 @@ export interface TriedRoute extends RouteTry {
   readonly isPlain: boolean;
   /** The object and key from which `envFrom` brought the address. */
   readonly key?: string;
+  readonly timing?: RouteTiming;
 }
 
 export interface TriedClient {
@@ -60,10 +77,14 @@ export interface RoutesEvent {
   readonly kind: 'routes';
   readonly faultId: string | null;
   readonly clients: readonly TriedClient[];
+  /** From now on the observer uses exactly the routes that have a `timing` here. */
+  readonly isTimed?: true;
 }
 
-export interface RouteSymptom extends Pick<TriedRoute, 'outcome' | 'place'> {
+export interface RouteSymptom extends Pick<TriedRoute, 'place'> {
   readonly kind: 'route-lost';
+  /** `late`: the route came back, but not within the budget. */
+  readonly outcome: TriedRoute['outcome'] | 'late';
   readonly workload: string;
 }
 
@@ -92,4 +113,17 @@ export function works(route: RouteTry): boolean {
 
 export function bestOf<T extends RouteTry>(routes: readonly T[]): T | undefined {
   return routes.toSorted((a, b) => rankOf(b) - rankOf(a))[0];
+}
+
+/** The Sentinels or cluster nodes that a client's settings lead to. */
+export function seedsOf({ routes }: TriedClient): ReadonlySet<string> {
+  return new Set(routes.flatMap(({ counts, timing }) => (counts && timing?.pods) || []));
+}
+
+/** Whether the route's outage may be one of the client's writes. */
+export function isForWrites(client: TriedClient, route: TriedRoute): boolean {
+  const { isTool, reason, workload } = client;
+  if (isTool || reason !== undefined || workload.startsWith('Job/')) return false;
+  const isOneOfSeeds = route.timing?.pods?.length === 1 && seedsOf(client).size > 1;
+  return route.counts && stateOf(route) === 'writes' && !isOneOfSeeds;
 }

@@ -83,9 +83,9 @@ export interface ProbeEvent {
 }
 
 /**
- * A series of equal answers that a plain client got at an address: a Service that leads to the
- * master, or a proxy. The client knows only this address and writes there five times a second.
- * `atUs` is the time of the last answer.
+ * A series of equal answers that one of the observer's clients got. A plain client knows only one
+ * address, of a proxy or of a Service that leads to the master. The others go the route of a user's
+ * client. `atUs` is the time of the last answer.
  */
 export interface ClientEvent {
   readonly kind: 'client';
@@ -94,7 +94,9 @@ export interface ClientEvent {
   readonly key: string;
   /** True when the client keeps its connection; false when it connects anew for each write. */
   readonly stays: boolean;
-  /** The run_id of the server that answered; null when none did. */
+  /** The id in the route's `timing`; left out for a plain client. */
+  readonly route?: number;
+  /** The run_id of the server that answered; null when none did, and on a route. */
   readonly server: string | null;
   /** Null when the write was acknowledged. */
   readonly error: string | null;

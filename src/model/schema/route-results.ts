@@ -1,6 +1,13 @@
-import { flag, object, oneOf, orNull, text } from './nodes.ts';
+import { flag, number, object, oneOf, optional, orNull, text } from './nodes.ts';
 
 const states = ['writes', 'reads', 'broken', 'unknown'] as const;
+
+const outage = (description: string) =>
+  object(description, {
+    ms: number('The time between two successes; 0 if no try failed'),
+    ended: flag('False if the route was still out when the watch ended'),
+    faultId: text('The fault'),
+  });
 
 export const routeResult = object('One address of Redis in the settings of a workload', {
   workload: text('KIND/NAME'),
@@ -11,4 +18,8 @@ export const routeResult = object('One address of Redis in the settings of a wor
   before: oneOf(states, 'Its state before the first fault'),
   after: orNull(oneOf(states, 'Its worst state after a recovery; null: it was not tried again')),
   detail: text('What the last of those states rests on'),
+  outage: optional(outage('The longest outage of new connections; left out if none was measured')),
+  keptOutage: optional(outage('The same for a connection that is kept and has no timeout')),
+  budgetMs: optional(number('The budget in the fault of `outage`; left out if there was none')),
+  isForWrites: optional(flag('Whether the client may need it for its writes')),
 });

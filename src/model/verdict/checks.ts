@@ -485,7 +485,8 @@ const entries = {
     decidedByRepeat: false, // a Job that failed, or a workload that is down, takes no part in it
   },
   'routes-kept': {
-    passesWhen: 'each client that could write or read with its own settings still can',
+    passesWhen:
+      'each client that could write or read with its own settings still can, and can write again within the budget',
     failure: 'A client lost its route to Redis',
     breaks: 'service',
     appliesTo: 'workloads, deployed or not, whose manifests show an address of Redis',
@@ -497,7 +498,7 @@ const entries = {
     followsDamage: true,
     excusedByClaims: true,
     excusedByPlan: true,
-    decidedByRepeat: false,
+    decidedByRepeat: true,
   },
   'probe-recovers': {
     passesWhen: 'each probe succeeds again within its budget',

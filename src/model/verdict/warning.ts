@@ -17,6 +17,7 @@ export interface Risk {
     | 'stale-reads'
     | 'slow-endpoint-switch'
     | 'hanging-connection'
+    | 'route-late'
     | 'worker-pod-idle'
     | 'unrelated-disruption'
     | 'workload-restarted'

@@ -14,6 +14,8 @@ const defaultWaitMs = 2000;
  */
 export class AllowedAddresses {
   readonly #hosts = new Set<string>();
+  /** The last address of each pod by its name, and each address that a pod has had by itself. */
+  readonly #pods = new Map<string, string>();
   readonly #announced = new Set<string>();
   readonly #changes = new EventEmitter().setMaxListeners(0);
   readonly #waitMs: number;
@@ -24,7 +26,11 @@ export class AllowedAddresses {
   }
 
   addPods(targets: readonly Target[]): void {
-    for (const { address } of targets) this.#hosts.add(parseAddress(address).host);
+    for (const { pod, address } of targets) {
+      const { host } = parseAddress(address);
+      this.#hosts.add(host);
+      this.#pods.set(pod, host).set(host, host);
+    }
     this.#changes.emit('added');
   }
 
@@ -33,12 +39,21 @@ export class AllowedAddresses {
     this.#changes.emit('added');
   }
 
+  /** The IP address of the pod that a server's announced host stands for. */
+  podHost(host: string): string | undefined {
+    return this.#pods.get(host) ?? this.#pods.get(host.split('.')[0] ?? '');
+  }
+
+  isAnnounced(address: Address): boolean {
+    return this.#announced.has(keyOf(address));
+  }
+
   /** @throws ForbiddenError for an address that does not belong to the run */
   async require(...addresses: readonly string[]): Promise<void> {
     let signal: AbortSignal | undefined;
     for (const text of addresses) {
       const address = parseAddress(text);
-      while (!this.#hosts.has(address.host) && !this.#announced.has(keyOf(address))) {
+      while (!this.#hosts.has(address.host) && !this.isAnnounced(address)) {
         signal ??= AbortSignal.timeout(this.#waitMs);
         await once(this.#changes, 'added', { signal }).catch(() => {
           throw new ForbiddenError(

@@ -1,11 +1,13 @@
 import type { NodeView } from '../../model/view.ts';
 import { openRunQueue } from '../../platform/run-queue.ts';
 import type { AllowedAddresses } from './allowed-addresses.ts';
+import { pathOf } from './client-path.ts';
 import type { EventLog } from './event-log.ts';
+import { namespaceResolver } from './namespace-resolver.ts';
 import type { ClientRequest, Probes, Target } from './observer-protocol.ts';
-import { PlainClient } from './plain-client.ts';
 import { Probe } from './probe.ts';
 import { type SlotOwner, slotOwner } from './slot-owner.ts';
+import { SteadyClient } from './steady-client.ts';
 import { TargetWatch, type WatchOptions } from './target-watch.ts';
 
 const tellEveryMs = 1000;
@@ -18,7 +20,9 @@ export class ObservedServers {
   /** By uid, in the order in which their views last changed. */
   readonly #watches = new Map<string, TargetWatch>();
   readonly #probes = new Map<string, Probe>();
-  #clients: readonly PlainClient[] = [];
+  /** By their requests as JSON. */
+  readonly #clients = new Map<string, SteadyClient>();
+  readonly #resolve = namespaceResolver();
   /**
    * The number of views reported for each uid. A server that is observed again goes on counting.
    */
@@ -108,23 +112,25 @@ export class ObservedServers {
     }
   }
 
-  /** Replaces the plain clients. Clients that stay go on without a break. */
+  /** Replaces the clients. Clients that stay go on without a break. */
   write(requests: readonly ClientRequest[]): void {
-    const requestKey = (request: ClientRequest) =>
-      JSON.stringify([request.address, request.key, request.stays]);
-    const there = new Map(this.#clients.map((client) => [requestKey(client.request), client]));
-    const wanted = new Map(requests.map((request) => [requestKey(request), request]));
-    for (const [text, client] of there) if (!wanted.has(text)) client.stop();
-    this.#clients = [...wanted].map(
-      ([text, request]) =>
-        there.get(text) ??
-        new PlainClient({
-          ...request,
-          login: this.#options.logins.data,
-          clock: this.#options.clock,
-          onAnswers: (answers, atUs) => this.#log.append(answers, atUs),
-        }),
-    );
+    const wanted = new Map(requests.map((request) => [JSON.stringify(request), request]));
+    for (const [text, client] of this.#clients) {
+      if (wanted.has(text)) continue;
+      client.stop();
+      this.#clients.delete(text);
+    }
+    const { logins, clock } = this.#options;
+    for (const [text, request] of wanted) {
+      if (this.#clients.has(text)) continue;
+      const client = new SteadyClient({
+        request,
+        path: pathOf(request, { logins, allowed: this.#allowed, resolve: this.#resolve }),
+        clock,
+        onAnswers: (answers, atUs) => this.#log.append(answers, atUs),
+      });
+      this.#clients.set(text, client);
+    }
   }
 
   /** The addresses of the servers that last said that they are masters. */
@@ -136,7 +142,7 @@ export class ObservedServers {
 
   stop(): void {
     clearInterval(this.#telling);
-    for (const client of this.#clients) client.stop();
+    for (const client of this.#clients.values()) client.stop();
     for (const watch of this.#watches.values()) watch.stop();
     for (const probe of this.#probes.values()) probe.stop();
   }

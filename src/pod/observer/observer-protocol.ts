@@ -38,7 +38,7 @@ interface ProbeRequest {
   readonly master?: string;
 }
 
-/** `PUT /clients`: plain clients that each write to one address; replaces the previous list. */
+/** `PUT /clients`: the clients that the observer runs; replaces the previous list. */
 export interface Clients {
   readonly clients: readonly ClientRequest[];
 }
@@ -46,10 +46,35 @@ export interface Clients {
 export interface ClientRequest {
   /** `HOST:PORT`, usually a Service's. */
   readonly address: string;
-  /** The key that it increments. */
+  /** The key that it increments or, on a route, deletes. */
   readonly key: string;
   /** True when the client keeps its connection; false when it connects anew for each write. */
   readonly stays: boolean;
+  /** Left out for a plain client, which knows only `address` and has the observer's login. */
+  readonly route?: RouteRequest;
+}
+
+/** The way of a user's client. A login is the arguments of AUTH, or null for the observer's own. */
+export interface RouteRequest {
+  readonly id: number;
+  readonly everyMs: number;
+  readonly seeds: readonly Seed[];
+  readonly login: readonly string[] | null;
+  readonly sentinel: { readonly master: string; readonly login: readonly string[] | null } | null;
+  readonly isCluster: boolean;
+  readonly database: number;
+  /** False to connect to the seeds without TLS, whatever the set-up uses. */
+  readonly tls: boolean;
+  /** False for a route that leads to replicas. */
+  readonly writes: boolean;
+}
+
+export interface Seed {
+  /** The name of a Service. */
+  readonly host: string;
+  /** The pod whose name precedes the Service's. */
+  readonly pod: string | null;
+  readonly port: number;
 }
 
 /** `POST /ask`: commands that are sent once on a new connection. */

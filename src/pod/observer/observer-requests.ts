@@ -9,6 +9,7 @@ import type {
   GreetRequest,
   Probes,
   ReadRequest,
+  RouteRequest,
   ScrapeRequest,
   Target,
   Targets,
@@ -74,9 +75,45 @@ export function checkClients(body: unknown): Clients {
       address: address(item, 'address', `clients[${index}]`),
       key: text(item, 'key', `clients[${index}]`),
       stays,
+      ...(field(item, 'route') !== undefined && { route: route(field(item, 'route')) }),
     };
   });
   return { clients };
+}
+
+function route(body: unknown): RouteRequest {
+  const sentinel = field(body, 'sentinel');
+  return {
+    id: wholeNumber(body, 'id'),
+    everyMs: wholeNumber(body, 'everyMs'),
+    seeds: list(body, 'seeds').map((seed) => ({
+      host: text(seed, 'host', 'seeds'),
+      pod: field(seed, 'pod') === null ? null : text(seed, 'pod', 'seeds'),
+      port: wholeNumber(seed, 'port'),
+    })),
+    login: login(body),
+    sentinel: sentinel
+      ? { master: text(sentinel, 'master', 'sentinel'), login: login(sentinel) }
+      : null,
+    isCluster: flag(body, 'isCluster'),
+    database: wholeNumber(body, 'database'),
+    tls: flag(body, 'tls'),
+    writes: flag(body, 'writes'),
+  };
+}
+
+/** The error repeats no value, because a login is secret. */
+function login(body: unknown): readonly string[] | null {
+  const words = field(body, 'login');
+  if (words === null) return null;
+  if (Array.isArray(words) && words.every((word) => typeof word === 'string')) return words;
+  throw new UsageError('expected null or a list of texts as login');
+}
+
+function wholeNumber(body: unknown, name: string): number {
+  const value = field(body, name);
+  if (typeof value === 'number' && Number.isInteger(value) && value >= 0) return value;
+  throw new UsageError(`expected a whole number as ${name}, got ${JSON.stringify(value)}`);
 }
 
 export function checkAsk(body: unknown): AskRequest {

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { UsageError } from '../../model/errors.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { kernelClock } from '../../platform/kernel-clock.ts';
-import { parseAddress } from '../../redis/address.ts';
+import { authorityOf, parseAddress } from '../../redis/address.ts';
 import { deleteCommands, isUnavailable } from '../../redis/run-keys.ts';
 import { checkData } from '../data/data-protocol.ts';
 import { DataWorker } from '../data/data-worker.ts';
@@ -115,7 +115,8 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
     },
     'PUT /clients': async (request, response) => {
       const { clients } = checkClients(await readJson(request));
-      await allowed.require(...clients.map(({ address }) => address));
+      const seeds = clients.flatMap(({ route }) => route?.seeds.map(authorityOf) ?? []);
+      await allowed.require(...clients.map(({ address }) => address), ...seeds);
       servers.write(clients);
       sendJson(response, { clients: clients.length });
     },

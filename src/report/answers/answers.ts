@@ -22,10 +22,10 @@ import {
 } from '../text/fault-text.ts';
 import { notJudgedClause } from '../text/not-judged-text.ts';
 import { plural } from '../text/plural.ts';
-import { appFigureName, appOutageAnswer, isAppFigure } from './app-outage.ts';
+import { appFigureName, appOutageAnswer, isAppFigure, notMeasuredText } from './app-outage.ts';
 import { lossOfPass } from './losses.ts';
-import { lostRouteCaveat } from './lost-route.ts';
 import { markedText, unmarkedPart } from './marked.ts';
+import { clientOutageAnswer, lostRouteCaveat } from './route-answers.ts';
 import { writesLost } from './rpo-answer.ts';
 import { groupOfRto, type Rto, rtoOf, rtoText } from './rto.ts';
 import { amount } from './tally.ts';
@@ -34,6 +34,7 @@ export const answerLabels = {
   verdict: 'Result',
   target: 'Fault target',
   outage: 'Write outage (RTO)',
+  client: 'Client outage',
   app: 'App outage',
   losses: 'Acknowledged writes lost (RPO)',
   consumers: 'Consumer outage',
@@ -57,6 +58,7 @@ export interface Answer {
 export function answers(report: Report, lastTime: Comparison | null): readonly Answer[] {
   const trend = lastTime && slower(lastTime);
   const injected = withoutRefusedUpgrade(report);
+  const client = clientOutageAnswer([report]);
   const app = appOutageAnswer([report]);
   const verdict = result(report);
   const more = `${verdict.more}${notJudgedClause(report.notJudged, report.faults)}`;
@@ -69,7 +71,12 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
     { topic: 'verdict', label: answerLabels.verdict, ...verdict, more },
     { topic: 'target', label: answerLabels.target, ...faultTargets(injected) },
     { topic: 'outage', label: answerLabels.outage, ...ofLoad(writeOutage(injected)) },
-    ...(app ? [{ topic: 'app', label: answerLabels.app, ...app } as const] : []),
+    ...(client
+      ? [{ topic: 'client', label: answerLabels.client, ...client, tone: 'open' } as const]
+      : []),
+    ...(app && !(client && app.answer === notMeasuredText)
+      ? [{ topic: 'app', label: answerLabels.app, ...app } as const]
+      : []),
     { topic: 'losses', label: answerLabels.losses, ...ofLoad(writesLost(report)) },
     ...consumerPause(report),
     ...(trend ? [{ topic: 'trend', label: answerLabels.trend, ...trend } as const] : []),

@@ -185,8 +185,10 @@ export function appOutageAnswer(reports: readonly Report[]): AppOutageAnswer | n
   };
 }
 
+export const notMeasuredText = 'Not measured';
+
 function notMeasured(reports: readonly Report[]): AppOutageAnswer | null {
-  const answer = 'Not measured';
+  const answer = notMeasuredText;
   const how = 'add a --probe that needs Redis, or print event lines';
   const probes = reports.flatMap(({ probes = [] }) => probes);
   const untested = probes.find(({ outageMs }) => outageMs === null);

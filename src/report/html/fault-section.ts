@@ -13,6 +13,7 @@ import { faultChartSvg } from './chart/fault-chart.ts';
 import { lanesOf } from './chart/lanes.ts';
 import { lastProbeTroubleUs, probeLanesOf } from './chart/probe-lanes.ts';
 import { type Point, pointOf, type RequestPoints, requestPoints } from './chart/request-points.ts';
+import { routeLanesOf } from './chart/route-lanes.ts';
 import { desktop, type Frame, phone } from './chart/style.ts';
 import { timeAxis } from './chart/time-axis.ts';
 import { longestOutage } from './longest-outage.ts';
@@ -68,10 +69,12 @@ function chartOf({ fault, evidence, checks, dots }: FaultInput): Markup {
     const { run } = evidence;
     const failures = failuresOf(run, fault.id, checks);
     const violated = [...failures.lanes.values()].flat().filter(({ state }) => state !== 'holds');
+    const routeLanes = routeLanesOf(run, fault.id);
     const lastUs = Math.max(
       ...Object.values(timeline).map((ms) => (ms ?? 0) * 1000),
       ...violated.map(({ toUs }) => toUs),
       lastProbeTroubleUs(run, fault.id),
+      routeLanes.lastTroubleUs,
     );
     const axis = timeAxis(
       Math.max(0, (timeline.injectedMs * 1000 - beforeUs) / 1e6),
@@ -84,6 +87,7 @@ function chartOf({ fault, evidence, checks, dots }: FaultInput): Markup {
     const points = requestPoints(run.history, span, dots);
     const contradictions = contradictionsIn(evidence, span);
     const probes = probeLanesOf(run, span);
+    const routes = routeLanes.within(span);
     const chart = {
       ...axis,
       toS,
@@ -92,8 +96,8 @@ function chartOf({ fault, evidence, checks, dots }: FaultInput): Markup {
       silence: longestOutage(run, fault),
       contradictions: contradictions.drawn,
       rates: rateSlices(run.history, span, slices),
-      lanes: new Map([...lanesOf(run.events, span), ...probes, ...failures.lanes]),
-      lanesTitle: `servers${probes.size > 0 ? ', probes' : ''}${failures.lanes.size > 0 ? ', failures' : ''}`,
+      lanes: new Map([...lanesOf(run.events, span), ...routes, ...probes, ...failures.lanes]),
+      lanesTitle: `servers${routes.size > 0 ? ', routes' : ''}${probes.size > 0 ? ', probes' : ''}${failures.lanes.size > 0 ? ', failures' : ''}`,
     };
     const svg = (frame: Frame, shown: RequestPoints): Markup =>
       trusted(faultChartSvg({ ...chart, frame, points: shown }));

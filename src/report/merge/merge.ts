@@ -5,8 +5,9 @@ import type { FailoverStatistics, OperationTotals, Report } from '../../model/re
 import type { NotJudged } from '../../model/verdict/exemption.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { namingAll, type Warning } from '../../model/verdict/warning.ts';
-import { type AppOutageAnswer, appOutageAnswer } from '../answers/app-outage.ts';
+import type { AppOutageAnswer } from '../answers/app-outage.ts';
 import { findingOfLoss } from '../answers/losses.ts';
+import { appOrClientOutage } from '../answers/route-answers.ts';
 import { type Rto, rtoOf } from '../answers/rto.ts';
 import { duplicateTally, lostTally } from '../answers/tally.ts';
 import { causesOf } from '../causes.ts';
@@ -79,7 +80,7 @@ export function mergeReports(reports: readonly Report[]): MergedReport {
   );
   const sum = (of: Summed) => sorted.reduce((total, { operations }) => total + operations[of], 0);
   const count = (verdict: Verdict) => sorted.filter((report) => report.verdict === verdict).length;
-  const appOutage = appOutageAnswer(sorted);
+  const appOutage = appOrClientOutage(sorted);
   return {
     schemaVersion: 1,
     verdict: worst(sorted.map(({ verdict }) => verdict)),

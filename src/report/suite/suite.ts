@@ -4,10 +4,10 @@ import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
 import { missingParts, partText, type SuiteHead } from '../../model/suite-part.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { namingAll, type Warning } from '../../model/verdict/warning.ts';
-import { appOutageAnswer } from '../answers/app-outage.ts';
 import { headline } from '../answers/headline.ts';
 import { findingOfLoss } from '../answers/losses.ts';
 import { unmarkedPart } from '../answers/marked.ts';
+import { appOrClientOutage } from '../answers/route-answers.ts';
 import { rtoOf } from '../answers/rto.ts';
 import { lostTally } from '../answers/tally.ts';
 import { timedFaults } from '../attempts.ts';
@@ -95,7 +95,7 @@ function figuresOf(report: Report): RowFigures {
   const rto = isTimed ? rtoOf(report) : null;
   const lost = lostWrites(report);
   const { count, exact } = lostTally(report);
-  const app = isTimed ? appOutageAnswer([report]) : null;
+  const app = isTimed ? appOrClientOutage([report]) : null;
   return {
     outageMs: isTimed ? operations.longestOutageMs : null,
     ...(rto && rto.ms > (operations.longestOutageMs ?? 0) && { survivingGapMs: rto.ms }),

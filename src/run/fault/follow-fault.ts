@@ -15,7 +15,7 @@ import { awaitNextStart } from './disk/full-disk.ts';
 import { awaitLandingAndPromotion } from './inject/hold-down.ts';
 import { injectFault } from './inject/inject.ts';
 import { releaseHolds } from './inject/release.ts';
-import type { ConsumersInFault } from './recovery/await-applications.ts';
+import type { ConsumersInFault, Recovering } from './recovery/await-applications.ts';
 import { awaitBaseline } from './recovery/extend-observation.ts';
 import { stalledAtServer } from './rollout/await-rollout.ts';
 import { hasSecondStep, watchAndRestartRest } from './rollout/two-steps.ts';
@@ -29,6 +29,7 @@ export interface UnderLoad {
   readonly expectation: Expectation;
   readonly applications: Applications;
   readonly consumers: ConsumersInFault;
+  readonly routes?: Recovering | undefined;
 }
 
 /** The faults that were in force together, the first one first. */
@@ -59,6 +60,7 @@ export async function followFault(
     return injectFault(context, keys, number, expectation, inForce, {
       applications: applications.isWatching(),
       consumers: consumers.isWatching(),
+      routes: during.routes,
     });
   });
   const later: InjectedFault[] = [];

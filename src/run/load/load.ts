@@ -4,6 +4,7 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import { DeadlineError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import { historyFile } from '../../model/operation.ts';
+import type { ClientRequest } from '../../pod/observer/observer-protocol.ts';
 import type { Session } from '../../workload/driver.ts';
 import { withoutKeepAlive } from '../../workload/http-target.ts';
 import { InsufficientLoad, type RunContext, type TopologyContext } from '../context.ts';
@@ -40,10 +41,11 @@ export async function steadyLoad(
   context: TopologyContext,
   keys: RunKeys,
   session: RoutedSession,
+  routes: readonly ClientRequest[] = [],
 ): Promise<RunLoad> {
   await armKeyCleanup(context, keys);
   await context.observer.setProbes(keys.probes);
-  await context.observer.setClients(keys.clients);
+  await context.observer.setClients([...keys.clients, ...routes]);
   await writeCanaries(context, keys);
   await session.readInitial();
   const { promotion } = timingOf(context);

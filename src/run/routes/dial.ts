@@ -31,9 +31,9 @@ export interface Dial {
   readonly sentinel: {
     readonly master: string | null;
     readonly login: DialLogin;
-    /** The Sentinels' namespace, if the client looks short names up in another. */
-    readonly remoteNamespace: string | null;
   } | null;
+  /** The servers' namespace, if the client looks short names up in another. */
+  readonly remoteNamespace: string | null;
   readonly database: number;
   /** True: as the observer connects. False: without TLS. Null: whichever the port speaks. */
   readonly tls: boolean | null;
@@ -54,16 +54,9 @@ const deniedCommand = /^NOPERM .* to run the /;
 
 /** @throws InfrastructureError when the observer does not answer */
 export async function tryDial(context: DialContext, dial: Dial): Promise<RouteTry> {
-  const { world } = context;
-  const { service, pod, port, proxy } = dial;
-  const own = proxy
-    ? [...world.pods.values()].map((one) => one.pod).filter((one) => workloadNameOf(one) === proxy)
-    : liveServerPods(world);
-  const listed = (world.endpoints.get(service) ?? [])
-    .map((ip) => own.find(({ ips }) => ips.includes(ip)))
-    .filter((one) => pod === null || one?.name === pod);
-  const pods = listed.filter((one) => one !== undefined);
-  if (pods.length < listed.length)
+  const { service, pod, port } = dial;
+  const pods = podsBehind(context.world, dial);
+  if (pods === null)
     return { outcome: 'unread', text: `Service ${service} also leads to other pods` };
   const ip = pods[0]?.ips[0];
   if (ip === undefined) {
@@ -77,7 +70,39 @@ export async function tryDial(context: DialContext, dial: Dial): Promise<RouteTr
   // A password goes without TLS only to a port that has answered without it.
   const [ping] = await context.observer.askAll(address, [['PING']], { tls: false, timeoutMs });
   const isPlain = ping && (ping.ok || isServerWord(ping.error.class));
-  return isPlain ? attempt(false) : first;
+  return isPlain ? { ...(await attempt(false)), isWithoutTls: true } : first;
+}
+
+/** The ready pods at an address; null if the Service also leads to pods that are not of this Redis. */
+export function podsBehind(world: WorldState, dial: Dial): readonly PodState[] | null {
+  const { service, pod, proxy } = dial;
+  const own = proxy
+    ? [...world.pods.values()].map((one) => one.pod).filter((one) => workloadNameOf(one) === proxy)
+    : liveServerPods(world);
+  const listed = (world.endpoints.get(service) ?? [])
+    .map((ip) => own.find(({ ips }) => ips.includes(ip)))
+    .filter((one) => pod === null || one?.name === pod);
+  return listed.every((one) => one !== undefined) ? listed : null;
+}
+
+export function monitoredMaster({ sentinels }: WorldState): string {
+  return [...sentinels.values()].flatMap((one) => one.sentinel?.masters ?? [])[0]?.name ?? '';
+}
+
+/** SERVICE.NAMESPACE resolves everywhere, and SERVICE or POD.SERVICE only in its own namespace. */
+function isUnresolvable(
+  { endpoints }: WorldState,
+  { remoteNamespace }: Dial,
+  host: string,
+): boolean {
+  const [, second, third] = host.split('.');
+  if (remoteNamespace === null || second === remoteNamespace) return false;
+  return !third && endpoints.has(second ?? host);
+}
+
+function unresolved(announcement: string): RouteTry {
+  const text = `${announcement}, which does not resolve in the client's namespace`;
+  return { outcome: 'unreachable', text };
 }
 
 async function tryAddress(
@@ -97,12 +122,11 @@ async function tryAddress(
 async function trySentinel(
   context: DialContext,
   dial: Dial,
-  { master, login, remoteNamespace }: NonNullable<Dial['sentinel']>,
+  { master, login }: NonNullable<Dial['sentinel']>,
   address: string,
 ): Promise<RouteTry> {
   const { world } = context;
-  const [monitored] = [...world.sentinels.values()].flatMap((one) => one.sentinel?.masters ?? []);
-  const question = ['SENTINEL', 'get-master-addr-by-name', master ?? monitored?.name ?? ''];
+  const question = ['SENTINEL', 'get-master-addr-by-name', master ?? monitoredMaster(world)];
   const sent = await send(context, { ...dial, login, database: 0 }, address, question);
   if ('outcome' in sent) return sent;
   const { reply } = sent;
@@ -111,17 +135,7 @@ async function trySentinel(
     return { outcome: 'refused', text: 'the Sentinels monitor no master of that name' };
   // An announced address may lie outside the run, so the login goes to the pod itself.
   const host = String(reply.reply[0]);
-  const [, second, third] = host.split('.');
-  // SERVICE.NAMESPACE resolves everywhere, and POD.SERVICE does not.
-  if (
-    remoteNamespace &&
-    second !== remoteNamespace &&
-    !third &&
-    world.endpoints.has(second ?? host)
-  ) {
-    const text = `the Sentinels announce ${host}, which does not resolve in the client's namespace`;
-    return { outcome: 'unreachable', text };
-  }
+  if (isUnresolvable(world, dial, host)) return unresolved(`the Sentinels announce ${host}`);
   const masters = livePods(world).filter((one) => roleOf(world, one) === 'master');
   const pod =
     livePods(world).find(({ name, ips }) => ips.includes(host) || host.split('.')[0] === name) ??
@@ -165,6 +179,11 @@ async function tryServers(
   }
   if (isCluster && dial.listener === 'data' && (await isDeniedSlots(context, dial, address)))
     return { outcome: 'refused', text: 'its ACL user may not ask the cluster for its slots' };
+  const announced = pods
+    .flatMap(({ uid }) => world.views.get(uid)?.server?.slots ?? [])
+    .flatMap(({ nodes }) => nodes[0]?.ip ?? [])
+    .find((host) => isUnresolvable(world, dial, host));
+  if (announced) return unresolved(`the cluster announces ${announced}`);
   const leads = `Service ${dial.service} leads to`;
   if (replicas.length > 0) {
     const isMixed = replicas.length < servers.length;

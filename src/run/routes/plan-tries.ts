@@ -1,4 +1,5 @@
 /** Turns the routes of the source into what the observer dials. */
+
 import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
@@ -6,6 +7,7 @@ import type { RouteTry, TriedClient, TriedRoute } from '../../model/application/
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isTurnedOff } from '../../source/routes/connection.ts';
+import { followIntervalMs } from '../../source/routes/follow-interval.ts';
 import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
 import { mayOnlyWait } from '../../source/routes/route.ts';
 import { holdsPassword } from '../../source/routes/routing.ts';
@@ -16,6 +18,7 @@ import type { Dial, DialLogin } from './dial.ts';
 interface PlannedRoute extends Omit<TriedRoute, keyof RouteTry> {
   /** For each address: what to dial, or the result if no connection is needed. */
   readonly tries: readonly (Dial | RouteTry)[];
+  readonly followMs: number;
 }
 
 export interface PlannedClient extends Omit<TriedClient, 'routes'> {
@@ -70,6 +73,7 @@ function planRoute(
     counts: route.isCertain && !mayOnlyWait(route) && !lacksLogin,
     isPlain: route.mode === 'plain' && addresses.every(({ pod }) => pod === null),
     ...(setting.isInherited && { key: `${objectName(object)} ${path.at(-1)}` }),
+    followMs: Math.max(0, ...addresses.map((one) => followIntervalMs(routing.index, one))),
     tries: unknown
       ? [{ outcome: unknown.mayBeThisRedis ? 'unread' : 'elsewhere', text: unknown.reason }]
       : addresses.map((address) => dialOf(routing, deployed, route, address)),
@@ -132,7 +136,6 @@ function dialOf(
   const isRemote =
     (origin.object.metadata.namespace || named) !== named && !asMap(podSpec.dnsConfig).searches;
   const sentinel = {
-    remoteNamespace: isRemote ? named : null,
     master: route.masterName?.value ?? null,
     login: forSentinels.isAssumed ? { ...forSentinels, words: [] } : forSentinels,
   };
@@ -144,6 +147,7 @@ function dialOf(
     listener: reached[0]?.kind ?? null,
     login: loginOf(route.login, deployed.user, deployed.password),
     sentinel: route.mode === 'sentinel' ? sentinel : null,
+    remoteNamespace: isRemote ? named : null,
     database: route.database,
     tls: deployed.tls ? route.tls : true,
   };

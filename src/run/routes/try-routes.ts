@@ -3,11 +3,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
 import { isLintedUpgrade, routeChanges, seenAtMaster } from '../../expectations/route-changes.ts';
+import { timingsOf } from '../../expectations/route-gaps.ts';
 import { withSourceOf } from '../../kube/manifest-source.ts';
 import { isWorkload, textsByKey } from '../../kube/resolved/objects.ts';
 import { bestOf, type RouteTry, type TriedClient } from '../../model/application/routes.ts';
 import { DeadlineError, InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { ClientRequest } from '../../pod/observer/observer-protocol.ts';
 import type { Routing } from '../../source/routes/route.ts';
 import { routingAround } from '../../source/routes/routing.ts';
 import type { ClientSource } from '../../source/setup.ts';
@@ -16,6 +18,7 @@ import { isOfServers } from '../../topology/state.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import type { HealedFault } from '../applications/watcher.ts';
 import type { TopologyContext } from '../context.ts';
+import type { Recovering } from '../fault/recovery/await-applications.ts';
 import {
   currentExpectation,
   currentObjects,
@@ -24,44 +27,68 @@ import {
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { type Dial, tryDial } from './dial.ts';
 import { type PlannedClient, planTries } from './plan-tries.ts';
+import { extraWaitMs, pendingClients, type TimedRoutes, timedRoutes } from './time-routes.ts';
 
 /** How long a Service or a proxy may take to follow healthy servers. */
 const followWithinMs = 10_000;
 const everyMs = 500;
 
-export type RetryRoutes = (fault: HealedFault) => Promise<void>;
+export interface RouteWatch extends Recovering {
+  /** For the observer, which starts them with the load. */
+  readonly requests: readonly ClientRequest[];
+  afterRecovery(fault: HealedFault): Promise<void>;
+}
 
-/** Records the first tries, and returns the function for those after a recovery. */
+/**
+ * Records the first tries; undefined without a client.
+ * @param plain the observer's plain clients, beside which it then uses the working routes until the
+ * run ends; left out in a run without faults
+ */
 export async function tryRoutes(
   context: TopologyContext,
   expectation: Expectation,
-): Promise<RetryRoutes | null> {
-  const { setup, recorder, plan } = context;
+  plain?: readonly ClientRequest[],
+): Promise<RouteWatch | undefined> {
+  const { setup, recorder, plan, observer } = context;
   const { clientSource } = setup;
-  if (!clientSource) return null;
+  if (!clientSource) return undefined;
   const first = await readClients(context, clientSource);
   const before = await tryUntil(context, expectation, first.clients, followWithinMs, (tried) =>
     tried
       .filter((one, at) => mayImprove(context, one, first.clients[at]))
       .map(({ workload }) => workload),
   );
-  if (before.length > 0 || clientSource.leftOut?.some(isWorkload))
+  const ids = new Map<string, number>();
+  let timed: TimedRoutes = { clients: [], requests: [] };
+  const startTiming = (
+    faultId: string | null,
+    planned: readonly PlannedClient[],
+    tried: readonly TriedClient[],
+  ): void => {
+    timed = timedRoutes(context, planned, tried, ids);
+    recorder.record({ kind: 'routes', faultId, clients: timed.clients, isTimed: true });
+  };
+  if (plain && before.length > 0) startTiming(null, first.clients, before);
+  else if (before.length > 0 || clientSource.leftOut?.some(isWorkload))
     recorder.record({ kind: 'routes', faultId: null, clients: before });
-  if (before.length === 0) return null;
+  if (!plain || before.length === 0) return undefined;
 
   let lost: readonly string[] = [];
-  return async ({ faultId, healedUs, deadlineMs }) => {
+  let wasUpgraded = false;
+  const afterRecovery = async ({ faultId, healedUs, deadlineMs }: HealedFault): Promise<void> => {
     const next = upgradedClientSource(context);
     const { clients } = next ? await readClients(context, next, first.routing) : first;
     const changesOf = (tried: readonly TriedClient[]) =>
       routeChanges(before, tried, {
-        working: seenAtMaster(
+        working: [],
+        atMaster: seenAtMaster(
           recorder.events.filter(
             (one) => one.kind === 'connections-recovered' && one.atUs > healedUs,
           ),
         ),
         isLinted: isLintedUpgrade(plan),
         isFresh: false,
+        isUpgraded: next !== undefined,
       });
     const leftMs = Math.max(followWithinMs, deadlineMs - (recorder.nowUs() - healedUs) / 1000);
     const after = await tryUntil(context, expectation, clients, leftMs, (tried) =>
@@ -70,7 +97,19 @@ export async function tryRoutes(
         .flatMap(({ workload }) => (lost.includes(workload) ? [] : workload)),
     );
     lost = changesOf(after).flatMap(({ workload, result }) => (result === 'lost' ? workload : []));
-    recorder.record({ kind: 'routes', faultId, clients: after });
+    if (next && !wasUpgraded) {
+      wasUpgraded = true;
+      startTiming(faultId, clients, after);
+      await observer.setClients([...plain, ...timed.requests]);
+    } else recorder.record({ kind: 'routes', faultId, clients: after });
+  };
+  return {
+    requests: timed.requests,
+    afterRecovery,
+    isWatching: () => timed.requests.length > 0,
+    pending: (fault) => pendingClients(context, timed.clients, fault),
+    extraBudgetMs: () =>
+      Math.max(0, ...timingsOf(timed.clients).map((one) => extraWaitMs(plan, one))),
   };
 }
 
@@ -182,7 +221,7 @@ async function tryOnce(
   const resultOf = (one: Dial | RouteTry) => results.get(JSON.stringify(one)) ?? unobserved;
   return clients.map((client) => ({
     ...client,
-    routes: client.routes.map(({ tries, ...route }) => {
+    routes: client.routes.map(({ tries, followMs: _, ...route }) => {
       // A seed that was not observed may be the one that writes.
       const seeds = tries.map(resultOf);
       const best = bestOf(seeds) ?? unobserved;

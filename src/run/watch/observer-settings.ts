@@ -15,7 +15,7 @@ export interface ObserverSettings {
   setLogin(variables: Readonly<Record<string, string>>): Promise<void>;
   setTargets(targets: readonly Target[]): Promise<void>;
   setProbes(keys: readonly string[]): Promise<void>;
-  /** The plain clients that the observer runs, each writing to one address. */
+  /** The clients that the observer runs: plain ones, and those on the routes of the user's. */
   setClients(clients: readonly ClientRequest[]): Promise<void>;
 }
 

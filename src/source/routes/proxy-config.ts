@@ -81,3 +81,18 @@ export function listenersOf(container: Container): readonly Listener[] {
       );
   });
 }
+
+const unitsMs: Readonly<Record<string, number>> = {
+  '': 1,
+  ms: 1,
+  s: 1e3,
+  m: 6e4,
+  h: 36e5,
+  d: 864e5,
+};
+
+/** A time in HAProxy's notation; NaN for any other word, such as a variable. */
+export function durationMsOf(word: string): number {
+  const [, digits, unit = ''] = /^(\d+)([a-z]*)$/.exec(word) ?? [];
+  return Number(digits) * (unitsMs[unit] ?? Number.NaN);
+}

@@ -44,4 +44,17 @@ export const routeCauses = [
       at: [],
     },
   },
+  {
+    id: 'route-follows-late',
+    checks: ['routes-kept'],
+    evidence:
+      "new connections to a client's address could not write for longer than the budget, and the load could",
+    explanation: "The client's address led to no master for long after Redis took writes again",
+    matches: lostBy('late'),
+    fix: {
+      summary:
+        'Let the client ask several Sentinels or cluster nodes, or make its Service or proxy follow the master sooner, and without the pod that failed',
+      at: [],
+    },
+  },
 ] as const satisfies readonly Cause[];

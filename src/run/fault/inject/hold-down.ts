@@ -17,6 +17,7 @@ import {
   type ApplicationHold,
   type ConsumersInFault,
   holdForApplications,
+  type Recovering,
 } from '../recovery/await-applications.ts';
 import { outlastLivenessProbes } from '../recovery/liveness-probes.ts';
 import { isRestarted } from '../recovery/restarted.ts';
@@ -29,6 +30,7 @@ interface Watched {
   readonly load: Pick<Load, 'acknowledged' | 'ofClients'>;
   readonly applications: Applications;
   readonly consumers: ConsumersInFault;
+  readonly routes?: Recovering | undefined;
 }
 
 /**
@@ -113,12 +115,13 @@ function newMasterOf(
 
 function holdForWatched(
   context: TopologyContext,
-  { applications, consumers }: Watched,
+  { applications, consumers, routes }: Watched,
   injected: InjectedFault,
 ): ApplicationHold {
   const holds = [
     holdForApplications(context, applications, injected),
     consumers.whileHeld(injected),
+    ...(routes ? [holdForApplications(context, routes, injected)] : []),
   ];
   return {
     isPending: () => holds.some((hold) => hold.isPending()),

@@ -20,7 +20,7 @@ import {
   timingOf,
 } from '../../watch/fault-timing.ts';
 import { recordDurability, requireWrittenDisks } from '../disk/durability.ts';
-import { longestApplicationHoldMs } from '../recovery/await-applications.ts';
+import { longestApplicationHoldMs, type Recovering } from '../recovery/await-applications.ts';
 import { longestProbeHoldMs } from '../recovery/liveness-probes.ts';
 import { injectAndRecordUpgrade } from '../rollout/upgrade.ts';
 import { aimOf, chooseTargets, turnOf } from './choose-targets.ts';
@@ -41,6 +41,7 @@ export async function injectFault(
   inForce: readonly InjectedFault[],
   watches: {
     readonly applications: boolean;
+    readonly routes?: Recovering | undefined;
     readonly consumers: boolean;
     /** Set in a joint group, whose hold waits for readiness probes. */
     readonly joint?: { readonly unreadyMs: number };
@@ -68,9 +69,10 @@ export async function injectFault(
   const id = attemptId(recorder.events, number);
   const aimed = { id, fault, step, targets, predicted, ...dosage };
 
-  const forApplicationsMs = watches.applications
-    ? longestApplicationHoldMs(plan, { predicted, timing })
-    : 0;
+  const forApplicationsMs =
+    watches.applications || watches.routes?.isWatching()
+      ? longestApplicationHoldMs(plan, { predicted, timing }, watches.routes?.extraBudgetMs?.())
+      : 0;
   const forConsumersMs = watches.consumers ? recoveryTimeoutMs(context, { timing, targets }) : 0;
   const moreMs = forApplicationsMs + forConsumersMs + (fault.whileHeld ? longestProbeHoldMs : 0);
   const healAfterMs = faultDeadlineMs(

@@ -14,7 +14,10 @@ import { stallExtension, waitShown } from '../../watch/stall-aware-wait.ts';
 
 type WaitContext = Pick<RunContext, 'plan' | 'recorder' | 'clock' | 'signal' | 'progress'>;
 
-type Watched = Pick<Applications, 'pending' | 'isWatching'>;
+export interface Recovering extends Pick<Applications, 'pending' | 'isWatching'> {
+  /** By how much the longest of its budgets exceeds the fault's. */
+  extraBudgetMs?(): number;
+}
 
 /** How long to wait for the recovery of an application that is already over budget, ms. */
 const overdueWaitMs = 10_000;
@@ -31,9 +34,12 @@ function budgetOf(
 export function longestApplicationHoldMs(
   plan: Pick<Plan, 'assert' | 'probes'>,
   fault: Pick<InjectedFault, 'predicted' | 'timing'>,
+  extraBudgetMs = 0,
 ): number {
   const budgetMs = budgetOf(plan, fault);
-  return budgetMs === null ? 0 : 2 * longestApplicationWaitMs(budgetMs, plan.probes);
+  return budgetMs === null
+    ? 0
+    : 2 * longestApplicationWaitMs(budgetMs + extraBudgetMs, plan.probes);
 }
 
 /** The part of a hold that the user's application asks for. */
@@ -62,7 +68,7 @@ export interface ConsumersInFault {
  */
 export function holdForApplications(
   context: WaitContext,
-  applications: Watched,
+  applications: Recovering,
   injected: InjectedFault,
 ): ApplicationHold {
   const { id: faultId, fault, held, targets, step, injectedUs, progress } = injected;
@@ -75,7 +81,8 @@ export function holdForApplications(
     return { isPending: () => false, wait: () => Promise.resolve() };
   }
   const sinceUs = context.recorder.nowUs();
-  const longestMs = longestApplicationWaitMs(budgetMs, context.plan.probes);
+  const extraMs = applications.extraBudgetMs?.() ?? 0;
+  const longestMs = longestApplicationWaitMs(budgetMs + extraMs, context.plan.probes);
   const stalledMs = stallExtension(context, longestMs, injectedUs);
   // A slow injection must not use up the budget before the fault has hit.
   const injectionMs = (injected.doneUs - injectedUs) / 1000;
@@ -101,7 +108,7 @@ export function holdForApplications(
  */
 export async function awaitApplications(
   context: WaitContext,
-  applications: Watched,
+  applications: Recovering,
   injected: InjectedFault,
   { healedUs, deadlineMs }: { readonly healedUs: number; readonly deadlineMs: number },
 ): Promise<void> {
@@ -132,7 +139,7 @@ export async function awaitApplications(
 
 /** What has not worked since the fault hit, although its budget is over. */
 function overdueSince(
-  applications: Watched,
+  applications: Recovering,
   { id: faultId, fault, injectedUs, doneUs, progress, held, targets }: InjectedFault,
   budgetMs: number,
 ): ReadonlySet<string> {
