@@ -81,8 +81,11 @@ export async function upgradeStep(
   const reportDir = relative('.', ran.reportDir);
   const defect = defectOfBase(from, ran.report, ran.failure);
   if (defect) return skip(`${defect}; see ${reportDir}`);
-  if (ran.failure instanceof UnsuitableFaultError)
-    return skip(`${ran.failure.message}; see ${reportDir}`);
+  if (ran.failure instanceof UnsuitableFaultError) {
+    const { report, text } = stoppedRollout(ran.report);
+    if (report) return gateRun({ stage: 'upgrade', reportDir, report }, null, context);
+    return skip(`${ran.failure.message}${text}; see ${reportDir}`);
+  }
   for (const text of ran.warnings) state.warn('not held against the change', text);
   for (const line of gapsOfRun(from, ran.report)) state.notTested(line);
   if (ran.failure !== null)
@@ -102,6 +105,26 @@ export async function upgradeStep(
   return block && review.verdict === 'fail'
     ? { ...block, waysThrough: await waysAfter(review, linted) }
     : block;
+}
+
+/**
+ * What remains of a run that could not follow the rollout to its end. Servers that are out of its
+ * reach explain an outage, but no counter that went back, so only the latter gives a failed report.
+ */
+export function stoppedRollout(report: Report): {
+  readonly report?: Report;
+  readonly text: string;
+} {
+  const failed = report.checks.filter(
+    ({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed,
+  );
+  const checks = failed.filter(({ id }) => checkTraits[id].aboutData !== null);
+  return {
+    ...(checks.length > 0 && {
+      report: { ...report, verdict: 'fail', checks, reasons: reasonsOf(checks) },
+    }),
+    text: failed.length > 0 ? `; ${idsOf(failed)} failed, perhaps only for that reason` : '',
+  };
 }
 
 /** What an operator's rollout has left untested, in the words of `upgrade-accepted`. */

@@ -17,6 +17,8 @@ import {
   type Outage,
   type OutageJudgement,
 } from '../availability/outage/judge-outages.ts';
+import { readinessDelay } from '../availability/outage/readiness-delay.ts';
+import { victimDowntimeOf } from '../availability/outage/victim-downtime.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import {
   concurrentFaults,
@@ -71,7 +73,7 @@ export function measureRoutes(run: RunIndex, fault: IndexedFault): readonly Meas
 }
 
 export function judgeRouteOutages(run: RunIndex, account: FaultAccount): readonly JudgedRoute[] {
-  const { fault, findings } = account;
+  const { fault, findings, victims } = account;
   const measured = measureRoutes(run, fault);
   if (measured.length === 0) return [];
   const redis = redisOutageOf(run, account);
@@ -82,10 +84,13 @@ export function judgeRouteOutages(run: RunIndex, account: FaultAccount): readonl
     findings.some(({ id, verdict }) => id === 'outage-within-budget' && verdict === 'pass') &&
     // A delay may exceed the observer's timeout, which is not the app's.
     !concurrentFaults(run, fault).some((one) => traitsOf(one).delaysPackets);
+  // Only a pod that starts gets time to become ready, and a promoted replica was running already.
+  const isReplaced = victims.some(({ moments }) => victimDowntimeOf(run, fault, moments));
+  const startMs = isReplaced ? lengthMs(readinessDelay(run, redis.writableUs)) : 0;
   return measured.map((route) => {
     const { timing, gaps } = route;
     if (!hasBudget) return { ...route, budgetMs: null, overrun: null, doubts: [] };
-    const budgetMs = run.plan.assert.outageBudgetMs ?? common.budgetMs + timing.followMs;
+    const budgetMs = run.plan.assert.outageBudgetMs ?? common.budgetMs - startMs + timing.followMs;
     const outages = (gaps ?? []).map((gap) => {
       const { fromUs, toUs, recovered, unobserved, error } = gap;
       const bound = { fromUs, toUs, marginMs: gapMarginMs(timing) };

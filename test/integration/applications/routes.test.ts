@@ -58,6 +58,7 @@ test("a run tries its clients' passwords, and shows them nowhere", async () => {
     'Deployment/worker broken broken',
   ]);
   expect(finding(report, 'routes-kept').verdict).toBe('pass');
+  expect(report.routes?.map(({ outage }) => outage?.ended)).toEqual([true, true, undefined]);
   expect(output).toMatch(/route-broken.*WRONGPASS.*client-password-unused/s);
   expect([...watch.found]).toEqual([]);
   expect(output + ['report.json', 'report.html', 'summary.md'].map(file)).not.toContain('7Hq2xK');

@@ -44,7 +44,7 @@ interface Options extends Partial<Deployed> {
   readonly namespace?: string;
   readonly role?: string;
   readonly endpoints?: readonly string[];
-  /** The master's host in the reply of a Sentinel. */
+  /** The master's host in the reply of a Sentinel, or in a cluster's slots. */
   readonly announced?: string;
 }
 
@@ -54,10 +54,11 @@ async function tryUrl(url: string, options: Options = {}) {
   const own = { user: null, password, sentinelPassword: null, tls: false, madeUp: [] };
   const routing = routingAround({ objects, redis: objects.slice(0, 1) });
   const tries = planTries(routing, { ...own, objects, ...options })[0]?.routes[0]?.tries ?? [];
+  const slots = options.isCluster ? [{ nodes: [{ ip: announced ?? '10.0.0.1' }] }] : [];
   const world = {
     ...emptyWorld,
     pods: new Map([['u', { part: 'redis', pod: { name: 'kv-0', uid: 'u', ips: ['10.0.0.1'] } }]]),
-    views: new Map([['u', { address: '10.0.0.1:6379', server: { replication: { role } } }]]),
+    views: new Map([['u', { address: '10.0.0.1:6379', server: { replication: { role }, slots } }]]),
     endpoints: new Map(['kv', 'alias', 'manual'].map((name) => [name, endpoints])),
   } as unknown as WorldState;
   const dialled: string[] = [];
@@ -97,6 +98,13 @@ test.each<[string, Options, RegExp]>([
   ],
   ['sentinel://kv.default:6379', { announced: 'kv-0.kv.default', namespace: 'shop' }, /^master/],
   ['sentinel://kv.default:6379', { announced: 'kv-0.kv' }, /^master/],
+  [
+    'redis://kv.default',
+    { isCluster: true, announced: 'kv-0.kv', namespace: 'shop' },
+    /^unreachable .*cluster announces kv-0.kv,/,
+  ],
+  ['redis://kv.default', { isCluster: true, announced: 'kv-0.kv' }, /^master/],
+  ['redis://kv.default', { isCluster: true, namespace: 'shop' }, /^master/],
   ['rediss://kv', {}, /^refused .*without TLS/],
   ['redis://kv', { role: 'slave' }, /^replica assumed/],
   ['redis://kv', { endpoints: [] }, /^unreachable .*no ready endpoint/],

@@ -63,10 +63,20 @@ export function judgeFigures(
   const { longestOutageMs, lost } = report.operations;
   const isOutageWrong =
     closesConnections.test(row) && Math.abs((longestOutageMs ?? 0) - gapMs) > toleranceMs;
+  // The witness takes the apps' address. A route that is lost for good has another.
+  const routes = (report.routes ?? []).filter(
+    (one) => one.before === 'writes' && one.after === 'writes',
+  );
+  const routesMs = [...new Set(routes.map(({ outage }) => outage?.ms))];
+  const isRouteWrong =
+    closesConnections.test(row) &&
+    routesMs.some((ms) => ms === undefined || Math.abs(ms - gapMs) > toleranceMs);
+  const ofRoutes =
+    routes.length > 0 ? `, routes ${routesMs.map((ms) => ms ?? 'none').join(' and ')} ms` : '';
   const isLossHidden = lossMs >= notableLossMs && /\(RPO\)\W+None/.test(file('summary.md'));
   return {
-    outcome: isOutageWrong || isLossHidden ? 'wrong-figure' : 'agrees',
-    detail: `outage ${longestOutageMs} ms (witness ${Math.round(gapMs)}), lost ${lost} (witness ${lossMs} ms)`,
+    outcome: isOutageWrong || isRouteWrong || isLossHidden ? 'wrong-figure' : 'agrees',
+    detail: `outage ${longestOutageMs} ms${ofRoutes} (witness ${Math.round(gapMs)}), lost ${lost} (witness ${lossMs} ms)`,
   };
 }
 

@@ -89,6 +89,17 @@ describe('the observer', () => {
     expect((await call('GET /echo', own)).status).toBe(200);
   });
 
+  it('refuses a foreign seed of a route, also beside an address of the run', async () => {
+    const [call, foreign] = await Promise.all([
+      start({ RKC_SERVICES: 'localhost' }),
+      startListener(),
+    ]);
+    const seeds = [{ host: '127.0.0.1', pod: null, port: Number(foreign.address.split(':')[1]) }];
+    const route = { id: 1, everyMs: 500, seeds, login: ['secret'], sentinel: null, database: 0 };
+    const clients = [{ address: `localhost:${seeds[0].port}`, key: 'k', stays: false, route }];
+    expect((await call('PUT /clients', own, { clients })).status).toBe(403);
+  });
+
   it('refuses a foreign address on every route that connects, and sends it nothing', async () => {
     const [call, foreign] = await Promise.all([start(), startListener()]);
     await Promise.all(

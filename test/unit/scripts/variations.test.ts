@@ -69,15 +69,19 @@ test.each([
   ['a shorter outage', 2000, 'None', intact, 'wrong-figure'],
   ['a longer outage', 15_000, 'None', intact, 'wrong-figure'],
   ['an end that the witness never saw', 1000, 'None', writes(0, 1), 'wrong-figure'],
+  ["a route's same outage", 10_000, 'None', intact, 'agrees', { outage: { ms: 11_500 } }],
+  ["a route's shorter outage", 10_000, 'None', intact, 'wrong-figure', { outage: { ms: 0 } }],
+  ['a route without a figure', 10_000, 'None', intact, 'wrong-figure', {}],
   ['the loss', 10_000, '120', rolledBack, 'agrees'],
   ['no word of the loss', 10_000, 'None', rolledBack, 'wrong-figure'],
   ['a witness that came late', 10_000, 'None', writes(15_000, 1), 'unwitnessed'],
-])('judges a report with %s', (_name, longestOutageMs, rpo, acks, outcome) => {
+])('judges a report with %s', (_name, longestOutageMs, rpo, acks, outcome, route = null) => {
   const stored = {
     report: {
       run: { startedAt: new Date(0).toISOString() },
       faults: [{ timeline: { injectedMs: 4500 } }],
       operations: { longestOutageMs },
+      routes: route ? [{ before: 'writes', after: 'writes', ...route }] : [],
     },
     events: [{ kind: 'phase', name: 'drain', atUs: 20e6 }],
     file: () => `- **Acknowledged writes lost (RPO)** ${rpo}`,

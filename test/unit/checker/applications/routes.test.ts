@@ -36,6 +36,8 @@ test.each<[string, RouteSketch[], RouteSketch[], string, Partial<TriedClient>?]>
   ['a kept route', ['master'], ['master'], 'pass'],
   ['a reader', ['replica'], ['replica'], 'pass'],
   ['a second route that writes', ['master', 'master'], ['replica', 'master'], 'pass route-degraded'],
+  ['a second route that only read before', ['master', 'replica'], ['replica', 'master'], 'fail'],
+  ['a reader whose replica is promoted', ['replica'], ['master'], 'pass'],
   ['a route that never worked', ['refused'], ['refused'], 'route-broken route-unknown'],
   ['a route that became unknown', ['master'], ['unread'], 'route-unknown'],
   ["the server's own error", ['master'], ['server-error'], 'route-unknown'],
@@ -92,6 +94,14 @@ test("the result has the table, and does not let the load's figures stand for a 
   expect(applicationSection(routeTable(routes)).markup).toContain('>reads</td>');
 });
 
+test('a connection for reading from the promoted replica does not excuse the lost route', () => {
+  const workloads = [{ workload: 'Deployment/web', pods: 1, connections: 1 }];
+  const servers = [{ pod: 'redis-3', role: 'master', workloads, unknownAddresses: 0 }];
+  const look = at(59_000, { kind: 'connections-recovered', servers });
+  const result = around([client(['master', 'replica'])], [client(['replica', 'master'])], look);
+  expect(failedChecks(result)).toEqual(['routes-kept']);
+});
+
 const reader = { reason: 'only reads' };
 
 test.each([
@@ -102,6 +112,7 @@ test.each([
     true,
   ],
   ['an old reader that is cut off', client(['replica'], reader), client(['refused'], reader), true],
+  ['swapped addresses', client(['master', 'replica']), client(['replica', 'master']), false],
   ['a newly annotated client', client(['master']), client(['refused'], reader), false],
   ['a defect, which lint judges', client(['master']), client(['defect']), false],
   [
