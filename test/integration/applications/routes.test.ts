@@ -81,6 +81,33 @@ test('a Service that stays on the old master fails only its own client', nightly
   expect(redChecks(report)).toEqual(['routes-kept']);
 });
 
+test('a Service that is empty until the old master returns fails its client', nightly, async () => {
+  using workspace = openWorkspace();
+  const ping = 'redis-cli, -h, redis-master-0.redis-master-pods, ping';
+  const redis = read('routes/master-service-stays-behind.yaml')
+    .replace('tcpSocket: {port: 26379}', `exec: {command: [${ping}]}, failureThreshold: 1`)
+    .replace('  selector: {app: sentinel}\n', '  publishNotReadyAddresses: true\n$&');
+  const ready = `---
+{apiVersion: v1, kind: Service, metadata: {name: watchers}, spec: {selector: {app: sentinel}, ports: [{port: 26379}]}}
+`;
+  const asking = (name, host) =>
+    app(name, { REDIS_SENTINEL_HOST: host, REDIS_SENTINEL_MASTER: 'mymaster' });
+  const { report, rows, output } = await run(
+    workspace,
+    redis +
+      ready +
+      asking('api', 'sentinel') +
+      asking('shop', 'watchers') +
+      asking('web', 'sentinel'),
+  );
+  expect(rows, output).toContain('Deployment/shop writes writes');
+  expect(redChecks(report), output).toEqual(['routes-kept']);
+  expect(finding(report, 'routes-kept')).toMatchObject({
+    cause: { id: 'route-follows-late' },
+    subjects: [{ name: 'Deployment/shop' }],
+  });
+});
+
 test("an upgrade tries the clients' new settings at its new Service", nightly, async () => {
   using workspace = openWorkspace();
   const moved = single

@@ -53,8 +53,9 @@ export class Kubelet {
       disks.remove(object.metadata.uid).catch((error: unknown) => log(describeError(error)));
     }
     if ((object.kind === 'ConfigMap' || object.kind === 'Secret') && change === 'updated') {
-      for (const { pod } of this.#workers.values()) {
-        refreshVolumes(this.#node.store, pod, !this.#node.rootless);
+      for (const { pod, hasStopped } of this.#workers.values()) {
+        // A stopped pod's folder is being removed, which a new file in it would make fail.
+        if (!hasStopped) refreshVolumes(this.#node.store, pod, !this.#node.rootless);
       }
     }
   }

@@ -77,6 +77,10 @@ export class PodWorker {
     return this.#off;
   }
 
+  get hasStopped(): boolean {
+    return this.#stopped;
+  }
+
   /**
    * While silent, the worker reports nothing about the pod; afterwards it reports the present
    * state.
