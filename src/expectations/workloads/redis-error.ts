@@ -1,17 +1,15 @@
 /** Recognises the errors of Redis and its clients in an application's log. */
+import { ownLibraryError, sharedLibraryError } from './library-errors.ts';
 
 const errorReply =
   /\b(?:READONLY|CLUSTERDOWN|MASTERDOWN|TRYAGAIN|NOREPLICAS|NOAUTH|WRONGPASS|WRONGTYPE|NOPERM|NOSCRIPT|NOGROUP|MISCONF|EXECABORT|UNBLOCKED|OOM command|MOVED \d+|LOADING (?:Redis|Valkey))\b|against a read only replica/;
 const redisName = /redis(?!tr|cover)|valkey|jedis|lettuce|sentinel|\b2?6379\b/i;
-/** Errors that only a client library has. redis-py names just the address, and ioredis and node-redis nothing. */
-const libraryConnectError =
-  /\bError -?\d+ connecting to \S+:\d+|Timeout connecting to server|No master found for |Connection is closed\.|The client is closed|(?:Could not|Unable to) connect to (?:Redis|Valkey)|[Aa]ll sentinels .{0,40}unreachable|redis: connection pool timeout/;
 /** `redis.exceptions.TimeoutError`, `Redis::CannotConnectError`, `JedisConnectionException` */
 const libraryException =
   /\b(?:(?:redis|valkey)\.(?:exceptions|sentinel)\.|P?[Rr]edis\\|Redis|Valkey|Jedis|MaxRetriesPerRequest)[\w:\\]{0,60}(?:Error|Exception)\b|\[ioredis\] Unhandled error/;
 /** As libc, Node, Go and Java word them. Any other service's socket has the same. */
 const socketError =
-  /\bE(?:CONN[A-Z]+|NOTFOUND|HOSTUNREACH|AI_AGAIN|TIMEDOUT|PIPE)\b|[Cc]onnect(?:ion)? (?:refused|reset|timed out|closed by)|[Bb]roken pipe|No route to host|Name or service not known|failure in name resolution|(?:dial|read|write) tcp|Socket closed unexpectedly|UnknownHostException/;
+  /\bE(?:CONN[A-Z]+|NOTFOUND|HOSTUNREACH|AI_AGAIN|TIMEDOUT|PIPE)\b|[Cc]onnect(?:ion)? (?:refused|reset|timed out|closed by)|[Bb]roken pipe|No route to host|Name or service not known|failure in name resolution|(?:dial|read|write) tcp|UnknownHostException/;
 const failure =
   /error|exception|fatal|panic|fail|unable|can't|cannot|could not|refused|reset|closed|lost|timeout|timed out/i;
 
@@ -37,9 +35,9 @@ export function mayExplainFailure(line: string): boolean {
 
 function isConnectError(line: string): boolean {
   return (
-    libraryConnectError.test(line) ||
+    ownLibraryError.test(line) ||
     libraryException.exec(line)?.[0].includes('Connect') ||
-    (redisName.test(line) && socketError.test(line))
+    (redisName.test(line) && (socketError.test(line) || sharedLibraryError.test(line)))
   );
 }
 
@@ -47,8 +45,10 @@ function isConnectError(line: string): boolean {
 const lastingReplies = Object.entries({
   READONLY: /\bREADONLY\b|against a read only replica/,
   WRONGPASS: /\bWRONGPASS\b|invalid username-password pair/,
-  NOAUTH: /\bNOAUTH\b|AuthenticationError: Authentication required\./,
-  NOPERM: /\bNOPERM\b|has no permissions to (run|access)/,
+  NOAUTH:
+    /\bNOAUTH\b|AuthenticationError: Authentication required\.|HELLO must be called with the client already authenticated/,
+  NOPERM:
+    /\bNOPERM\b|has no permissions to (run|access)|No permissions to access a (key|channel)\b/,
   OOM: /command not allowed when used memory|\bOOM command/,
   MISCONF: /\bMISCONF\b/,
   NOSCRIPT: /\bNOSCRIPT\b(?!>)|NoScriptError|No matching script/,
