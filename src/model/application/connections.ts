@@ -7,6 +7,8 @@ export interface WorkloadConnections {
   readonly workload: string;
   /** How many of its pods have one. */
   readonly pods: number;
+  /** How many of those pods are not shown to be logged in; left out when all are. */
+  readonly unconfirmedPods?: number;
   readonly connections: number;
   /** The known client libraries that they name; left out without any, as before Redis 7.2. */
   readonly libraries?: readonly ClientName[];
@@ -74,6 +76,13 @@ interface ConnectionsAfterEvent {
   /** The list is from between this moment and the event's own, µs since run start. */
   readonly askedUs: number;
   readonly server: ServerConnections;
+}
+
+/** How many pods of a workload are shown to be logged in at a server. */
+export function loggedInPods({ workloads }: ServerConnections, workload: string): number {
+  const { pods = 0, unconfirmedPods = 0 } =
+    workloads.find((one) => one.workload === workload) ?? {};
+  return pods - unconfirmedPods;
 }
 
 /** How many pods of a workload are connected to a server. */

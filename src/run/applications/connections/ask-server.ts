@@ -32,7 +32,13 @@ export function serverAsker(
 }
 
 function byWorkload(
-  { addresses, libraries }: Extract<ConnectionsReply, { addresses: unknown }>,
+  {
+    addresses,
+    libraries,
+    unconfirmed = [],
+  }: Extract<ConnectionsReply, { addresses: unknown }> & {
+    readonly unconfirmed?: readonly string[];
+  },
   pods: WorldState['pods'],
 ): Pick<ServerConnections, 'workloads' | 'unknownAddresses'> {
   const holders = Map.groupBy(
@@ -49,10 +55,19 @@ function byWorkload(
     if (holder === undefined || other !== undefined) unknownAddresses++;
     else if (holder.placed.part === 'other') clients.push({ pod: holder.placed.pod, count });
   }
+  const doubtOf = (own: typeof clients) => {
+    const doubted = own.filter(({ pod }) =>
+      pod.ips.every((ip) => !addresses[ip] || unconfirmed.includes(ip)),
+    );
+    return (
+      doubted.length > 0 && { unconfirmedPods: new Set(doubted.map(({ pod }) => pod.uid)).size }
+    );
+  };
   const workloads = [...Map.groupBy(clients, ({ pod }) => workloadNameOf(pod))].map(
     ([workload, own]) => ({
       workload,
       pods: new Set(own.map(({ pod }) => pod.uid)).size,
+      ...doubtOf(own),
       connections: own.reduce((sum, { count }) => sum + count, 0),
       ...(libraries && {
         libraries: [

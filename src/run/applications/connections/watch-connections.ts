@@ -103,13 +103,17 @@ export function watchConnections(context: ConnectionsContext): ApplicationWatche
   const hasClients = (): boolean =>
     [...clients.pods().values()].some(({ pod, part }) => part === 'other' && hasAddress(pod));
 
+  async function listRecovered(signal: AbortSignal): Promise<void> {
+    const servers = await Promise.all([...recorder.world.views.values()].map(ask));
+    signal.throwIfAborted();
+    recorder.record({ kind: 'connections-recovered', servers });
+  }
+
   /** Sees the containers that began after the fault: new, restarted or slow to boot. */
   async function followRecovered(signal: AbortSignal): Promise<void> {
     for (;;) {
-      const servers = await Promise.all([...recorder.world.views.values()].map(ask));
-      signal.throwIfAborted();
-      recorder.record({ kind: 'connections-recovered', servers });
       await clock.sleep(recoveredEveryMs, signal);
+      await listRecovered(signal);
     }
   }
 
@@ -158,13 +162,14 @@ export function watchConnections(context: ConnectionsContext): ApplicationWatche
     },
     pending: () => [],
     // The looks go on until the next fault, because the run may watch the app for longer.
-    afterFault({ faultId }) {
+    async afterFault({ faultId }) {
       recovered.abort();
       recovered = new AbortController();
       const signal = AbortSignal.any([context.signal, recovered.signal]);
-      if (!setup.existing && hasClients())
-        followRecovered(signal).catch(noteFailure(faultId, signal));
-      return Promise.resolve();
+      if (setup.existing || !hasClients()) return;
+      // The run may end right after this, and a client's proof needs one list.
+      await listRecovered(signal).catch(noteFailure(faultId, signal));
+      followRecovered(signal).catch(noteFailure(faultId, signal));
     },
     finish: () => Promise.resolve(),
     stop,

@@ -143,3 +143,8 @@ test('beside an existing set-up, only the pods that are connected to it are reco
     { name: 'Pod/worker', down: [{ fromUs: 22e6, toUs: 30e6 }] },
   ]);
 });
+
+test('a pod whose login the list does not confirm is counted apart', async () => {
+  const { before } = await watched(() => ({ ...from(true), unconfirmed: [workerIp] }));
+  expect(before[0]?.servers[0]?.workloads).toMatchObject([{ pods: 1, unconfirmedPods: 1 }]);
+});
