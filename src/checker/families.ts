@@ -35,6 +35,7 @@ interface LiveInput {
 
 /** Adds the results that several families, or a family and the report's figures, share. */
 interface FinalInput extends LiveInput {
+  readonly eventLines: EventLines | undefined;
   readonly load: LoadResult;
   readonly dataFindings: readonly Finding[];
   readonly clients: readonly JudgedClient[];
@@ -143,6 +144,7 @@ export function finalInput(
   return {
     run,
     perFault,
+    eventLines,
     load,
     dataFindings,
     clients: clients.map((client) => judgeClient(reference, client)),

@@ -41,7 +41,9 @@ export const checkLimits: LimitsById<CheckId> = {
     'Redis does not say which workload owns a channel or a consumer group. If several workloads use Redis, the report cannot name the file and line for a stuck consumer.',
   ],
   'app-survives': [
-    'A worker or page that hangs passes as long as its pod stays ready. Add a `--probe` or event lines, and use `--fault blackhole`.',
+    'A worker or page that hangs passes as long as its pod stays ready and has a connection to the master. Add a `--probe` or event lines, and use `--fault blackhole`.',
+    'A client that never reconnects is only listed as not judged if it is silent, or if its own words come too rarely for the baseline or from a pod that is newer than the first fault.',
+    '`CLIENT LIST` has no field for a login, so the run infers it. On Redis 6.0, a refused command looks like an accepted one.',
     'A refused client is missed if it stays ready and logs no error, or logs one less often than every 15 s. That pause may be 65 s if it has no connection to a master.',
     'A pod that was never ready passes beside ready ones of its workload, because it may be a standby.',
     'A workload without a readiness probe passes if it is still booting and first uses Redis after the run. Give it a readiness probe or a `--probe`.',

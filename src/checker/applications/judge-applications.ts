@@ -11,6 +11,7 @@ import { withRestartNote } from './powered-off.ts';
 import { finalProbeStates } from './probes/final-states.ts';
 import { probeFindings } from './probes/probe-recovers.ts';
 import { finalWorkloadStates } from './workloads/final-states.ts';
+import { unlessStuck } from './workloads/proof-of-work.ts';
 import { survivesFindings } from './workloads/survives.ts';
 
 /** What the checks of the user's own application are judged against. */
@@ -46,11 +47,14 @@ export function finalStates(
 ): readonly FinalState[] {
   const last = perFault.findLast(({ fault }) => fault.injectedUs !== null);
   if (last === undefined || last.recovery.recoveredUs === null) return [];
+  const ofWork = [
+    ...finalProbeStates(run, perFault),
+    ...finalWorkerStates(run, perFault, eventLines),
+  ];
   return [
     ...finalPageStates(run, perFault),
     ...finalConsumerStates(run),
-    ...finalWorkloadStates(run, perFault),
-    ...finalProbeStates(run, perFault),
-    ...finalWorkerStates(run, perFault, eventLines),
+    ...finalWorkloadStates(run, perFault).map((one) => unlessStuck(run, one, ofWork)),
+    ...ofWork,
   ];
 }

@@ -14,6 +14,7 @@ export type WorkloadEvent =
   | WorkloadsWatchedEvent
   | WorkloadLogEvent
   | WorkloadRefusedEvent
+  | WorkloadRepeatsEvent
   | UnwatchedEvent;
 
 /** A workload of the user's that runs no Redis server, as its manifest describes it. */
@@ -46,6 +47,8 @@ interface WorkloadsEvent {
   readonly workloads: readonly DeclaredWorkload[];
   /** Announces that the last wait includes the exempt clients, which earlier releases left out. */
   readonly awaitsExempt?: true;
+  /** Announces that the run looks for proof that each client works, which earlier releases did not. */
+  readonly needsProof?: true;
 }
 
 /** A Job was seen for the first time, or its state changed. */
@@ -105,6 +108,15 @@ interface WorkloadRefusedEvent {
   readonly sinceUs: number;
   /** The rise of that code in INFO errorstats, for all clients; null when the servers did not tell. */
   readonly counted: number | null;
+}
+
+/** At the last deadline a client lacked its connections, and a pod repeated a line that its baseline lacked. */
+interface WorkloadRepeatsEvent {
+  readonly kind: 'workload-repeats';
+  readonly faultId: string;
+  readonly workload: string;
+  readonly pod: string;
+  readonly lines: readonly string[];
 }
 
 /** The run could not watch a part of the application. */

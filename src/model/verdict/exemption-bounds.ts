@@ -13,6 +13,8 @@ export const exemptionBounds = {
   'down-before': 'Only that fault; a client of Redis must work at the end of the run',
   'no-baseline': 'Only in a fault at whose beginning it was not working',
   'back-off': 'Only after an outage without a budget; it must work at the end of the run',
+  'work-unseen':
+    'Only whether it uses Redis again; it must stay ready, and its log is still judged',
   'idle-job': 'Only a Job or CronJob that did no successful work around the fault',
   'redis-down': 'Only while Redis itself is down or late, which its own checks report',
   unwatched:

@@ -1,6 +1,6 @@
 /** Finds the clients that keep running while Redis refuses them. Only a pod's own log ties a refusal to it. */
 import type { WorkloadTimeline } from '../../../checker/applications/workloads/timeline.ts';
-import { exitLines, withoutColours } from '../../../expectations/log-lines.ts';
+import { exitLines } from '../../../expectations/log-lines.ts';
 import { serversIn, wasEverConnected } from '../../../expectations/workloads/connected.ts';
 import {
   isLoginRefusal,
@@ -12,11 +12,12 @@ import { connectedPods } from '../../../model/application/connections.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import type { ErrorCounts } from '../../profile/error-counts.ts';
 import { showWait } from '../../watch/shown-wait.ts';
-import { type WorkloadContext, withTimeout } from './await-proof.ts';
+import { type AddedLines, addedLinesReader } from './added-lines.ts';
+import type { WorkloadContext } from './await-proof.ts';
 
 const everyMs = 2000;
 /** A client that logs no refusal for this long has got over it. */
-const quietUs = 15_000_000;
+export const quietUs = 15_000_000;
 /** One that has not reached a master may only be backing off, commonly for up to a minute. */
 const backOffUs = 65_000_000;
 /** A traceback or a note on the next try may follow the error. */
@@ -119,40 +120,30 @@ function podsAtMaster(events: readonly RunEvent[], workload: string): number {
 
 /** Each call gives the last refusal that each running container has logged since the call before. */
 function refusalReader(
-  { provider, recorder, signal }: WorkloadContext,
+  context: WorkloadContext,
   faultId: string,
 ): (clients: readonly WorkloadTimeline[]) => Promise<readonly Refusal[]> {
-  const logs = new Map<string, string>();
-  const readOne = async (workload: string, pod: string, container: string): Promise<Refusal[]> => {
-    const key = `${pod}/${container}`;
-    const log = await provider.logs(pod, container, {}, withTimeout(signal)).catch(() => null);
-    if (log === null) {
+  const { recorder, signal } = context;
+  const read = addedLinesReader(context);
+  const lastRefusal = ({
+    workload,
+    pod: { name: pod },
+    container,
+    lines,
+  }: AddedLines): Refusal[] => {
+    if (lines === null) {
       if (signal.aborted) return [];
-      const reason = `the log of ${key} could not be read, so a refusal may have gone unseen`;
+      const reason = `the log of ${pod}/${container} could not be read, so a refusal may have gone unseen`;
       const subject = { kind: 'workload', name: workload } as const;
       recorder.record({ kind: 'unwatched', check: 'app-survives', faultId, subject, reason });
       return [];
     }
-    const earlier = logs.get(key) ?? '';
-    // A restart or a rotation begins a new log.
-    const added = log.startsWith(earlier) ? log.slice(earlier.length) : log;
-    logs.set(key, log);
-    const lines = withoutColours(added).trimEnd().split('\n');
     const line = lines.findLast(refusalIn) ?? lines.findLast(troubleIn) ?? '';
     const isLast = lines.slice(-tailLines).includes(line);
     const trouble = troubleIn(line);
     return trouble ? [{ workload, pod, ...trouble, line, isLast, atUs: recorder.nowUs() }] : [];
   };
-  return async (clients) => {
-    const reads = clients.flatMap(({ name, pods }) =>
-      pods.flatMap((pod) =>
-        pod.containers
-          .filter(({ state }) => state === 'running')
-          .map((container) => readOne(name, pod.name, container.name)),
-      ),
-    );
-    return (await Promise.all(reads)).flat();
-  };
+  return async (clients) => (await read(clients)).flatMap(lastRefusal);
 }
 
 /** Null when no server counted the error and one of them did not tell. */

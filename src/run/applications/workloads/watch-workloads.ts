@@ -1,4 +1,5 @@
 import { exemptClients } from '../../../checker/applications/workloads/exempt-clients.ts';
+import { refusalsOf } from '../../../checker/applications/workloads/refusals.ts';
 import {
   type ScopedWorkload,
   workloadsInFault,
@@ -19,7 +20,9 @@ import type { ApplicationWatcher, HealedFault } from '../watcher.ts';
 import { awaitBackOff, awaitProof, everyMs, type WorkloadContext } from './await-proof.ts';
 import { type Declaration, declareWorkloads } from './declare.ts';
 import { recordLog, recordUnreadyLogs } from './last-lines.ts';
+import { logBaseline } from './log-baseline.ts';
 import { jobPoller } from './poll-jobs.ts';
+import { recordRepeatedLines } from './repeated-lines.ts';
 import { type RefusalWatch, watchRefusals } from './watch-refusals.ts';
 
 /** What is down when the wait begins gets at least the first back-off of 10 s, and time to start. */
@@ -75,6 +78,7 @@ export function followWorkloads(
   const signal = AbortSignal.any([context.signal, closing.signal]);
   const names = declarations.map(({ workload }) => workload.name);
   const pollJobs = jobPoller({ ...context, signal }, names);
+  const baseline = logBaseline({ ...context, signal }, declarations);
   const logged = new Map<string, Promise<void>>();
   let faultId: string | null = null;
   let cached: Scope & { readonly changes: number } = {
@@ -146,6 +150,7 @@ export function followWorkloads(
   const loop = async (): Promise<void> => {
     while (!signal.aborted) {
       await look();
+      await baseline.poll();
       await clock.sleep(everyMs, signal);
     }
   };
@@ -182,16 +187,37 @@ export function followWorkloads(
     for (const timeline of missed) {
       if (!awaitsRestart(timeline, recoveredUs ?? 0)) overdue.add(timeline.name);
     }
-    await (await refusals.get(fault.faultId))?.settle(startUs + waitMs * 1000);
+    const deadlineUs = startUs + waitMs * 1000;
+    await (await refusals.get(fault.faultId))?.settle(deadlineUs);
+    if (!isLastWait || recoveredUs === null) return;
+    const isUndecided = ({ name }: WorkloadTimeline): boolean =>
+      !overdue.has(name) &&
+      refusalsOf(recorder.events, name).every((one) => one.faultId !== fault.faultId);
+    await recordRepeatedLines(
+      { ...context, signal },
+      {
+        faultId: fault.faultId,
+        deadlineUs,
+        baseline,
+        clients: () => clients().filter(isUndecided),
+      },
+    );
   };
 
   return {
     async beforeFault(id) {
       // What went down since the last wait, as by its liveness probe, is the last fault's result.
       await (healed?.faultId === faultId ? awaitWorkloads(healed) : look());
+      await baseline.refresh();
       faultId = id;
       const workloads = declarations.map(({ workload }) => workload);
-      recorder.record({ kind: 'workloads', faultId: id, workloads, awaitsExempt: true });
+      recorder.record({
+        kind: 'workloads',
+        faultId: id,
+        workloads,
+        awaitsExempt: true,
+        needsProof: true,
+      });
     },
     // Only the release of a silent master can wake a client, so no other hold is prolonged.
     pending({ injectedUs, budgetMs, graceMs }) {
