@@ -19,7 +19,7 @@ import type { Warning } from '../model/verdict/warning.ts';
 import { applicationExemptions } from './applications/exemptions.ts';
 import { finalStates } from './applications/judge-applications.ts';
 import { type ProbeResult, probeResults } from './applications/probes/probe-results.ts';
-import { routeResults } from './applications/routes.ts';
+import { routeResults } from './applications/route-results.ts';
 import { workloadResults } from './applications/workloads/results.ts';
 import { failoverStatistics } from './availability/failover-statistics.ts';
 import { failoverTrials } from './availability/failover-trials.ts';
@@ -161,16 +161,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   );
   const workloads = workloadResults({ run, perFault }, findings);
   const probes = probeResults({ run, perFault }, findings);
-  const routes = routeResults(
-    run.events,
-    input.routes.outages.filter(({ faultId }) =>
-      superseded.every(
-        (one) =>
-          one.faultId !== faultId ||
-          (one.id !== 'routes-kept' && one.id !== 'outage-within-budget'),
-      ),
-    ),
-  );
+  const routes = routeResults(run.events, input.routes.outages, superseded);
   const attempts = markedAttempts({ run, perFault }, all, records, lost);
   const projection = project(run);
   const untested = embeddedGaps(run);

@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { routeResults, routeText, triedClients } from '../../checker/applications/routes.ts';
+import { routeResults } from '../../checker/applications/route-results.ts';
+import { routeText, triedClients } from '../../checker/applications/routes.ts';
 import { compareRoutes, needsBaseRoutes } from '../../checker/compare-routes.ts';
 import { shortened } from '../../checker/evidence.ts';
 import { brokenRoutes, mixedRoutes, needlessPasswords } from '../../checker/warnings/routes.ts';

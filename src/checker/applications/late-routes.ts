@@ -96,7 +96,7 @@ export function lateRoutes(run: RunIndex, circumstances: Circumstances): LateRou
       const hasFailed = failures.some(({ subjects }) => subjects?.[0]?.name === subject);
       if (late && !hasFailed && route.timing?.pods?.length !== 1)
         return [{ id: 'route-late', subject, message: lateText(subject, route, judged, late.gap) }];
-      const hang = hangOf(run, judged);
+      const hang = hangOf(judged);
       if (!hang || inTime.includes(subject)) return [];
       const message = `a connection that was kept open by ${route.name} of ${subject} took no write for ${gapText(hang)} (${hang.error}), although new connections did`;
       return [{ id: 'hanging-connection', subject, message }];

@@ -19,7 +19,6 @@ import {
 } from '../availability/outage/judge-outages.ts';
 import { readinessDelay } from '../availability/outage/readiness-delay.ts';
 import { victimDowntimeOf } from '../availability/outage/victim-downtime.ts';
-import { stalledMs } from '../guards/host-stalls.ts';
 import {
   concurrentFaults,
   during,
@@ -106,12 +105,13 @@ export function longestFailure(gaps: readonly RouteGap[] | null): RouteGap | nul
   return gaps?.find(({ error }) => error !== null) ?? null;
 }
 
-/** The gap of a kept connection that went on for long after new connections were served again. */
-export function hangOf(run: RunIndex, { gaps, keptGaps }: MeasuredRoute): RouteGap | null {
-  const kept = longestFailure(keptGaps);
-  if (!kept || !gaps) return null;
-  const moreMs = lengthMs(kept) - lengthMs(gaps[0] ?? null);
-  return moreMs - stalledMs(run, kept.toUs - 1000 * moreMs, kept.toUs) > budgetSlackMs
-    ? kept
-    : null;
+/** A gap of the kept connection in which new ones were served for long, so that no stall explains it. */
+export function hangOf({ gaps, keptGaps }: MeasuredRoute): RouteGap | undefined {
+  if (!gaps) return undefined;
+  const servedMs = (kept: RouteGap): number =>
+    gaps.reduce((ms, { fromUs, toUs }) => {
+      const sharedUs = Math.min(toUs, kept.toUs) - Math.max(fromUs, kept.fromUs);
+      return ms - Math.max(0, sharedUs) / 1000;
+    }, lengthMs(kept));
+  return keptGaps?.find((kept) => kept.error !== null && servedMs(kept) > budgetSlackMs);
 }

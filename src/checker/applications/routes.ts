@@ -8,17 +8,12 @@ import {
   seenAtMaster,
 } from '../../expectations/route-changes.ts';
 import {
-  isForWrites,
-  type RouteResult,
-  rankOf,
-  stateOf,
   type TriedClient,
   type TriedRoute,
   unjudgedPart,
   works,
 } from '../../model/application/routes.ts';
 import { workloadNameOf } from '../../model/application/workload.ts';
-import { lengthMs } from '../../model/duration.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { CheckExemption } from '../../model/verdict/exemption.ts';
@@ -28,12 +23,7 @@ import { shortened } from '../evidence.ts';
 import { during, ofKind } from '../run-index.ts';
 import type { ApplicationEvidence } from './judge-applications.ts';
 import { lateRoutes } from './late-routes.ts';
-import {
-  type JudgedRoute,
-  judgeRouteOutages,
-  longestFailure,
-  timedClients,
-} from './route-outages.ts';
+import { type JudgedRoute, judgeRouteOutages, timedClients } from './route-outages.ts';
 
 const id = 'routes-kept';
 
@@ -51,7 +41,7 @@ export interface JudgedRoutes {
   readonly outages: readonly FaultOutages[];
 }
 
-interface FaultOutages {
+export interface FaultOutages {
   readonly faultId: string;
   readonly clients: readonly TriedClient[];
   readonly routes: readonly JudgedRoute[];
@@ -169,62 +159,4 @@ export function routesFinding(changes: readonly ClientChange[], when: string): F
     return { ...common, verdict: 'pass', observed: `${who} still reached Redis ${when}` };
   const observed = `the route of ${who} was not observed: ${route.text}`;
   return { ...common, verdict: 'inconclusive', doubt: 'unobserved', observed };
-}
-
-/** The rows of the report; undefined when no routes were tried. */
-export function routeResults(
-  events: readonly RunEvent[],
-  outages: readonly FaultOutages[] = [],
-): readonly RouteResult[] | undefined {
-  const later = ofKind(events, 'routes').flatMap((one) =>
-    one.faultId === null ? [] : one.clients,
-  );
-  return triedClients(events)?.flatMap((first) =>
-    first.routes.map((route) => {
-      const { workload } = first;
-      const [worst] = later
-        .flatMap((client) => (client.workload === workload && sameRoute(route, client)) || [])
-        .sort((a, b) => rankOf(a) - rankOf(b));
-      const { service, isPlain, text } = worst ?? route;
-      return {
-        workload,
-        setting: route.name,
-        service,
-        isPlain,
-        isLoginAssumed: route.login === 'assumed',
-        before: stateOf(route),
-        after: worst ? stateOf(worst) : null,
-        detail: text,
-        ...figuresOf(first, route, outages),
-      };
-    }),
-  );
-}
-
-/** The route's longest outages in any of the faults. */
-function figuresOf(
-  client: TriedClient,
-  route: TriedRoute,
-  outages: readonly FaultOutages[],
-): Partial<RouteResult> {
-  const all = outages.flatMap(({ faultId, clients, routes }) => {
-    const then = clients.find(({ workload }) => workload === client.workload);
-    const { timing } = (then === client ? route : sameRoute(route, then)) ?? {};
-    return routes.filter((one) => one.timing.id === timing?.id).map((one) => ({ ...one, faultId }));
-  });
-  const worstOf = (kind: 'gaps' | 'keptGaps') =>
-    all
-      .filter((one) => one[kind] !== null)
-      .map(({ faultId, budgetMs, [kind]: gaps }) => {
-        const gap = longestFailure(gaps);
-        const figure = { ms: Math.round(lengthMs(gap)), ended: gap?.recovered ?? true, faultId };
-        return { figure, budgetMs };
-      })
-      .sort((a, b) => b.figure.ms - a.figure.ms)[0];
-  const [fresh, kept] = [worstOf('gaps'), worstOf('keptGaps')];
-  return {
-    ...(fresh && { outage: fresh.figure, isForWrites: isForWrites(client, route) }),
-    ...(kept && { keptOutage: kept.figure }),
-    ...(fresh?.budgetMs && { budgetMs: fresh.budgetMs }),
-  };
 }

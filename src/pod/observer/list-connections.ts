@@ -1,4 +1,5 @@
 import { type ClientName, clientNames } from '../../model/client/library.ts';
+import { loggedInClients } from '../../redis/logged-in.ts';
 import type { Logins } from '../logins.ts';
 import { ask } from './ask.ts';
 import type { AskReply, ConnectionsReply, ConnectionsRequest } from './observer-protocol.ts';
@@ -11,7 +12,7 @@ export async function listConnections(
   request: ConnectionsRequest,
   logins: Logins,
 ): Promise<ConnectionsReply> {
-  const [info] = await ask(request, [['INFO', 'clients']], logins);
+  const [info] = await ask(request, [['INFO', 'all']], logins);
   if (!info?.ok) return failed('INFO', info);
   const clients = Number(/^connected_clients:(\d+)/m.exec(String(info.reply))?.[1]);
   if (Number.isNaN(clients)) return { failure: 'does not count its clients', lasting: true };
@@ -22,8 +23,12 @@ export async function listConnections(
   const [list] = await ask(request, [['CLIENT', 'LIST']], logins);
   if (!list?.ok) return failed('CLIENT LIST', list);
   const libraries = librariesByAddress(String(list.reply));
+  const addresses = countByAddress(String(list.reply));
+  const loggedIn = countByAddress(loggedInClients(String(list.reply), String(info.reply)));
+  const unconfirmed = Object.keys(addresses).filter((ip) => !loggedIn[ip]);
   return {
-    addresses: countByAddress(String(list.reply)),
+    addresses,
+    ...(unconfirmed.length > 0 && { unconfirmed }),
     ...(Object.keys(libraries).length > 0 && { libraries }),
   };
 }

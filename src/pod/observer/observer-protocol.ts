@@ -181,6 +181,8 @@ export type ConnectionsRequest = Pick<AskRequest, 'address' | 'timeoutMs' | 'kin
 export type ConnectionsReply =
   | {
       readonly addresses: Readonly<Record<string, number>>;
+      /** The addresses with no client that is shown to be logged in; left out without any. */
+      readonly unconfirmed?: readonly string[];
       /** The known client libraries at each address; left out when no client names one. */
       readonly libraries?: Readonly<Record<string, readonly ClientName[]>>;
     }

@@ -34,7 +34,7 @@ export function routeLanesOf(run: RunIndex, faultId: string): RouteLanes {
     const plain = `route of ${first}${more.length > 0 ? ` +${more.length}` : ''}`;
     const name = lanes.has(plain) ? `${plain} (${id})` : plain;
     if (route.gaps) lanes.set(name, route.gaps);
-    if (route.keptGaps && hangOf(run, route)) lanes.set(`${name}, kept`, route.keptGaps);
+    if (route.keptGaps && hangOf(route)) lanes.set(`${name}, kept`, route.keptGaps);
   }
   return {
     lastTroubleUs: Math.max(0, ...[...lanes.values()].flat().map(({ toUs }) => toUs)),

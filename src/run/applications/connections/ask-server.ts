@@ -32,13 +32,7 @@ export function serverAsker(
 }
 
 function byWorkload(
-  {
-    addresses,
-    libraries,
-    unconfirmed = [],
-  }: Extract<ConnectionsReply, { addresses: unknown }> & {
-    readonly unconfirmed?: readonly string[];
-  },
+  { addresses, libraries, unconfirmed = [] }: Extract<ConnectionsReply, { addresses: unknown }>,
   pods: WorldState['pods'],
 ): Pick<ServerConnections, 'workloads' | 'unknownAddresses'> {
   const holders = Map.groupBy(
