@@ -4,7 +4,6 @@ import { wasEverConnected } from '../../expectations/workloads/connected.ts';
 import type { AssumedLogin } from '../../model/application/assumed-login.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
-import type { Occurrence } from '../warnings/warning.ts';
 
 type Run = Pick<RunIndex, 'events'>;
 
@@ -43,7 +42,7 @@ export function assumedLoginFindings(run: Run): readonly Finding[] {
 }
 
 /** One value encrypts differently each time, so different ciphertexts are no sign of a mistake. */
-export function uncomparedPasswords(run: Run): readonly Occurrence[] {
+export function uncomparedPasswords(run: Run) {
   return ofClients(run)
     .filter(({ isFromOtherPlace }) => !isFromOtherPlace)
     .map(({ workload, text }) => ({

@@ -24,10 +24,13 @@ export function shortPlaces({ id, fix }: Warning): readonly string[] {
   return id === 'readiness-delays-clients' && fix?.place ? [`at ${placeText(fix.place)}`] : [];
 }
 
-/** Every warning's message in at most two lines. `explain` has the fix for its id. */
+/** Every warning's message in two lines, unless it must name several subjects. `explain` has the fix. */
 export function shortWarningLines(warnings: readonly Warning[] = []): Line[] {
   return warnings.flatMap((warning) => [
-    ...labelled('WARN  ', `${warning.id}: ${warning.message}`, { tone: 'open', maxLines: 2 }),
+    ...labelled('WARN  ', `${warning.id}: ${warning.message}`, {
+      tone: 'open',
+      maxLines: (warning.subjects ?? []).length > 1 ? Infinity : 2,
+    }),
     ...shortPlaces(warning).flatMap((place) => labelled('      ', place)),
   ]);
 }

@@ -194,7 +194,7 @@ test.each([
     const run = bareIndex([own(podAt(20, index, endedWith(1)))]);
     expect(withBystanders(run, { ...fault, before }, passedFinding, null)).toEqual({
       ...passedFinding,
-      risks: note && [{ id: 'unrelated-disruption', message: note }],
+      risks: note && [{ id: 'unrelated-disruption', message: note, subject: `redis-${index}` }],
     });
   },
 );
