@@ -171,6 +171,8 @@ export type ReplicationViolation =
     }
   | {
       readonly kind: 'named-astray' | 'named-replica';
+      /** The Sentinels that say so; left out when all do. */
+      readonly by?: readonly string[];
       readonly name: string;
       readonly who: string;
     }

@@ -48,9 +48,11 @@ function agreementViolations(
       const sides = all.map(({ who, by }) => ({ by: by.map(({ label }) => label), who }));
       add(null, { kind: 'sentinels-disagree', name, sides });
     }
-    const [first] = all;
-    if (first)
-      for (const violation of reportedMasterViolations(snapshot, first)) add(first.who, violation);
+    for (const one of all) {
+      const by = all.length > 1 && { by: one.by.map(({ label }) => label) };
+      const kind = flawOf(snapshot, one);
+      if (kind) add(one.who, { kind, name, who: one.who, ...by });
+    }
     const unaware = snapshot.sentinels.filter(
       ({ reply }) => !reply.masters.some((entry) => entry.name === name),
     );
@@ -77,15 +79,13 @@ function agreementViolations(
   return found;
 }
 
-function reportedMasterViolations(
+function flawOf(
   snapshot: ReplicationSnapshot,
-  { name, who, podUid }: ReportedMaster,
-): readonly ReplicationViolation[] {
-  if (podUid === null) return [{ kind: 'named-astray', name, who }];
+  { podUid }: ReportedMaster,
+): 'named-astray' | 'named-replica' | null {
+  if (podUid === null) return 'named-astray';
   const seen = snapshot.seen.find(({ pod }) => pod.uid === podUid);
-  return seen && seen.server.replication.role !== 'master'
-    ? [{ kind: 'named-replica', name, who }]
-    : [];
+  return seen && seen.server.replication.role !== 'master' ? 'named-replica' : null;
 }
 
 /**

@@ -44,7 +44,7 @@ export function replicationText(violation: ReplicationViolation): string {
       return `the Sentinels do not agree on the master of ${violation.name}: ${sides.join('; ')}`;
     }
     case 'named-astray':
-      return `the master of ${violation.name} is at ${violation.who}, which leads to no live pod`;
+      return `${violation.by ? `for ${violation.by.join(', ')}, ` : ''}the master of ${violation.name} is at ${violation.who}, which leads to no live pod`;
     case 'named-replica':
       return `${violation.who} is named the master of ${violation.name} but reports the replica role`;
     case 'knows-no-master':

@@ -1,7 +1,9 @@
 import { writeFenceCost } from '../../../model/server-facts.ts';
 import { sentinelConf, shell } from '../../../model/verdict/fix.ts';
+import type { Symptom } from '../../../model/verdict/symptom.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import {
+  type Advice,
   atSentinelSetting,
   atSetting,
   inSentinelScript,
@@ -11,6 +13,33 @@ import {
 import { routeBySentinels, useHostNames } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { anySymptom, type Cause, has, symptomsOfKind } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
+
+const waitForLiveMaster: Advice = {
+  summary:
+    "Let a Sentinel's start script wait until the master that it will monitor answers as a master, because during a failover its peers still name the old one",
+  at: inSentinelScript,
+};
+
+/**
+ * A dead address that only some Sentinels monitor. They learn of replicas and peers through their
+ * master, so it explains their incomplete lists, and the reads through them that get no answer.
+ */
+function leftBehind(symptoms: readonly Symptom[], { check, findings, violations }: CauseContext) {
+  const isUnread =
+    check === 'one-owner' &&
+    symptoms.length === 0 &&
+    !findings.some(({ id, contradiction }) => id === check && contradiction);
+  const listing = symptoms.flatMap((one) =>
+    one.kind === 'replica-count' || one.kind === 'sentinel-count' ? one.sentinel : [],
+  );
+  return (
+    symptomsOfKind(symptoms, 'named-astray').find(({ by }) => by) ??
+    symptomsOfKind(violations, 'named-astray').find(({ by }) =>
+      by?.some((one) => isUnread || listing.includes(one)),
+    )
+  );
+}
 
 /** Sentinels that disagree or list the wrong servers, and clients that do not reach the master. */
 export const sentinelCauses = [
@@ -77,12 +106,17 @@ export const sentinelCauses = [
   },
   {
     id: 'sentinel-names-old-address',
-    checks: ['sentinels-agree'],
-    evidence: 'The master that the Sentinels name is no live pod',
+    checks: ['sentinels-agree', 'no-ghosts', 'one-owner'],
+    evidence: 'The master that a Sentinel names is no live pod',
     explanation:
-      'The Sentinels send clients to an address that no Redis pod has any more: they know servers by address, and a recreated pod has a new one',
-    matches: anySymptom('named-astray'),
+      'Sentinels send clients to an address that no Redis pod has any more: they know servers by address, and a recreated pod has a new one',
+    matches: (symptoms, context) => {
+      const lost = leftBehind(symptoms, context);
+      if (!lost) return has(symptoms, 'named-astray');
+      return `Unlike the others, ${lost.by?.join(' and ')} still ${lost.by?.length === 1 ? 'monitors' : 'monitor'} the dead address ${lost.who}`;
+    },
     fix: useHostNames,
+    narrow: (context, _, symptoms) => (leftBehind(symptoms, context) ? waitForLiveMaster : null),
   },
   {
     id: 'sentinel-failover-missing',
