@@ -4,7 +4,12 @@ import { ignoreEntries } from '../kube/ignore-annotation.ts';
 import { operatorOwner } from '../kube/owned-workloads.ts';
 import { placeOf } from '../kube/place.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { isRunRule, isSettingRule, type ReportedSettings } from '../model/setting-rules.ts';
+import {
+  isRaceRule,
+  isRunRule,
+  isSettingRule,
+  type ReportedSettings,
+} from '../model/setting-rules.ts';
 import type { ProposedFinding } from '../remedy/remedy.ts';
 import type { Setting } from '../source/server/settings.ts';
 import { serverRules } from './catalogue.ts';
@@ -41,7 +46,7 @@ export function lintSettings(
       const isLinted = !isOwned && isSettingRule(id) && !declared.settings.isInferred;
       if (isLinted && check(declared) !== null) return [];
       // The reported roles say nothing of how a server starts, so they may only disprove these.
-      if (!isRunRule(id) && check(declared) === null) return [];
+      if ((isRaceRule(id) || !isRunRule(id)) && check(declared) === null) return [];
       const asked = new Set<string>();
       const problem = check({
         ...running,

@@ -23,8 +23,26 @@ export const unseenRuleIds = [
   'servers-share-folder',
 ] as const;
 
-export type RunRuleId = SettingRuleId | (typeof unseenRuleIds)[number];
-export const runRuleIds: readonly RunRuleId[] = [...settingRuleIds, ...unseenRuleIds];
+/** The lint rules whose findings a run repeats if its faults could have shown them, but only by a race. */
+export const raceRuleIds = [
+  'start-ignores-sentinels',
+  'handover-without-pause',
+  'handover-without-wait',
+  'discovery-hides-survivor',
+] as const;
+
+export type RaceRuleId = (typeof raceRuleIds)[number];
+
+export function isRaceRule(id: string): id is RaceRuleId {
+  return raceRuleIds.some((one) => one === id);
+}
+
+export type RunRuleId = SettingRuleId | RaceRuleId | (typeof unseenRuleIds)[number];
+export const runRuleIds: readonly RunRuleId[] = [
+  ...settingRuleIds,
+  ...raceRuleIds,
+  ...unseenRuleIds,
+];
 
 export function isRunRule(id: string): id is RunRuleId {
   return runRuleIds.some((one) => one === id);
@@ -36,6 +54,7 @@ export const lossRuleIds: readonly string[] = [
   'data-not-persistent',
   'aof-never-synced',
   'no-write-fence',
+  'handover-without-pause',
 ];
 
 export function isSettingRule(id: string): id is SettingRuleId {

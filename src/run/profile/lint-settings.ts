@@ -6,6 +6,7 @@ import type { RunEvent } from '../../model/event.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import {
+  isRaceRule,
   isSettingRule,
   type ReportedSettings,
   type SettingFinding,
@@ -18,6 +19,7 @@ import { factsOfServers } from '../../source/server-facts.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { Records } from '../evidence/records.ts';
 import { serverOf } from '../watch/world.ts';
+import { wasRaced } from './races.ts';
 
 /** Applies lint's rules. Lint is a layer above the run, so the run's caller supplies this. */
 export type LintSettings = (
@@ -40,6 +42,9 @@ export function recordSettingFindings(
     );
     // These objects are an upgrade's old files, and the new ones may correct them.
     for (const finding of findings.filter(({ id }) => !setup.upgrade || isSettingRule(id))) {
+      // Lint never sees an operator's workloads, so their findings do not depend on the faults.
+      if (!setup.owners && isRaceRule(finding.id) && !wasRaced(finding.id, recorder.events))
+        continue;
       recorder.record({ kind: 'setting-finding', finding: redacted(finding, redact) });
     }
   } catch (error) {

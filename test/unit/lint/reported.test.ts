@@ -14,6 +14,7 @@ import {
 } from '../../../src/model/setting-rules.ts';
 import { warningLink } from '../../../src/report/text/warning-text.ts';
 import { reportedSettings } from '../../../src/run/profile/lint-settings.ts';
+import { wasRaced } from '../../../src/run/profile/races.ts';
 import { profile } from '../checker/profile/build-profile.ts';
 import { evidenceOf, storedRun } from '../checker/stored/stored-run.ts';
 import { objectsWith, type Parts } from './build.ts';
@@ -134,6 +135,23 @@ describe('a recorded run', () => {
     expect(idsOf(warned)).toEqual([...idsOf(plain), 'aof-never-synced']);
     expect(warned.verdict).toBe('pass');
     expect(warned.findings).toEqual(plain.findings);
+  });
+
+  test.each([
+    ['start-ignores-sentinels', 'master-delete', true],
+    ['start-ignores-sentinels', 'process-pause', false],
+    ['handover-without-pause', 'master-delete', true],
+    ['handover-without-pause', 'process-kill', false],
+    ['discovery-hides-survivor', 'master-delete', false],
+  ] as const)('repeats %s after %s: %s', (id, name, isRepeated) => {
+    const events = evidence.events.map((one) => (one.kind === 'fault' ? { ...one, name } : one));
+    expect(wasRaced(id, events)).toBe(isRepeated);
+  });
+
+  test('finds a start that ignores the Sentinels, but does not guess at a hidden one', () => {
+    const plain = { replicas: 3, sentinel: ['sentinel monitor main 10.0.0.1 6379 2'] };
+    expect(found({}, plain).map(({ id }) => id)).toContain('start-ignores-sentinels');
+    expect(found({})).toEqual([]);
   });
 
   test('does not get what another warning says', () => {
