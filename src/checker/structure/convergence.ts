@@ -11,6 +11,7 @@ import { phaseUs, phaseWithin } from '../phases.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { judgeUntilGivenUp } from './given-up.ts';
 import type { Deadlines, Judgement } from './judgement.ts';
+import { withLastingErrors } from './lasting-errors.ts';
 import { operatorRollout, rolloutProgress, withResumedRollout } from './rollout.ts';
 import { withCoverage } from './structure.ts';
 import { runsOf, type ViolationSpan, violationSpans } from './violation-spans.ts';
@@ -107,6 +108,11 @@ export function convergenceFindings(
   const { expectation } = fault;
   const checks = run.topology.checks.filter(({ applies }) => applies?.(expectation) ?? true);
   const deadlines = recovery.baseUs === null ? null : deadlinesOf(run, fault, recovery.baseUs);
+  const judge = (id: Finding['id'], by: Deadlines): Judgement => {
+    const spans = afterLastTarget(run, fault, recovery.parts, by.baseUs);
+    const judgement = judgeUntilGivenUp(run, fault, id, spans, by);
+    return withLastingErrors(run, fault, id, spans, by, judgement);
+  };
   return checks.map((check): Finding => {
     const { id } = check;
     const judged =
@@ -116,13 +122,7 @@ export function convergenceFindings(
             observed: 'the run ended before the fault was injected and released',
             evidence: [],
           }
-        : judgeUntilGivenUp(
-            run,
-            fault,
-            id,
-            afterLastTarget(run, fault, recovery.parts, deadlines.baseUs),
-            deadlines,
-          );
+        : judge(id, deadlines);
     const ofRollout = withResumedRollout(run, fault, recovery.parts, judged);
     const judgement = requireBaseline(run, fault, withCoverage(run, ofRollout));
     const within = `stable for ${formatMs(neededMs)}, starting within ${formatMs(deadlineMs)}`;

@@ -7,7 +7,6 @@ import { livePods } from '../../../topology/state.ts';
 import { failingBaseline } from '../../guards/failing-baseline.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { onlyStopped } from '../pod-trouble.ts';
-import { isReplicaRefusedForGood } from './refused-replica.ts';
 import {
   crashes,
   crashSymptoms,
@@ -79,10 +78,8 @@ function timedOut(start: StartPeriod): Finding | null {
   if (wait && awaitsKubernetes(livePods(world))) {
     other.push({ kind: 'cpu-pressure', period: wait, process: 'node' });
   }
-  const isRefused =
-    symptoms.some(({ kind }) => kind === 'link-down') && isReplicaRefusedForGood(run, world);
   const all = [...withCrashes, ...logSymptoms(logLines(run))];
-  return failure(start, late && !isRefused, evidence, all, other);
+  return failure(start, late, evidence, all, other);
 }
 
 /**

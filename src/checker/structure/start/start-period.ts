@@ -10,6 +10,7 @@ import { shortened } from '../../evidence.ts';
 import { spansWithin } from '../../guards/coverage.ts';
 import { phaseUs } from '../../phases.ts';
 import { type RunIndex, worldAt } from '../../run-index.ts';
+import { refusedReplicas } from '../lasting-errors.ts';
 
 /**
  * The share of the time before the fault that must have been lost for the machine to explain a
@@ -64,7 +65,7 @@ export function finding(
  * waits during a start, and a broken set-up may itself keep the host busy with endless retries.
  */
 export function failure(
-  { fromUs, untilUs }: StartPeriod,
+  { run, world, fromUs, untilUs }: StartPeriod,
   mayBeSlow: boolean,
   evidence: readonly string[],
   symptoms: readonly Symptom[],
@@ -72,7 +73,8 @@ export function failure(
 ): Finding {
   const failed = finding('fail', evidence[0] ?? '', evidence, symptoms);
   const start = mostOf({ fromUs, toUs: untilUs }, 'since the set-up was deployed');
-  return mayBeSlow ? { ...failed, dependsOnHost: [start, ...other] } : failed;
+  const isExcusable = mayBeSlow && refusedReplicas(run, null, world).length === 0;
+  return isExcusable ? { ...failed, dependsOnHost: [start, ...other] } : failed;
 }
 
 export function mostOf(period: Span, when: string): HostDependency {

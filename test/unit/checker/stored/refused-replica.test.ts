@@ -19,9 +19,14 @@ test('it excuses a replica whose log has another reason', () => {
   expect(found).toMatchObject({ verdict: 'inconclusive' });
 });
 
-test('it excuses the refusal while another pod could still set the password', () => {
+test.each([
+  ['Job', 'inconclusive'],
+  ['ReplicaSet', 'fail'],
+])('beside a running pod of a %s, the refusal gives: %s', (kind, verdict) => {
   const found = formedWith((event) =>
-    event.kind === 'pod' && event.part === 'app' ? { ...event, part: 'other' } : event,
+    event.kind === 'pod' && event.part === 'app' && event.pod.owner
+      ? { ...event, part: 'other', pod: { ...event.pod, owner: { ...event.pod.owner, kind } } }
+      : event,
   );
-  expect(found).toMatchObject({ verdict: 'inconclusive' });
+  expect(found).toMatchObject({ verdict });
 });

@@ -46,7 +46,16 @@ export interface StoredRun {
 
 /** A new copy each time: it may be changed. */
 export function storedRun(name: RunName): StoredRun {
-  const packed = brotliDecompressSync(readFileSync(join(folder, `${name}.json.br`)));
+  return unpacked(join(folder, `${name}.json.br`));
+}
+
+/** The recording of a known-bad set-up or of its control. */
+export function knownBadRun(name: string): StoredRun {
+  return unpacked(join(folder, '..', 'known-bad', `${name}.json.br`));
+}
+
+function unpacked(file: string): StoredRun {
+  const packed = brotliDecompressSync(readFileSync(file));
   return runOfFiles(JSON.parse(packed.toString('utf8')) as StoredRun['files']);
 }
 
