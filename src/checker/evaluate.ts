@@ -2,7 +2,7 @@ import type { EventLines } from '../model/application/event-lines/event-lines.ts
 import type { RouteResult } from '../model/application/routes.ts';
 import type { WorkloadResult } from '../model/application/workload.ts';
 import type { FaultRecord } from '../model/fault.ts';
-import { areTogether, type FaultPlan, firstAttemptOf } from '../model/fault-step.ts';
+import { firstAttemptOf } from '../model/fault-step.ts';
 import type {
   ClientResult,
   FailoverStatistics,
@@ -14,7 +14,7 @@ import type {
 import type { EventLineResults } from '../model/schema/event-line-results.ts';
 import type { NotJudged } from '../model/verdict/exemption.ts';
 import { checkIds, type Finding } from '../model/verdict/finding.ts';
-import type { CheckVerdict, Verdict } from '../model/verdict/verdict.ts';
+import type { Verdict } from '../model/verdict/verdict.ts';
 import type { Warning } from '../model/verdict/warning.ts';
 import { applicationExemptions } from './applications/exemptions.ts';
 import { finalStates } from './applications/judge-applications.ts';
@@ -28,8 +28,8 @@ import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
 import { withCause, withSharedCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
+import { jointOutages } from './causes/joint-outages.ts';
 import { diagnosisFor } from './causes/service/diagnosis.ts';
-import { compose } from './compose.ts';
 import { withRpo } from './data/durability.ts';
 import { withDiagnostics } from './diagnostics/describe.ts';
 import { finalFindings, finalInput } from './families.ts';
@@ -43,6 +43,7 @@ import { embeddedGaps } from './profile/embedded-gaps.ts';
 import { type Projection, project } from './profile/projection.ts';
 import { responsibleFault } from './responsible-fault.ts';
 import { type ClientEvidence, type Evidence, ofKind, type RunIndex } from './run-index.ts';
+import { faultVerdicts } from './verdict/fault-verdicts.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
 import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
 import { leftovers, runVerdict } from './verdict/run-verdict.ts';
@@ -163,6 +164,10 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const probes = probeResults({ run, perFault }, findings);
   const routes = routeResults(run.events);
   const attempts = markedAttempts({ run, perFault }, all, records, lost);
+  const verdictOf = faultVerdicts(run, load, all, analysis.rollbacks);
+  const warnings = warningsOf(run, supported, {
+    'joint-group-outage': jointOutages(run, supported, perFault),
+  });
   const projection = project(run);
   const untested = embeddedGaps(run);
   const left = leftovers(run);
@@ -181,12 +186,12 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     findings,
     ...(notJudged.length > 0 && { notJudged }),
     ...(superseded.length > 0 && { superseded }),
-    warnings: withSettingWarnings(run, findings, warningsOf(run, supported)),
+    warnings: withSettingWarnings(run, findings, warnings),
     ...runVerdict(run, findings, new Set(injected.map(({ id }) => firstAttemptOf(id))).size),
     faults: records.map((record) => ({
       ...withRpo(run, record, lost),
       ...writeFence(run, record),
-      verdict: verdictOf(run.plan.faults, record.id, all),
+      verdict: verdictOf(record.id),
     })),
     operations: withGeneratorTotals(run, {
       ...totals,
@@ -207,16 +212,6 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     ...(leftOut !== null && { leftOut }),
     ...(left.length > 0 && { leftovers: left }),
   };
-}
-
-/**
- * The worst verdict of a fault and any overlapping faults, without findings about the whole run.
- */
-function verdictOf(plan: FaultPlan, id: string, findings: readonly Finding[]): CheckVerdict {
-  const verdict = compose(
-    findings.filter(({ faultId }) => faultId !== undefined && areTogether(plan, faultId, id)),
-  );
-  return verdict === 'error' ? 'inconclusive' : verdict;
 }
 
 /** Adds what the record of a repeated fault has to say. */

@@ -33,7 +33,7 @@ export function failoverTrials(
     deciding.filter(
       ({ faultId }) => faultId !== undefined && areTogether(run.plan.faults, faultId, id),
     );
-  const blamed = blame(run, workload, ofRun);
+  const blamed = blame(run, workload, ofRun, rollbacks);
   const failed = landed.filter(
     (fault) => blamed.faults.has(fault.id) || own(fault).some(isFailure),
   );
@@ -80,14 +80,19 @@ function has(
  * The faults during which the failures of the whole run happened; `hasUnattributed` is set when one of them
  * shows no time.
  */
-function blame(
+export function blame(
   run: RunIndex,
   workload: Attribution,
   ofRun: readonly Finding[],
+  rollbacks: ReadonlySet<IndexedFault>,
 ): { readonly faults: ReadonlySet<string>; readonly hasUnattributed: boolean } {
-  const shown = ofRun
-    .filter(isFailure)
-    .map((finding) => faultsOf(run, workload.witnesses(finding.id)));
+  const lost = new Set(ofRun.some(isFailure) ? workload.lost : []);
+  const shown = ofRun.filter(isFailure).map((finding) => {
+    const witnesses = workload.witnesses(finding.id);
+    const gone = witnesses.filter((index) => lost.has(index));
+    const others = witnesses.filter((index) => !lost.has(index));
+    return new Set([...faultsThatLost(run, gone, rollbacks), ...faultsOf(run, others)]);
+  });
   return {
     faults: new Set(shown.flatMap((ids) => [...ids])),
     hasUnattributed: shown.some((ids) => ids.size === 0),

@@ -196,6 +196,15 @@ const entries = {
     detect: notSpread('sentinels'),
     fix: spreadSentinels,
   },
+  'joint-group-outage': {
+    summary:
+      'a joint group of faults stopped writes until its release, or for longer than a single fault may; the message has the cause',
+    fix: {
+      summary:
+        'If production can lose these pods together, remove the cause, and set --outage-budget so that such an outage fails',
+      at: [],
+    },
+  },
   'evicting-before-fault': {
     summary: 'keys of the data set are missing, and their master was evicting before the fault',
     detect: evictionBeforeFault,

@@ -59,6 +59,24 @@ function mastersWithoutSlots({ events, endUs }: Run): readonly Occurrence[] {
   ];
 }
 
+/** Only a node's own line of CLUSTER NODES has its open slots, as `[77->-ID]` or `[77-<-ID]`. */
+function migratingSlots({ events, endUs }: Run): readonly Occurrence[] {
+  const { views, pods } = worldAt(events, endUs);
+  const open = [...views.values()].flatMap(({ pod, uid, server }) => {
+    const own = server?.nodes.find(({ flags }) => flags.includes('myself'));
+    const fields = own?.slots.filter((field) => field.startsWith('[')) ?? [];
+    return fields.length > 0 && !pods.get(uid)?.pod.terminating ? { pod, fields } : [];
+  });
+  const slots = new Set(
+    open.flatMap(({ fields }) => fields.map((field) => Number.parseInt(field.slice(1), 10))),
+  );
+  return open.map(({ pod, fields }) => ({
+    subject: pod,
+    message: `The cluster ended with ${quantity(slots.size, 'slot')} still migrating. Until that ends, clients get ASK redirections, and commands on several keys may fail with TRYAGAIN`,
+    evidence: fields.map((field) => `CLUSTER NODES of ${pod} shows ${field}`),
+  }));
+}
+
 function unloadedSnapshots({ events }: Run): readonly Occurrence[] {
   return ofKind(events, 'server-profile').flatMap(({ pod, unloadedSnapshot }) => {
     if (unloadedSnapshot === undefined) return [];
@@ -115,6 +133,16 @@ export const serverWarnings = {
       summary:
         'Rebalance the cluster after a new master has joined; if the pod should be a replica, send it CLUSTER REPLICATE',
       snippet: shell('redis-cli --cluster rebalance "$HOST:$PORT" --cluster-use-empty-masters'),
+      at: [],
+    },
+  },
+  'slots-still-migrating': {
+    summary: 'a node of the cluster was migrating or importing a slot when the run ended',
+    detect: migratingSlots,
+    fix: {
+      summary:
+        'Unless a resharding is still under way, close the open slots, and let whatever moves slots resume after an interruption',
+      snippet: shell('redis-cli --cluster fix "$HOST:$PORT"'),
       at: [],
     },
   },

@@ -13,13 +13,15 @@ export interface Occurrence {
   readonly fault?: IndexedFault;
   /** The line that the evidence names. */
   readonly place?: Place;
+  /** Replaces the entry's fix. */
+  readonly advice?: Advice;
 }
 
 /** One entry of the catalogue. */
 export interface WarningEntry {
   /** What was seen, for the table in docs/warnings.md. */
   readonly summary: string;
-  /** Finds the risk in the evidence, oldest first. Left out where a check reports it as a `Risk`, and for a retired id. */
+  /** Finds the risk in the evidence, oldest first. Left out where a check or the causes report it, and for a retired id. */
   readonly detect?: (run: RunIndex, findings: readonly Finding[]) => readonly Occurrence[];
   readonly fix: Advice;
 }

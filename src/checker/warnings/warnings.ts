@@ -9,10 +9,16 @@ import type { Occurrence } from './warning.ts';
 /**
  * One warning for each risk that the run saw. It has the message of the last occurrence, which
  * includes what earlier faults left behind, the subjects of all, and their evidence, the newest first.
+ *
+ * @param explained the occurrences that needed the causes, by their warning's id
  */
-export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonly Warning[] {
+export function warningsOf(
+  run: RunIndex,
+  findings: readonly Finding[],
+  explained: Readonly<Record<string, readonly Occurrence[]>> = {},
+): readonly Warning[] {
   return Object.entries(warningCatalogue).flatMap(([id, { detect, fix: advice }]) => {
-    const occurrences = detect?.(run, findings) ?? reportedByChecks(id, findings);
+    const occurrences = explained[id] ?? detect?.(run, findings) ?? reportedByChecks(id, findings);
     const last = occurrences.at(-1);
     if (!last) return [];
     const lines = occurrences
@@ -21,7 +27,7 @@ export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonl
         ...evidence,
         ...(message === last.message ? [] : [message]),
       ]);
-    const placed = { ...advice, ...(last.place && { place: last.place }) };
+    const placed = { ...(last.advice ?? advice), ...(last.place && { place: last.place }) };
     const fix = fixOf(placed, fixContext(run, last.fault ?? null));
     const subjects = occurrences.flatMap(({ subject }) => subject ?? []);
     return {

@@ -144,7 +144,10 @@ export const fault = object('One victim of one fault', {
   oldIp: orNull(text('Address of the pod before')),
   newIp: orNull(text('Address of the pod after')),
   verdict: optional(
-    closedSet(['pass', 'fail', 'inconclusive'], 'The worst result of the checks of this fault'),
+    closedSet(
+      ['pass', 'fail', 'inconclusive'],
+      'The worst result of the checks of this fault, and of the data that it lost or changed',
+    ),
   ),
   draws: optional(list(draw, 'The choices that the seed made')),
 });

@@ -22,6 +22,12 @@ const leaveTilt: Advice = {
   at: sentinelWorkload,
 };
 
+const keepMajority: Advice = {
+  summary:
+    'Run so many Sentinels that a majority and the quorum outlive these pods (five for two), or give them pods of their own on other nodes',
+  at: sentinelWorkload,
+};
+
 function withoutLookups(context: CauseContext): Advice | null {
   const summary =
     "Check the Sentinels' CPU and the disk under sentinel.conf, which block them when slow";
@@ -65,6 +71,7 @@ export const promotionCauses = [
       remedy: remedies.quorumOfTwo,
       at: atSentinelSetting('monitor'),
     },
+    narrow: ({ fault }) => (fault?.traits?.joint ? keepMajority : null),
   },
   {
     id: 'replica-priority-zero',

@@ -64,7 +64,7 @@ describe('commands', () => {
   });
 });
 
-describe('master-without-slots', () => {
+describe("a cluster's slots", () => {
   function view(role: string, slots: string, peerSlots = ' 9-16383'): EventBody {
     const nodes = parseClusterNodes(
       `${'a'.repeat(40)} 10.0.0.1:6379@16379 myself,${role} - 0 0 1 connected${slots}\n` +
@@ -76,6 +76,12 @@ describe('master-without-slots', () => {
     };
   }
   const pod = { kind: 'pod', part: 'redis', pod: { name: 'kv-6', uid: 'u' } } as EventBody;
+
+  test.each(['->-', '-<-'])('one that is open (%s) counts only at the end', (arrow) => {
+    const open = view('master', ` 0-8 [8${arrow}${'b'.repeat(40)}]`);
+    expect(said(pod, open).join()).toMatch(/^slots-still-migrating: .* kv-6 shows \[8-/);
+    expect(said(pod, open, view('master', ' 0-8'))).toEqual([]);
+  });
 
   test('names a member that stays empty', () => {
     expect(said(pod, view('master', '')).join()).toMatch(/^master-without-slots: .* kv-6 /);
