@@ -52,9 +52,10 @@ async function check(files: Record<string, string>) {
   return { ...ran, result: JSON.parse(ran.stdout), report };
 }
 
+const nightly = { tags: 'nightly' };
 const toNext = ['plan.yaml', '--to-manifests', 'next.yaml'];
 
-test.concurrent('blocks a change of which the operator ignores a part', async () => {
+test.concurrent('blocks a change of which the operator ignores a part', nightly, async () => {
   const changed = resource('maxmemory: 64mb', 'sentinelGraceSeconds: 45');
   const { exitCode, stderr, report } = await check({ 'cache.yaml': changed });
   expect(exitCode, stderr).toBe(1);
@@ -102,8 +103,6 @@ test.concurrent('passes a live setting of a source that brings its operator, and
     place: expect.objectContaining({ file: 'cache.yaml', object: 'RedisFailover cache' }),
   });
 });
-
-const nightly = { tags: 'nightly' };
 
 test.concurrent('a plain upgrade that begins nothing is inconclusive', nightly, async () => {
   const { exitCode, output, report } = await upgrade(

@@ -49,12 +49,12 @@ export function missingConnections(run: ConnectionEvidence): readonly Occurrence
       ({ state, workload }) =>
         state === 'missing' && !supporting.has(workload) && !judgeRefusal(run, workload, fault.id),
     );
-    if (missing.length === 0) return [];
     const names = [...new Set(missing.map(({ workload }) => workload))].join(', ');
-    return {
+    return missing.map(({ workload, text }) => ({
+      subject: workload,
       message: `Pods of ${names} were connected to the old master, and were not seen connected to the new one after fault ${fault.id}. They may be stuck, or only idle: a pool connects when it is used`,
-      evidence: missing.map(({ workload, text }) => `${fault.id}: ${workload}: ${text}`),
-    };
+      evidence: [`${fault.id}: ${workload}: ${text}`],
+    }));
   });
 }
 

@@ -107,6 +107,6 @@ function restartRisks(
     const app = appDisruption(run, fault);
     if (app?.kind === 'restarted' && timeline.exits.some(({ pod }) => pod === app.pod)) return [];
     const message = `${timeline.name} had to be restarted after a fault: ${exitText(exit)}. Kubernetes waits longer before each restart, so a longer outage may stop it for minutes`;
-    return [{ id: 'workload-restarted', message }];
+    return [{ id: 'workload-restarted', message, subject: timeline.name }];
   });
 }
