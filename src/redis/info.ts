@@ -118,3 +118,10 @@ function fieldsOf(info: Info, section: string): (name: string) => string {
     );
   };
 }
+
+/** `master` or `replica`; null for any other reply. Unlike INFO and ROLE, HELLO is open to every ACL user. */
+export function roleInHello(reply: unknown): string | null {
+  return Array.isArray(reply) && reply.includes('role')
+    ? String(reply[reply.indexOf('role') + 1])
+    : null;
+}

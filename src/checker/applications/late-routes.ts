@@ -1,7 +1,7 @@
 /** Decides which clients the routes' outages fail, with the exceptions that hold for a lost route. */
 
 import { routeChanges, seenAtMaster } from '../../expectations/route-changes.ts';
-import { type RouteGap, withRoutesOut } from '../../expectations/route-gaps.ts';
+import { gapMarginMs, type RouteGap, withRoutesOut } from '../../expectations/route-gaps.ts';
 import { connectedPods } from '../../model/application/connections.ts';
 import { isForWrites, type TriedRoute } from '../../model/application/routes.ts';
 import { formatMs, lengthMs, type Span } from '../../model/duration.ts';
@@ -10,6 +10,7 @@ import type { CheckExemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { shortened } from '../evidence.ts';
 import { applyEvidenceSteps } from '../guards/evidence-steps.ts';
+import { stalledMs } from '../guards/host-stalls.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hangOf, type JudgedRoute, timedClients } from './route-outages.ts';
 
@@ -64,6 +65,10 @@ export function lateRoutes(run: RunIndex, circumstances: Circumstances): LateRou
     if (excuse) return exempt('route-excused', workload, excuse);
     if (result !== 'lost' || wasAtMaster(run, workload, overrun.proven, budgetMs ?? 0)) return [];
     const [{ gap }] = overrun.outages;
+    const { fromUs, toUs } = overrun.proven;
+    // The load was in time, so a stall set off no second failover and explains only its own length.
+    const restMs = lengthMs(overrun.proven) - stalledMs(run, fromUs, toUs);
+    const isBeyondStalls = restMs > (budgetMs ?? 0) + gapMarginMs(judged.timing);
     return {
       ...about(workload, judged),
       verdict: 'fail',
@@ -71,6 +76,7 @@ export function lateRoutes(run: RunIndex, circumstances: Circumstances): LateRou
       observed: lateText(workload, route, judged, gap),
       symptoms: [{ kind: 'route-lost', workload, outcome: 'late', place: route.place }],
       ...overrun.conditions,
+      ...(isBeyondStalls && { dependsOnHost: [] }),
     };
   });
   const unseenOf = ({ doubts }: JudgedRoute) =>
@@ -91,13 +97,15 @@ export function lateRoutes(run: RunIndex, circumstances: Circumstances): LateRou
     client.routes.flatMap((route): LateRoutes['risks'] => {
       const { workload: subject } = client;
       const judged = judgedOf(route);
-      if (!judged || !isForWrites(client, route) || hasFallen(subject, route)) return [];
+      // A tool is known only by its image, so it may be an app that writes.
+      const mayWrite = isForWrites({ ...client, isTool: false }, route);
+      if (!judged || !mayWrite || hasFallen(subject, route)) return [];
       const [late] = judged.overrun?.outages ?? [];
       const hasFailed = failures.some(({ subjects }) => subjects?.[0]?.name === subject);
-      if (late && !hasFailed && route.timing?.pods?.length !== 1)
+      if (late?.recovered && !hasFailed && route.timing?.pods?.length !== 1)
         return [{ id: 'route-late', subject, message: lateText(subject, route, judged, late.gap) }];
       const hang = hangOf(judged);
-      if (!hang || inTime.includes(subject)) return [];
+      if (!hang || client.isTool || inTime.includes(subject)) return [];
       const message = `a connection that was kept open by ${route.name} of ${subject} took no write for ${gapText(hang)} (${hang.error}), although new connections did`;
       return [{ id: 'hanging-connection', subject, message }];
     }),

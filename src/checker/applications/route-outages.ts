@@ -39,6 +39,8 @@ export interface MeasuredRoute {
 export interface JudgedRoute extends MeasuredRoute, OutageJudgement<Outage & { gap: RouteGap }> {
   /** Null where the outage is only a figure. */
   readonly budgetMs: number | null;
+  /** Whether new connections were out clearly longer than Redis. */
+  readonly outlastsRedis: boolean;
 }
 
 /** The clients with the routes that the observer was using when the fault began. */
@@ -86,8 +88,10 @@ export function judgeRouteOutages(run: RunIndex, account: FaultAccount): readonl
   // Only a pod that starts gets time to become ready, and a promoted replica was running already.
   const isReplaced = victims.some(({ moments }) => victimDowntimeOf(run, fault, moments));
   const startMs = isReplaced ? lengthMs(readinessDelay(run, redis.writableUs)) : 0;
-  return measured.map((route) => {
-    const { timing, gaps } = route;
+  return measured.map((one) => {
+    const { timing, gaps } = one;
+    const outlastsRedis = lengthMs(longestFailure(gaps)) > redis.longestMs + budgetSlackMs;
+    const route = { ...one, outlastsRedis };
     if (!hasBudget) return { ...route, budgetMs: null, overrun: null, doubts: [] };
     const budgetMs = run.plan.assert.outageBudgetMs ?? common.budgetMs - startMs + timing.followMs;
     const outages = (gaps ?? []).map((gap) => {

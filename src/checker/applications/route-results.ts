@@ -74,12 +74,12 @@ function figuresOf(
   };
 }
 
-/** An attempt that another one decided has no figures, except for a connection that hung. */
+/** An attempt that another one decided keeps only the figures that Redis's own outage does not explain. */
 function withoutSuperseded(outages: FaultOutages, superseded: readonly Finding[]): FaultOutages {
   const checks = superseded.flatMap(({ id, faultId }) => (faultId === outages.faultId ? id : []));
   if (!checks.includes('routes-kept') && !checks.includes('outage-within-budget')) return outages;
-  return {
-    ...outages,
-    routes: outages.routes.filter(hangOf).map((one) => ({ ...one, gaps: null })),
-  };
+  const routes = outages.routes
+    .filter((one) => one.outlastsRedis || hangOf(one))
+    .map((one) => (one.outlastsRedis ? one : { ...one, gaps: null }));
+  return { ...outages, routes };
 }

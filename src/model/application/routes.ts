@@ -29,8 +29,8 @@ export interface RouteTry {
   readonly login?: 'assumed' | 'needless' | 'limited' | 'refused';
   /** The settings name no master, so the Sentinels were asked for the one that they monitor. */
   readonly isMasterAssumed?: true;
-  /** The set-up has TLS, the settings do not mention it, and the port answered only without it. */
-  readonly isWithoutTls?: true;
+  /** The port speaks TLS, which the client's settings do not mention. */
+  readonly isTlsAssumed?: true;
 }
 
 /** How long the observer waits for a connection, and for an answer on a new one. */
@@ -93,10 +93,11 @@ export function stateOf({ outcome }: Pick<RouteTry, 'outcome'>): RouteState {
 }
 
 /** What the try of a working route leaves open; null when that is nothing. */
-export function unjudgedPart({ login, isMasterAssumed }: RouteTry): string | null {
+export function unjudgedPart({ login, isMasterAssumed, isTlsAssumed }: RouteTry): string | null {
   const parts = [
     login === 'assumed' && 'its login, which the manifests do not show',
     login === 'limited' && 'whether its ACL user may write, since Redis denies it DEL',
+    isTlsAssumed && 'whether it uses TLS, which the port needs and its settings do not show',
     isMasterAssumed &&
       'whether it asks the Sentinels for this master, which its settings do not name',
   ];

@@ -34,7 +34,8 @@ export const exemptionBounds = {
   'route-unknown': 'Only a left-out client whose routes cannot be tried or never worked',
   'route-excused': 'Only the failure; the route that fell is a warning',
   'route-untimed': 'Only its outage in that fault; the route is still tried after the recovery',
-  'route-login': 'Only its login, its rights or its master name; the rest of its route is tried',
+  'route-login':
+    'Only its login, its rights, its use of TLS or its master name; the rest of its route is tried',
   'stand-in-password':
     'Only whether its password is right; one from another place in a secret store is inconclusive',
 } as const satisfies Readonly<Record<string, string>>;

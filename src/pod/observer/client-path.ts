@@ -1,9 +1,10 @@
 /** How one of the observer's clients gets to a server, and what it sends there. */
+
 import { routeTimeoutMs } from '../../model/application/routes.ts';
 import { type Address, parseAddress } from '../../redis/address.ts';
 import { parseClusterSlots } from '../../redis/cluster-slots.ts';
 import type { Connection } from '../../redis/connection.ts';
-import { parseInfo, serverInfo } from '../../redis/info.ts';
+import { parseInfo, roleInHello, serverInfo } from '../../redis/info.ts';
 import { openConnection } from '../../redis/open-connection.ts';
 import { isReplyError, NotSentError, replyError } from '../../redis/outcome.ts';
 import { isUnavailable } from '../../redis/run-keys.ts';
@@ -187,12 +188,11 @@ class RoutePath implements ClientPath {
   async #send(connection: Connection): Promise<void> {
     const { writes } = this.#route;
     if (writes && this.#asksRole) {
-      // Unlike ROLE and INFO, HELLO is open to every ACL user.
       const [reply] = await connection.pipeline([['HELLO', '2']]);
-      if (!Array.isArray(reply)) {
-        if (!this.#preferred) this.#asksRole = false;
-        if (reply instanceof Error && !isReplyError(reply)) throw reply;
-      } else if (reply[reply.indexOf('role') + 1] === 'replica') throw replyError('READONLY');
+      const role = roleInHello(reply);
+      if (role === 'replica') throw replyError('READONLY');
+      if (role === null && !this.#preferred) this.#asksRole = false;
+      if (reply instanceof Error && !isReplyError(reply)) throw reply;
     }
     await connection.send([writes ? 'DEL' : 'EXISTS', this.#request.key]);
   }

@@ -90,7 +90,9 @@ export class SteadyClient {
       const { outcome, errorClass } = classify(error, !(error instanceof NotSentError));
       // A server that refuses is still there. Without an answer, the client closes the connection.
       const isRefused = outcome === 'rejected' && !(error instanceof NotSentError);
-      if (!isRefused || path.findsMaster) this.#kept?.connection.close();
+      // No library leaves a master that only lacks replicas, although it may have been replaced.
+      const looksAgain = path.findsMaster && errorClass !== 'NOREPLICAS';
+      if (!isRefused || looksAgain) this.#kept?.connection.close();
       return { server: isRefused ? server : null, error: errorClass };
     }
   }

@@ -1,9 +1,11 @@
 /** Tries one address as a client would. Only a pod or a Service of this Redis is ever dialled. */
+
 import type { RouteTry } from '../../model/application/routes.ts';
 import { workloadNameOf } from '../../model/application/workload.ts';
 import type { PodState } from '../../model/kube/pod.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { authorityOf } from '../../redis/address.ts';
+import { roleInHello } from '../../redis/info.ts';
 import { needlessPassword } from '../../redis/open-connection.ts';
 import { isServerWord } from '../../redis/outcome.ts';
 import { isUnavailable, keyPrefixOf } from '../../redis/run-keys.ts';
@@ -66,11 +68,12 @@ export async function tryDial(context: DialContext, dial: Dial): Promise<RouteTr
   const address = authorityOf({ host: pod === null ? service : ip, port });
   const attempt = (tls: boolean) => tryAddress(context, { ...dial, tls }, address, pods);
   const first = await attempt(dial.tls ?? true);
-  if (dial.tls !== null || first.outcome !== 'unreachable') return first;
+  if (dial.tls !== null) return first;
+  if (first.outcome !== 'unreachable') return { ...first, isTlsAssumed: true };
   // A password goes without TLS only to a port that has answered without it.
   const [ping] = await context.observer.askAll(address, [['PING']], { tls: false, timeoutMs });
   const isPlain = ping && (ping.ok || isServerWord(ping.error.class));
-  return isPlain ? { ...(await attempt(false)), isWithoutTls: true } : first;
+  return isPlain ? attempt(false) : first;
 }
 
 /** The ready pods at an address; null if the Service also leads to pods that are not of this Redis. */
@@ -175,7 +178,14 @@ async function tryServers(
     if (word === 'READONLY') return { ...note, outcome: 'replica', text };
     if (!isUnavailable(message) && word !== 'MOVED' && word !== 'ASK')
       return { outcome: 'server-error', text };
-    if (!isCluster && servers.length === 0) return { outcome: 'unread', text };
+    if (!isCluster && servers.length === 0) {
+      // The user may not write the run's key, so the server behind the proxy is asked for its role.
+      const hello = word === 'NOPERM' && (await send(context, dial, address, ['HELLO', '2']));
+      const role = hello && 'reply' in hello && hello.reply.ok && roleInHello(hello.reply.reply);
+      if (role === 'replica')
+        return { ...note, outcome: 'replica', text: `Service ${dial.service} leads to a replica` };
+      if (role !== 'master') return { outcome: 'unread', text };
+    }
   }
   if (isCluster && dial.listener === 'data' && (await isDeniedSlots(context, dial, address)))
     return { outcome: 'refused', text: 'its ACL user may not ask the cluster for its slots' };

@@ -106,7 +106,7 @@ function pathOf(
     },
     isCluster: topology.names.includes('cluster'),
     database: first.database,
-    tls: first.tls ?? !route.isWithoutTls,
+    tls: first.tls ?? route.isTlsAssumed === true,
     writes: stateOf(route) === 'writes',
   };
 }

@@ -43,6 +43,8 @@ interface Options extends Partial<Deployed> {
   /** Of the client. */
   readonly namespace?: string;
   readonly role?: string;
+  /** No server is known behind the port, as with a proxy. */
+  readonly isHidden?: boolean;
   readonly endpoints?: readonly string[];
   /** The master's host in the reply of a Sentinel, or in a cluster's slots. */
   readonly announced?: string;
@@ -73,7 +75,11 @@ async function tryUrl(url: string, options: Options = {}) {
   };
   const context = { observer, world, runId: 'r0', isCluster: options.isCluster ?? false };
   const results = await Promise.all(
-    tries.map((one) => ('outcome' in one ? one : tryDial(context, one))),
+    tries.map((one) =>
+      'outcome' in one
+        ? one
+        : tryDial(context, options.isHidden ? { ...one, listener: null } : one),
+    ),
   );
   const said = results
     .map(({ outcome, login = 'own', text }) => `${outcome} ${login} ${text}`)
@@ -105,6 +111,7 @@ test.each<[string, Options, RegExp]>([
   ],
   ['redis://kv.default', { isCluster: true, announced: 'kv-0.kv' }, /^master/],
   ['redis://kv.default', { isCluster: true, namespace: 'shop' }, /^master/],
+  ['redis://app:own-Zq81@kv', { isHidden: true }, /^master own/],
   ['rediss://kv', {}, /^refused .*without TLS/],
   ['redis://kv', { role: 'slave' }, /^replica assumed/],
   ['redis://kv', { endpoints: [] }, /^unreachable .*no ready endpoint/],

@@ -66,6 +66,10 @@ const atReplica = at(19_000, {
   servers: [connected('redis-3', 'replica')],
 });
 
+const stall = [21, 22, 23, 24, 25, 26, 27].map((second) =>
+  at(1000 * second, { kind: 'host', cpuPressure: 1, loopLagMs: 1000, runDelay: 1 }),
+);
+
 // biome-ignore format: one case in each line
 test.each([
   ['a route in time', web, inTime, 'pass'],
@@ -80,7 +84,7 @@ test.each([
   ['a late route for reading', client([{ ...timed(), outcome: 'replica' }]), late, 'pass'],
   ['a hidden second address', client([timed(), 'unread']), late, 'pass route-late route-excused'],
   ['an annotated client', client([timed()], { reason: 'only reads' }), late, 'pass route-excused'],
-  ['an exporter', client([timed()], { isTool: true }), late, 'pass'],
+  ['an exporter', client([timed()], { isTool: true }), late, 'pass route-late'],
   ['a single seed', client([timed(1, { pods: ['redis-0'] })]), late, 'pass route-single-seed'],
   ['a seed in each setting', client([timed(1, { pods: ['a'] }), timed(2, { pods: ['b'] })]), second(28_000), 'pass'],
   ['two seeds', client([timed(1, { pods: ['a', 'b'] })]), late, 'fail'],
@@ -89,6 +93,8 @@ test.each([
   ['a client at the new master in time', web, [...late, atNewMaster(29_000)], 'pass route-late'],
   ['a client that comes there with its route', web, [...late, atNewMaster(40_500)], 'fail'],
   ['a client that read there before', web, [...late, atReplica, atNewMaster(29_000)], 'fail'],
+  ['a stall that covers the excess', web, [...answers(35_500), ...stall], 'inconclusive'],
+  ['a long stall that does not', web, [...answers(44_000), ...stall], 'fail'],
   ['missing tries', web, late.filter(({ atUs }) => atUs < 25e6 || atUs > 39e6), 'inconclusive'],
   ['tries that end early', web, inTime.filter(({ atUs }) => atUs < 19e6), 'inconclusive'],
   ['no success before the fault', web, answers(28_000, { fromMs: 0 }), 'pass route-untimed'],

@@ -49,6 +49,7 @@ test.each<[string, RouteSketch[], RouteSketch[], string, Partial<TriedClient>?]>
   ['a missing first try', ['unobserved'], ['replica'], 'inconclusive'],
   ['a hidden password', ['master'], [{ login: 'assumed' }], 'pass route-login'],
   ['a user without DEL', ['master'], [{ login: 'limited' }], 'pass route-login'],
+  ['TLS that the settings do not show', ['master'], [{ isTlsAssumed: true }], 'pass route-login'],
   ['a hidden master name', ['master'], [{ isMasterAssumed: true }], 'pass route-login'],
   ['a tool that still reads', ['master'], ['replica'], 'pass', { isTool: true }],
   ['a tool that is cut off', ['master'], ['unreachable'], 'fail', { isTool: true }],

@@ -45,10 +45,12 @@ test.for<Partial<FaultPlan>>([
   expect(asked(broken, faults).isLeftOut).toBe(false);
 });
 
+test('a crash loop is proven, although the host stalled throughout the recovery', () => {
+  expect(asked(recordedFault('sentinel-appends-config')).isLeftOut).toBe(true);
+});
+
 test('nothing is left out after a recovery, or while the failure is unproven', () => {
   expect(asked(recordedFault('control-sentinels-restart')).isLeftOut).toBe(false);
-  // The host stalled throughout this recovery.
-  expect(asked(recordedFault('sentinel-appends-config')).isLeftOut).toBe(false);
   const waitUs = broken.events.find((one) => one.kind === 'phase' && one.name === 'recover')?.atUs;
   const events = broken.events.filter(({ atUs }) => atUs < (waitUs ?? 0) + 5e6);
   expect(asked({ ...broken, events }).isLeftOut).toBe(false);

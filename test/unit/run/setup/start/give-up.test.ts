@@ -54,8 +54,12 @@ function replayed(isRefused: boolean, plan: Plan = report.plan) {
 test('the wait ends before its deadline, and only the recorded proof makes that a failure', () => {
   const evidence = replayed(true);
   if (!evidence) throw new Error('the wait did not end early');
+  // After its deadline, a crash loop fails without that proof.
+  const plan = { ...report.plan, assert: { ...report.plan.assert, greenWithinMs: 600_000 } };
   const converged = (kept: typeof events) =>
-    evaluate({ ...evidence, events: kept }).findings.find(({ id }) => id === 'topology-converged');
+    evaluate({ ...evidence, plan, events: kept }).findings.find(
+      ({ id }) => id === 'topology-converged',
+    );
   expect(converged(evidence.events)).toMatchObject({
     verdict: 'fail',
     evidence: expect.arrayContaining([expect.stringContaining('sentinel can never start')]),
