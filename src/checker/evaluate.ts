@@ -160,7 +160,6 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     records.filter(({ untimed }) => !untimed),
     analysis.rollbacks,
   );
-  const workloads = workloadResults({ run, perFault }, findings);
   const probes = probeResults({ run, perFault }, findings);
   const routes = routeResults(run.events, input.routes.outages, superseded);
   const attempts = markedAttempts({ run, perFault }, all, records, lost);
@@ -182,6 +181,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     ].filter(({ check }) => !run.notApplicable.includes(check)),
     findings,
   );
+  const workloads = workloadResults({ run, perFault }, findings, notJudged);
   return {
     findings,
     ...(notJudged.length > 0 && { notJudged }),

@@ -113,6 +113,8 @@ interface WorkloadRefusedEvent {
 /** At the last deadline a client lacked its connections, and a pod repeated a line that its baseline lacked. */
 interface WorkloadRepeatsEvent {
   readonly kind: 'workload-repeats';
+  /** It comes from one last look at any client, and only keeps a connection from counting as proof. */
+  readonly isBrief?: true;
   readonly faultId: string;
   readonly workload: string;
   readonly pod: string;

@@ -43,8 +43,14 @@ export function unprovenClients(
   eventLines: EventLines | undefined,
 ): readonly CheckExemption[] {
   if (!ofKind(run.events, 'workloads').some(({ needsProof }) => needsProof)) return [];
+  const lastLineOf = (name: string): string | undefined =>
+    ofKind(run.events, 'workload-repeats')
+      .find((one) => one.isBrief && one.workload === name)
+      ?.lines.at(-1);
   const unseen = timelines(run).filter(
-    (one) => !wasBackAtMasters(run.events, one) && !repeatedLineOf(run, one.name),
+    (one) =>
+      (!wasBackAtMasters(run.events, one) || lastLineOf(one.name)) &&
+      !repeatedLineOf(run, one.name),
   );
   const ready = finalWorkloadStates(run, perFault).filter(
     ({ state, subject }) => state === 'works' && unseen.some(({ name }) => name === subject.name),
@@ -55,15 +61,21 @@ export function unprovenClients(
     ...finalProbeStates(run, perFault),
     ...finalWorkerStates(run, perFault, eventLines),
   ]);
-  const reason = `ready, but not shown at work after the last fault; ${whatDecides}`;
   return ready
     .filter(({ subject }) => !judged.includes(subject.name))
-    .map(({ subject }) => ({ type: 'work-unseen', check: 'app-survives', subject, reason }));
+    .map(({ subject }) => {
+      const line = lastLineOf(subject.name);
+      const doubt = line ? `it keeps logging "${line}"` : 'not shown at work after the last fault';
+      const reason = `ready, but ${doubt}; ${whatDecides}`;
+      return { type: 'work-unseen', check: 'app-survives', subject, reason };
+    });
 }
 
 /** A client may still connect after the run has recorded its line. */
 function repeatedLineOf(run: RunIndex, name: string) {
-  const repeated = ofKind(run.events, 'workload-repeats').find(({ workload }) => workload === name);
+  const repeated = ofKind(run.events, 'workload-repeats').find(
+    (one) => !one.isBrief && one.workload === name,
+  );
   const timeline = repeated && timelines(run).find((one) => one.name === name);
   return timeline && hasLostConnections(run.events, timeline) ? repeated : undefined;
 }

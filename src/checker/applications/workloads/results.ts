@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import type { WorkloadResult } from '../../../model/application/workload.ts';
 import type { Span } from '../../../model/duration.ts';
-import type { CheckExemption } from '../../../model/verdict/exemption.ts';
+import type { CheckExemption, NotJudged } from '../../../model/verdict/exemption.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { includesSubject } from '../../../model/verdict/subject.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
@@ -34,6 +34,7 @@ interface InFault extends Pick<WorkloadOutcome, 'timeline' | 'declared' | 'verdi
 export function workloadResults(
   { run, perFault }: ApplicationEvidence,
   findings: readonly Finding[],
+  notJudged: readonly NotJudged[] = [],
 ): readonly WorkloadResult[] {
   const outcomes = perFault.flatMap((account) => {
     const { id: faultId, endUs } = account.fault;
@@ -52,8 +53,16 @@ export function workloadResults(
     .flatMap(([name, all]) => rowOf(name, all, perFault.length > 1) ?? [])
     .map((row) => ({ ...row, ...atEnd(row, findings), ...connectionOf(run, row.name) }))
     .map((row): WorkloadResult => ({ ...row, usesRedis: showsUseOfRedis(run.events, row.name) }))
+    .map((row) => withUnseenWork(row, notJudged))
     .concat(idleCronJobs(run, outcomes))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+function withUnseenWork(row: WorkloadResult, notJudged: readonly NotJudged[]): WorkloadResult {
+  const isUnseen = notJudged.some(
+    ({ type, subject }) => type === 'work-unseen' && subject.name === row.name,
+  );
+  return isUnseen ? { ...row, reason: `${row.reason}; whether it works was not judged` } : row;
 }
 
 function longestMs(down: readonly Span[], endUs: number): number {

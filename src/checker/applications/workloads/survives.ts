@@ -32,6 +32,10 @@ function findingOf(run: RunIndex, account: FaultAccount): Finding | null {
   const failed = judged.filter(({ verdict }) => verdict === 'fail');
   const [first = '', ...others] = judged.map(line);
   const likewise = failed.slice(1).map(({ timeline }) => timeline.name);
+  const doubted = judged
+    .slice(1)
+    .flatMap(({ verdict, timeline }) => (verdict === 'inconclusive' ? timeline.name : []));
+  const alsoOpen = doubted.length > 0 ? `; also undecided: ${doubted.join(', ')}` : '';
   const unseen = judged.flatMap(({ timeline }) => (isUnseen(run, timeline) ? timeline.name : []));
   const remark =
     unseen.length === 0
@@ -40,7 +44,7 @@ function findingOf(run: RunIndex, account: FaultAccount): Finding | null {
   const observed =
     worst.verdict === 'pass' && others.length > 0
       ? `${judged.length} workloads survived${remark}`
-      : `${first}${likewise.length > 0 ? `; ${likewise.join(', ')} did not survive either` : ''}`;
+      : `${first}${likewise.length > 0 ? `; ${likewise.join(', ')} did not survive either` : ''}${alsoOpen}`;
   const open = judged.filter(({ verdict }) => verdict !== 'pass');
   const doubts = open.map(({ doubt }) => doubt ?? 'ambiguous');
   const doubt = doubts.find((one) => one !== 'stall' && one !== 'election') ?? doubts[0];

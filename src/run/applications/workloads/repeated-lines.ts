@@ -1,8 +1,9 @@
 /** Tells a stuck client from an idle one, whatever its words: it keeps logging what it did not before. */
+
 import type { WorkloadTimeline } from '../../../checker/applications/workloads/timeline.ts';
 import { exitLines } from '../../../expectations/log-lines.ts';
 import { hasLostConnections } from '../../../expectations/workloads/at-work.ts';
-import { mayExplainFailure } from '../../../expectations/workloads/redis-error.ts';
+import { isRedisError, mayExplainFailure } from '../../../expectations/workloads/redis-error.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { type AddedLines, addedLinesReader } from './added-lines.ts';
 import type { WorkloadContext } from './await-proof.ts';
@@ -13,6 +14,10 @@ const everyMs = 1000;
 /** The reads cannot tell whether a shorter baseline would have shown a line. */
 const minAbsentUs = 3_000_000;
 const minSightings = 3;
+/** Enough for two tracebacks. */
+const tailLines = 60;
+/** A healthy client that logged errors in the outage waits this long too, so it is short. */
+const lastLookMs = 2000;
 
 interface Watch {
   readonly faultId: string;
@@ -68,6 +73,32 @@ export async function recordRepeatedLines(
       recorder.record({ kind: 'workload-repeats', faultId, workload, ...seen });
       open = open.filter(({ source }) => source.workload !== workload);
     }
+  }
+}
+
+/**
+ * Records the clients that go on logging an error of Redis or a new line, whatever their connections.
+ * One of a client's connections may be back while the one that does its work is not.
+ */
+export async function recordLastLines(
+  context: WorkloadContext,
+  { faultId, baseline, clients }: Omit<Watch, 'deadlineUs'>,
+): Promise<void> {
+  const { recorder, clock, signal, redact } = context;
+  const read = addedLinesReader(context);
+  const shapesIn = (log: AddedLines): readonly string[] =>
+    [...Map.groupBy(log.lines?.slice(-tailLines) ?? [], shapeOf)].flatMap(([shape, [, line]]) =>
+      line && (isRedisError(line) || baseline.absentUs(log, line) >= minAbsentUs) ? shape : [],
+    );
+  const suspects = new Map((await read(clients())).map((log) => [log.key, shapesIn(log)]));
+  if ([...suspects.values()].flat().length === 0) return;
+  await clock.sleep(lastLookMs, signal);
+  for (const { key, workload, pod, lines } of await read(clients())) {
+    const again = lines?.filter((line) => suspects.get(key)?.includes(shapeOf(line))) ?? [];
+    const line = again.find(mayExplainFailure) ?? again[0];
+    if (line === undefined) continue;
+    const seen = { workload, pod: pod.name, lines: exitLines(redact(line)) };
+    recorder.record({ kind: 'workload-repeats', faultId, ...seen, isBrief: true });
   }
 }
 

@@ -22,7 +22,7 @@ import { type Declaration, declareWorkloads } from './declare.ts';
 import { recordLog, recordUnreadyLogs } from './last-lines.ts';
 import { logBaseline } from './log-baseline.ts';
 import { jobPoller } from './poll-jobs.ts';
-import { recordRepeatedLines } from './repeated-lines.ts';
+import { recordLastLines, recordRepeatedLines } from './repeated-lines.ts';
 import { type RefusalWatch, watchRefusals } from './watch-refusals.ts';
 
 /** What is down when the wait begins gets at least the first back-off of 10 s, and time to start. */
@@ -193,15 +193,13 @@ export function followWorkloads(
     const isUndecided = ({ name }: WorkloadTimeline): boolean =>
       !overdue.has(name) &&
       refusalsOf(recorder.events, name).every((one) => one.faultId !== fault.faultId);
-    await recordRepeatedLines(
-      { ...context, signal },
-      {
-        faultId: fault.faultId,
-        deadlineUs,
-        baseline,
-        clients: () => clients().filter(isUndecided),
-      },
-    );
+    const watch = {
+      faultId: fault.faultId,
+      baseline,
+      clients: () => clients().filter(isUndecided),
+    };
+    await recordRepeatedLines({ ...context, signal }, { ...watch, deadlineUs });
+    await recordLastLines({ ...context, signal }, watch);
   };
 
   return {

@@ -18,7 +18,7 @@ const replica: ServerConnections = { ...master(2), role: 'replica' };
 /** A client with two ready pods. */
 function evidence(
   after: ServerConnections[],
-  { before = [master(2)], repeats = false, isOld = false } = {},
+  { before = [master(2)], repeats = false, isOld = false, isBrief = false } = {},
 ) {
   const faultId = 'f1';
   const workloads = [{ name, names: 'Service redis' }];
@@ -31,7 +31,7 @@ function evidence(
     [72, { kind: 'connections-recovered', servers: after }],
   ];
   const line = { faultId, workload: name, pod: 'worker-5d-a', lines: ['job postponed'] };
-  if (repeats) steps.push([71, { kind: 'workload-repeats', ...line }]);
+  if (repeats) steps.push([71, { kind: 'workload-repeats', ...line, ...(isBrief && { isBrief }) }]);
   const own = steps.map(([second, event]) => ({ ...event, atUs: second * 1e6 }));
   return scriptRun({ events: (events) => [...events, ...own] });
 }
@@ -46,6 +46,8 @@ test.each([
 });
 
 test.each([
+  ['is back, but keeps logging', [master(2)], { repeats: true, isBrief: true }],
+  ['is idle, and logged in the last look', [master(0)], { repeats: true, isBrief: true }],
   ['is idle', [master(0)], {}],
   ['is behind a proxy', [master(0)], { before: [master(0)] }],
   ['has one pod back', [master(1)], {}],
@@ -55,6 +57,7 @@ test.each([
 ])('a client that %s is named as not judged', (_, after, options) => {
   expect(evaluate(evidence(after, options))).toMatchObject({
     verdict: 'pass',
+    workloads: [{ reason: expect.stringContaining('not judged') }],
     notJudged: [
       { type: 'work-unseen', subject: { name }, reason: expect.stringContaining('--probe') },
     ],

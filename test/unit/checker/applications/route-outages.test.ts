@@ -29,7 +29,7 @@ const script = (clients, more, options = {}) => ({
   backMs: 50_000,
   ...options,
   events: (events) => [
-    ...events,
+    ...events.filter(({ kind }) => kind !== 'host' || !more.includes(stall[0])),
     { ...tried(clients), isTimed: true },
     tried(clients, 'f1'),
     ...more,

@@ -3,7 +3,10 @@ import { timelinesOf } from '../../../../../src/checker/applications/workloads/t
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { WorkloadContext } from '../../../../../src/run/applications/workloads/await-proof.ts';
 import { logBaseline } from '../../../../../src/run/applications/workloads/log-baseline.ts';
-import { recordRepeatedLines } from '../../../../../src/run/applications/workloads/repeated-lines.ts';
+import {
+  recordLastLines,
+  recordRepeatedLines,
+} from '../../../../../src/run/applications/workloads/repeated-lines.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { workerPod } from '../../../checker/applications/workload-pods.ts';
 import { steppedClock } from './stepped-clock.ts';
@@ -20,7 +23,11 @@ const object = {
 };
 
 /** The fault comes at 12 s, the wait begins at 30 s, and its deadline is at 60 s. */
-async function watched(lineAt: LineAt, isConnectedAt = (second: number) => second <= 12) {
+async function watched(
+  lineAt: LineAt,
+  isConnectedAt = (second: number) => second <= 12,
+  record = recordRepeatedLines,
+) {
   const clock = steppedClock();
   const nowS = () => clock.wallMs() / 1000;
   const recorder = openRecorder(clock, 0, { write() {} } as unknown as NdjsonWriter);
@@ -53,7 +60,7 @@ async function watched(lineAt: LineAt, isConnectedAt = (second: number) => secon
   // As before a second fault, which must not add to the baseline.
   await baseline.refresh();
   const clients = () => timelinesOf(recorder.events, { fromUs: 0, toUs: Infinity });
-  await recordRepeatedLines(context, { faultId: 'f1', deadlineUs: 60e6, baseline, clients });
+  await record(context, { faultId: 'f1', deadlineUs: 60e6, baseline, clients });
   const lines = recorder.events.flatMap((one) =>
     one.kind === 'workload-repeats' ? one.lines : [],
   );
@@ -102,4 +109,13 @@ test.each<[string, (second: number) => boolean]>([
   ['reconnects just before the deadline', (s) => s <= 12 || s > 58],
 ])('does not count the line of a client that %s', async (_, isConnectedAt) => {
   expect((await watched(stuck, isConnectedAt)).lines).toEqual([]);
+});
+
+test.each<[string, LineAt, number]>([
+  ['a new line', stuck, 1],
+  ['an error of Redis from the start', () => 'WRONGTYPE Operation against a key', 1],
+  ['errors that ended', (s) => s > 12 && s < 29 && 'Connection is closed.', 0],
+  ['its usual line', (s) => `job ${s} done`, 0],
+])('the last look at a connected client with %s', async (_, lineAt, count) => {
+  expect((await watched(lineAt, () => true, recordLastLines)).lines).toHaveLength(count);
 });
