@@ -34,7 +34,7 @@ const reportedWithinMs = 4000;
 
 /** By how much a gap may exceed the outage: the pause before a failed try, and the last one's wait. */
 export function gapMarginMs({ everyMs }: RouteTiming): number {
-  return everyMs + routeTimeoutMs;
+  return everyMs + Math.max(everyMs, routeTimeoutMs);
 }
 
 /**

@@ -11,8 +11,9 @@ interface ClientOptions {
   readonly onAnswers: (answers: ClientEvent, atUs: number) => void;
 }
 
-/** The pace of a plain client, and of any client whose last try failed. */
-const quickMs = 200;
+const plainEveryMs = 200;
+/** After a failure a route's pause shrinks to this share, to see the outage's end sooner. */
+const shareAfterFailure = 0.4;
 /** How often unchanged results are reported. */
 const tellEveryMs = 1000;
 
@@ -60,7 +61,8 @@ export class SteadyClient {
       waiting?.close();
       this.#take(answer);
       hasFailed = answer.error !== null;
-      const everyMs = hasFailed ? quickMs : (request.route?.everyMs ?? quickMs);
+      const share = hasFailed ? shareAfterFailure : 1;
+      const everyMs = request.route ? share * request.route.everyMs : plainEveryMs;
       const leftMs = everyMs - (clock.nowUs() - startUs) / 1000;
       await clock.sleep(Math.max(1, leftMs), signal).catch(() => {}); // told to stop
     }

@@ -100,7 +100,10 @@ export async function tryRoutes(
     if (next && !wasUpgraded) {
       wasUpgraded = true;
       startTiming(faultId, clients, after);
-      await observer.setClients([...plain, ...timed.requests]);
+      // The observer refuses a Service that an operator has only now created. Its route is then not timed.
+      await observer.setClients([...plain, ...timed.requests]).catch((error: unknown) => {
+        if (!(error instanceof InfrastructureError)) throw error;
+      });
     } else recorder.record({ kind: 'routes', faultId, clients: after });
   };
   return {
