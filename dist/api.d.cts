@@ -277,6 +277,8 @@ export type ChangeResult = {
       readonly flags: ReadonlyArray<string>;
     } | {
       readonly kind: "named-astray" | "named-replica";
+      /** The Sentinels that say so; left out when all do. */
+      readonly by?: ReadonlyArray<string> | undefined;
       readonly name: string;
       readonly who: string;
     } | {
@@ -422,8 +424,9 @@ export type ChangeResult = {
       readonly atUs?: number | undefined;
     } | {
       readonly kind: "route-lost";
+      /** `late`: the route came back, but not within the budget. */
+      readonly outcome: "defect" | "elsewhere" | "late" | "master" | "mixed" | "refused" | "replica" | "server-error" | "unobserved" | "unreachable" | "unread";
       readonly workload: string;
-      readonly outcome: "defect" | "elsewhere" | "master" | "mixed" | "refused" | "replica" | "server-error" | "unobserved" | "unreachable" | "unread";
       readonly place: {
         readonly object: string;
         readonly file?: string | undefined;
@@ -600,12 +603,14 @@ export type ChangeResult = {
     readonly missingEvidence?: string | undefined;
     /** What the check noticed on the side. Reports list these as warnings, not here. */
     readonly risks?: ReadonlyArray<{
-      readonly id: "hanging-connection" | "liveness-probe-failing" | "sentinel-reset" | "slow-endpoint-switch" | "stale-announced-address" | "stale-reads" | "stale-sentinel-replicas" | "unrelated-disruption" | "worker-pod-idle" | "workload-restarted";
+      readonly id: "hanging-connection" | "liveness-probe-failing" | "route-late" | "sentinel-reset" | "slow-endpoint-switch" | "stale-announced-address" | "stale-reads" | "stale-sentinel-replicas" | "unrelated-disruption" | "worker-pod-idle" | "workload-restarted";
       readonly message: string;
+      /** Whom it concerns. */
+      readonly subject?: string | undefined;
     }> | undefined;
     /** What the check left out. Reports list these under `notJudged`, not here. */
     readonly exemptions?: ReadonlyArray<{
-      readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-unknown" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded";
+      readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-unknown" | "route-untimed" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
       readonly subject: {
         readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
         readonly name: string;
@@ -1089,7 +1094,7 @@ export type Report = {
   readonly checks: ReadonlyArray<CheckResult>;
   readonly superseded?: ReadonlyArray<CheckResult> | undefined;
   readonly notJudged?: ReadonlyArray<{
-    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-unknown" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded";
+    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-unknown" | "route-untimed" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
     readonly check: CheckId;
     readonly subject: {
       readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
@@ -1774,6 +1779,18 @@ export type Report = {
     readonly before: "broken" | "reads" | "unknown" | "writes";
     readonly after: "broken" | "reads" | "unknown" | "writes" | null;
     readonly detail: string;
+    readonly outage?: undefined | {
+      readonly ms: number;
+      readonly ended: boolean;
+      readonly faultId: string;
+    };
+    readonly keptOutage?: undefined | {
+      readonly ms: number;
+      readonly ended: boolean;
+      readonly faultId: string;
+    };
+    readonly budgetMs?: number | undefined;
+    readonly isForWrites?: boolean | undefined;
   }> | undefined;
   readonly probes?: ReadonlyArray<{
     readonly name: string;
@@ -2055,6 +2072,7 @@ export type Verdict = "error" | "fail" | "inconclusive" | "pass";
 export type Warning = {
   readonly id: string;
   readonly message: string;
+  readonly subjects?: ReadonlyArray<string> | undefined;
   readonly evidence: ReadonlyArray<string>;
   readonly fix?: undefined | {
     readonly summary: string;
