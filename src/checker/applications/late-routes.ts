@@ -36,20 +36,26 @@ export function lateRoutes(run: RunIndex, circumstances: Circumstances): LateRou
   const { fault, routes, inTime, hasFallen } = circumstances;
   const clients = timedClients(run, fault);
   const judgedOf = ({ timing }: TriedRoute) => routes.find((one) => one.timing.id === timing?.id);
+  // A route that an earlier fault took has no outage now, and must excuse no other.
+  const gone = clients.flatMap(({ workload, routes: own }) =>
+    own.flatMap((route) => (route.timing && hasFallen(workload, route) ? route.timing.id : [])),
+  );
   /** The clients that cannot do without the routes that fit, each with such a route. */
   const dependingOn = (fits: (route: JudgedRoute) => unknown) => {
     const out = routes.filter((one) => one.overrun || fits(one)).map(({ timing }) => timing.id);
     const how = { working: inTime, isLinted: false, isFresh: false };
-    return routeChanges(clients, withRoutesOut(clients, out), how).flatMap((change) => {
-      const { workload, result, fallen } = change;
-      return fallen
-        .filter((route) => route.counts && result !== 'kept' && !hasFallen(workload, route))
-        .flatMap((route) => {
-          const judged = judgedOf(route);
-          return judged && fits(judged) ? { ...change, route, judged } : [];
-        })
-        .slice(0, 1);
-    });
+    return routeChanges(clients, withRoutesOut(clients, [...out, ...gone]), how).flatMap(
+      (change) => {
+        const { workload, result, fallen } = change;
+        return fallen
+          .filter((route) => route.counts && result !== 'kept' && !hasFallen(workload, route))
+          .flatMap((route) => {
+            const judged = judgedOf(route);
+            return judged && fits(judged) ? { ...change, route, judged } : [];
+          })
+          .slice(0, 1);
+      },
+    );
   };
   const exemptions: CheckExemption[] = [];
   const exempt = (type: CheckExemption['type'], name: string, reason: string): [] => {

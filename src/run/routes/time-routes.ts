@@ -129,16 +129,19 @@ export function pendingClients(
     ) + 1,
   );
   const answers = recent.filter((one) => one.kind === 'client');
-  const isOut = (timing: RouteTiming): boolean => {
+  const progressOf = (timing: RouteTiming): 'served' | 'awaited' | 'out' => {
     const seen = routeGaps(answers, timing, false, { fromUs: injectedUs, toUs: nowUs });
     const limitMs = budgetMs + graceMs + extraWaitMs(plan, timing);
-    return seen !== null && seen.servedUs < sinceUs && (nowUs - injectedUs) / 1000 < limitMs;
+    if (seen && seen.servedUs >= sinceUs) return 'served';
+    return seen && (nowUs - injectedUs) / 1000 < limitMs ? 'awaited' : 'out';
   };
-  const out = timingsOf(clients)
-    .filter(isOut)
-    .map(({ id }) => id);
+  const { awaited = [], out = [] } = Object.groupBy(timingsOf(clients), progressOf);
+  const ids = [...awaited, ...out].map(({ id }) => id);
   const circumstances = { working: [], isLinted: false, isFresh: false };
-  return routeChanges(clients, withRoutesOut(clients, out), circumstances)
+  return routeChanges(clients, withRoutesOut(clients, ids), circumstances)
     .filter(({ result }) => result === 'lost')
+    .filter(({ fallen }) =>
+      fallen.some(({ timing }) => awaited.some(({ id }) => id === timing?.id)),
+    )
     .map(({ workload }) => `the route of ${workload}`);
 }

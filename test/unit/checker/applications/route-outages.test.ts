@@ -109,6 +109,15 @@ test.each([
   expect(said.join(' ')).toBe(expected);
 });
 
+test('a route that was lost before the fault does not excuse a late one', () => {
+  const [before, after] = [client([timed(), timed(2)]), client(['master', 'replica'])];
+  const routes = [{ ...tried([before]), isTimed: true }, tried([after], 'f1')];
+  const events = (own) => [...own, ...routes, ...late];
+  expect(failedChecks(judge({ releasedMs: 45_000, backMs: 50_000, events }))).toEqual([
+    'routes-kept',
+  ]);
+});
+
 test('clients that share a late route fail together', () => {
   const result = run([web, { ...web, workload: 'Deployment/shop' }], late);
   expect(check(result, 'routes-kept').subjects).toHaveLength(2);
@@ -138,6 +147,13 @@ test.each([
   ['a route that is back', web, inTime, 30, false],
   ['a route whose budget is over', web, late, 36, false],
   ['a route with an interval of its own', slow, late, 36, true],
+  [
+    'the slower of two late routes',
+    client([timed(), timed(2, { followMs: 10_000 })]),
+    second(40_000),
+    36,
+    true,
+  ],
   ['a route that cannot fail its client', { ...web, isTool: true }, late, 30, false],
 ])('the hold for %s', (_, one, all, nowSeconds, waits) => {
   const nowUs = () => nowSeconds * 1e6;
