@@ -4,7 +4,7 @@ const states = ['writes', 'reads', 'broken', 'unknown'] as const;
 
 const outage = (description: string) =>
   object(description, {
-    ms: number('The time between two successes; 0 if no try failed'),
+    ms: number('The time between two successes, ms; 0 if no try failed'),
     ended: flag('False if the route was still out when the watch ended'),
     faultId: text('The fault'),
   });
@@ -20,6 +20,6 @@ export const routeResult = object('One address of Redis in the settings of a wor
   detail: text('What the last of those states rests on'),
   outage: optional(outage('The longest outage of new connections; left out if none was measured')),
   keptOutage: optional(outage('The same for a connection that is kept and has no timeout')),
-  budgetMs: optional(number('The budget in the fault of `outage`; left out if there was none')),
+  budgetMs: optional(number('The budget in the fault of `outage`, ms; left out if there was none')),
   isForWrites: optional(flag('Whether the client may need it for its writes')),
 });
