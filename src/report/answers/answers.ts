@@ -34,7 +34,7 @@ export const answerLabels = {
   verdict: 'Result',
   target: 'Fault target',
   outage: 'Write outage (RTO)',
-  client: 'Client outage',
+  route: 'Route outage',
   app: 'App outage',
   losses: 'Acknowledged writes lost (RPO)',
   consumers: 'Consumer outage',
@@ -72,7 +72,7 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
     { topic: 'target', label: answerLabels.target, ...faultTargets(injected) },
     { topic: 'outage', label: answerLabels.outage, ...ofLoad(writeOutage(injected)) },
     ...(client
-      ? [{ topic: 'client', label: answerLabels.client, ...client, tone: 'open' } as const]
+      ? [{ topic: 'route', label: answerLabels.route, ...client, tone: 'open' } as const]
       : []),
     ...(app && !(client && app.answer === notMeasuredText)
       ? [{ topic: 'app', label: answerLabels.app, ...app } as const]
