@@ -141,7 +141,16 @@ function merged(findings: readonly Finding[]): Finding | null {
   };
 }
 
-function whyUntimed({ gaps, doubts, budgetMs }: JudgedRoute): string | undefined {
+function whyUntimed({
+  gaps,
+  doubts,
+  budgetMs,
+  isLoadLate,
+  outlastsRedis,
+}: JudgedRoute): string | undefined {
+  // A repeat of the fault may hit a pod on which the route does not depend.
+  if (isLoadLate && outlastsRedis)
+    return 'it was out longer than Redis, in a fault in which the load was late too';
   if (budgetMs === null) return undefined;
   if (gaps === null) return 'the observer was not served there just before the fault';
   return doubts.find((one) => one.kind === 'released')?.why;

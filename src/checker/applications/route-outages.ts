@@ -41,6 +41,8 @@ export interface JudgedRoute extends MeasuredRoute, OutageJudgement<Outage & { g
   readonly budgetMs: number | null;
   /** Whether new connections were out clearly longer than Redis. */
   readonly outlastsRedis: boolean;
+  /** Whether the load's own outage took the budget away. */
+  readonly isLoadLate: boolean;
 }
 
 /** The clients with the routes that the observer was using when the fault began. */
@@ -79,6 +81,9 @@ export function judgeRouteOutages(run: RunIndex, account: FaultAccount): readonl
   if (measured.length === 0) return [];
   const redis = redisOutageOf(run, account);
   const common = allowanceOf(run, account, redis, { outageBudgetMs: null });
+  const isLoadLate = findings.some(
+    ({ id, verdict }) => id === 'outage-within-budget' && verdict !== 'pass',
+  );
   const hasBudget =
     common.kind === 'whole' &&
     // Where the load was late too, its own check reports that.
@@ -91,7 +96,7 @@ export function judgeRouteOutages(run: RunIndex, account: FaultAccount): readonl
   return measured.map((one) => {
     const { timing, gaps } = one;
     const outlastsRedis = lengthMs(longestFailure(gaps)) > redis.longestMs + budgetSlackMs;
-    const route = { ...one, outlastsRedis };
+    const route = { ...one, outlastsRedis, isLoadLate };
     if (!hasBudget) return { ...route, budgetMs: null, overrun: null, doubts: [] };
     const budgetMs = run.plan.assert.outageBudgetMs ?? common.budgetMs - startMs + timing.followMs;
     const outages = (gaps ?? []).map((gap) => {
