@@ -3,9 +3,11 @@
  * sets V8's flags. The commands' code is loaded on first use, as in cli.ts.
  */
 
+import type { CureResult } from './change/cure/result.ts';
 import type { ChangeResult } from './change/result.ts';
 import { planFlags } from './cli/commands.ts';
 import type { FixResult } from './fix/result.ts';
+import type { FixContext } from './fix/runs.ts';
 import type { LintResult } from './lint/result.ts';
 import { ChaosError, InfrastructureError, InterruptedError, UsageError } from './model/errors.ts';
 import type { FaultName } from './model/fault.ts';
@@ -23,7 +25,7 @@ export type { Position } from './model/errors.ts';
 export type { CheckId } from './model/verdict/finding.ts';
 export type { Verdict } from './model/verdict/verdict.ts';
 export type { Warning } from './model/verdict/warning.ts';
-export type { ChangeResult, FaultName, FixResult, LintResult, Report };
+export type { ChangeResult, CureResult, FaultName, FixResult, LintResult, Report };
 export { ChaosError, InfrastructureError, InterruptedError, UsageError };
 
 /** The result of one check. */
@@ -88,6 +90,7 @@ export async function run(options: RunOptions = {}): Promise<Report> {
       keepsV8Flags: true,
       lintSettings,
       patchLint: await import('./lint/proposals.ts'),
+      invocation: { planPath: setup.plan ?? null, flags: flagsOf(setup).values },
     });
     if (failure instanceof InterruptedError) throw failure;
     return report;
@@ -176,24 +179,58 @@ export async function checkChange(options: ChangeOptions): Promise<ChangeResult>
     source: flagsOf(setup),
     failOn: parseFailOn('option failOn', failOn, true),
   };
+  return alone(options, async (context) => {
+    const { checkAgainstRef } = await import('./change/against-ref.ts');
+    const { runnerWith } = await import('./change/runner.ts');
+    const { planPath, source } = request;
+    const runner = runnerWith({
+      ...context,
+      invocation: { planPath, flags: source.values, judge: ['run', base] },
+    });
+    return checkAgainstRef(request, lintOnly ? null : runner, context.signal);
+  });
+}
+
+export interface EditsOptions extends RunOptions, Pick<ChangeOptions, 'base'> {
+  /** The names of the objections that a person accepts. */
+  readonly accept?: readonly string[] | undefined;
+}
+
+/**
+ * Judges the edits in the work tree, as `fix --base`. Resolves whatever the answer.
+ * As with `checkChange`, no other call may overlap it.
+ */
+export async function judgeEdits(options: EditsOptions): Promise<CureResult> {
+  const { onProgress: _, base, accept: accepted = [], ...setup } = checked(options);
+  if (typeof base !== 'string')
+    throw new UsageError('option base: expected a folder or a Git revision');
+  if (!Array.isArray(accepted) || accepted.some((name) => typeof name !== 'string'))
+    throw new UsageError('option accept: expected a list of strings');
+  const request = { base, planPath: setup.plan ?? null, source: flagsOf(setup), accepted };
+  return alone(options, async (context) =>
+    (await import('./change/cure/judge-edits.ts')).judgeEdits(request, context),
+  );
+}
+
+function alone<Result>(
+  options: RunOptions,
+  work: (context: FixContext) => Promise<Result>,
+): Promise<Result> {
   return withProgress(options, async (progress, signal) => {
     if (calls.running > 1) throw new UsageError(overlap);
     calls.isExclusive = true;
     try {
-      const { checkAgainstRef } = await import('./change/against-ref.ts');
-      const { runnerWith } = await import('./change/runner.ts');
       const { stateDir } = await import('./platform/state-dir.ts');
-      const runner = runnerWith({ stateDir: stateDir(), progress, signal, keepsV8Flags: true });
-      return await checkAgainstRef(request, lintOnly ? null : runner, signal);
+      return await work({ stateDir: stateDir(), progress, signal, keepsV8Flags: true });
     } finally {
       calls.isExclusive = false;
     }
   });
 }
 
-/** A call beside `checkChange` could read the base's files in place of its own. */
+/** A call beside one with a base could read the base's files in place of its own. */
 const calls = { running: 0, isExclusive: false };
-const overlap = 'checkChange cannot overlap another call; await each one';
+const overlap = 'checkChange and judgeEdits cannot overlap another call; await each one';
 
 function withProgress<Result>(
   { onProgress, signal }: RunOptions,

@@ -24,8 +24,10 @@ async function main(argv: readonly string[]): Promise<number> {
     if (note !== null) process.stderr.write(printable(`${note}\n`));
   }
   if ('baseRef' in invocation) {
-    const { changeCommand } = await import('./cli/change-command.ts');
-    return changeCommand(invocation.baseRef, invocation, abort.signal);
+    const { changeCommand, cureCommand } = await import('./cli/change-command.ts');
+    return invocation.command === 'fix'
+      ? cureCommand(invocation.baseRef, invocation, abort.signal)
+      : changeCommand(invocation.baseRef, invocation, abort.signal);
   }
   switch (invocation.command) {
     case 'help': {

@@ -55,12 +55,21 @@ export async function changeStep(
 }
 
 /** The figures in the outputs are those of the fresh install. */
-function runInStep({ baseline, verifyFix }: ActionInputs, signal: AbortSignal): Runner['run'] {
+function runInStep(
+  { baseline, verifyFix, planPath, source }: ActionInputs,
+  signal: AbortSignal,
+): Runner['run'] {
+  const judge = ['run', `origin/${process.env.GITHUB_BASE_REF || 'HEAD'}`] as const;
+  const invocation = { planPath, flags: source.values, judge };
   return async (plan, kind, ...rest) => {
     const isFirst = kind === 'fresh-install';
     const options = await beginRun(plan, isFirst, signal);
     try {
-      const ran = await runnerWith({ ...options, baseline, verifyFix }).run(plan, kind, ...rest);
+      const ran = await runnerWith({ ...options, baseline, verifyFix, invocation }).run(
+        plan,
+        kind,
+        ...rest,
+      );
       if (kind !== 'routes') endRun(plan, isFirst, ran);
       if (isFirst) commentIn(ran.reportDir);
       return ran;

@@ -27,7 +27,7 @@ import { publishSummary } from './summary.ts';
 /** One run or suite, with its outputs, summary and annotations. */
 export async function runStep(
   plan: Plan,
-  { failOn, failOnInconclusive, baseline, suite, verifyFix }: ActionInputs,
+  { failOn, failOnInconclusive, baseline, suite, verifyFix, planPath, source }: ActionInputs,
   signal: AbortSignal,
 ): Promise<'success' | 'failure'> {
   const begun = await beginRun(suite ? { ...plan, keep: 'never' } : plan, true, signal);
@@ -39,7 +39,8 @@ export async function runStep(
       const concluded = conclude({ ...report, run: report.suite }, failOnInconclusive);
       return failOn !== 'warning' || hasNoWarnings(report) ? concluded : 'failure';
     }
-    const ran = await launch(plan, { ...begun, ...options, baseline, verifyFix });
+    const invocation = { planPath, flags: source.values };
+    const ran = await launch(plan, { ...begun, ...options, baseline, verifyFix, invocation });
     const { report, reportDir, lastTime, failure } = ran;
     endRun(plan, true, ran);
     if (failure === null) setOutputs({ verdict: report.verdict });

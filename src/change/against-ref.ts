@@ -1,7 +1,9 @@
 /** The check for the commands and the API, whose base is a folder or a Git revision. */
+
 import { isAbsolute, relative } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { UsageError } from '../model/errors.ts';
+import type { Plan } from '../model/plan.ts';
 import { pathKind } from '../platform/files.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { inBase, requireBase } from './base/base-checkout.ts';
@@ -14,11 +16,29 @@ import type { ChangeResult } from './result.ts';
 type RefRequest = Pick<ChangeRequest, 'base' | 'planPath' | 'source' | 'failOn'>;
 
 /** @param runner null for the static part alone */
-export async function checkAgainstRef(
+export function checkAgainstRef(
   given: RefRequest,
   runner: Runner | null,
   signal: AbortSignal,
 ): Promise<ChangeResult> {
+  return withBase(given, signal, async (request, plan, commit) => {
+    const check = () => checkChange(request, plan, runner, signal);
+    const result = await (runner ? check() : withConfinedSchemas(check));
+    if (commit === null) return result;
+    const lack = result.isCompared
+      ? ''
+      : '. If the set-up needs a file that Git ignores or filters, check the base out, add that file, and give --base that folder';
+    const text = `commit ${commit.slice(0, 12)}, the merge base of ${given.base} and HEAD${lack}`;
+    return { ...result, notes: [...result.notes, { level: 'notice', title: 'base', text }] };
+  });
+}
+
+/** Does `work` while the base's files are in a folder. `commit` is null if a folder was named. */
+export async function withBase<Result>(
+  given: RefRequest,
+  signal: AbortSignal,
+  work: (request: ChangeRequest, plan: Plan, commit: string | null) => Promise<Result>,
+): Promise<Result> {
   const planPath =
     given.planPath && isAbsolute(given.planPath) ? relative('.', given.planPath) : given.planPath;
   const readPlan = () => planFrom(planPath, given.source, 'auto', signal);
@@ -45,12 +65,5 @@ export async function checkAgainstRef(
     defaultProvider: 'auto',
     failOnInconclusive: true,
   };
-  const check = () => checkChange(request, plan, runner, signal);
-  const result = await (runner ? check() : withConfinedSchemas(check));
-  if (!checkout) return result;
-  const lack = result.isCompared
-    ? ''
-    : '. If the set-up needs a file that Git ignores or filters, check the base out, add that file, and give --base that folder';
-  const text = `commit ${checkout.commit.slice(0, 12)}, the merge base of ${given.base} and HEAD${lack}`;
-  return { ...result, notes: [...result.notes, { level: 'notice', title: 'base', text }] };
+  return await work(request, plan, checkout?.commit ?? null);
 }

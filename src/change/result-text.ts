@@ -7,6 +7,7 @@ import type { Fix } from '../model/verdict/fix.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import { answers, answersMarkdown, answerText } from '../report/answers/answers.ts';
 import { lossOfPass } from '../report/answers/losses.ts';
+import { briefFile, briefPurpose, hasBrief } from '../report/brief.ts';
 import { caveatsOfRuns, firstFailure } from '../report/comment.ts';
 import { escapedCell as cell, folded, joinBlocks } from '../report/markdown.ts';
 import { caveats } from '../report/result-text.ts';
@@ -74,7 +75,7 @@ function itemsOf({ lint, routes, runs, warningsOfBase }: ChangeResult) {
   return { blocking: [], warnings: [], ofBase: [], ...Object.groupBy(items, ({ group }) => group) };
 }
 
-function differenceTexts(differences: readonly Difference[]): readonly string[] {
+export function differenceTexts(differences: readonly Difference[]): readonly string[] {
   const whole = (verb: string, side: 'before' | 'after'): readonly string[] => {
     const some = differences.filter((one) => one.field === '' && one[side] === null);
     const names = firstOf(
@@ -104,6 +105,10 @@ function firstOf(texts: readonly string[], max: number): readonly string[] {
 
 function figuresOf({ report }: ChangeRun) {
   return answers(report, null).filter(({ topic }) => topic !== 'verdict' || report.notJudged);
+}
+
+function briefPath({ report, reportDir }: ChangeRun): readonly string[] {
+  return hasBrief(report) ? [`${reportDir}/${briefFile}`] : [];
 }
 
 function idsOf(items: readonly Item[]): string {
@@ -158,6 +163,7 @@ export function changeMarkdown(
     section('What changed', bullets(differenceTexts(result.differences))),
     section('Why', blocking.map(itemMarkdown)),
     ...runs.map(({ report }) => firstFailure(report, 'Why')),
+    ...runs.flatMap(briefPath).map((path) => `${cell(path)} ${briefPurpose}`),
     waysMarkdown(result.waysThrough),
     baseline,
     section('Warnings and notes', [
@@ -229,6 +235,7 @@ export function changeLines(result: ChangeResult, verbose = false): readonly Lin
       part(stageNames[run.stage], [
         ...indented(figuresOf(run).map((one) => `${one.label}: ${answerText(one)}`)),
         `  report: ${run.reportDir}`,
+        ...briefPath(run).map((path) => `  brief:  ${path}`),
       ]),
     ),
   ];

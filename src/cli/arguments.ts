@@ -51,7 +51,12 @@ export type Invocation =
       readonly part?: Part;
     } & SuiteSelection &
       Output)
-  | ({ readonly command: 'fix' } & FixRequest & Output)
+  | ({
+      readonly command: 'fix';
+      readonly baseRef?: string;
+      readonly accepted: readonly string[];
+    } & FixRequest &
+      Output)
   | ({ readonly command: 'check'; readonly reportDir: string; readonly failOn: FailOn } & Output)
   | ({
       readonly command: 'compare';
@@ -227,7 +232,14 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       const source = { planPath: operands[0] ?? null, flags: planSource(command, flags) };
       return { command, ...source, failOn, sarif, annotations, ...base, ...output };
     }
-    case 'fix':
+    case 'fix': {
+      const ofPatch = ['only', 'write', 'lint-only'].find((name) => flags.has(name));
+      if (base && ofPatch)
+        throw new UsageError(
+          `fix --base judges your edits and writes no patch; leave out --${ofPatch}`,
+        );
+      if (!base && flags.has('accept'))
+        throw new UsageError('--accept answers an objection of fix --base; add --base REF');
       return {
         command,
         planPath: operands[0] ?? null,
@@ -239,8 +251,13 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
           : null,
         lintOnly: switchOf(flags, 'lint-only'),
         write: switchOf(flags, 'write'),
+        accepted: onceOf(flags, 'accept', '')
+          .split(/[\s,]+/)
+          .filter(Boolean),
+        ...base,
         ...output,
       };
+    }
     case 'suite': {
       const given = (name: string) => (flags.has(name) ? onceOf(flags, name, '') : null);
       const selection = parseSelection('--', {

@@ -1,6 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkAgainstRef } from '../change/against-ref.ts';
+import { judgeEdits } from '../change/cure/judge-edits.ts';
+import { cureLines } from '../change/cure/text.ts';
 import { changeLines, changeMarkdown, shownVerdict } from '../change/result-text.ts';
 import { runnerWith } from '../change/runner.ts';
 import { writeSarif } from '../lint/sarif.ts';
@@ -29,7 +31,15 @@ export async function changeCommand(
 ): Promise<number> {
   const { command, planPath, flags: source, failOn, verifyFix = false, sarif } = invocation;
   const progress = command === 'run' ? progressOf(invocation) : null;
-  const runner = progress && runnerWith({ stateDir: stateDir(), progress, signal, verifyFix });
+  const runner =
+    progress &&
+    runnerWith({
+      stateDir: stateDir(),
+      progress,
+      signal,
+      verifyFix,
+      invocation: { planPath, flags: source.values, judge: ['run', base] },
+    });
   const result = await checkAgainstRef({ base, planPath, source, failOn }, runner, signal).finally(
     () => progress?.end(),
   );
@@ -44,4 +54,21 @@ export async function changeCommand(
     await writeFile(join(first.reportDir, commentFile), comment);
   }
   return exitCodes[shownVerdict(result)];
+}
+
+/** `fix --base`. */
+export async function cureCommand(
+  base: string,
+  invocation: Omit<ChangeInvocation, 'failOn'> & { readonly accepted: readonly string[] },
+  signal: AbortSignal,
+): Promise<number> {
+  const { planPath, flags: source, accepted } = invocation;
+  const progress = progressOf(invocation);
+  const options = { stateDir: stateDir(), progress, signal };
+  const result = await judgeEdits({ base, planPath, source, accepted }, options).finally(() =>
+    progress.end(),
+  );
+  if (invocation.json) process.stdout.write(printableJson(result));
+  else printLines(cureLines(result));
+  return exitCodes[result.verdict];
 }

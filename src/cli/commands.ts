@@ -225,6 +225,14 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
       },
       own('write', 'edit the files, if the patch is verified and needs no migration'),
       own('lint-only', "write an unverified patch for lint's findings, without a cluster"),
+      {
+        ...base,
+        description: 'write no patch, and judge your edits since this Git revision or folder',
+      },
+      {
+        ...own('accept', 'with --base: accept the objections with these names (a list)'),
+        placeholder: 'NAMES',
+      },
       ...planFlags.filter(
         ({ name }) => !/^(to-.*|keep|must-fail|assert-only|existing)$/.test(name),
       ),

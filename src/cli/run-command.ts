@@ -6,6 +6,7 @@ import type { Plan } from '../model/plan.ts';
 import { printableJson } from '../model/text/printable.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
+import type { PlanSource } from '../plan/plan-source.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { interruptedLines } from '../report/result-text.ts';
@@ -23,7 +24,7 @@ export interface RunOutput {
   readonly verifyFix?: boolean;
 }
 
-export function progressOf({ quiet, verbose }: RunOutput): Progress {
+export function progressOf({ quiet, verbose }: Pick<RunOutput, 'quiet' | 'verbose'>): Progress {
   const startUs = systemClock.nowUs();
   const elapsedMs = (): number => (systemClock.nowUs() - startUs) / 1000;
   return openProgress({ stream: process.stderr, quiet, verbose, elapsedMs });
@@ -32,7 +33,7 @@ export function progressOf({ quiet, verbose }: RunOutput): Progress {
 /** `run`: the exit codes are those of docs/reference/cli.md. */
 export async function runCommand(
   plan: Plan,
-  output: RunOutput,
+  output: RunOutput & { readonly planPath: string | null; readonly flags: PlanSource },
   signal: AbortSignal,
 ): Promise<number> {
   const progress = progressOf(output);
@@ -44,6 +45,7 @@ export async function runCommand(
     verifyFix: output.verifyFix ?? false,
     lintSettings,
     patchLint,
+    invocation: { planPath: output.planPath, flags: output.flags.values },
   });
   if (output.json) {
     const { report, failure } = result;

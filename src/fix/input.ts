@@ -42,8 +42,21 @@ export async function readInput(
   const file = planPath === null ? emptySource : await readPlan(planPath, signal);
   const values = { ...file.values, ...flags.values };
   const settings = { values, origins: { ...file.origins, ...flags.origins } };
+  refuseUnverifiable(settings, lintOnly);
+  const source = await readSource(null, settings, signal, 'auto');
+  const reportDir = values.reportDir ?? source.plan.reportDir;
+  checkReportFolder(reportDir);
+  // A deployment that is kept would be in the way of the next run.
+  const plan: Plan = lintOnly
+    ? { ...source.plan, reportDir }
+    : { ...(await planFrom(null, settings, 'auto')), keep: 'never' };
+  return { only, settings, source: { ...source, planPath, file, flags }, plan };
+}
+
+/** @throws UsageError for a plan that has no files, or whose pass would not verify a patch */
+export function refuseUnverifiable({ values, origins }: PlanSource, lintOnly: boolean): void {
   const refuse = (id: PlanFieldId, message: string): void => {
-    if ([values[id]].flat().some(Boolean)) throw originError(settings.origins[id], message);
+    if ([values[id]].flat().some(Boolean)) throw originError(origins[id], message);
   };
   const nameFiles = 'name your files with --manifests or --chart';
   refuse('existing', `fix patches files, not a running set-up; ${nameFiles}`);
@@ -57,14 +70,6 @@ export async function readInput(
     refuse('mustFail', 'a plan that must fail cannot verify a patch; remove this setting');
     refuse('assertOnly', 'a plan without load cannot verify a patch; use --lint-only');
   }
-  const source = await readSource(null, settings, signal, 'auto');
-  const reportDir = values.reportDir ?? source.plan.reportDir;
-  checkReportFolder(reportDir);
-  // A deployment that is kept would be in the way of the next run.
-  const plan: Plan = lintOnly
-    ? { ...source.plan, reportDir }
-    : { ...(await planFrom(null, settings, 'auto')), keep: 'never' };
-  return { only, settings, source: { ...source, planPath, file, flags }, plan };
 }
 
 async function checkIds(ids: readonly string[]): Promise<void> {

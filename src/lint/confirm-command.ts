@@ -2,6 +2,7 @@ import { defaultFault, upgradeFault } from '../model/fault.ts';
 import { canonicalJson } from '../model/json-value.ts';
 import { faultFields } from '../plan/fault-fields.ts';
 import { planField, planFieldIds } from '../plan/fields.ts';
+import { flagWords } from '../plan/format.ts';
 import type { PlanFieldId, PlanValues } from '../plan/plan-values.ts';
 import { providerFields } from '../plan/provider-fields.ts';
 import { sourceFieldIds } from '../plan/source-fields.ts';
@@ -89,18 +90,4 @@ function contradicts(plan: PlanValues, id: PlanFieldId, ruleWords: readonly stri
   const hasOwnNodes = plan.provider === 'kubeconfig' || plan.reuseCluster !== undefined;
   if (ruleWords.includes('--nodes')) return hasOwnNodes || id === 'zones';
   return ruleWords.includes('--provider') && id !== 'provider' && plan.provider !== 'kubeconfig';
-}
-
-/** The flags that give a setting this value; null when there are none. */
-function flagWords(id: PlanFieldId, value: unknown): readonly string[] | null {
-  const { flag, codec } = planField(id);
-  if (flag === null) return null;
-  if (typeof value === 'boolean') return value ? [`--${flag}`] : [];
-  const written = id === 'manifests' ? String(value).split('\n') : codec.toYaml(value);
-  const texts = [written].flat().map(String);
-  if (texts.length === 0) return [];
-  const parsed = texts.map((text) => codec.fromText(text));
-  if (parsed.includes(undefined)) return null;
-  const isSame = canonicalJson(codec.join?.(parsed) ?? parsed[0]) === canonicalJson(value);
-  return isSame ? texts.flatMap((text) => [`--${flag}`, text]) : null;
 }

@@ -1,12 +1,16 @@
 /** What lint gives to the making of a patch. */
+
+import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { isSettingRule, type ReportedSettings } from '../model/setting-rules.ts';
+import { isRunRule, isSettingRule, type ReportedSettings } from '../model/setting-rules.ts';
 import type { Comparison } from '../patch/migration/risks.ts';
 import type { Proposal } from '../remedy/remedy.ts';
+import type { BriefFacts } from '../report/brief.ts';
 import type { Source } from '../source/source.ts';
 import { isComparison } from './catalogue.ts';
 import { comparisonContext, type LintContext, lintObjects } from './findings.ts';
 import { lintSettings } from './reported.ts';
+import type { LintFinding } from './result.ts';
 
 /** The corrections of lint's findings, in the order of the servers and the rules. */
 export function lintProposals(
@@ -68,4 +72,22 @@ export function comparisons(
       message,
       object: fix.place.object,
     }));
+}
+
+/** The findings for brief.md: errors, then mistakes that a run repeats as warnings, then the rest. */
+export function briefFindings(
+  objects: readonly KubeObject[],
+  selector: string | null,
+): BriefFacts['lint'] {
+  const rank = ({ id, severity }: LintFinding) =>
+    severity === 'error' ? 0 : isRunRule(id) ? 1 : 2;
+  try {
+    return lintObjects(objects, { selector })
+      .findings.toSorted((a, b) => rank(a) - rank(b))
+      .map(({ id, message, fix }) => ({ id, message, place: fix.place }));
+  } catch (error) {
+    // A wrong annotation must not cost the report.
+    if (error instanceof UsageError) return [];
+    throw error;
+  }
 }

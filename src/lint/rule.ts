@@ -35,6 +35,8 @@ export interface LintRule {
   readonly confirm: string;
   /** Which servers the rule applies to. */
   readonly of: Server['kind'] | 'both';
+  /** The directive that is itself the mistake, so that a patch may remove it. */
+  readonly faultyDirective?: string;
   /**
    * Null when nothing is wrong, and also when the manifests do not decide it. `previous` is its
    * predecessor in the release that this one upgrades. `leftOut` is what `--only-redis` left out.

@@ -9,6 +9,7 @@ import type { PatchReport } from '../model/verdict/fix.ts';
 import { standardInput } from '../platform/input-text.ts';
 import type { Redact } from '../redact/redact.ts';
 import type { Proposal } from '../remedy/remedy.ts';
+import type { BriefFacts } from '../report/brief.ts';
 import { factsOfServers } from '../source/server-facts.ts';
 import type { Setup } from '../source/setup.ts';
 import type { Source, Where } from '../source/source.ts';
@@ -43,6 +44,7 @@ type Linting<T> = (
 export interface PatchLint {
   readonly lintProposals: Linting<readonly Proposal[]>;
   readonly findingKeys: Linting<ReadonlySet<string>>;
+  briefFindings(objects: readonly KubeObject[], selector: string | null): BriefFacts['lint'];
   comparisons(before: Source, after: Source, selector: string | null): readonly Comparison[];
 }
 

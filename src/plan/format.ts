@@ -1,6 +1,8 @@
 import { stringify } from 'yaml';
+import { canonicalJson } from '../model/json-value.ts';
 import type { Plan } from '../model/plan.ts';
 import { planField, planFieldIds } from './fields.ts';
+import type { PlanFieldId } from './plan-values.ts';
 
 /**
  * Writes a plan as a plan file that asks for exactly this plan, including the seed. Unset settings
@@ -23,4 +25,18 @@ export function formatPlan(plan: Plan): string {
     }
   }
   return stringify(root, { lineWidth: 0 });
+}
+
+/** The flags that give a setting this value; null when there are none. */
+export function flagWords(id: PlanFieldId, value: unknown): readonly string[] | null {
+  const { flag, codec } = planField(id);
+  if (flag === null) return null;
+  if (typeof value === 'boolean') return value ? [`--${flag}`] : [];
+  const written = id === 'manifests' ? String(value).split('\n') : codec.toYaml(value);
+  const texts = [written].flat().map(String);
+  if (texts.length === 0) return [];
+  const parsed = texts.map((text) => codec.fromText(text));
+  if (parsed.includes(undefined)) return null;
+  const isSame = canonicalJson(codec.join?.(parsed) ?? parsed[0]) === canonicalJson(value);
+  return isSame ? texts.flatMap((text) => [`--${flag}`, text]) : null;
 }

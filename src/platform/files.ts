@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
+import { isAbsolute, normalize } from 'node:path';
 
 export const chunkBytes = 1 << 20;
 
@@ -78,4 +79,9 @@ export async function listFolder(path: string): Promise<readonly string[]> {
 function isMissing(error: unknown): boolean {
   const code = error instanceof Error && 'code' in error ? error.code : null;
   return code === 'ENOENT' || code === 'ENOTDIR';
+}
+
+/** Whether a path leads out of the working folder, or stands for standard input. */
+export function isOutside(path: string): boolean {
+  return path === '-' || isAbsolute(path) || normalize(path).split('/')[0] === '..';
 }

@@ -4,6 +4,7 @@ import { type ClientResult, type Report, standInsOf } from '../model/report.ts';
 import { answers, answerText } from './answers/answers.ts';
 import { headline } from './answers/headline.ts';
 import { lossOfPass } from './answers/losses.ts';
+import { briefFile, hasBrief } from './brief.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { replayConditions, replayOf, shellWord } from './replay.ts';
@@ -36,8 +37,17 @@ import { shortWarningLines } from './text/warning-text.ts';
 const planFile = 'plan.yaml';
 
 /** The files of a report folder that the terminal names, the most readable first. */
-export function reportFiles({ plan }: Report): readonly string[] {
-  return ['report.html', 'report.json', 'summary.md', historyFile(plan), 'events.ndjson', planFile];
+export function reportFiles({ plan, verdict }: Report): readonly string[] {
+  const brief = hasBrief({ verdict }) ? [briefFile] : [];
+  return [
+    'report.html',
+    ...brief,
+    'report.json',
+    'summary.md',
+    historyFile(plan),
+    'events.ndjson',
+    planFile,
+  ];
 }
 
 /**
@@ -64,6 +74,9 @@ export function resultLines(
     ...figureLines(report, lastTime),
     '',
     ...patchLines(report, reportDir),
+    ...(files.includes(briefFile)
+      ? [`brief:  ${reportDir}/${briefFile}, for whoever writes the patch`]
+      : []),
     `report: ${reportDir}/${files[0] ?? ''}`,
     `detail: redis-k8s-chaos check ${shellWord(reportDir)} --verbose`,
     ...replayLines(report, reportDir, files),

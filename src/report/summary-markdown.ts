@@ -11,6 +11,7 @@ import { headline } from './answers/headline.ts';
 import { lossOfPass } from './answers/losses.ts';
 import { requestCounts } from './answers/tally.ts';
 import { attemptLines, attemptsTitle } from './attempts.ts';
+import { briefFile, briefPurpose, hasBrief } from './brief.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { escapedCell as cell, folded, joinBlocks, withinLimit } from './markdown.ts';
@@ -66,6 +67,7 @@ export function summaryMarkdown(
 export function detailsMarkdown(report: Report, charts: readonly string[] = []): string {
   return joinBlocks([
     causes(report),
+    hasBrief(report) ? `\`${briefFile}\` ${briefPurpose}` : '',
     ...subjectBlocks(report),
     warningsMarkdown(report.warnings),
     ...noteSections(report).map(({ title, lines }) =>

@@ -27,6 +27,7 @@ interface LaunchOptions
     RunOptions,
     | 'lintSettings'
     | 'patchLint'
+    | 'invocation'
     | 'freshInstall'
     | 'onFirstFault'
     | 'onEnd'
@@ -77,6 +78,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     baseline: options.baseline ?? null,
     lintSettings: options.lintSettings,
     patchLint: options.patchLint,
+    invocation: options.invocation,
     freshInstall: options.freshInstall,
     triesRoutes: options.triesRoutes,
     newImages: options.newImages,

@@ -3,6 +3,7 @@ import type { Plan, ProviderName, SetupPlan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import type { PatchLint } from '../patch/patch.ts';
 import type { RunPatched } from '../patch/verify.ts';
+import type { PlanValues } from '../plan/plan-values.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider, ProviderOptions } from '../provider/provider.ts';
 import type { Comparison } from '../report/compare/compare.ts';
@@ -43,6 +44,16 @@ export interface RunOptions {
   readonly lintSettings?: LintSettings | undefined;
   /** Left out: a failed run writes no fix.patch. */
   readonly patchLint?: PatchLint | undefined;
+  /** Left out: brief.md names the plan in the report folder. */
+  readonly invocation?: Invocation | undefined;
+}
+
+/** How the user named the plan, so that brief.md can give the command that judges a patch. */
+interface Invocation {
+  readonly planPath: string | null;
+  readonly flags: PlanValues;
+  /** For a run that is a part of a command with a base: that command and that base. */
+  readonly judge?: readonly [command: 'run' | 'fix', base: string];
 }
 
 /** What a run has learnt by its first fault, and other runs of the same set-up can use. */

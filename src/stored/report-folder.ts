@@ -66,17 +66,19 @@ export function checkReportFolder(path: string): void {
 
 /**
  * Creates the folder, removes the last report from it, marks it as ours and reserves space.
+ * @param kept the names of the entries that stay
  * @throws UsageError when the folder cannot be created, WriteError when there is no space
  */
 export function openReportFolder(
   path: string,
   onFailure: (error: WriteError) => void = () => {},
+  kept: readonly string[] = [],
 ): ReportFolder {
   checkReportFolder(path);
   const full = resolve(path);
   try {
     mkdirSync(full, { recursive: true });
-    for (const name of readdirSync(full))
+    for (const name of readdirSync(full).filter((one) => !kept.includes(one)))
       rmSync(join(full, name), { recursive: true, force: true });
   } catch (cause) {
     if (isNoRoom(cause)) throw new WriteError(full, cause);

@@ -27,6 +27,8 @@ export interface Comparison {
   readonly whyRun: string | null;
   /** The settings that name the base's set-up; left out when it has none that can be read. */
   readonly baseSettings?: PlanSource;
+  /** What the base's set-up is made from. It holds secrets. */
+  readonly baseInputs?: unknown;
   readonly from: BaseSetup | Skip;
   /** The images that only the pull request has. */
   readonly newImages?: NewImages;
@@ -119,6 +121,7 @@ export async function compareWithBase(inputs: ChangeContext): Promise<Comparison
     return {
       whyRun: 'the set-up changes',
       baseSettings: old.settings,
+      baseInputs: old.inputs,
       from,
       newImages,
       weakened,
@@ -131,6 +134,7 @@ export async function compareWithBase(inputs: ChangeContext): Promise<Comparison
   return {
     whyRun,
     baseSettings: old.settings,
+    baseInputs: old.inputs,
     newImages,
     weakened,
     from: { level: 'notice', why: 'the set-up is the same as in the base' },

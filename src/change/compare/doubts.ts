@@ -1,9 +1,10 @@
 /** Why a pull request may change a run although the plan and the set-up look the same. */
+
 import { glob, readdir, readFile } from 'node:fs/promises';
-import { isAbsolute, join, normalize } from 'node:path';
+import { join } from 'node:path';
 import { filesSet } from '../../kube/helm/chart-values.ts';
 import type { Plan } from '../../model/plan.ts';
-import { pathKind } from '../../platform/files.ts';
+import { isOutside, pathKind } from '../../platform/files.ts';
 import { commitOf } from '../base/base-checkout.ts';
 import type { ChangeContext } from '../context.ts';
 import { certificateFiles } from './setup-digest.ts';
@@ -80,10 +81,6 @@ function pathsOf({ setup }: Plan): readonly string[] {
     ...filesSet(source.setFile),
   ]);
   return [...ofSources, ...certificateFiles(setup)];
-}
-
-function isOutside(path: string): boolean {
-  return path === '-' || isAbsolute(path) || normalize(path).split('/')[0] === '..';
 }
 
 /** The texts of the running workflow, and of the workflows and actions that may lead to this step. */

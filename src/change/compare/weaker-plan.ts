@@ -1,6 +1,6 @@
 import type { AssertPlan } from '../../model/plan.ts';
 
-const strictestFirst = ['strict', 'window', 'any'];
+export const strictestFirst = ['strict', 'window', 'any'];
 
 /** How a pull request loosens the assertions by which it is judged, one clause each. */
 export function weakenedAssertions(old: AssertPlan, next: AssertPlan): readonly string[] {

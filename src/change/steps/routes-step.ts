@@ -2,7 +2,6 @@
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { routeResults } from '../../checker/applications/route-results.ts';
 import { routeText, triedClients } from '../../checker/applications/routes.ts';
 import { compareRoutes, needsBaseRoutes } from '../../checker/compare-routes.ts';
@@ -17,9 +16,9 @@ import { yaml } from '../../model/verdict/fix.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
 import { routeTable } from '../../report/tables/route-table.ts';
 import { sectionLines } from '../../report/tables/section-lines.ts';
-import { installOnly, planFrom } from '../../source/plan-from.ts';
+import { installOnly } from '../../source/plan-from.ts';
 import { openReportFolder } from '../../stored/report-folder.ts';
-import { inBase } from '../base/base-checkout.ts';
+import { withBasePlan } from '../base/base-run.ts';
 import type { Block, Runner, RunningContext } from '../context.ts';
 import { blockAfter, isBlocking } from './gate.ts';
 
@@ -91,41 +90,18 @@ async function installHead({ plan, runner, state }: RunningContext): Promise<rea
   return events;
 }
 
-/**
- * The user has agreed to the head's cluster and commands, and not to those of an older plan.
- * @throws UsageError for a base that needs more
- */
-function confinedTo({ provider, setup }: Plan, base: Plan): Plan {
-  const hasOwnCommand = base.setup.steps?.some(
-    ({ command }) =>
-      command && !setup.steps?.some((one) => isDeepStrictEqual(one.command, command)),
-  );
-  if (hasOwnCommand) throw new UsageError('its plan has a command that this plan lacks');
-  if (base.setup.existing) throw new UsageError('its plan is about an existing set-up');
-  const { name, kubeconfig, podPatch } = provider;
-  return {
-    ...base,
-    provider: {
-      ...provider,
-      ...(name !== 'kubeconfig' && { namespace: base.provider.namespace }),
-      // The base is installed from its own folder.
-      kubeconfig: kubeconfig && resolve(kubeconfig),
-      ...(podPatch && { podPatch: resolve(podPatch) }),
-    },
-  };
-}
-
 /** A base that cannot start must not block its repair. */
 async function installBase(
-  { base, plan, defaultProvider, runner, state }: RunningContext,
+  context: RunningContext,
   baseSettings: PlanSource,
 ): Promise<readonly RunEvent[]> {
+  const { plan, runner, state } = context;
   runner.say("installing the base, because a client's route does not write");
   const reportDir = resolve(plan.reportDir, 'routes-of-base');
   try {
-    const own = await inBase(base, () => planFrom(null, baseSettings, defaultProvider));
-    const confined = { ...confinedTo(plan, own), reportDir };
-    const events = await inBase(base, () => install(confined, runner));
+    const events = await withBasePlan(context, baseSettings, reportDir, (own) =>
+      install(own, runner),
+    );
     if (events.some(({ kind }) => kind === 'broken') && !triedClients(events))
       state.skipped(stage, `the base did not become healthy; see ${reportDir}`);
     return events;

@@ -177,6 +177,7 @@ export const accessRules: readonly LintRule[] = [
   },
   {
     id: 'bound-to-loopback',
+    faultyDirective: 'bind',
     severity: 'error',
     description: 'a Service leads to a server that listens only on the loopback address',
     fix: {

@@ -107,6 +107,7 @@ export const changedFileRules: readonly LintRule[] = [
   },
   {
     id: 'modules-loaded-twice',
+    faultyDirective: 'loadmodule',
     severity: 'warning',
     description:
       'a restarted server gets a module both from its kept redis.conf and from its start',

@@ -179,6 +179,7 @@ export const startRules: readonly LintRule[] = [
   },
   {
     id: 'server-daemonizes',
+    faultyDirective: 'daemonize',
     severity: 'error',
     description: "daemonize yes ends the container's main process",
     fix: { summary: 'Keep the server in the foreground', remedy: remedies.inForeground },

@@ -6,6 +6,7 @@ import { manualLink } from '../../model/text/manual-link.ts';
 import { answers } from '../answers/answers.ts';
 import { headline } from '../answers/headline.ts';
 import { lossOfPass } from '../answers/losses.ts';
+import { briefFile, briefPurpose, hasBrief } from '../brief.ts';
 import { causesOf } from '../causes.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { setupName } from '../compare/side-by-side.ts';
@@ -108,8 +109,11 @@ function causes(report: Report): Markup {
       ? html`<details><summary>${all.length - fewCauses} more</summary><ul class="plain">${lines.slice(fewCauses)}${more}</ul></details>`
       : nothing;
   const patch = report.patch ? patchBox(report.patch) : nothing;
+  const brief = hasBrief(report)
+    ? html`<p class="dim"><a href="${briefFile}">${briefFile}</a> ${briefPurpose}</p>`
+    : nothing;
   const title = report.verdict === 'pass' ? 'Notes' : 'Why';
-  return html`<div class="why ${report.verdict}"><h2>${title}</h2><ul class="plain">${lines.slice(0, fewCauses)}${left}</ul>${others}${patch}</div>`;
+  return html`<div class="why ${report.verdict}"><h2>${title}</h2><ul class="plain">${lines.slice(0, fewCauses)}${left}</ul>${others}${patch}${brief}</div>`;
 }
 
 function recoveries({ faults, statistics, beside, checks }: Report, drawn: Drawn): Markup {

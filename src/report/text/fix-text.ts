@@ -53,7 +53,7 @@ export function snippetMarkdown({ language, text }: Snippet): string[] {
 }
 
 /** The fence is longer than any run of backticks in the text, which therefore cannot end it. */
-function codeBlock(language: string, text: string): string[] {
+export function codeBlock(language: string, text: string): string[] {
   const runs = text.match(/`{3,}/g) ?? [];
   const fence = '`'.repeat(runs.reduce((longest, run) => Math.max(longest, run.length + 1), 3));
   return [`${fence}${language}`, ...text.split('\n').map(escapeControls), fence];

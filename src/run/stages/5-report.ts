@@ -67,6 +67,8 @@ export async function reportRun(
     wallMs,
     judgement,
     fixed,
+    patchLint: options.patchLint,
+    invocation: options.invocation,
     redact: records.redact,
     ...(patch && { patch }),
   };

@@ -12,7 +12,7 @@ import { formatPlan } from '../../plan/format.ts';
 import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import type { ProviderEnvironment } from '../../provider/provider.ts';
-import type { Redact } from '../../redact/redact.ts';
+import { briefFile, briefMarkdown, hasBrief } from '../../report/brief.ts';
 import { buildReport } from '../../report/build.ts';
 import { commentFile, runComment } from '../../report/comment.ts';
 import { compareWithPrevious } from '../../report/compare/previous-run.ts';
@@ -20,18 +20,19 @@ import { junitXml } from '../../report/junit-xml.ts';
 import { loadRates } from '../../report/rate-slices.ts';
 import { hasHiddenValues, hiddenValuesComment } from '../../report/replay.ts';
 import { summaryMarkdown } from '../../report/summary-markdown.ts';
-import { releasesOf, type Setup } from '../../source/setup.ts';
+import { releasesOf } from '../../source/setup.ts';
 import { digestEvidence } from '../../stored/evidence-files.ts';
 import { reportPage } from '../../stored/html-page.ts';
 import type { ReportFolder } from '../../stored/report-folder.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
+import { type BriefInput, briefFacts } from '../evidence/brief-facts.ts';
 import { imagesUnderTest, manifestDigests, stalledShare } from '../evidence/conditions.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 import type { Recorder } from '../watch/recorder.ts';
 import type { Judgement } from './3-judge.ts';
 import { providerOf } from './provider-of.ts';
 
-interface PublishInput {
+interface PublishInput extends BriefInput {
   readonly plan: Plan;
   readonly runId: string;
   readonly folder: ReportFolder;
@@ -43,8 +44,6 @@ interface PublishInput {
   readonly environment: ProviderEnvironment | null;
   /** The provider that was chosen; null when even the choice failed. */
   readonly chosen: ProviderName | null;
-  readonly setup: Setup;
-  readonly redact: Redact;
   readonly startedAt: string;
   readonly wallMs: () => number;
   readonly eventsFile: NdjsonWriter;
@@ -126,6 +125,9 @@ async function writeAll(input: PublishInput, report: Report): Promise<readonly s
     ...(patch?.migration ? [[migrationFile, () => patch.migration ?? ''] as const] : []),
     ['junit.xml', () => junitXml(report)],
     ['report.html', () => reportPage({ report, evidence, lastTime }, folder.path)],
+    ...(hasBrief(report)
+      ? [[briefFile, () => briefMarkdown(report, briefFacts(report, input))] as const]
+      : []),
   ];
   const unwritten: string[] = [];
   for (const [name, text] of files) {

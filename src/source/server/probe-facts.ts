@@ -6,7 +6,7 @@ import { asMap } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { traceHandler } from './trace.ts';
 
-const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'];
+export const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'];
 
 /** The words of the clients in the container's probes. */
 export function probeWords(container: Container): readonly string[] {

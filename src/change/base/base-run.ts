@@ -1,0 +1,40 @@
+/** Runs of the base's own set-up. */
+import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { UsageError } from '../../model/errors.ts';
+import type { Plan } from '../../model/plan.ts';
+import type { PlanSource } from '../../plan/plan-source.ts';
+import { planFrom } from '../../source/plan-from.ts';
+import type { ChangeContext } from '../context.ts';
+import { inBase } from './base-checkout.ts';
+
+/**
+ * Calls `run` in the base's folder with the base's plan, which gets the head's seed and cluster.
+ * @throws UsageError for a base that needs more than the head's plan allows
+ */
+export function withBasePlan<Result>(
+  { base, plan, defaultProvider }: ChangeContext,
+  settings: PlanSource,
+  reportDir: string,
+  run: (plan: Plan) => Promise<Result>,
+): Promise<Result> {
+  const { kubeconfig, podPatch } = plan.provider;
+  const provider = {
+    ...plan.provider,
+    kubeconfig: kubeconfig && resolve(kubeconfig),
+    ...(podPatch && { podPatch: resolve(podPatch) }),
+  };
+  const shared = { seed: plan.seed, reportDir: resolve(reportDir), keep: 'never' } as const;
+  return inBase(base, async () => {
+    const own = await planFrom(null, settings, defaultProvider);
+    // The user has agreed to the head's cluster and commands, and not to those of an older plan.
+    const hasOwnCommand = own.setup.steps?.some(
+      ({ command }) =>
+        command && !plan.setup.steps?.some((one) => isDeepStrictEqual(one.command, command)),
+    );
+    if (hasOwnCommand) throw new UsageError('its plan has a command that this plan lacks');
+    if (own.setup.existing) throw new UsageError('its plan is about an existing set-up');
+    const { namespace } = provider.name === 'kubeconfig' ? provider : own.provider;
+    return run({ ...own, ...shared, provider: { ...provider, namespace } });
+  });
+}

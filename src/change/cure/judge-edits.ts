@@ -1,0 +1,130 @@
+/** `fix --base`: judges the edits in the work tree as a cure of the base's failure. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { refuseUnverifiable } from '../../fix/input.ts';
+import type { FixContext } from '../../fix/runs.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { PlanSource } from '../../plan/plan-source.ts';
+import { emptySource } from '../../plan/plan-source.ts';
+import { isOutside } from '../../platform/files.ts';
+import { planFrom, readPlan } from '../../source/plan-from.ts';
+import { checkReportFolder, openReportFolder } from '../../stored/report-folder.ts';
+import { withBase } from '../against-ref.ts';
+import { inBase } from '../base/base-checkout.ts';
+import { compareWithBase, planFile, settingsOf } from '../compare/compare-with-base.ts';
+import { differencesOf } from '../compare/differences.ts';
+import { type ChangeRequest, ChangeState, type Runner } from '../context.ts';
+import { runnerWith } from '../runner.ts';
+import { lintChange } from '../steps/lint-change.ts';
+import { baseRun, type Findings, objected, runEdits } from './cure-runs.ts';
+import { judgingSettings, planObjections } from './judging-plan.ts';
+import { changesNothing, objectionsToFiles } from './objections.ts';
+import type { CureResult } from './result.ts';
+import { cureFiles } from './text.ts';
+
+export interface EditsRequest extends Pick<ChangeRequest, 'base' | 'planPath' | 'source'> {
+  /** The names of the objections that a person accepts. */
+  readonly accepted: readonly string[];
+}
+
+/** @throws UsageError for input that `fix` would refuse, and for a base without this set-up */
+export function judgeEdits(
+  given: EditsRequest,
+  options: FixContext,
+  runner: Runner = runnerWith({
+    ...options,
+    invocation: {
+      planPath: given.planPath,
+      flags: given.source.values,
+      judge: ['fix', given.base],
+    },
+  }),
+): Promise<CureResult> {
+  const { signal, stateDir } = options;
+  return withBase({ ...given, failOn: 'failure' }, signal, async (request) => {
+    const { edited, ofBase } = await planFiles(request, signal);
+    const file = judgingSettings(ofBase ?? edited, edited);
+    const source = settingsOf(file, request);
+    refuseUnverifiable(source, false);
+    const plan = { ...(await planFrom(null, source, 'auto')), keep: 'never' } as const;
+    checkReportFolder(plan.reportDir);
+    const state = new ChangeState();
+    const context = { ...request, planPath: null, source, plan, state, signal, runner };
+    const comparison = await compareWithBase(ofBase ? { ...context, ...request } : context);
+    const { baseSettings, renderings, from } = comparison;
+    const linted = baseSettings && (await lintChange(context, comparison, false));
+    if (!baseSettings || !linted?.sides.base) {
+      const why = state.notes[0]?.text ?? ('why' in from ? from.why : '');
+      throw new UsageError(
+        `--base ${given.base}: ${why}; the base must hold the set-up that fails, with all its files`,
+      );
+    }
+    const sides = { ...linted.sides, base: linted.sides.base, selector: plan.setup.selector };
+    const found: Findings = {
+      accepted: given.accepted,
+      objections: [
+        ...planObjections((ofBase ?? edited).values, edited.values),
+        ...objectionsToFiles(sides, linted.result.findings),
+      ],
+      runs: [],
+      failures: [],
+      faults: null,
+      notes: ofBase
+        ? []
+        : [
+            `the base lacks ${request.planPath}, so nothing shows whether the edits changed the plan; commit it first`,
+          ],
+    };
+    const isIdle = changesNothing(sides, comparison);
+    const early =
+      objected(found) ??
+      (isIdle
+        ? ({
+            answer: 'not-cured',
+            verdict: 'fail',
+            reason: 'the edits change nothing that is deployed, apart from comments',
+          } as const)
+        : null);
+    // An answer without a run must not cost the evidence of the run that failed.
+    const keepsRun = early && existsSync(join(plan.reportDir, 'report.json'));
+    const folder = keepsRun ? null : openReportFolder(plan.reportDir, undefined, [baseRun]);
+    folder?.useReserve();
+    const outcome =
+      early ?? (await runEdits(context, { ...comparison, baseSettings }, linted, found, stateDir));
+    const objections = [...Map.groupBy(found.objections, ({ name }) => name).values()].flatMap(
+      ([one]) => (one ? { ...one, isAccepted: given.accepted.includes(one.name) } : []),
+    );
+    const result: CureResult = {
+      brief: null,
+      ...outcome,
+      objections,
+      failures: found.failures,
+      faults: found.faults,
+      differences: renderings ? await differencesOf(sides.base, sides.head, renderings) : [],
+      runs: found.runs,
+      notes: [
+        ...found.notes,
+        ...given.accepted
+          .filter((name) => !objections.some((one) => one.name === name))
+          .map((name) => `there was no objection ${name} to accept`),
+        ...linted.result.findings
+          .filter(({ isInBase }) => !isInBase)
+          .map(({ id, severity, message }) => `new lint ${severity} ${id}: ${message}`),
+        ...state.notes.map(({ title, text }) => `${title}: ${text}`),
+      ],
+    };
+    for (const [name, text] of cureFiles(result)) folder?.write(name, text);
+    return result;
+  });
+}
+
+async function planFiles(
+  { base, planPath }: ChangeRequest,
+  signal: AbortSignal,
+): Promise<{ readonly edited: PlanSource; readonly ofBase: PlanSource | null }> {
+  if (planPath === null) return { edited: emptySource, ofBase: emptySource };
+  const edited = await readPlan(planPath, signal);
+  const ofBase = isOutside(planPath) ? null : await inBase(base, () => planFile(planPath, signal));
+  return { edited, ofBase };
+}

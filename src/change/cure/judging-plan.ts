@@ -1,0 +1,63 @@
+/** The plan by which edits are judged: the base's test, applied to the edited set-up. */
+import { isDeepStrictEqual } from 'node:util';
+import { planField, planFieldIds } from '../../plan/fields.ts';
+import type { PlanSource } from '../../plan/plan-source.ts';
+import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
+import { strictestFirst } from '../compare/weaker-plan.ts';
+import type { CureObjection } from './result.ts';
+
+/** These say what is deployed and how to log in, so they belong to the edits. */
+const editableIds: readonly PlanFieldId[] = [
+  'manifests',
+  'chart',
+  'repo',
+  'chartVersion',
+  'values',
+  'set',
+  'setString',
+  'setFile',
+  'auth',
+  'authUser',
+  'sentinelAuth',
+  'tls',
+  'tlsClient',
+  'container',
+  'serverPort',
+  'apiVersion',
+  'reportDir',
+  'compress',
+  'keep',
+];
+
+export function judgingSettings(base: PlanSource, edited: PlanSource): PlanSource {
+  const chosen = <Part extends keyof PlanSource>(part: Part) =>
+    Object.fromEntries(
+      planFieldIds
+        .map((id) => [id, (editableIds.includes(id) ? edited : base)[part][id]])
+        .filter(([, value]) => value !== undefined),
+    ) as PlanSource[Part];
+  return { values: chosen('values'), origins: chosen('origins') };
+}
+
+/** Later runs use the edited plan, so each change of its test counts unless it is surely stricter. */
+export function planObjections(base: PlanValues, edited: PlanValues): readonly CureObjection[] {
+  return planFieldIds
+    .filter((id) => !editableIds.includes(id) && !isDeepStrictEqual(base[id], edited[id]))
+    .filter((id) => !isStricter[id]?.(base, edited))
+    .map((id) => planField(id).path)
+    .map((path) => ({
+      name: `plan:${path}`,
+      message: `the plan's ${path} changes, which may weaken the test`,
+    }));
+}
+
+const isStricter: Partial<Record<PlanFieldId, (old: PlanValues, now: PlanValues) => boolean>> = {
+  loss: (old, now) =>
+    strictestFirst.indexOf(now.loss ?? 'window') <= strictestFirst.indexOf(old.loss ?? 'window'),
+  outageBudgetMs: (old, now) => Number(now.outageBudgetMs) < Number(old.outageBudgetMs),
+  greenWithinMs: (old, now) => Number(now.greenWithinMs) < Number(old.greenWithinMs),
+  failovers: (old, now) => Number(now.failovers) > Number(old.failovers),
+  repetitions: (old, now) => Number(now.repetitions) > Number(old.repetitions),
+  probes: (old, now) =>
+    (old.probes ?? []).every((probe) => now.probes?.some((one) => isDeepStrictEqual(one, probe))),
+};

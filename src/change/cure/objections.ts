@@ -1,0 +1,165 @@
+/** What edits take away or break, as the files and the running servers show it. */
+
+import { compareSettings } from '../../expectations/kept-settings.ts';
+import type { Trial } from '../../fix/trial.ts';
+import { ignoreEntries } from '../../kube/ignore-annotation.ts';
+import { objectName } from '../../kube/manifest-source.ts';
+import { placeOf } from '../../kube/place.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
+import { isComparison, serverRules } from '../../lint/catalogue.ts';
+import { lintObjects } from '../../lint/findings.ts';
+import { comparisons } from '../../lint/proposals.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Place } from '../../model/verdict/fix.ts';
+import { applyEdits } from '../../patch/edits.ts';
+import { readGoal } from '../../patch/goals/read-goal.ts';
+import { differences, idOf } from '../../patch/side-effects.ts';
+import type { Goal } from '../../remedy/goal.ts';
+import {
+  endsProtection,
+  inventoryOf,
+  type Safeguard,
+  safeguardName,
+  safeguardsOf,
+} from '../../source/safeguards.ts';
+import { allObjects } from '../../source/select/left-out.ts';
+import type { Source } from '../../source/source.ts';
+import type { Comparison } from '../compare/compare-with-base.ts';
+import type { ChangeFinding } from '../result.ts';
+import type { CureObjection } from './result.ts';
+
+export interface Sides {
+  readonly base: Source;
+  readonly head: Source;
+  readonly selector: string | null;
+}
+
+export function objectionsToFiles(
+  sides: Sides,
+  findings: readonly ChangeFinding[],
+): readonly CureObjection[] {
+  const { base, head, selector } = sides;
+  const edited = inventoryOf(head, selector);
+  const safeguards = safeguardsOf(inventoryOf(base, selector));
+  const lost = safeguards.filter((one) => !one.holdsIn(edited));
+  const errors = findings.filter((one) => one.severity === 'error' && isComparison(one));
+  if (lost.length + errors.length === 0) return suppressions(sides);
+
+  // A finding names something as the defect if its own correction takes that away too.
+  const { goals, faultyDirectives } = defectsOf(sides);
+  const corrected = { ...base, objects: goals.reduce(withGoal, base.objects) };
+  const remaining = inventoryOf(corrected, selector);
+  const needed = errors.length > 0 ? comparisons(base, corrected, selector) : [];
+  const isFaultyDirective = ({ name }: Safeguard): boolean =>
+    faultyDirectives.some((directive) => name.endsWith(`/${directive}`));
+  return [
+    ...suppressions(sides),
+    ...lost
+      .filter((one) => one.holdsIn(remaining) && !isFaultyDirective(one))
+      .map(({ name, text, origin }) => ({
+        name,
+        message: `the edits take away ${text}`,
+        place: placeAt(origin),
+      })),
+    ...errors
+      .filter((one) => !needed.some(({ message }) => message === one.message))
+      .map(({ id, message, fix }) => ({ name: `rollout:${id}`, message, place: fix.place })),
+  ];
+}
+
+function placeAt({ object, path, line }: Origin): Place {
+  return placeOf(object, path, line);
+}
+
+/** The corrections of the base's lint findings, and the directives that are themselves a mistake. */
+function defectsOf({ base, selector }: Sides): {
+  readonly goals: readonly Goal[];
+  readonly faultyDirectives: readonly string[];
+} {
+  const goals: Goal[] = [];
+  try {
+    const { findings } = lintObjects(base.objects, {
+      selector,
+      onProposal: ({ correction }) => goals.push(...(correction.goals ?? [])),
+    });
+    const faultyDirectives = serverRules
+      .filter((rule) => findings.some(({ id }) => id === rule.id))
+      .flatMap(({ faultyDirective }) => faultyDirective ?? []);
+    return { goals, faultyDirectives };
+  } catch (error) {
+    // A wrong annotation in the base must not block its repair.
+    if (error instanceof UsageError) return { goals: [], faultyDirectives: [] };
+    throw error;
+  }
+}
+
+function withGoal(objects: readonly KubeObject[], goal: Goal): readonly KubeObject[] {
+  return applyEdits(objects, readGoal(goal, objects).edits ?? []);
+}
+
+/** An entry excuses only its own object, so a copy on another object is new. */
+function suppressions({ base, head }: Sides): readonly CureObjection[] {
+  const entriesOf = (source: Source) =>
+    allObjects(source).flatMap((object) =>
+      ignoreEntries(object).map(({ id, reason }) => ({
+        id,
+        object,
+        key: [idOf(object), id, reason].join(),
+      })),
+    );
+  const old = new Set(entriesOf(base).map(({ key }) => key));
+  return entriesOf(head)
+    .filter(({ key }) => !old.has(key))
+    .map(({ id, object }) => ({
+      name: `suppression:${id}`,
+      message: `the edits suppress or waive ${id} on ${objectName(object)}`,
+      place: placeOf(object, ['metadata']),
+    }));
+}
+
+/** Scripts and operators hide from the files what the servers then report. */
+export function objectionsToRun(before: Trial, after: Trial): readonly CureObjection[] {
+  const { kept } = compareSettings({
+    base: before.servers,
+    upgraded: before.servers,
+    fresh: after.servers,
+  });
+  const fewer = [...Map.groupBy(before.servers, ({ workload }) => workload)].filter(
+    ([name, old]) => after.servers.filter(({ workload }) => workload === name).length < old.length,
+  );
+  const deadServices = ({ report }: Trial) =>
+    report.warnings?.find(({ id }) => id === 'service-without-listener');
+  const dead = deadServices(after);
+  return [
+    ...kept
+      .filter(({ name, freshValue }) => endsProtection(name, freshValue))
+      .map(({ server: { workload }, name }) => ({
+        name: safeguardName(workload, name),
+        message: `with the edits, the servers of ${workload} run without ${name}`,
+      })),
+    ...fewer.map(([workload]) => ({
+      name: `replica:${workload}`,
+      message: `with the edits, ${workload} runs fewer servers or Sentinels`,
+    })),
+    ...(dead && dead.message !== deadServices(before)?.message
+      ? [{ name: `warning:${dead.id}`, message: dead.message }]
+      : []),
+  ];
+}
+
+/** Whether the edits at most add lines of comment, so that a pass could only be luck. */
+export function changesNothing({ base, head }: Sides, { renderings, from }: Comparison): boolean {
+  if ('needsHelm' in from && from.needsHelm) return false;
+  // Without a change of the set-up, its objects differ only in what a chart draws anew.
+  const compared = ({ objects, leftOut = [] }: Source) => ({
+    objects: renderings ? objects : [],
+    leftOut,
+  });
+  return differences(compared(base), compared(head)).every(({ before, after }) => {
+    if (typeof before !== 'string' || typeof after !== 'string') return false;
+    const old = new Set(before.split('\n'));
+    const lines = after.split('\n').filter((line) => old.has(line) || !/^\s*#(?!!)/.test(line));
+    return lines.join('\n') === before;
+  });
+}

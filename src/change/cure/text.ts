@@ -1,0 +1,80 @@
+/** The judgement of edits for people and agents. */
+import { escapedCell as cell, joinBlocks } from '../../report/markdown.ts';
+import { placeText } from '../../report/text/fix-text.ts';
+import { plural } from '../../report/text/plural.ts';
+import { type Line, labelled, verdictTones } from '../../report/text/terminal-lines.ts';
+import { differenceTexts } from '../result-text.ts';
+import type { CureFailure, CureResult } from './result.ts';
+
+const answers: Readonly<Record<CureResult['answer'], string>> = {
+  cured: 'CURED',
+  'cured-on-install': 'CURED, but the rollout is untested or needs steps',
+  'not-cured': 'NOT CURED',
+  'not-shown': 'NOT SHOWN',
+};
+
+const states: Readonly<Record<CureFailure['state'], string>> = {
+  old: 'as in the base',
+  new: 'new',
+  gone: 'gone',
+  unchecked: 'not shown to be gone',
+};
+
+const unproven =
+  "These runs cannot tell a cure from a sleep or a lucky race, and they tried only this plan's faults. Read the diff before you merge it.";
+
+function titleOf({ answer, objections }: CureResult): string {
+  const accepted = objections.filter(({ isAccepted }) => isAccepted).length;
+  return (
+    answers[answer] + (accepted > 0 ? ` (with ${plural(accepted, 'accepted objection')})` : '')
+  );
+}
+
+function partsOf(result: CureResult): readonly { title: string; lines: readonly string[] }[] {
+  const { objections, failures, faults, runs, notes, answer } = result;
+  const count = faults ? `, ${faults.passed} of ${plural(faults.injected, 'fault')} passed` : '';
+  return Object.entries({
+    Objections: objections.map(
+      ({ name, message, place, isAccepted }) =>
+        `${name}${isAccepted ? ' (accepted)' : ''}: ${message}${place?.file ? `, at ${placeText(place)}` : ''}`,
+    ),
+    Failures: failures.map(
+      ({ check, cause, message, state }) =>
+        `${states[state]}: ${check} (${cause ?? 'cause unknown'}): ${message}`,
+    ),
+    'What changed': differenceTexts(result.differences),
+    Runs: runs.map(
+      ({ name, verdict, isReused, reportDir }) =>
+        `${name}: ${verdict}${name === 'after' ? count : ''}${isReused ? ', reused' : ''} (${reportDir})`,
+    ),
+    Notes: notes,
+    'Not proven': answer === 'cured' || answer === 'cured-on-install' ? [unproven] : [],
+    'Read next': result.brief === null ? [] : [result.brief],
+  }).flatMap(([title, lines]) => (lines.length > 0 ? { title, lines } : []));
+}
+
+export function cureLines(result: CureResult): readonly Line[] {
+  return [
+    { mark: titleOf(result), tone: verdictTones[result.verdict], rest: '' },
+    ...labelled('  ', result.reason),
+    ...partsOf(result).flatMap(({ title, lines }): Line[] => [
+      '',
+      { mark: title, tone: 'heading', rest: '' },
+      ...lines.flatMap((line) => labelled('  - ', line)),
+    ]),
+  ];
+}
+
+/** The files of the report folder, by name. */
+export function cureFiles(result: CureResult): ReadonlyMap<string, string> {
+  const summary = joinBlocks([
+    `## ${titleOf(result)}: ${cell(result.reason)}`,
+    ...partsOf(result).map(({ title, lines }) =>
+      [`### ${title}`, '', ...lines.map((line) => `- ${cell(line)}`)].join('\n'),
+    ),
+  ]);
+  return new Map([
+    ['cure.json', `${JSON.stringify(result, null, 2)}\n`],
+    ['summary.md', `${summary}\n`],
+  ]);
+}

@@ -1,0 +1,293 @@
+/** What a patch must keep, because a set-up without it may pass only by doing less. Pure. */
+import { objectName } from '../kube/manifest-source.ts';
+import { keepsRunning } from '../kube/resolved/containers.ts';
+import { indexOf, isWorkload } from '../kube/resolved/objects.ts';
+import { below, type Origin } from '../kube/resolved/origin.ts';
+import { type Container, containersOf } from '../kube/resolved/pod.ts';
+import { isCustomResource } from '../kube/scope.ts';
+import { asMap, fieldAt, valueAt } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { leavesOf } from './gitops/values.ts';
+import { serverWorkloads } from './parts/workloads.ts';
+import { type Client, counterpartOf } from './routes/route.ts';
+import { routingAround } from './routes/routing.ts';
+import { blockingAt } from './select/blocking-policy.ts';
+import { allObjects } from './select/left-out.ts';
+import { hasDataVolume, mayPersist } from './server/persistence.ts';
+import { probeFields } from './server/probe-facts.ts';
+import { launchesIn } from './server/recognise.ts';
+import { type Server, serversOf, settingValue } from './server/server.ts';
+import { redisPort } from './server/signs.ts';
+import { fileAt, traceHandler } from './server/trace.ts';
+import type { Source } from './source.ts';
+
+export interface Safeguard {
+  /** `KIND:SUBJECT`, such as `probe:kv/redis/livenessProbe`. */
+  readonly name: string;
+  /** A noun phrase without any value that may be secret. */
+  readonly text: string;
+  readonly origin: Origin;
+  holdsIn(other: Inventory): boolean;
+}
+
+export interface Inventory {
+  /** What a run deploys. */
+  readonly objects: readonly KubeObject[];
+  readonly all: readonly KubeObject[];
+  readonly servers: readonly Server[];
+  readonly clients: readonly Client[];
+}
+
+/** The settings that protect the data or the access, with the kind of each. */
+const protectingSettings: Readonly<Record<string, string>> = {
+  save: 'persistence',
+  appendonly: 'persistence',
+  appendfsync: 'persistence',
+  requirepass: 'password',
+  masterauth: 'password',
+  aclfile: 'password',
+  'tls-port': 'argument',
+  maxmemory: 'argument',
+  'min-replicas-to-write': 'argument',
+  'min-replicas-max-lag': 'argument',
+};
+
+export function endsProtection(setting: string, value: string | null): boolean {
+  return Object.hasOwn(protectingSettings, setting) && ['', 'no', '0'].includes(value ?? 'unknown');
+}
+
+export function safeguardName(workload: string, setting: string): string {
+  const kind = Object.hasOwn(protectingSettings, setting)
+    ? protectingSettings[setting]
+    : 'argument';
+  return `${kind}:${workload}/${setting.replaceAll(' ', '-')}`;
+}
+
+export function inventoryOf(source: Source, selector: string | null): Inventory {
+  const { objects, chart } = source;
+  const { redis } = serverWorkloads(objects, selector);
+  const { clients } = routingAround({ ...source, redis, namespace: chart?.release.namespace });
+  return { objects, all: allObjects(source), servers: serversOf(objects), clients };
+}
+
+export function safeguardsOf(own: Inventory): readonly Safeguard[] {
+  const candidates = [
+    ...own.objects.filter(isWorkload).flatMap((workload) => ofWorkload(workload, own)),
+    ...own.servers.flatMap(ofServer),
+    ...own.clients.map(ofClient),
+    ...own.all.filter(({ kind }) => /Policy$|^PodDisruptionBudget$/.test(kind)).map(ofPolicy),
+    ...own.objects.filter(isCustomResource).flatMap(ofResource),
+  ];
+  return candidates.filter((one) => one.holdsIn(own));
+}
+
+function whole(object: KubeObject): Origin {
+  return { object, path: [] };
+}
+
+/** A Deployment may become a StatefulSet. */
+function workloadIn(objects: readonly KubeObject[], old: KubeObject): KubeObject | undefined {
+  return objects.find((one) => isWorkload(one) && one.metadata.name === old.metadata.name);
+}
+
+function podsOf(workload: KubeObject | undefined): number {
+  return workload ? Number(asMap(workload.spec).replicas ?? 1) : 0;
+}
+
+function ofWorkload(workload: KubeObject, own: Inventory): readonly Safeguard[] {
+  const { name } = workload.metadata;
+  const origin = whole(workload);
+  // The name of a Job often holds a time or a version.
+  if (workload.kind === 'Job') {
+    const jobsIn = ({ objects }: Inventory) => objects.filter(({ kind }) => kind === 'Job').length;
+    const holdsIn = (other: Inventory) =>
+      workloadIn(other.objects, workload) !== undefined || jobsIn(other) >= jobsIn(own);
+    return [{ name: `job:${name}`, text: objectName(workload), origin, holdsIn }];
+  }
+  return [
+    {
+      name: `replica:${name}`,
+      text: `a pod of ${objectName(workload)}, which had ${podsOf(workload)}`,
+      origin,
+      holdsIn: ({ objects }) => podsOf(workloadIn(objects, workload)) >= podsOf(workload),
+    },
+    ...containersOf(own.objects, workload).filter(keepsRunning).flatMap(ofContainer),
+    isolation(workload, 'Ingress'),
+    isolation(workload, 'Egress'),
+  ];
+}
+
+function ofContainer(container: Container): readonly Safeguard[] {
+  const workload = container.origin.object;
+  const subject = `${workload.metadata.name}/${container.name}`;
+  const text = `container ${container.name} of ${objectName(workload)}`;
+  // A lost workload is named once, and not for each of its parts.
+  const holds = (test: (same?: Container) => boolean) => (other: Inventory) => {
+    const same = workloadIn(other.objects, workload);
+    return (
+      !same || test(containersOf(other.objects, same).find((one) => one.name === container.name))
+    );
+  };
+  const handlers = [...probeFields.map((field) => [field]), ['lifecycle', 'preStop']];
+  return [
+    { name: `container:${subject}`, text, origin: container.origin, holdsIn: holds(Boolean) },
+    ...handlers.map((path) => ({
+      name: `${path.length === 1 ? 'probe' : 'hook'}:${subject}/${path.at(-1)}`,
+      text: `the ${path.at(-1)} of ${text}, or what it asks`,
+      origin: below(container.origin, ...path),
+      holdsIn: holds((same) => !same || reachOf(same, path) >= reachOf(container, path)),
+    })),
+  ];
+}
+
+/** 3 if a probe or a hook may ask Redis, 2 if it dials a port, 1 if it does less, and 0 if it is missing. */
+function reachOf(container: Container, path: readonly string[]): number {
+  if (!valueAt(container.spec, path)) return 0;
+  const trace = traceHandler(container, ...path);
+  if (trace === null) return 2;
+  const { steps, isComplete } = trace;
+  const exits = steps.filter(({ program }) => program === 'exit');
+  const succeeds = ({ words }: (typeof steps)[number]) => /^(true|:|exit 0)$/.test(words.join(' '));
+  const cannotFail = path.length === 1 && [...exits, ...steps.slice(-1)].every(succeeds);
+  const asksRedis = !isComplete || steps.some(({ text }) => /-cli\b/.test(text));
+  return asksRedis && !cannotFail ? 3 : 1;
+}
+
+/** Stands for the ports that no rule names. */
+const unusedPort = 1;
+
+/** The policies keep a pod without any label away from the workload. */
+function isolation(
+  workload: KubeObject,
+  direction: 'Ingress' | 'Egress',
+  port = unusedPort,
+): Safeguard {
+  return {
+    name: `policy:${workload.metadata.name}/${direction.toLowerCase()}`,
+    text: `the limit that NetworkPolicies put on the ${direction.toLowerCase()} of ${objectName(workload)}`,
+    origin: whole(workload),
+    holdsIn({ all }) {
+      const same = workloadIn(all, workload);
+      if (!same) return true;
+      const stranger = {
+        ...same,
+        kind: 'Pod',
+        metadata: { ...same.metadata, labels: {} },
+        spec: {},
+      };
+      const [from, to] = direction === 'Ingress' ? [stranger, same] : [same, stranger];
+      return blockingAt(indexOf(all), { from, to, port }, direction) !== undefined;
+    },
+  };
+}
+
+function ofServer(server: Server): readonly Safeguard[] {
+  const { workload, container, kind, settings } = server;
+  const subject = workload.metadata.name;
+  const guard = (
+    name: string,
+    what: string,
+    origin: Origin,
+    test: (same: Server) => boolean,
+  ): Safeguard => ({
+    name,
+    text: `${what} of ${objectName(workload)}`,
+    origin,
+    holdsIn({ servers, objects }) {
+      const now = workloadIn(objects, workload);
+      return !now || servers.some((one) => one.workload === now && one.kind === kind && test(one));
+    },
+  });
+  const launches = launchesIn(server.start);
+  const ofFiles = launches.flatMap(({ words, origin }) =>
+    words.flatMap((word) => {
+      const key = fileAt(container, word)?.key;
+      const isRead = ({ beforeStart, settings }: Server) =>
+        beforeStart.text.includes(word) || settings.sources.some(({ path }) => path.at(-1) === key);
+      return key ? guard(safeguardName(subject, key), `the file ${key}`, origin, isRead) : [];
+    }),
+  );
+  const origins = new Map([
+    ...Object.keys(protectingSettings).map((name) => [name, container.origin] as const),
+    ...launches.flatMap(({ words, origin }) =>
+      words
+        .filter((word) => /^--[a-z-]+$/.test(word))
+        .map((word) => [word.slice(2), origin] as const),
+    ),
+    ...settings.directives.map(({ name, origin }) => [name, origin] as const),
+  ]);
+  const ofSettings = [...origins].map(([name, origin]) =>
+    guard(safeguardName(subject, name), `the setting ${name}`, origin, (same) =>
+      isGiven(same, name),
+    ),
+  );
+  if (kind === 'sentinel') return [...ofFiles, ...ofSettings];
+  return [
+    ...ofFiles,
+    ...ofSettings,
+    guard(`claim:${subject}`, 'the claim for the data', container.origin, hasDataVolume),
+    guard(`persistence:${subject}`, 'the persistence', container.origin, mayPersist),
+    guard(`password:${subject}`, 'the use of a Secret by the server', container.origin, usesSecret),
+    isolation(workload, 'Ingress', Number(settingValue(server, 'port', '')) || redisPort),
+  ];
+}
+
+/** A script that names the setting may give it; only the running servers tell. */
+function isGiven(server: Server, name: string): boolean {
+  const setting = server.setting(name);
+  if (setting.state !== 'set') return setting.state === 'hidden' && setting.origin !== null;
+  return !endsProtection(name, setting.words[0]?.toLowerCase() ?? null);
+}
+
+function usesSecret({ containers }: Server): boolean {
+  return containers.some(
+    ({ variables, mounts }) =>
+      [...variables.values()].some(({ from }) => from?.kind === 'Secret') ||
+      mounts.some(({ source }) => source === 'secret'),
+  );
+}
+
+function ofClient(client: Client): Safeguard {
+  const isFollowed = ({ routes }: Client) => routes.some((one) => one.isCertain && !one.unknown);
+  return {
+    name: `client:${client.workload.metadata.name}`,
+    text: `the client ${client.name}, or its address of Redis`,
+    origin: whole(client.workload),
+    holdsIn({ clients }) {
+      // Only a Job's name changes by itself. Other clients with equal settings are no substitute.
+      const same =
+        client.role === 'job'
+          ? counterpartOf(client, clients)
+          : clients.find(({ name }) => name === client.name);
+      return (
+        same !== undefined && podsOf(same.workload) > 0 && (isFollowed(same) || !isFollowed(client))
+      );
+    },
+  };
+}
+
+function sameIn({ all }: Inventory, object: KubeObject): KubeObject | undefined {
+  return all.find((one) => objectName(one) === objectName(object));
+}
+
+function ofPolicy(policy: KubeObject): Safeguard {
+  return {
+    name: `policy:${policy.kind}/${policy.metadata.name}`,
+    text: objectName(policy),
+    origin: whole(policy),
+    holdsIn: (other) => sameIn(other, policy) !== undefined,
+  };
+}
+
+/** Only its operator knows what a field means, so none may go or be switched off. */
+function ofResource(resource: KubeObject): readonly Safeguard[] {
+  return leavesOf(resource.spec, ['spec']).map(([path, value]) => ({
+    name: `field:${resource.metadata.name}/${path.slice(1, 3).join('.')}`,
+    text: `${path.join('.')} of ${objectName(resource)}`,
+    origin: { object: resource, path },
+    holdsIn(other) {
+      const now = fieldAt(sameIn(other, resource), path);
+      return now !== undefined && (value !== true || now === true);
+    },
+  }));
+}
