@@ -1,4 +1,5 @@
 /** The required check, which the Action, the commands and the API share. */
+
 import { UsageError } from '../model/errors.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
@@ -16,6 +17,7 @@ import {
   type RunningContext,
 } from './context.ts';
 import type { ChangeResult } from './result.ts';
+import { differenceTexts } from './result-text.ts';
 import { gateRun } from './steps/gate.ts';
 import { gateLint, type LintedChange, lintChange } from './steps/lint-change.ts';
 import { routesStep } from './steps/routes-step.ts';
@@ -52,7 +54,10 @@ export async function checkChange(
   const whyRun =
     comparison.whyRun ??
     (forRoutes === 'run' ? "a client's new address must follow a failover" : null);
-  if (whyRun !== null) runner?.say(`testing, because ${whyRun}`);
+  if (whyRun !== null)
+    runner?.say(
+      [`testing, because ${whyRun}`, ...differenceTexts(differences).slice(0, 1)].join(': '),
+    );
   const block =
     (linted && (await gateLint(linted, context))) ??
     (runner &&

@@ -83,7 +83,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       const { object, path, line } = origin;
       const isIgnored = [object, server.workload].some((one) => ignored.get(one)?.includes(id));
       const { fix, proposal } = fixFor(rule, problem, server);
-      const severity = severityFor(rule.severity, server);
+      const severity = severityFor(rule.severity, server, predecessors.get(server));
       if (proposal && !isIgnored) onProposal?.({ ...proposal, isError: severity === 'error' });
       const key = [id, ...path, line, isIgnored].join();
       const byKey = proposalsAt.get(object) ?? new Map<string, Proposal[]>();

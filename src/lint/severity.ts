@@ -14,12 +14,16 @@ import { isReplicated, type Subject } from './subject.ts';
 export interface ConditionalSeverity {
   /** Completes "An error when". */
   readonly errorWhen: string;
-  isError(server: Subject): boolean;
+  isError(server: Subject, previous?: Subject): boolean;
 }
 
-export function severityFor(severity: Severity | ConditionalSeverity, server: Subject): Severity {
+export function severityFor(
+  severity: Severity | ConditionalSeverity,
+  server: Subject,
+  previous?: Subject,
+): Severity {
   if (typeof severity === 'string') return severity;
-  return severity.isError(server) ? 'error' : 'warning';
+  return severity.isError(server, previous) ? 'error' : 'warning';
 }
 
 export function severityText(severity: Severity | Pick<ConditionalSeverity, 'errorWhen'>): string {

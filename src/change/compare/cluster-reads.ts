@@ -2,12 +2,7 @@
 import { basename } from 'node:path';
 import type { FileTexts } from '../../kube/helm/chart-files.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import {
-  inputsOf,
-  readsCluster,
-  readTemplates,
-  templateOf,
-} from '../../source/render/template-inputs.ts';
+import { hiddenInputsOf, readTemplates, templateOf } from '../../source/render/template-inputs.ts';
 import { destructiveCommands } from '../../source/select/left-out.ts';
 
 /**
@@ -24,8 +19,8 @@ export function clusterReads(
   const byTemplate = Map.groupBy(objects, templateOf);
   return chart.templates.flatMap(([path, text]) => {
     if (/^_|^NOTES\.txt$/.test(basename(path))) return [];
-    const inputs = inputsOf(chart, path);
-    if (!inputs.texts.some(readsCluster)) return [];
+    const inputs = hiddenInputsOf(chart, path);
+    if (inputs === null) return [];
     const rendered = byTemplate.get(path) ?? [];
     // An object that only an upgrade renders could be anything.
     const isOfApp =

@@ -119,7 +119,9 @@ export async function compareWithBase(inputs: ChangeContext): Promise<Comparison
     const again = typeof headAgain === 'string' ? head : headAgain;
     const renderings = [again.objects, head.objects] as const;
     return {
-      whyRun: 'the set-up changes',
+      whyRun: differs('hidden')
+        ? 'the change reaches a template that reads the cluster'
+        : 'the set-up changes',
       baseSettings: old.settings,
       baseInputs: old.inputs,
       from,

@@ -69,7 +69,8 @@ export async function differencesOf(
 
 /** Workloads and Services that come or go are first, and labels, annotations and definitions last. */
 function rank({ object, path }: Row): number {
-  if (object.kind === 'CustomResourceDefinition') return 5;
+  if (object.kind === 'CustomResourceDefinition') return 7;
+  if (path[0] === 'metadata') return path[1] === 'labels' ? 6 : 5;
   if (path.length > 0) return path.includes('metadata') ? 4 : 3;
   return isWorkload(object) ? 0 : object.kind === 'Service' ? 1 : 2;
 }

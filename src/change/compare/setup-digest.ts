@@ -26,6 +26,7 @@ import { textsIn } from '../../source/select/object-facts.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
 import { clusterReads } from './cluster-reads.ts';
+import { withoutIdleLabels } from './idle-labels.ts';
 import { missingGeneratorFiles } from './lost-files.ts';
 
 export interface DigestContext extends FileContext {
@@ -92,9 +93,14 @@ async function sourceParts(plan: Plan, context: DigestContext): Promise<SetupDig
   const source = await objectsOf(allowingHelmfile(plan), where, { signal });
   const { objects, chart, leftOut = [] } = source;
   // With steps, what is left out depends on those. Only a run shows who uses an operator's Services.
-  const related = setup.steps || bringsOperator(objects) ? leftOut : relatedLeftOut(source);
+  const mayHaveOperator = setup.steps || bringsOperator(objects);
+  const related = mayHaveOperator ? leftOut : relatedLeftOut(source);
   const ignored = new Set(leftOut.filter((object) => !related.includes(object)));
-  const compared = comparable([...objects, ...related, ...(chart?.laterHooks ?? [])]);
+  const relevant = [...objects, ...related, ...(chart?.laterHooks ?? [])];
+  // An operator's selectors are in its code.
+  const compared = comparable(
+    mayHaveOperator ? relevant : withoutIdleLabels(relevant, [...relevant, ...ignored]),
+  );
   const harm = {
     destructive: destructiveWorkloads(source).map((one) => [objectName(one.workload), one.effect]),
     blocked: blockedRoutes({ objects, leftOut, servers: subjectsOf(objects) }),

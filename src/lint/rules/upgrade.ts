@@ -120,6 +120,12 @@ function writeAppendOnlyFiles(previous: Subject): Snippet | null {
   ]);
 }
 
+/** A lone pod may name a master in a script that serves any number of pods. */
+function syncsFrom(server: Subject, previous: Subject): boolean {
+  const hasPeer = server.namespace.onlyServer === null && previous.namespace.onlyServer === null;
+  return hasPeer && !isRenamed(server, previous) && isReplicated(previous) && isReplicated(server);
+}
+
 const movesSlots = /\b(reshard|rebalance|setslot|migrateslots)\b/i;
 
 export const upgradeRules: readonly LintRule[] = [
@@ -127,8 +133,11 @@ export const upgradeRules: readonly LintRule[] = [
     id: 'older-server-on-newer-data',
     description: "the next release's server cannot read the RDB format of the one before",
     severity: {
-      errorWhen: 'the manifests show that the server loads RDB data from a claim',
-      isError: (server) => inheritsFiles(server, server) && !loadsOnlyCommands(server),
+      errorWhen:
+        'the manifests show that the server loads RDB data from a claim, or syncs from a master of the old version',
+      isError: (server, previous) =>
+        (inheritsFiles(server, server) && !loadsOnlyCommands(server)) ||
+        (previous !== undefined && syncsFrom(server, previous)),
     },
     fix: {
       summary:
@@ -142,7 +151,7 @@ export const upgradeRules: readonly LintRule[] = [
       if (settingValue(server, 'rdb-version-check', 'strict') === 'relaxed') return null;
       const readsRdb = !(loadsOnlyCommands(previous) && loadsOnlyCommands(server));
       const loadsFiles = readsRdb && inheritsFiles(server, previous);
-      const syncs = !isRenamed(server, previous) && isReplicated(previous) && isReplicated(server);
+      const syncs = syncsFrom(server, previous);
       if (!loadsFiles && !syncs && !(readsRdb && mayInheritFiles(server, previous))) return null;
       const files = loadsFiles ? `the data in ${persistentFolder(server)}` : 'any saved data';
       const { name, origin } = server.container;

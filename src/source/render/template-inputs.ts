@@ -1,7 +1,9 @@
 /** Finds the texts and the values that can bear on what one of a chart's templates renders. */
+
+import { parseDocument } from 'yaml';
 import type { FileTexts } from '../../kube/helm/chart-files.ts';
 import { chartOriginOf } from '../../kube/manifest-source.ts';
-import { isMap } from '../../model/json-value.ts';
+import { asMap, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { textsIn } from '../select/object-facts.ts';
 
@@ -16,6 +18,17 @@ interface Chart {
   readonly templates: readonly (readonly [path: string, text: string])[];
   readonly definitions: readonly { readonly name: string; readonly text: string }[];
   readonly values: readonly Value[];
+  /** By the root of a chart or subchart. Many templates share each helper. */
+  readonly readers: Map<string, (text: string) => Named>;
+}
+
+/** What one text names directly. */
+interface Named {
+  readonly texts: ReadonlySet<string>;
+  readonly values: readonly ScopedValue[];
+  /** The fields of Chart.yaml, in lower case. */
+  readonly fields: readonly string[];
+  readonly readsCluster: boolean;
 }
 
 /** @param objects what the chart renders, which knows its values */
@@ -25,6 +38,7 @@ export function readTemplates(files: FileTexts, objects: readonly KubeObject[]):
   return {
     files,
     templates,
+    readers: new Map(),
     definitions: templates.flatMap(([, text]) => definitionsIn(text)),
     values: [...values].filter(([, value]) => !isMap(value)),
   };
@@ -54,42 +68,90 @@ function actionsIn(text: string): string {
   return actions.filter((one) => !/^\{\{-?\s*\/\*/.test(one)).join('\n');
 }
 
-/** The template with all that it names in turn. A value can be a template too, for `tpl`. */
-export function inputsOf(chart: Chart, path: string): { texts: string[]; values: unknown } {
-  const { files, definitions } = chart;
+/** An object's own labels, which are compared as they are rendered. */
+const ownLabels = /^ {2}labels:.*\n(( {3}.*|\s*\{\{.*indent 4.*)\n)*/gm;
+
+/**
+ * The template with all that it names in turn, if any of that reads the cluster. A value can be a
+ * template too, for `tpl`.
+ */
+export function hiddenInputsOf(
+  chart: Chart,
+  path: string,
+): { texts: string[]; values: unknown; fields: unknown } | null {
+  const { files, readers } = chart;
   const root = /^(charts\/[^/]+\/)*/.exec(path)?.[0] ?? '';
-  const texts = new Set([files.get(path) ?? '']);
-  const values = new Map<string, unknown>();
-  const ownValues = valuesIn(chart, root);
+  const read = readers.get(root) ?? readerIn(chart, root);
+  readers.set(root, read);
   // The values that are at hand lack a subchart's defaults.
   const defaults = [...files].flatMap(([name, text]) => {
     const folder = /^(.+\/)values\.yaml$/.exec(name)?.[1];
     return folder && root.startsWith(folder) ? text : [];
   });
-  for (const text of defaults) texts.add(text);
-  for (const text of texts) {
-    const code = actionsIn(text);
-    if (code === '') continue;
-    const names = [...code.matchAll(/(?<=["`])\/?([^\s"`]+)(?=["`])/g)].map(([, name]) => name);
-    const [isAnyName, isAnyFile] = [computesName.test(code), computesFile.test(code)];
-    if (/\.Chart\.(App)?Version/.test(code)) names.push('Chart.yaml');
-    for (const one of definitions) if (isAnyName || names.includes(one.name)) texts.add(one.text);
-    for (const [name, content] of files) {
-      if (!name.startsWith(root)) continue;
-      const own = name.slice(root.length);
-      const isAny = own.startsWith('templates/')
-        ? isAnyName && code.includes('.Template')
-        : isAnyFile && !/^(charts\/|values\.yaml$)/.test(own);
-      if (isAny || names.includes(own.replace(/^templates\//, ''))) texts.add(content);
-    }
-    const paths = [...code.matchAll(/\.(?:Values(?:\.AsMap)?|Subcharts)\b((?:\.\w+)*)/g)];
-    for (const { name, seenAs, value } of ownValues) {
-      if (!paths.some(([, one]) => seenAs === null || seenAs.startsWith(`${one}.`))) continue;
-      values.set(name, value);
-      for (const inner of textsIn(value)) texts.add(inner);
-    }
+  const reachedFrom = (first: string): string[] => {
+    const texts = new Set([first, ...defaults]);
+    for (const text of texts) for (const named of read(text).texts) texts.add(named);
+    return [...texts];
+  };
+  const own = files.get(path) ?? '';
+  const texts = reachedFrom(own);
+  if (!texts.some((text) => read(text).readsCluster)) return null;
+  const values = new Set(texts.flatMap((text) => read(text).values));
+  const wanted = reachedFrom(own.replaceAll(ownLabels, '')).flatMap((text) => read(text).fields);
+  const declared = parseDocument(files.get(`${root}Chart.yaml`) ?? '', {
+    schema: 'failsafe',
+  }).toJS();
+  return {
+    texts,
+    values: Object.fromEntries([...values].map(({ name, value }) => [name, value])),
+    fields: Object.fromEntries(
+      Object.entries(asMap(declared)).filter(([key]) => wanted.includes(key.toLowerCase())),
+    ),
+  };
+}
+
+function readerIn(chart: Chart, root: string): (text: string) => Named {
+  const ownValues = valuesIn(chart, root);
+  const known = new Map<string, Named>();
+  return (text) => {
+    const named = known.get(text) ?? namedIn(actionsIn(text), chart, root, ownValues);
+    known.set(text, named);
+    return named;
+  };
+}
+
+function namedIn(
+  code: string,
+  { files, definitions }: Chart,
+  root: string,
+  ownValues: readonly ScopedValue[],
+): Named {
+  const texts = new Set<string>();
+  if (code === '') return { texts, values: [], fields: [], readsCluster: false };
+  const names = new Set(
+    [...code.matchAll(/(?<=["`])\/?([^\s"`]+)(?=["`])/g)].map(([, name]) => name),
+  );
+  const [isAnyName, isAnyFile] = [computesName.test(code), computesFile.test(code)];
+  for (const one of definitions) if (isAnyName || names.has(one.name)) texts.add(one.text);
+  for (const [name, content] of files) {
+    if (!name.startsWith(root)) continue;
+    const own = name.slice(root.length);
+    const isAny = own.startsWith('templates/')
+      ? isAnyName && code.includes('.Template')
+      : isAnyFile && !/^(charts\/|(values|Chart)\.yaml$)/.test(own);
+    if (isAny || names.has(own.replace(/^templates\//, ''))) texts.add(content);
   }
-  return { texts: [...texts], values: Object.fromEntries(values) };
+  const found = code.matchAll(/\.(?:Values(?:\.AsMap)?|Subcharts)\b((?:\.\w+)*)/g);
+  const paths = [...new Set([...found].map(([, one]) => `${one}.`))];
+  const values = ownValues.filter(({ seenAs }) =>
+    paths.some((one) => seenAs === null || seenAs.startsWith(one)),
+  );
+  for (const { value } of values) for (const inner of textsIn(value)) texts.add(inner);
+  // A helper that is given the whole chart takes a version from it.
+  const fields = [...code.matchAll(/\.Chart\b(?:\.(\w+))?/g)].flatMap(
+    ([, name]) => name?.toLowerCase() ?? ['version', 'appversion'],
+  );
+  return { texts, values, fields, readsCluster: readsCluster(code) };
 }
 
 interface ScopedValue {
