@@ -14,10 +14,15 @@ export interface LoggedReason {
   /** What the log says, as the end of a sentence about the server: `refuses the directive x`. */
   readonly text: string;
   readonly advice: Advice;
+  /** Replaces the advice's summary where the manifests already set masterauth. */
+  readonly despiteMasterauth?: string;
 }
 
 /** Servers and Sentinels may be in one workload or in two. */
 export const inEitherWorkload = ['server-workload', 'sentinel-workload'] as const;
+
+export const configFileFirst =
+  'Make the configuration file the first argument, before every option';
 
 /** rdb.c; Valkey has the same words. */
 const newerFormat = /Can't handle RDB format version (\d+)/;
@@ -124,6 +129,19 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
   // config.c quotes the line that it refuses.
   const directive = firstMatch(lines, /(?:^|# +)>>> '((?:sentinel )?[\w-]+)/i)?.toLowerCase();
   if (directive === undefined) return null;
+  // server.c puts each value from the command line in double quotes.
+  const file = firstMatch(lines, />>> '(?!sentinel )[\w-]+ \S.* "(\/[^"]+)"'/);
+  if (file !== undefined) {
+    return {
+      text: `takes ${file} for a further value of --${directive}`,
+      advice: {
+        summary: configFileFirst,
+        at: isSentinel
+          ? ['sentinel-command', 'sentinel-workload']
+          : [`directive ${directive}`, 'server-command', ...inWorkload],
+      },
+    };
+  }
   return {
     text: `refuses the directive ${directive}`,
     advice: {
@@ -159,6 +177,8 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
   if (hasLine(needlessPassword)) {
     return {
       text: 'sends a password, and its master has none',
+      despiteMasterauth:
+        'Let requirepass reach every server, whichever role it starts in, or remove masterauth',
       advice: {
         summary: 'Set requirepass on every server to the password of masterauth, or remove both',
         remedy: remedies.samePassword,
@@ -169,6 +189,8 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
   if (hasLine(wrongPassword)) {
     return {
       text: 'sends a password that its master rejects',
+      despiteMasterauth:
+        "Give masterauth the master's password in place of its present value, and masteruser its user if that is not default",
       advice: {
         summary:
           "Give masterauth the master's password on every server, and masteruser its user if that is not default",
@@ -180,6 +202,8 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
   if (hasLine(missingPassword)) {
     return {
       text: 'does not log in to its master, which requires a password',
+      despiteMasterauth:
+        'Let masterauth reach every server, also one that starts as a master, because a failover makes it a replica',
       advice: {
         summary: 'Set masterauth on every server to the password of requirepass',
         remedy: remedies.samePassword,

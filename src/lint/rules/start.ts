@@ -1,8 +1,13 @@
+import { configFileFirst } from '../../checker/diagnostics/server-log.ts';
 import * as snippets from '../../checker/fixes/snippets.ts';
+import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { MountedFile } from '../../kube/resolved/files.ts';
+import { mountAt } from '../../kube/resolved/mounts.ts';
+import { below } from '../../kube/resolved/origin.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { shell } from '../../model/verdict/fix.ts';
+import { busOffset } from '../../redis/address.ts';
 import { settingGoal } from '../../remedy/directives.ts';
 import { variableMark } from '../../remedy/goal.ts';
 import * as remedies from '../../remedy/remedies.ts';
@@ -15,7 +20,9 @@ import {
   unexpandedDirectives,
   withExecuteBits,
 } from '../../source/server/mistakes.ts';
+import { portsOfProbe, probeFields } from '../../source/server/probe-facts.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
+import { declaredPorts } from '../../source/server/signs.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { replacementGoals, valueGoal } from '../exact-goals.ts';
 import { type LintRule, originOf } from '../rule.ts';
@@ -175,6 +182,75 @@ export const startRules: readonly LintRule[] = [
         origin: launch.wordOrigins?.[1] ?? launch.origin,
         message: `the server exits, because no volume, script or image provides ${file}`,
       };
+    },
+  },
+  {
+    id: 'config-file-after-options',
+    severity: 'error',
+    description: 'the configuration file follows an option, which takes it for a value',
+    fix: { summary: configFileFirst },
+    confirm: '--fault noop',
+    of: 'both',
+    check({ settings, launch, container }) {
+      if (launch === null || settings.file !== null) return null;
+      for (const { name, words, origin } of settings.directives) {
+        // Only a module and a Sentinel's scripts take a path after another value.
+        if (name === 'loadmodule' || name.startsWith('sentinel ')) continue;
+        const file = words
+          .slice(1)
+          .find(
+            (word) =>
+              word?.startsWith('/') && launch.words.includes(word) && mountAt(container, word),
+          );
+        if (file)
+          return {
+            origin,
+            message: `the server takes ${file} for a further value of --${name}, because only its first argument can be the configuration file`,
+          };
+      }
+      return null;
+    },
+  },
+  {
+    id: 'probe-port-wrong',
+    severity: 'warning',
+    description: "a probe dials another port than the server's",
+    fix: { summary: "Give the probe the server's port, with -p for redis-cli" },
+    confirm: '--fault noop',
+    of: 'both',
+    check(server) {
+      const { container, containers, kind, sharesContainer } = server;
+      const own = [
+        settingValue(server, 'port', kind === 'data' ? '6379' : '26379'),
+        settingValue(server, 'tls-port', '0'),
+      ]
+        .map((value) => Number(value ?? Number.NaN))
+        .filter((port) => port !== 0);
+      // A container that declares no port may listen on any.
+      const beside = containers
+        .filter((one) => one !== container && keepsRunning(one))
+        .map(({ spec }) => declaredPorts(spec));
+      if (
+        sharesContainer ||
+        own.some(Number.isNaN) ||
+        [own, ...beside].some(({ length }) => length === 0)
+      )
+        return null;
+      const open = [...own, ...beside.flat()];
+      for (const field of probeFields) {
+        const ports = portsOfProbe(container, field);
+        // A node's cluster bus accepts a TCP probe too.
+        if (
+          ports.length === 0 ||
+          ports.some((port) => open.includes(port) || own.includes(port - busOffset))
+        )
+          continue;
+        return {
+          origin: below(container.origin, field),
+          message: `the ${field.replace('Probe', ' probe')} dials port ${ports[0]}, but the server listens on ${own.join(' and ')}`,
+        };
+      }
+      return null;
     },
   },
   {

@@ -2,11 +2,13 @@
 
 import { failingSeconds } from '../../expectations/liveness.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
+import { portNumber } from '../../kube/service-ports.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
-import { traceHandler } from './trace.ts';
+import { computed, podAddress } from './shell.ts';
+import { shells, traceHandler } from './trace.ts';
 
-const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'];
+export const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'];
 
 /** The words of the clients in the container's probes. */
 export function probeWords(container: Container): readonly string[] {
@@ -16,6 +18,32 @@ export function probeWords(container: Container): readonly string[] {
       const at = words.findIndex((word) => word.endsWith('-cli'));
       return at < 0 ? [] : words.slice(at);
     });
+}
+
+/** The ports of its own pod that a probe dials; empty unless the manifests decide all of them. */
+export function portsOfProbe(container: Container, field: string): readonly number[] {
+  const { host, port } = asMap(asMap(container.spec[field]).tcpSocket);
+  const { steps = [], isComplete = true } = traceHandler(container, field) ?? {};
+  const ports =
+    port && !host
+      ? [Number(portNumber(container.origin.object, port))]
+      : steps.flatMap(({ program, words, text }) => {
+          const at = words.findIndex((word) => /^\S+-cli$/.test(word));
+          if (at >= 0) return localPort(words.slice(at + 1));
+          // A call within $( ) has no words.
+          return text.includes('-cli') && !shells.test(program) ? Number.NaN : [];
+        });
+  return isComplete && ports.every((one) => one > 0) ? ports : [];
+}
+
+/** NaN if redis-cli with these arguments may dial another host, a socket or a computed port. */
+function localPort(words: readonly string[]): number {
+  const option = (name: string) => words.findLast((_, at) => words[at - 1] === name);
+  const isLocal = [undefined, 'localhost', '127.0.0.1', podAddress].includes(option('-h'));
+  const isHidden = words.some((word, at) => word.includes(computed) && words[at - 1] !== '-a');
+  return !isLocal || isHidden || option('-s') || option('-u')
+    ? Number.NaN
+    : Number(option('-p') ?? 6379);
 }
 
 const asksOnly =

@@ -95,6 +95,11 @@ const password = 'requirepass example';
 /** A script that may add any setting. */
 const opaque = { script: ['exec redis-server /conf/redis.conf $EXTRA_FLAGS'] };
 
+const probedAt6380 = (line: string) => ({
+  conf: ['port 6380'],
+  container: { readinessProbe: { exec: { command: ['sh', '-c', line] } } },
+});
+
 const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
   'misspelt-directive': {
     wrong: [{ conf: ['apendonly yes'] }, { conf: ['maxmemory_policy noeviction'] }],
@@ -139,6 +144,30 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
       { script: ['cp /conf/* /etc/', 'exec redis-server /etc/redis.conf'] },
       { script: ['cd /tmp', 'touch redis.conf', 'exec redis-server /tmp/redis.conf'] },
       { script: ['exec redis-server /data/redis.conf'] },
+    ],
+  },
+  'config-file-after-options': {
+    wrong: [
+      { container: { command: ['redis-server', '--maxmemory', '64mb', '/conf/redis.conf'] } },
+      { script: ['exec redis-server --save 60 1 /conf/redis.conf'] },
+    ],
+    right: [
+      '/conf/redis.conf --maxmemory 64mb',
+      '--dir /data --include /conf/redis.conf',
+      '--loadmodule /m.so /conf/redis.conf',
+    ].map((words) => ({ script: [`exec redis-server ${words}`] })),
+  },
+  'probe-port-wrong': {
+    wrong: [
+      probedAt6380('redis-cli -h 127.0.0.1 ping | grep -q PONG'),
+      { container: { livenessProbe: { tcpSocket: { port: 6380 } } } },
+    ],
+    right: [
+      ...['-p 6380', '-p $(cat /port)', '$(cat /flags)', '-s /run/redis.sock', '-h other'].map(
+        (words) => probedAt6380(`redis-cli ${words} ping`),
+      ),
+      probedAt6380('redis-cli ping || redis-cli -p 6380 ping'),
+      { ...probedAt6380('redis-cli ping'), sidecar: { name: 'proxy', image: 'envoy' } },
     ],
   },
   'server-daemonizes': {

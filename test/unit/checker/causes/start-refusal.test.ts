@@ -30,3 +30,9 @@ test('a monitor line without its host is blamed on the start order', () => {
   expect(adviceOf('sentinel monitor main  6379 2')).toContain('wait until it has found the master');
   expect(adviceOf('sentinel monitor kv-0 6379 2')).toContain('arguments');
 });
+
+test('a file after an option is not blamed on that option', () => {
+  const adviceOf = (line: string) => startRefusal([`>>> '${line}'`], false)?.advice.summary;
+  expect(adviceOf('maxmemory "64mb" "/settings/store.conf"')).toContain('the first argument');
+  expect(adviceOf('dir "/missing"')).toContain('arguments of dir');
+});
