@@ -39,6 +39,7 @@ import {
   clientsOfEmptyServices,
   readinessDelays,
   readySooner,
+  servicesWithoutListener,
 } from './services.ts';
 import { failedHooks, hooksOverGrace, hooksWithoutHandover } from './stop-hooks.ts';
 import { tiltWithoutDns } from './tilt.ts';
@@ -108,6 +109,16 @@ const entries = {
     detect: clientsOfEmptyServices,
     fix: {
       summary: "Make the Service's selector match the labels of the servers' pods",
+      at: [],
+    },
+  },
+  'service-without-listener': {
+    summary:
+      'a Service with a cluster IP selects the Redis pods, and refuses connections on every port',
+    detect: servicesWithoutListener,
+    fix: {
+      summary:
+        "Make the Service's targetPort, or the containerPort that it names, the port on which the server listens",
       at: [],
     },
   },

@@ -48,6 +48,15 @@ export function clientsOfEmptyServices(run: RunIndex): readonly Occurrence[] {
     }));
 }
 
+export function servicesWithoutListener({ events }: RunIndex): readonly Occurrence[] {
+  return ofKind(events, 'service-without-listener').map(({ service, message, place }) => ({
+    subject: `Service/${service}`,
+    message: `Service ${service} selects the Redis pods, but leads to no port on which they listen`,
+    evidence: [message],
+    place,
+  }));
+}
+
 export const readySooner: Advice = {
   summary:
     "Lower initialDelaySeconds and periodSeconds of the probe that keeps the server's pod from being ready",

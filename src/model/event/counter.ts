@@ -1,3 +1,4 @@
+import type { Place } from '../verdict/fix.ts';
 import type { KeyspaceEvent } from './keyspace.ts';
 
 /** The counters and other keys as they were read outside the load, and external traffic on them. */
@@ -10,6 +11,7 @@ export type CounterEvent =
   | IdleGrowthEvent
   | WritesRefusedEvent
   | ServiceRefusesEvent
+  | ServiceWithoutListenerEvent
   | RequestsRefusedEvent
   | ErrorCountsEvent
   | KeyspaceEvent;
@@ -37,6 +39,12 @@ interface ServiceRefusesEvent {
   readonly kind: 'service-refuses';
   readonly service: string;
   readonly message: string;
+}
+
+/** The same for a Service that selects the servers, whether or not anybody uses it. The run goes on. */
+interface ServiceWithoutListenerEvent extends Omit<ServiceRefusesEvent, 'kind'> {
+  readonly kind: 'service-without-listener';
+  readonly place: Place;
 }
 
 /** The app served no page, and Redis counted this error only while the page was requested. */

@@ -13,7 +13,7 @@ import { readyAfterForming, restartApps } from './apps-after-forming.ts';
 import { recordErrorCounts, withRefusals } from './error-counts.ts';
 import { chooseLoadRoute, type Generators } from './load-route.ts';
 import { throwIfWritesRefused } from './refused-writes.ts';
-import { throwIfClientsRefused } from './refusing-services.ts';
+import { recordDeadServices, throwIfClientsRefused } from './refusing-services.ts';
 import { untriedApps } from './untried-apps.ts';
 
 /** A session, and who sends its load. */
@@ -33,6 +33,7 @@ export async function openWorkload(
   // Before the wait for the app, which such a Service would keep unready.
   await throwIfClientsRefused(context);
   await (formedByUs ? readyAfterForming(context) : awaitOtherPods(context));
+  await recordDeadServices(context);
   if (!context.topology.names.includes('cluster'))
     refuseReplicaService(context.setup, context.recorder.world);
   const { app, objects, shipped, existing } = context.setup;

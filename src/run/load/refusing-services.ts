@@ -2,9 +2,13 @@
 
 import { operatorCycleMs } from '../../expectations/green-within.ts';
 import { objectName } from '../../kube/manifest-source.ts';
-import { isHeadless, portsOf } from '../../kube/service-ports.ts';
+import { placeOf } from '../../kube/place.ts';
+import { isHeadless, portNumber, portsOf } from '../../kube/service-ports.ts';
 import { DeadlineError } from '../../model/errors.ts';
-import { serversIn } from '../../source/parts/redis-service.ts';
+import { asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { exporterPorts } from '../../source/parts/exporters.ts';
+import { dataPort, selects, serversIn } from '../../source/parts/redis-service.ts';
 import { servicesOfClients } from '../../source/parts/services/service-clients.ts';
 import { SetupBroken, type TopologyContext } from '../context.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
@@ -61,10 +65,46 @@ export async function throwIfClientsRefused(context: TopologyContext): Promise<v
   for (const service of setup.objects.filter((one) => one.kind === 'Service' && !isHeadless(one))) {
     const { name } = service.metadata;
     const client = needed.find((one) => one.service === name)?.workload;
-    const ports = portsOf(service).filter((one) => !/metric|export/.test(one.name ?? ''));
+    const ports = clientPorts(service);
     if (client)
       await throwIfRefused(context, { name, ports: ports.map(({ port }) => port), client });
   }
+}
+
+function clientPorts(service: KubeObject) {
+  return portsOf(service).filter((one) => !/metric|export/.test(one.name ?? ''));
+}
+
+/** Dials each Service of the servers' pods that by its manifest misses their data port. */
+export async function recordDeadServices(context: TopologyContext): Promise<void> {
+  const { objects } = context.setup;
+  const servers = serversIn(objects);
+  // A provider may not run the exporters.
+  const ofExporters: readonly unknown[] = [...exporterPorts(servers).values()];
+  const services = objects.filter(
+    (one) => one.kind === 'Service' && !isHeadless(one) && asMap(one.spec).type !== 'ExternalName',
+  );
+  await Promise.all(
+    services.map(async (object) => {
+      const selected = servers.filter((one) => selects(object, one));
+      const [workload] = selected.filter(({ spec }) => asMap(spec).replicas !== 0);
+      if (!workload || dataPort(object, selected, objects) !== null) return;
+      const { name } = object.metadata;
+      const ports = clientPorts(object)
+        .filter(
+          ({ port, targetPort }) => !ofExporters.includes(portNumber(workload, targetPort ?? port)),
+        )
+        .map(({ port }) => port);
+      const message = await refusalOf(context, { name, ports }, { auth: false });
+      if (message !== null)
+        context.recorder.record({
+          kind: 'service-without-listener',
+          service: name,
+          message,
+          place: placeOf(object),
+        });
+    }),
+  );
 }
 
 /** @throws SetupBroken when the Service of the built-in app refuses connections */
@@ -88,26 +128,34 @@ interface UsedService {
   readonly isProxy?: boolean | undefined;
 }
 
-async function throwIfRefused(
+async function throwIfRefused(context: TopologyContext, used: UsedService): Promise<void> {
+  const refusal = await refusalOf(context, used);
+  if (refusal === null) return;
+  const message = `${refusal}; ${used.client} uses that Service`;
+  context.recorder.record({ kind: 'service-refuses', service: used.name, message });
+  throw new SetupBroken(message);
+}
+
+/** Says that every port keeps refusing connections which a server accepts; null otherwise. */
+async function refusalOf(
   context: TopologyContext,
-  { name: service, ports, client, isProxy }: UsedService,
-): Promise<void> {
-  const { observer, recorder, clock, signal } = context;
+  { name: service, ports, isProxy }: Omit<UsedService, 'client'>,
+  options?: { readonly auth: false },
+): Promise<string | null> {
+  const { observer, clock, signal } = context;
   // Any other error proves nothing: the port may want TLS, or a policy may drop only our packets.
   const refusals = ['ECONNREFUSED', ...(isProxy ? ['closed', 'ECONNRESET'] : [])];
   const refuses = async (address: string): Promise<boolean> => {
-    const answer = await observer.ask(address, ['PING']).catch(() => null);
+    const answer = await observer.ask(address, ['PING'], options).catch(() => null);
     return answer?.ok === false && refusals.includes(answer.error.class);
   };
   const addresses = ports.map((port) => `${service}:${port}`);
-  if (addresses.length === 0) return;
+  if (addresses.length === 0) return null;
   for (let attempt = 1; attempt <= attempts; attempt++) {
-    if (signal.aborted || (await Promise.all(addresses.map(refuses))).includes(false)) return;
+    if (signal.aborted || (await Promise.all(addresses.map(refuses))).includes(false)) return null;
     await clock.sleep(pauseMs, signal);
   }
   const direct = await Promise.all(redisServers(context).map(({ address }) => refuses(address)));
-  if (!direct.includes(false)) return;
-  const message = `${addresses.join(' and ')} ${isProxy ? 'refused or closed' : 'refused'} every connection, although the servers accept them; ${client} uses that Service`;
-  recorder.record({ kind: 'service-refuses', service, message });
-  throw new SetupBroken(message);
+  if (!direct.includes(false)) return null;
+  return `${addresses.join(' and ')} ${isProxy ? 'refused or closed' : 'refused'} every connection, although the servers accept them`;
 }

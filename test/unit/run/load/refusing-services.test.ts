@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
+import { warningsOf } from '../../../../src/checker/warnings/warnings.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import { SetupBroken, type TopologyContext } from '../../../../src/run/context.ts';
 import {
+  recordDeadServices,
   throwIfClientsRefused,
   throwIfLoadRefused,
 } from '../../../../src/run/load/refusing-services.ts';
+import { at, runIndexOf } from '../../checker/small-index.ts';
 
 const workload = (kind: string, name: string, container: object, labels = {}) => ({
   apiVersion: 'apps/v1',
@@ -110,4 +113,22 @@ test('closed connections show a fault only in a proxy, because a server may want
   const redisService = { name: 'front', port: 6379, overSentinels: true };
   const throughProxy = { ...context, setup: { ...context.setup, redisService } };
   await expect(throwIfLoadRefused(throughProxy)).rejects.toThrow('refused or closed');
+});
+
+test.each([
+  ['refuses on every port', dead, true],
+  ['answers on one port', { 'front:6379': 'ECONNREFUSED' }, false],
+  ['refuses like its server', { ...dead, '10.0.0.1:6379': 'ECONNREFUSED' }, false],
+])('the warning for an unused Service that %s', async (_, errors, warns) => {
+  const { context, events } = asked(errors, 'elsewhere');
+  await recordDeadServices(context);
+  const warnings = warningsOf(
+    runIndexOf(
+      events.map((one) => at(0, one)),
+      [],
+    ),
+    [],
+  );
+  const warning = warnings.find(({ id }) => id === 'service-without-listener');
+  expect(warning?.fix.place?.object).toBe(warns ? 'Service front' : undefined);
 });
