@@ -26,7 +26,7 @@ import { failoverTrials } from './availability/failover-trials.ts';
 import type { FaultAccount } from './availability/fault-account.ts';
 import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
-import { withCause, withSharedCause } from './causes/catalogue.ts';
+import { evidenceOfCause, withCause, withSharedCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
 import { jointOutages } from './causes/joint-outages.ts';
 import { diagnosisFor } from './causes/service/diagnosis.ts';
@@ -127,7 +127,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   });
   // A failure that the evidence supports has a cause, whatever the plan then makes of it.
   const supported = after['missing-evidence'];
-  const causes = explained(run, supported, perFault, analysis.rollbacks);
+  const causes = explained(run, supported, observed, perFault, analysis.rollbacks);
   // The sort is stable, so the faults of one check stay in order.
   const all = after['expected-failure']
     .map((finding, index) => {
@@ -233,19 +233,25 @@ function forReport(finding: Finding): Finding {
   return reported;
 }
 
-/** Adds to each failure its known cause, and what Redis and Kubernetes said. */
+/** Adds to each failure its known cause, and to all but a pass what Redis and Kubernetes said. */
 function explained(
   run: RunIndex,
   findings: readonly Finding[],
+  observed: readonly Finding[],
   perFault: readonly FaultAccount[],
   rollbacks: Analysis['rollbacks'],
 ): Finding[] {
   const accountOf = responsibleFault(run, perFault, rollbacks);
-  const all = findings.map((finding) => {
-    if (finding.verdict !== 'fail') return finding;
+  const all = findings.map((finding, index) => {
+    if (finding.verdict === 'pass') return finding;
     const account = accountOf(finding);
     const context = causeContext(finding, { run, account, perFault, findings });
-    return withDiagnostics(withCause(finding, context), diagnosisFor(run, finding, context));
+    return withDiagnostics(
+      withCause(finding, context),
+      diagnosisFor(run, finding, context),
+      // A failure that a host stall leaves open has lost its symptoms.
+      evidenceOfCause(finding.verdict === 'fail' ? finding : (observed[index] ?? finding), context),
+    );
   });
   return all.map((finding) => withSharedCause(finding, all));
 }

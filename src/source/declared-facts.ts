@@ -4,9 +4,10 @@ import type { BlockedLink, DeclaredFacts, PodFeature } from '../model/event/plac
 import { asList, asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { busOffset } from '../redis/address.ts';
+import { behind, proxyService } from './parts/services/proxy.ts';
 import { serversUnderTest } from './places.ts';
 import { blockingAt } from './select/blocking-policy.ts';
-import { podTexts } from './select/pod-texts.ts';
+import { hasWord, podTexts } from './select/pod-texts.ts';
 import { supportingWorkloads } from './select/supporting-workloads.ts';
 import { likelyNumber } from './server/likely.ts';
 import type { Server } from './server/server.ts';
@@ -21,6 +22,7 @@ export function declaredFacts(setup: Declared): DeclaredFacts {
       .filter(isWorkload)
       .map((one) => ({ name: one.metadata.name, has: featuresOf(one) })),
     ...blockedLinks(setup),
+    ...proxyFacts(setup),
   };
 }
 
@@ -55,6 +57,30 @@ function blockedLinks(setup: Declared): Omit<DeclaredFacts, 'workloads'> {
     blockedJobs: formingJobs(servers, objects)
       .flatMap((job) => blocksFrom(job, servers.flatMap(formingLink), objects))
       .map(recorded),
+  };
+}
+
+function proxyFacts(setup: Declared): Pick<DeclaredFacts, 'proxy'> {
+  const { objects } = setup;
+  const servers = serversUnderTest(setup);
+  const workloads = servers.map(({ workload }) => workload);
+  const service = proxyService(objects, workloads);
+  const [proxy] = behind(objects, service);
+  if (!service || !proxy || workloads.includes(proxy)) return {};
+  const { configuration } = podTexts(indexOf(objects), proxy);
+  const links = servers.flatMap((server): Link | [] => {
+    const port = serverFacts(server, [])?.port;
+    // Not every proxy asks the Sentinels.
+    const isUsed = server.kind === 'data' || hasWord(configuration, String(port));
+    return port && isUsed ? { purpose: 'proxying', to: server.workload, port } : [];
+  });
+  return {
+    proxy: {
+      service: service.name,
+      workload: proxy.metadata.name,
+      place: placeOf(proxy),
+      blockedLinks: blocksFrom(proxy, links, objects).map(recorded),
+    },
   };
 }
 

@@ -1,4 +1,4 @@
-import type { Finding } from '../../model/verdict/finding.ts';
+import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
 import { howToAllow } from '../data/allowed-loss.ts';
 import { repeatedErrorText } from '../diagnostics/repeated-errors.ts';
 import { fixOf } from '../fixes/fix.ts';
@@ -7,13 +7,13 @@ import type { CauseContext } from './context.ts';
 import { dataLossCauses, isOfLostData } from './data/data-loss.ts';
 import { diskCauses } from './data/disk.ts';
 import { duplicateCauses } from './data/duplicates.ts';
-import { writeLossCauses } from './data/write-loss.ts';
+import { restartedAsMaster, writeLossCauses } from './data/write-loss.ts';
 import { formingCauses } from './lifecycle/forming.ts';
 import { missingRestartCauses } from './lifecycle/missing-restart.ts';
 import { orderedStartCauses } from './lifecycle/ordered-start.ts';
 import { scaleInCauses } from './lifecycle/scale-in.ts';
 import { startCauses } from './lifecycle/start.ts';
-import { upgradeCauses } from './lifecycle/upgrade.ts';
+import { passwordChangedInRollout, upgradeCauses } from './lifecycle/upgrade.ts';
 import { consumerCauses } from './service/consumers.ts';
 import { eventLineCauses } from './service/event-lines.ts';
 import { appNeedsFastNetwork, stoppedWithoutDns } from './service/network.ts';
@@ -25,7 +25,7 @@ import { addressCauses } from './topology/addresses.ts';
 import { membershipCauses } from './topology/membership.ts';
 import { placementCauses } from './topology/placement.ts';
 import { promotionCauses } from './topology/promotion.ts';
-import { policyBlocksJob, reachabilityCauses } from './topology/reachability.ts';
+import { policyBlocksJob, policyBlocksProxy, reachabilityCauses } from './topology/reachability.ts';
 import { replicationCauses } from './topology/replication.ts';
 import { securityAndMetricsCauses } from './topology/security-and-metrics.ts';
 import { sentinelCauses } from './topology/sentinels.ts';
@@ -35,7 +35,9 @@ import { twoPodCauses } from './topology/two-pods.ts';
 const entries = [
   stoppedWithoutDns,
   policyBlocksJob,
+  policyBlocksProxy,
   ...startCauses,
+  passwordChangedInRollout,
   ...orderedStartCauses,
   ...twoPodCauses,
   ...scaleInCauses,
@@ -45,6 +47,7 @@ const entries = [
   ...promotionCauses,
   ...reachabilityCauses,
   ...replicationCauses,
+  restartedAsMaster,
   ...sentinelCauses,
   ...formingCauses,
   ...missingRestartCauses,
@@ -83,7 +86,7 @@ export function withCause(finding: Finding, context: CauseContext): Finding {
     const advice = narrow?.(context, general, finding.symptoms ?? []) ?? general;
     const [down] = symptomsOfKind(finding.symptoms ?? [], 'workload-down');
     const [lost] = symptomsOfKind(finding.symptoms ?? [], 'route-lost');
-    const place = lost?.place ?? advice.place ?? context.blocking?.place ?? down?.place;
+    const place = advice.place ?? lost?.place ?? context.blocking?.place ?? down?.place;
     const fix = { ...fixOf(advice, context), ...(place && { place }) };
     const text = (match === true ? explanation : `${explanation}. ${match}`) + choice;
     return { ...finding, cause: { id }, why: `${text}. ${fix.summary}`, explanation: text, fix };
@@ -91,6 +94,18 @@ export function withCause(finding: Finding, context: CauseContext): Finding {
   const logged = repeatedErrorText(context.repeats ?? []);
   const observed = finding.observed + (logged === null ? '' : `; ${logged}`) + choice;
   return { ...finding, observed, why: unknownCause };
+}
+
+/** What the failure's cause has seen. It stays when a later step makes the finding inconclusive. */
+export function evidenceOfCause(
+  { id, verdict, symptoms = [] }: Finding,
+  context: CauseContext,
+): readonly Diagnostic[] {
+  if (verdict !== 'fail') return [];
+  const cause = causes.find(
+    ({ checks, matches }) => checks.includes(id) && matches(symptoms, context) !== false,
+  );
+  return cause?.seen?.(context, symptoms) ?? [];
 }
 
 /** Faults that overlap each fail for the same outage. With one cause, it is reported once. */

@@ -1,4 +1,4 @@
-import type { CheckId } from '../../model/verdict/finding.ts';
+import type { CheckId, Diagnostic } from '../../model/verdict/finding.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import type { Advice } from '../fixes/advice.ts';
 import type { CauseContext } from './context.ts';
@@ -17,6 +17,8 @@ export interface Cause {
   readonly headline?: string;
   /** Whether the evidence is there. A string is a match too: a sentence with this run's details. */
   matches(symptoms: readonly Symptom[], context: CauseContext): boolean | string;
+  /** The evidence of a match that no pod's state shows. It leads the finding's diagnostics. */
+  seen?(context: CauseContext, symptoms: readonly Symptom[]): readonly Diagnostic[];
   /** What to change, whatever else the evidence says. The docs and `explain` show it. */
   readonly fix: Advice;
   /** The fix without the remedies that this run's evidence rules out; null when it rules out none. */

@@ -107,6 +107,8 @@ export interface CauseContext extends FixContext {
   readonly frequentErrors: readonly CountedError[];
   /** The fault rolled out a new set-up. */
   readonly isUpgrade: boolean;
+  /** That set-up adds, changes or removes a password. */
+  readonly changesPassword?: boolean;
   /** What the API server or Helm answered, if it refused the new set-up. */
   readonly refusal?: string | null;
   /** The pods that the new set-up no longer has. */
@@ -150,6 +152,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
   );
   const diagnosis = diagnose(run, fault);
   const isOutage = finding.id === 'outage-within-budget';
+  const ofFix = fixContext(run, fault, finding.id === 'topology-formed' ? 0 : undefined);
   const context: CauseContext = {
     check: finding.id,
     fault,
@@ -186,7 +189,10 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     clusterDown: fault !== null && wasClusterDown(run, fault),
     writableReplica:
       ofKind(run.events, 'ledger').length === 0 && snapshots.some((one) => one.writableReplica),
-    throughProxy: ofKind(run.events, 'service-clients').some(({ isProxy }) => isProxy),
+    throughProxy: ofKind(run.events, 'service-clients').some(
+      ({ isProxy, service }) =>
+        isProxy || (service !== undefined && service === ofFix.declared?.proxy?.service),
+    ),
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
     restartedFromDisk: account !== undefined && restartedFromDisk(account),
     persistence: account ? persistenceOf(run, account) : null,
@@ -197,12 +203,13 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
         ? frequentErrors(diagnosis.errors, failuresAfterRecovery(run, account))
         : [],
     isUpgrade: rollout !== undefined,
+    changesPassword: rollout?.newPassword === true,
     refusal:
       ofKind(run.events, 'rollout').find(({ faultId }) => faultId === finding.faultId)?.refusal ??
       null,
     removedPods: rollout?.resize.removed ?? [],
     startsInOrder: ofKind(run.events, 'allowance').some(({ ordered }) => ordered),
-    ...fixContext(run, fault, finding.id === 'topology-formed' ? 0 : undefined),
+    ...ofFix,
     outageBudgetMs: run.plan.assert.outageBudgetMs,
     promotedDifferences: fault ? promotedDifferences(run, fault) : [],
     blocking:

@@ -10,26 +10,53 @@ import type {
 } from '../../model/verdict/diagnosis.ts';
 import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
 import { isName } from '../../topology/host.ts';
+import { startRefusal, syncRefusal } from './server-log.ts';
 
 /** Of each kind; the folder has every log. */
 const maxEntries = 4;
 const maxNames = 3;
 const maxErrors = 6;
 
-/** Adds to a failure what Redis and Kubernetes said in its period. */
-export function withDiagnostics(finding: Finding, diagnosis: Diagnosis): Finding {
+/**
+ * Adds what Redis and Kubernetes said in the finding's period. What may follow from something else
+ * comes after it: a refused sync keeps a replica unready, and other pods wait for the servers.
+ */
+export function withDiagnostics(
+  finding: Finding,
+  diagnosis: Diagnosis,
+  leading: readonly Diagnostic[] = [],
+): Finding {
   const { exits, blocked, syncs, errors, addresses } = diagnosis;
-  const isUnserved = checkTraits[finding.id].aboutService;
+  // Every failover raises some error counts, so they say nothing about a doubt.
+  const isUnserved = finding.verdict === 'fail' && checkTraits[finding.id].aboutService;
   const quoted = new Set([...exits, ...blocked].flatMap(({ lines }) => lines));
   const otherSyncs = syncs.filter(({ lines }) => !lines.every((line) => quoted.has(line)));
+  const exited = (some: readonly ContainerExit[]) =>
+    alike(some, (one) => [one.workload, one.container, one.exitCode, one.reason]).map(ofExits);
+  const waiting = (some: readonly BlockedStart[]) =>
+    alike(some, (one) => [one.workload, one.container, one.state]).map(ofBlocked);
+  const unsynced = (some: readonly FailedSync[]) => alike(some, ({ role }) => [role]).map(ofSyncs);
   const diagnostics = [
-    ...alike(exits, (one) => [one.workload, one.container, one.exitCode, one.reason]).map(ofExits),
-    ...alike(blocked, (one) => [one.workload, one.container, one.state]).map(ofBlocked),
-    ...alike(otherSyncs, ({ role }) => [role]).map(ofSyncs),
+    ...leading,
+    ...exited(exits.filter(isOfServer).toSorted((a, b) => exitRank(a) - exitRank(b))),
+    ...unsynced(otherSyncs.filter(({ lines }) => syncRefusal(lines))),
+    ...waiting(blocked.filter(isOfServer)),
+    ...exited(exits.filter((one) => !isOfServer(one))),
+    ...waiting(blocked.filter((one) => !isOfServer(one))),
+    ...unsynced(otherSyncs.filter(({ lines }) => !syncRefusal(lines))),
     ...(isUnserved && errors.length > 0 ? [ofErrors(errors)] : []),
     ...addresses.slice(0, maxEntries).map(ofAddress),
   ];
   return diagnostics.length === 0 ? finding : { ...finding, diagnostics };
+}
+
+function isOfServer({ part }: ContainerExit | BlockedStart): boolean {
+  return part !== 'app' && part !== 'other';
+}
+
+/** A refusal to start comes first, and a Sentinel's may be for want of a server. */
+function exitRank({ part, lines }: ContainerExit): number {
+  return startRefusal(lines, part === 'sentinel') ? Number(part === 'sentinel') : 2;
 }
 
 type Group<T> = readonly [T, ...T[]];
@@ -87,9 +114,15 @@ function ofExits([first, ...others]: Group<ContainerExit>): Diagnostic {
 const stateTexts: Readonly<Record<BlockedStart['state'], string>> = {
   'no-pod': 'cannot create its pods',
   'not-started': 'does not start',
+  initializing: 'is an init container that has not ended',
   'not-ready': 'runs but is not ready',
   'no-answer': 'runs, but the server in its pod does not answer',
 };
+
+/** Whether an Event quotes what a failed probe printed. */
+export function hasProbeOutput(reason: string): boolean {
+  return /^Unhealthy: \w+ probe failed:\s*\S/.test(reason);
+}
 
 function ofBlocked([first, ...others]: Group<BlockedStart>): Diagnostic {
   const { object, container, state, reasons, lines } = first;
@@ -97,7 +130,10 @@ function ofBlocked([first, ...others]: Group<BlockedStart>): Diagnostic {
   return {
     kind: 'blocked',
     summary: `${name} ${stateTexts[state]}${likewise(others.map((one) => one.object))}`,
-    lines: linesOf(lines, reasons),
+    lines:
+      reasons.some(hasProbeOutput) && state === 'not-ready'
+        ? [...linesOf([], reasons), ...linesOf(lines)]
+        : linesOf(lines, reasons),
   };
 }
 

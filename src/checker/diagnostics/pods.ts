@@ -2,7 +2,13 @@ import { exitLines } from '../../expectations/log-lines.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import type { RunEvent } from '../../model/event.ts';
-import { type ContainerState, type PodState, workloadOf } from '../../model/kube/pod.ts';
+import {
+  type ContainerState,
+  type PodState,
+  runningInit,
+  startingReasons,
+  workloadOf,
+} from '../../model/kube/pod.ts';
 import type { BlockedStart, ContainerExit } from '../../model/verdict/diagnosis.ts';
 import { isSilentIn, type WorldState } from '../../topology/state.ts';
 import { lostPower } from '../lost-power.ts';
@@ -93,9 +99,6 @@ export function containerExits(period: Period): readonly ContainerExit[] {
   );
 }
 
-/** Waiting reasons of every healthy start. */
-const startingReasons: readonly (string | null)[] = ['ContainerCreating', 'PodInitializing', null];
-
 export function blockedStarts(period: Period): readonly BlockedStart[] {
   const refusals = ofKind(period.events, 'kube-warning').filter(({ uid }) => uid === null);
   return [
@@ -110,11 +113,13 @@ export function blockedStarts(period: Period): readonly BlockedStart[] {
       }),
     ),
     ...podsOf(period).flatMap((entry) => blockedIn(period, entry)),
-  ].filter(({ reasons, lines }) => reasons.length + lines.length > 0);
+  ].filter(
+    ({ state, reasons, lines }) => state === 'initializing' || reasons.length + lines.length > 0,
+  );
 }
 
 function blockedIn(period: Period, { pod, part }: PodOfPart): readonly BlockedStart[] {
-  const names = { object: pod.name, workload: workloadOf(pod) };
+  const names = { object: pod.name, workload: workloadOf(pod), part };
   if (pod.containers.some((container) => hasExited(period, { pod, part }, container))) return [];
   const ofContainers = pod.containers.flatMap((container): BlockedStart[] => {
     const { name, state, ready, reason, message } = container;
@@ -123,10 +128,12 @@ function blockedIn(period: Period, { pod, part }: PodOfPart): readonly BlockedSt
       const reasons = withoutRepeats([[reason, message].filter(Boolean).join(': '), ...warnings]);
       return [{ ...names, container: name, state: 'not-started', reasons, lines: [] }];
     }
+    const lines = logOf(period, pod, name);
+    if (container === runningInit(pod))
+      return [{ ...names, container: name, state: 'initializing', reasons: warnings, lines }];
     const isSilent = isSilentIn(period.world, pod.uid, name);
     // Our own app is not ready whenever Redis is not.
     if (state !== 'running' || (ready && !isSilent) || part === 'app') return [];
-    const lines = logOf(period, pod, name);
     const how = ready ? 'no-answer' : 'not-ready';
     return [{ ...names, container: name, state: how, reasons: warnings, lines }];
   });

@@ -66,6 +66,13 @@ export interface DeclaredFacts {
   readonly blockedLinks: readonly BlockedLink[];
   /** From the Jobs that form the set-up to its servers. Old versions did not record it. */
   readonly blockedJobs?: readonly BlockedLink[];
+  /** A proxy for the servers, in pods of its own. Old versions did not record it. */
+  readonly proxy?: {
+    readonly service: string;
+    readonly workload: string;
+    readonly place: Place;
+    readonly blockedLinks: readonly BlockedLink[];
+  };
 }
 
 /** Who connects to whom: replica to master, node to node, Sentinel to server, Sentinel to Sentinel. */
@@ -73,7 +80,7 @@ export type LinkPurpose = 'replication' | 'bus' | 'monitoring' | 'election';
 
 /** A connection that the servers may need, and that their NetworkPolicies do not allow. */
 export interface BlockedLink {
-  readonly purpose: LinkPurpose | 'lookup' | 'forming';
+  readonly purpose: LinkPurpose | 'lookup' | 'forming' | 'proxying';
   /** A policy that isolates the pods in that direction. */
   readonly policy: Place;
   readonly direction: 'Ingress' | 'Egress';

@@ -93,3 +93,21 @@ export function isPodOf({ kind, metadata: { name } }: KubeObject, pod: PodState)
     pod.owner?.kind === (kind === 'Deployment' ? 'ReplicaSet' : kind) && workloadOf(pod) === name
   );
 }
+
+/** Waiting reasons of every healthy start. */
+export const startingReasons: readonly (string | null)[] = [
+  'ContainerCreating',
+  'PodInitializing',
+  null,
+];
+
+/** The init container that the pod's other containers wait for. Its status may call it ready. */
+export function runningInit({ phase, containers }: PodState): ContainerState | undefined {
+  // A pod is also pending while one container runs and another lacks its image.
+  const isInitializing =
+    phase === 'Pending' &&
+    containers.every(
+      ({ state, reason }) => state !== 'waiting' || startingReasons.includes(reason),
+    );
+  return containers.find(({ state, sidecar }) => isInitializing && state === 'running' && !sidecar);
+}

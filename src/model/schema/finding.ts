@@ -25,7 +25,7 @@ export const warning = object('A risk that the run saw but did not provoke', {
 const diagnostic = object('Something that Redis or Kubernetes said', {
   kind: oneOf(
     ['exit', 'blocked', 'sync', 'errors', 'address'],
-    'A container exited, or does not start; a sync failed; Redis counted errors; an announced address belongs to no pod',
+    'A container exited; a start or a connection is blocked; a sync failed; Redis counted errors, or a proxy logged them; an announced address belongs to no pod',
   ),
   summary: text('What happened to whom'),
   lines: list(text('A line without secrets'), 'Log lines, Kubernetes Events or counts'),
@@ -44,7 +44,10 @@ export const finding = object('What one check found', {
   headline: optional(text('For a failed check: what broke, in a few words')),
   evidence: list(text('A line that a person can verify'), 'Evidence, the newest or worst first'),
   diagnostics: optional(
-    list(diagnostic, 'For a failed check: what was said during the start or after its fault'),
+    list(
+      diagnostic,
+      'For a failed or inconclusive check: what was said during the start or after its fault, the most decisive first',
+    ),
   ),
   faultId: optional(text('The fault that the check is about; left out for the whole run')),
   client: optional(text('The id of the client library that the check is about')),

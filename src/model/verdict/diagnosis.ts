@@ -44,7 +44,9 @@ export interface BlockedStart {
   readonly object: string;
   readonly container: string | null;
   readonly workload: string;
-  readonly state: 'no-pod' | 'not-started' | 'not-ready' | 'no-answer';
+  /** Absent for a workload without pods. */
+  readonly part?: PodEvent['part'];
+  readonly state: 'no-pod' | 'not-started' | 'initializing' | 'not-ready' | 'no-answer';
   /** From the pod's status and Kubernetes Events, as `REASON: MESSAGE`. */
   readonly reasons: readonly string[];
   readonly lines: readonly string[];

@@ -7,7 +7,12 @@ import {
 import type { DiagnosticEvent } from '../../model/event/diagnostics.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { asMap } from '../../model/json-value.ts';
-import { type ContainerState, type PodState, workloadOf } from '../../model/kube/pod.ts';
+import {
+  type ContainerState,
+  type PodState,
+  runningInit,
+  workloadOf,
+} from '../../model/kube/pod.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { isSilentIn, type WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
@@ -31,7 +36,7 @@ export interface ExcerptContext extends Pick<RunContext, 'redact'> {
 function isTroubled(world: WorldState, pod: PodState, container: ContainerState): boolean {
   if (pod.terminating || pod.phase === 'Succeeded') return false;
   const isSilent = isSilentIn(world, pod.uid, container.name);
-  return !container.ready || container.restarts > 0 || isSilent;
+  return !container.ready || container.restarts > 0 || isSilent || container === runningInit(pod);
 }
 
 export function troubledPods(world: WorldState): readonly PodState[] {

@@ -1,9 +1,12 @@
+import type { Span } from '../../../model/duration.ts';
 import { shell } from '../../../model/verdict/fix.ts';
 import * as remedies from '../../../remedy/remedies.ts';
-import { type Advice, inWorkload } from '../../fixes/advice.ts';
+import { type Advice, inScript, inWorkload } from '../../fixes/advice.ts';
 import { inAppCode, persist } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
+import { ofKind } from '../../run-index.ts';
 import { type Cause, has, relatedSymptoms, symptomsOfKind } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
 import { lacks } from '../declared.ts';
 import { withoutSurge } from '../lifecycle/surge.ts';
 import { isOnlyCopy, writeChecks } from './data-loss.ts';
@@ -39,6 +42,50 @@ const pauseFirst =
 const pauseWrites = `${pauseFirst}; if a preStop hook already sends that pause, it failed or ended too soon: check its reply and its timeout`;
 
 const inHook = ['server-pre-stop-hook', ...inWorkload] as const;
+
+/** A server that started as a second master, if a lost write was acknowledged while there were two. */
+function secondMaster(context: CauseContext): (Span & { readonly pod: string }) | undefined {
+  const { before, events = [], twoMasters, topologyVariant, wiped } = context;
+  if (topologyVariant !== 'withSentinels' || wiped || !before) return undefined;
+  const ranBefore = [...before.views.values()].map(({ server }) => server?.runId);
+  const views = ofKind(events, 'view').filter(
+    ({ view }) => view.server && !ranBefore.includes(view.server.runId),
+  );
+  return [...Map.groupBy(views, ({ view }) => view.server?.runId).values()]
+    .flatMap(([first]) => {
+      if (first?.view.server?.replication.role !== 'master') return [];
+      const { atUs, view } = first;
+      if (!twoMasters.some(({ fromUs, toUs }) => fromUs <= atUs && atUs <= toUs)) return [];
+      return twoMasters
+        .filter(({ toUs }) => toUs >= atUs)
+        .map(({ toUs }) => ({ pod: view.pod, fromUs: atUs, toUs }));
+    })
+    .find((span) => acknowledgedWithin(relatedSymptoms(context), [span]));
+}
+
+/** Comes before the missing write fence, which would only limit the damage. */
+export const restartedAsMaster = {
+  id: 'restarted-as-master',
+  checks: [...writeChecks, 'single-master'],
+  evidence:
+    'With Sentinels, a new server process began as a second master, and a lost write was acknowledged before that ended',
+  explanation:
+    'A server started as a master although the Sentinels had promoted another. Its writes were discarded when they made it a replica',
+  matches: (_, context) => secondMaster(context) !== undefined,
+  seen: (context) => [
+    {
+      kind: 'sync',
+      summary: `${secondMaster(context)?.pod} started as a master while another server was the master`,
+      lines: [],
+    },
+  ],
+  fix: {
+    summary: 'Let the start script ask the Sentinels for the master, and start as its replica',
+    remedy: remedies.askSentinelsAtStart,
+    at: inScript,
+    inVictim: true,
+  },
+} as const satisfies Cause;
 
 /** Why single acknowledged writes are missing. These come after the loss of whole keys. */
 export const writeLossCauses = [

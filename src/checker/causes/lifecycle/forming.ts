@@ -1,5 +1,6 @@
 import { redisConf, shell } from '../../../model/verdict/fix.ts';
 import * as remedies from '../../../remedy/remedies.ts';
+import { hasProbeOutput } from '../../diagnostics/describe.ts';
 import { atSetting, inWorkload } from '../../fixes/advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { anySymptom, type Cause, has, symptomsOfKind } from '../cause.ts';
@@ -120,6 +121,8 @@ export const formingCauses = [
         ({ phase, reason }) => phase === 'Running' && !reason,
       ) &&
       (!context.hasPassword ||
+        // The probe's own output is shown, and needs no guess.
+        context.diagnosis.blocked.some(({ reasons }) => reasons.some(hasProbeOutput)) ||
         lacks(context, 'readinessProbe', ofServers(context)) ||
         'The servers require a password, which their probes need too'),
     fix: {
@@ -127,7 +130,7 @@ export const formingCauses = [
       snippet: snippets.inContainer(
         'readinessProbe:',
         '  exec: # with a password, set REDISCLI_AUTH in env',
-        "    command: [sh, -c, 'redis-cli ping | grep -q PONG']",
+        "    command: [sh, -c, 'redis-cli -p 6379 ping | grep -q PONG']",
       ),
       at: inWorkload,
     },

@@ -14,6 +14,7 @@ import {
   symptomsOfKind,
 } from '../cause.ts';
 import { findWhatStops, lacks, ofServers, without } from '../declared.ts';
+import { proxyErrors } from '../service/network.ts';
 import { refusedWith } from '../service/server-errors.ts';
 import { crashCauses } from './crashes.ts';
 
@@ -98,6 +99,15 @@ export const startCauses = [
     explanation:
       'The Service leads to no port on which a server listens, or to a proxy that reaches none',
     matches: (symptoms) => has(symptoms, 'service-refuses'),
+    seen: (context, symptoms) =>
+      symptomsOfKind(symptoms, 'service-refuses').flatMap(({ service }) => [
+        ...(service === context.declared?.proxy?.service ? proxyErrors(context) : []),
+        {
+          kind: 'blocked',
+          summary: `Service ${service} accepts no connection; its endpoints: ${context.world.endpoints.get(service)?.join(', ') || 'none'}`,
+          lines: [],
+        },
+      ]),
     fix: {
       summary:
         "Make the Service's selector fit the pods' labels, and its targetPort the port that they listen on; for a proxy, also check the hosts and the password of its backends",

@@ -1,8 +1,56 @@
 import { refusedChange } from '../../../expectations/refused-change.ts';
+import { quotedReply } from '../../../expectations/workloads/redis-error.ts';
 import { shell } from '../../../model/verdict/fix.ts';
-import type { Advice } from '../../fixes/advice.ts';
+import { liveServerPods } from '../../../topology/state.ts';
+import { isLoginRefusal } from '../../diagnostics/server-log.ts';
+import { type Advice, inConfig } from '../../fixes/advice.ts';
 import { anySymptom, type Cause, has, relatedSymptoms } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
+
+/** A replica of the new release whose login fails while a master of the old one still runs. */
+function lockedOut({ changesPassword, fault, world, diagnosis }: CauseContext) {
+  if (!changesPassword || !fault) return undefined;
+  const old = liveServerPods(world).filter(({ uid }) => fault.before.pods.has(uid));
+  if (!old.some(({ uid }) => fault.before.views.get(uid)?.server?.replication.role === 'master'))
+    return undefined;
+  return diagnosis.syncs.find(
+    ({ pod, lines }) => !old.some(({ name }) => name === pod) && lines.some(isLoginRefusal),
+  );
+}
+
+/** Comes before the broken link, the Sentinels' views and the old pods' password, which follow from it. */
+export const passwordChangedInRollout = {
+  id: 'password-changed-in-rollout',
+  checks: [
+    'upgrade-accepted',
+    'topology-converged',
+    'replication-restored',
+    'sentinels-agree',
+    'no-ghosts',
+  ],
+  evidence:
+    'The release changes the password, a master of the old release still runs, and a new replica logs a refused login',
+  explanation:
+    'The release changes the password in one step, so its new pods cannot log in to the old ones',
+  headline: 'The new pods could not log in to the old master',
+  matches: (symptoms, context) =>
+    (context.check !== 'upgrade-accepted' || has(symptoms, 'new-password-rejected')) &&
+    lockedOut(context) !== undefined,
+  fix: {
+    summary:
+      'Change it in three releases: let every server accept both passwords (user default on >OLD >NEW ~* &* +@all), then give the new one to replicas, Sentinels and clients, then remove the old one',
+    at: ['directive requirepass', ...inConfig],
+  },
+  // No user can both have a password and need none.
+  narrow: (context, fix) =>
+    lockedOut(context)?.lines.some((line) => quotedReply(line) === 'WRONGPASS')
+      ? null
+      : {
+          ...fix,
+          summary:
+            "Change it in three releases: add an ACL user to every server, then let replicas (masteruser), Sentinels (auth-user) and clients log in as that user, then change the default user's password",
+        },
+} as const satisfies Cause;
 
 /** Why a new set-up did not take effect. */
 export const upgradeCauses = [

@@ -1,9 +1,12 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
+import type { Diagnostic } from '../../../model/verdict/finding.ts';
+import type { Symptom } from '../../../model/verdict/symptom.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { inWorkload } from '../../fixes/advice.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
 import { ofKind } from '../../run-index.ts';
 import { type Cause, has, hasFailed, relatedSymptoms, symptomsOfKind } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
 import { findWhatStops, ofServers, without } from '../declared.ts';
 
 export const stoppedWithoutDns = {
@@ -57,6 +60,46 @@ export const appNeedsFastNetwork = {
   ),
 } as const satisfies Cause;
 
+/** A proxy without backends stays ready, so only its log shows what it lacks. */
+export function proxyErrors({ declared, diagnosis }: CauseContext): readonly Diagnostic[] {
+  const own = (diagnosis.repeats ?? []).filter(
+    ({ workload }) => workload === declared?.proxy?.workload,
+  );
+  const lines = [...new Set(own.map(({ text }) => text))].slice(0, 3);
+  return own[0]
+    ? [{ kind: 'errors', summary: `proxy ${own[0].pod} repeated these errors`, lines }]
+    : [];
+}
+
+const inProxy: NonNullable<Cause['narrow']> = ({ declared }, fix) =>
+  declared?.proxy ? { ...fix, place: declared.proxy.place } : null;
+
+/** The clients whose unchanged address of the proxy no longer led the observer to the master. */
+function lostAtProxy(
+  symptoms: readonly Symptom[],
+  { declared, events = [], isUpgrade }: CauseContext,
+): readonly string[] {
+  const places = ofKind(events, 'routes')
+    .flatMap(({ clients }) => clients.flatMap(({ routes }) => routes))
+    .filter(({ service }) => !isUpgrade && service === declared?.proxy?.service)
+    .map(({ place }) => JSON.stringify(place));
+  return symptomsOfKind(symptoms, 'route-lost')
+    .filter(({ outcome, place }) => outcome !== 'refused' && places.includes(JSON.stringify(place)))
+    .map(({ workload }) => workload);
+}
+
+/** The user's own app may be to blame itself, unless the observer failed on its route too. */
+function isLoadAtProxy(context: CauseContext): boolean {
+  const lost = lostAtProxy(relatedSymptoms(context), context);
+  return (
+    context.throughProxy === true ||
+    context.places.some(
+      ({ anchor, workload }) =>
+        anchor === 'app-workload' && lost.some((one) => one.endsWith(`/${workload}`)),
+    )
+  );
+}
+
 export const proxyNeedsDns = {
   id: 'proxy-needs-dns',
   checks: ['outage-within-budget'],
@@ -75,20 +118,29 @@ export const proxyNeedsDns = {
       "Let the proxy keep the master's last address while DNS, or a Sentinel that waits for DNS, does not answer; in HAProxy's resolvers, hold timeout must outlast the failure",
     at: [],
   },
+  narrow: inProxy,
 } as const satisfies Cause;
 
 export const proxyMissesMaster = {
   id: 'proxy-misses-master',
-  checks: ['outage-within-budget'],
+  checks: ['outage-within-budget', 'routes-kept'],
   evidence:
-    'The load went through a proxy, and kept failing although a master took writes and the servers were healthy',
+    "The load or a client's route went through a proxy, and kept failing although a master took writes and the servers were healthy",
   explanation: 'The proxy led to the master too late, or not at all',
-  matches: (symptoms, context) =>
-    context.throughProxy === true &&
-    !hasFailed(context, 'topology-converged') &&
-    context.frequentErrors.every(({ name }) => name === 'READONLY') &&
-    (has(symptoms, 'persistent-errors', 'outage-until-return', 'outage-after-return') ||
-      context.findings.some(({ risks }) => risks?.some(({ id }) => id === 'slow-endpoint-switch'))),
+  matches: (symptoms, context) => {
+    if (hasFailed(context, 'topology-converged')) return false;
+    if (context.check === 'routes-kept') return lostAtProxy(symptoms, context).length > 0;
+    return (
+      isLoadAtProxy(context) &&
+      context.frequentErrors.every(({ name }) => name === 'READONLY') &&
+      (has(symptoms, 'persistent-errors', 'outage-until-return', 'outage-after-return') ||
+        context.findings.some(({ risks }) =>
+          risks?.some(({ id }) => id === 'slow-endpoint-switch'),
+        ))
+    );
+  },
+  seen: proxyErrors,
+  narrow: inProxy,
   fix: {
     summary:
       "Read the proxy's log; it must check the servers about once a second, look their names up again (HAProxy's resolvers), and close its connections to a replaced master (on-marked-down shutdown-sessions)",

@@ -12,10 +12,11 @@ import {
 } from '../../fixes/advice.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
+import { ofKind } from '../../run-index.ts';
 import { readySooner } from '../../warnings/services.ts';
 import { anySymptom, type Cause, has, hasFailed, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
-import { findWhatStops, lacksSetting, ofApp, without } from '../declared.ts';
+import { findWhatStops, ofApp, without } from '../declared.ts';
 import { promotedReplicaCauses } from '../topology/promoted-replica.ts';
 import { clientGaveUp, proxyMissesMaster, proxyNeedsDns } from './network.ts';
 import { refusedWith, serverErrorCauses } from './server-errors.ts';
@@ -82,15 +83,15 @@ export const outageCauses = [
   {
     id: 'new-master-needs-replica',
     checks,
-    evidence: 'After the promotion no write was accepted while the victim was down',
+    evidence:
+      'After the promotion no write was accepted while the victim was down, and a server answered NOREPLICAS',
     explanation:
       'The new master accepts no writes while a member of its shard is missing, so the shard is down for as long as the pod is, however soon a replica takes over',
-    matches: anySymptom('no-writes-while-degraded'),
+    matches: (symptoms, { diagnosis, events = [] }) =>
+      has(symptoms, 'no-writes-while-degraded') &&
+      (diagnosis.errors.some(({ name }) => name === 'NOREPLICAS') ||
+        ofKind(events, 'probe').some(({ error }) => error?.includes('NOREPLICAS'))),
     fix: spareReplica,
-    narrow: (context) =>
-      context.unfenced && lacksSetting(context, 'min-replicas-to-write')
-        ? inAppCode("See the new master's errors; if writes wait for a replica (WAIT), add one")
-        : null,
   },
   {
     id: 'master-needs-replica',
@@ -235,7 +236,11 @@ export const outageCauses = [
     checks,
     evidence: "The app's Service had no endpoint for at least half of the outage",
     explanation: 'No pod of the app was ready, so its Service had nowhere to send requests',
-    matches: (_, { app }) => app?.kind === 'out-of-service' && `That lasted ${formatMs(app.forMs)}`,
+    // While Redis takes no writes, a ready app would serve none either.
+    matches: (symptoms, { app }) =>
+      !has(symptoms, 'no-writes-while-degraded') &&
+      app?.kind === 'out-of-service' &&
+      `That lasted ${formatMs(app.forMs)}`,
     fix: {
       summary: "Check the app's readiness probe: it must not fail on every pod when Redis does",
       snippet: snippets.appProbe('readiness'),

@@ -1,3 +1,4 @@
+import { isLoginRefusal } from '../../../expectations/workloads/redis-error.ts';
 import type { WorkloadSymptom } from '../../../model/application/workload.ts';
 import type { Advice } from '../../fixes/advice.ts';
 import { type Cause, symptomsOfKind } from '../cause.ts';
@@ -10,6 +11,17 @@ function wentDown(how: WorkloadSymptom['how']): Cause['matches'] {
 /** Advice that is placed at the workload named by the symptom. */
 function inThatWorkload(summary: string): Advice {
   return { summary, at: [] };
+}
+
+function afterRefusal(error: string): string {
+  if (error === 'READONLY')
+    return 'After READONLY the client must look up the current master and reconnect';
+  if (error === 'NOGROUP')
+    return 'After NOGROUP the client must create its group again (XGROUP CREATE with MKSTREAM)';
+  if (error === 'ERR AUTH') return 'Let the client send no password, because the servers have none';
+  if (isLoginRefusal(error))
+    return `Give the client the servers' password, which it lacks (${error})`;
+  return `See the client's log for the commands that meet ${error}`;
 }
 
 /** Workloads of the user's that did not survive a fault. */
@@ -65,8 +77,10 @@ export const workloadCauses = [
     evidence: "A pod's own log shows that Redis still refuses its commands after the recovery",
     explanation: 'Redis is healthy, but answers this client with an error',
     matches: wentDown('refused'),
-    fix: inThatWorkload(
-      "After READONLY a client must look up the current master and reconnect; NOAUTH and WRONGPASS mean that it lacks the servers' password, and ERR AUTH that it sends one to servers that have none",
-    ),
+    fix: inThatWorkload("Correct what the error in the client's log names"),
+    narrow: (_, __, symptoms) => {
+      const error = symptomsOfKind(symptoms, 'workload-down')[0]?.error;
+      return error ? inThatWorkload(afterRefusal(error)) : null;
+    },
   },
 ] as const satisfies readonly Cause[];

@@ -1,17 +1,20 @@
 import { gistOf } from '../../../expectations/log-lines.ts';
 import type { BlockedLink, LinkPurpose } from '../../../model/event/places.ts';
-import { workloadOf } from '../../../model/kube/pod.ts';
+import { runningInit, workloadOf } from '../../../model/kube/pod.ts';
+import type { Diagnostic } from '../../../model/verdict/finding.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { authorityOf, busOffset, parseAddress } from '../../../redis/address.ts';
 import { admitPeers } from '../../../remedy/network.ts';
 import { isName } from '../../../topology/host.ts';
 import { liveServerPods, podUidOf, type WorldState } from '../../../topology/state.ts';
 import { type Link, linksOf } from '../../diagnostics/links.ts';
+import { isLastingExit } from '../../diagnostics/pods.ts';
 import { repeatedErrorText } from '../../diagnostics/repeated-errors.ts';
 import { syncRefusal } from '../../diagnostics/server-log.ts';
 import { type Advice, atSentinelSetting, atSetting, inWorkload } from '../../fixes/advice.ts';
-import { type Cause, has } from '../cause.ts';
+import { type Cause, has, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
+import { proxyErrors } from '../service/network.ts';
 
 const checks = [
   'topology-formed',
@@ -55,7 +58,7 @@ function enforcedBlocks(context: CauseContext): readonly BlockedLink[] {
     return (
       meant.length > 0 ||
       isUnjoined(world, purpose, from.workload) ||
-      (purpose !== 'lookup' && hangsBehindFirstPod(world, from.workload))
+      hangsInInit(world, purpose, from.workload)
     );
   };
   const lacking = blocks.filter(isLacking);
@@ -74,15 +77,15 @@ function isUnjoined(world: WorldState, purpose: BlockedLink['purpose'], workload
     );
 }
 
-/** An init container that asks its peers ends in the first pod, which has none, and waits in the next. */
-function hangsBehindFirstPod(world: WorldState, workload: string): boolean {
+/** An init container waits for DNS in the first pod already, but for its peers only in the next. */
+function hangsInInit(
+  world: WorldState,
+  purpose: BlockedLink['purpose'],
+  workload: string,
+): boolean {
   const pods = liveServerPods(world).filter((pod) => workloadOf(pod) === workload);
-  const hanging = pods.filter(
-    ({ phase, containers }) =>
-      phase === 'Pending' &&
-      containers.some(({ state, sidecar }) => state === 'running' && !sidecar),
-  );
-  return hanging.length > 0 && pods.filter(({ phase }) => phase === 'Running').length === 1;
+  const started = pods.filter(({ phase }) => phase === 'Running');
+  return pods.some(runningInit) && started.length === (purpose === 'lookup' ? 0 : 1);
 }
 
 /** What the policies forbid to a forming Job that has run, while every server is still alone. */
@@ -97,6 +100,33 @@ function blocksOfJobs({ declared, world }: CauseContext): readonly BlockedLink[]
         pod.containers.some(({ state, restarts }) => state !== 'waiting' || restarts > 0),
     );
   return world.views.size > 1 && areAlone ? (declared?.blockedJobs ?? []).filter(hasRun) : [];
+}
+
+/** What the policies forbid to a proxy that runs and serves nobody. One that exits has its own last words. */
+function blocksOfProxy(
+  { declared, diagnosis, blocking }: CauseContext,
+  symptoms: readonly Symptom[],
+): readonly BlockedLink[] {
+  if (!declared?.proxy) return [];
+  const { service, workload, blockedLinks } = declared.proxy;
+  if (diagnosis.exits.some((one) => one.workload === workload && isLastingExit(one))) return [];
+  const refuses = symptomsOfKind(symptoms, 'service-refuses').some(
+    (one) => one.service === service,
+  );
+  const waits =
+    blocking?.name.endsWith(` ${workload}`) &&
+    diagnosis.blocked.some(
+      (one) => one.workload === workload && ['initializing', 'not-ready'].includes(one.state),
+    );
+  return refuses || waits ? blockedLinks : [];
+}
+
+function seenBlocks(blocks: readonly BlockedLink[]): readonly Diagnostic[] {
+  return [...Map.groupBy(blocks, ({ policy }) => policy.object)].map(([policy, own]) => ({
+    kind: 'blocked',
+    summary: `${policy} does not allow ${[...new Set(own.map(trafficText))].join(', or ')}`,
+    lines: [],
+  }));
 }
 
 function allowText(blocks: readonly BlockedLink[]): string {
@@ -216,9 +246,36 @@ export const policyBlocksJob = {
       `${block.policy.object} applies, and no policy allows ${trafficText(block)}`
     );
   },
+  seen: (context) => seenBlocks(blocksOfJobs(context)),
   fix: { summary: "Allow the Job's pods to reach the servers' port and DNS", at: [] },
   narrow: (context, fix) => {
     const blocks = [...blocksOfJobs(context), ...enforcedBlocks(context)];
+    return blocks[0] ? { ...fix, summary: allowText(blocks), place: blocks[0].policy } : null;
+  },
+} as const satisfies Cause;
+
+/** Comes before the Service in front of the proxy, which only passes the failure on. */
+export const policyBlocksProxy = {
+  id: 'network-policy-blocks-proxy',
+  checks: ['topology-formed'],
+  evidence:
+    "The set-up's NetworkPolicies keep its proxy from the servers or from DNS, and the proxy runs but serves no connection",
+  explanation: 'The proxy cannot connect to the servers',
+  headline: 'A NetworkPolicy kept the proxy from the servers',
+  matches: (symptoms, context) => {
+    const [block] = blocksOfProxy(context, symptoms);
+    return (
+      block !== undefined &&
+      `${block.policy.object} applies, and no policy allows ${trafficText(block)}`
+    );
+  },
+  seen: (context, symptoms) => [
+    ...seenBlocks(blocksOfProxy(context, symptoms)),
+    ...proxyErrors(context),
+  ],
+  fix: { summary: "Allow the proxy's pods to reach its backends' ports and DNS", at: [] },
+  narrow: (context, fix, symptoms) => {
+    const blocks = blocksOfProxy(context, symptoms);
     return blocks[0] ? { ...fix, summary: allowText(blocks), place: blocks[0].policy } : null;
   },
 } as const satisfies Cause;
@@ -239,6 +296,7 @@ export const reachabilityCauses = [
         `${block.policy.object} isolates them, and no policy allows ${trafficText(block)}`
       );
     },
+    seen: (context) => seenBlocks(enforcedBlocks(context)),
     fix: {
       summary:
         'Allow ingress and egress between the pods on the ports of Redis, the Sentinels and the cluster bus, and egress to DNS',

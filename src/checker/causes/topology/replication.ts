@@ -23,6 +23,16 @@ function syncLines({ diagnosis }: CauseContext): readonly string[] {
   return diagnosis.syncs.flatMap(({ lines }) => lines);
 }
 
+/** The remedy only adds missing directives, and would call those right that the log shows to be wrong. */
+function adviceForRefusal(context: CauseContext): Advice | undefined {
+  const { advice, despiteMasterauth: summary } = syncRefusal(syncLines(context)) ?? {};
+  const servers = context.servers?.filter(({ kind }) => kind === 'data') ?? [];
+  const isSet =
+    servers.length > 0 &&
+    servers.every(({ settings }) => settings.masterauth && settings.requirepass);
+  return summary && isSet ? { summary, at: ['directive masterauth', ...inScript] } : advice;
+}
+
 /** A replica logs a refused login at every attempt, so a log with other failures rules that out. */
 function hasReplicaLog({ diagnosis }: CauseContext): boolean {
   return diagnosis.syncs.some(({ role, lines }) => role === 'replica' && lines.length > 0);
@@ -231,7 +241,7 @@ export const replicationCauses = [
       },
     },
     narrow: (context, { summary, snippet = null, at }) =>
-      syncRefusal(syncLines(context))?.advice ??
+      adviceForRefusal(context) ??
       (unusableMasterAddress(context) === null ? null : correctMasterAddress) ??
       (hasReplicaLog(context) ? { summary, snippet, at } : null),
   },

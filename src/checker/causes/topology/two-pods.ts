@@ -214,15 +214,17 @@ export const twoPodCauses = [
     },
     fix: {
       summary:
-        'Raise sentinel parallel-syncs to the number of replicas, which may then all sync at once',
+        'Raise sentinel parallel-syncs to the number of replicas that the Sentinels list, stale entries included; all may then sync at once',
       at: atSentinelSetting('parallel-syncs'),
     },
-    narrow: ({ before }, fix) =>
-      before
-        ? {
-            ...fix,
-            snippet: sentinelConf(`sentinel parallel-syncs mymaster ${before.views.size - 1}`),
-          }
-        : null,
+    narrow: ({ events = [] }, fix) => {
+      const counts = ofKind(events, 'view')
+        .flatMap(({ view }) => view.sentinel?.masters.filter(waitsForLostReplica) ?? [])
+        .map(({ replicas }) => replicas.length);
+      return {
+        ...fix,
+        snippet: sentinelConf(`sentinel parallel-syncs mymaster ${Math.max(...counts)}`),
+      };
+    },
   },
 ] as const satisfies readonly Cause[];

@@ -104,7 +104,10 @@ function markedIn(objects: readonly KubeObject[]): readonly KubeObject[] {
 }
 
 /** The workloads that the proxy's Service selects. */
-function behind(objects: readonly KubeObject[], proxy: ServicePort | null): readonly KubeObject[] {
+export function behind(
+  objects: readonly KubeObject[],
+  proxy: ServicePort | null,
+): readonly KubeObject[] {
   const service = objects.find(
     (one) => one.kind === 'Service' && one.metadata.name === proxy?.name,
   );

@@ -10,7 +10,7 @@ import { sentinelView } from '../../topology/replication-world.ts';
 import { viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf } from '../script-plan.ts';
 import { indexedFault } from '../small-index.ts';
-import { causeOf, explained, failed } from './build-context.ts';
+import { causeOf, explained, failed, noDiagnosis } from './build-context.ts';
 
 const node = (index: number, pod: string | null = null) => ({ id: idOf(index), pod });
 const own = (address: string): Violation => ({
@@ -452,8 +452,14 @@ describe('the evidence decides the cause', () => {
     [
       'no write while it was away',
       failed('outage-within-budget', { kind: 'no-writes-while-degraded' }),
-      {},
+      { diagnosis: { ...noDiagnosis, errors: [{ name: 'NOREPLICAS', count: 9, pods: [] }] } },
       'new-master-needs-replica',
+    ],
+    [
+      'the same without NOREPLICAS',
+      failed('outage-within-budget', { kind: 'no-writes-while-degraded' }),
+      { app: { kind: 'out-of-service', forMs: 9000 } },
+      null,
     ],
     ['a stale Sentinel', failed('no-ghosts', known(3)), {}, 'stale-sentinel-entries'],
     [

@@ -93,6 +93,11 @@ describe('failover-waits-for-lost-replica', () => {
     return after(seen(sentinelView(2, 0, { flags, replicas })), seen(sentinelView(2, 1)));
   }
 
+  test('asks for more than the turns that stale entries already take', () => {
+    const lost = ['reconf_sent', 's_down'];
+    expect(explained(outage, leading(lost, lost, [])).fix?.snippet?.text).toContain('mymaster 3');
+  });
+
   test('a lost replica keeps a live one waiting', () => {
     const { cause, fix } = explained(outage, leading(['reconf_sent', 's_down'], []));
     expect(cause?.id).toBe('failover-waits-for-lost-replica');
@@ -109,8 +114,8 @@ describe('failover-waits-for-lost-replica', () => {
 
 test('two faults share the cause of one outage, and not that of another', () => {
   const outage = { ...failed('outage-within-budget'), evidence: ['9s of hits from 20.0 s on'] };
-  const known = explained({ ...outage, symptoms: [{ kind: 'no-writes-while-degraded' }] });
-  expect(withSharedCause(outage, [outage, known]).cause?.id).toBe('new-master-needs-replica');
+  const known = explained({ ...outage, symptoms: [{ kind: 'no-writes-without-replica' }] });
+  expect(withSharedCause(outage, [outage, known]).cause?.id).toBe('master-needs-replica');
   const later = { ...outage, evidence: ['9s of hits from 50.0 s on'] };
   expect(withSharedCause(later, [later, known])).toBe(later);
 });
