@@ -1,4 +1,6 @@
 /** What the stages of the check share. */
+
+import type { Ran } from '../fix/upgrade-runs.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Finding } from '../model/verdict/finding.ts';
@@ -7,7 +9,6 @@ import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import type { NewImages } from '../source/upgrade/new-images.ts';
 import type { ChangeRun, Note, WayThrough } from './result.ts';
-import type { Ran } from './steps/upgrade-runs.ts';
 
 export interface ChangeRequest {
   /** The folder that has the base's files. */

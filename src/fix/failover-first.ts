@@ -46,11 +46,6 @@ export function reachedRollout({ report: { faults, checks } }: Reported): boolea
   );
 }
 
-/** Whether the run ended with its failover, before any rollout. */
-export function endedWithFailover(trial: Reported): boolean {
-  return trial.report.faults.length > 0 && !reachedRollout(trial);
-}
-
 /** The failover hits the old files, so what fails in it says nothing of the new ones. */
 export function withoutFailover<T extends Reported>(trial: T): T {
   if (trial.report.faults[0]?.name !== defaultFault || !reachedRollout(trial)) return trial;

@@ -1,20 +1,19 @@
-/** Whether the patch can be rolled out on the old set-up. */
+/** Gives the runs of `runUpgrade` their names in `fix`, and turns its decision into a review. */
 import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
-import type { Finding } from '../model/verdict/finding.ts';
 import { endsWithPod } from '../patch/migration/risks.ts';
+import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import {
   afterFailover,
   canFailOver,
-  endedWithFailover,
   staysBrokenAfterFailover,
   withoutFailover,
 } from './failover-first.ts';
 import {
   failuresOf,
   harm,
-  type Reported,
+  hasStarted,
   type Review,
   type RunHead,
   type RunPlan,
@@ -22,18 +21,18 @@ import {
   reviewWithObjection,
   type Trial,
 } from './trial.ts';
+import { defectInRestart, runUpgrade, type UpgradeRunner } from './upgrade-runs.ts';
 
-export interface RolloutPlans {
-  readonly upgrade: Plan;
-  /** A rolling restart of the old files, and one of the new. */
-  readonly restartOld: Plan;
+export interface Rollout {
+  readonly upgrade: PlannedUpgrade;
+  /** A rolling restart of the patched files. */
   readonly restartNew: Plan;
-}
-
-export function hasStarted(trial: Reported): boolean {
-  return (
-    trial.report.faults.length > 0 || !failuresOf(trial).some(({ id }) => id === 'topology-formed')
-  );
+  /** The runs of the user's own files and of the patched ones. */
+  readonly before: Trial;
+  readonly last: Trial;
+  readonly freshInstall: FreshInstallEvent;
+  /** Gets the upgrade that decides, and answers whether the patch has grown by it. */
+  extendPatch(decided: Trial): Promise<boolean>;
 }
 
 /** @param freshInstall is all that the upgrade needs of the run of the patched files */
@@ -49,44 +48,65 @@ export function startsAfterFailover(before: Trial): boolean {
   return canFailOver(before) && !staysBrokenAfterFailover(before);
 }
 
-export async function reviewRollout(
-  plans: RolloutPlans,
-  before: Trial,
-  freshInstall: FreshInstallEvent,
-  run: RunPlan,
-): Promise<Review> {
-  const head = upgradeHead(freshInstall);
-  const fromFreshInstall = async (name: string): Promise<Review> => ({
-    ...(await reviewUpgrade(await run({ ...head, name }, plans.upgrade), plans, run)),
-    notes: canFailOver(before) ? [notAfterFailover] : [],
-  });
-  if (!startsAfterFailover(before)) return fromFreshInstall(head.name);
-  const runAfterFailover: RunPlan = (own, plan) => run(own, afterFailover(plan));
-  const whole = await runAfterFailover(head, plans.upgrade);
-  if (endedWithFailover(whole) && whole.report.verdict === 'fail')
-    return fromFreshInstall('upgrade-fresh');
-  if (endedWithFailover(whole))
-    return reviewWithObjection(
-      'inconclusive',
-      'the run upgrade ended after its failover, before the rollout',
-    );
-  const upgrade = withoutFailover(whole);
-  const note =
-    'what the run upgrade fails in its failover does not count, because that came before the patch';
-  return {
-    ...(await reviewUpgrade(upgrade, plans, runAfterFailover)),
-    notes: upgrade === whole ? [] : [note],
+/** @returns null if a failure has extended the patch, which then needs another round */
+export async function reviewRollout(rollout: Rollout, run: RunPlan): Promise<Review | null> {
+  const { upgrade, before, last } = rollout;
+  const head = upgradeHead(rollout.freshInstall);
+  let latest = last;
+  let control: Trial | undefined;
+  const runner: UpgradeRunner = {
+    fresh: last.report,
+    isAccepted: () => false,
+    setAside: async (reportDir) => reportDir,
+    async run(plan, _, isUpgrade) {
+      if (!isUpgrade) {
+        const purpose = 'whether your files fail any rollout';
+        control ??= await run({ name: 'restart-before', purpose }, plan);
+        return { ...control, failure: null };
+      }
+      const again = plan.faults.skipsOwnRestart ? 'upgrade-without-restart' : 'upgrade-fresh';
+      latest = await run(latest === last ? head : { ...head, name: again }, plan);
+      return { ...latest, failure: null };
+    },
   };
+  const failsOver = startsAfterFailover(before);
+  const ran = await runUpgrade({ ...upgrade, canFailOver: failsOver }, runner);
+  const decided = { ...latest, report: ran.report };
+  if (hasStarted(decided) && (await rollout.extendPatch(decided))) return null;
+  const notes = [
+    ...(canFailOver(before) && !failsOver ? [notAfterFailover] : []),
+    ...ran.warnings.map((text) => `with your files as the upgrade's base, ${text}`),
+  ];
+  const review = reviewUpgrade(decided);
+  if (review) return { ...review, notes };
+
+  // The rollout has failed. A migration helps if only the old pods cannot be replaced.
+  const { objections = [] } = requirePass(decided);
+  if ((await defectInRestart(ran, upgrade.restart, runner)) === null) {
+    const isHarm = control && withoutFailover(control).report.verdict === 'pass';
+    const reason = 'your files survive a restart, but not the rollout of the patch';
+    return { objections: [...(isHarm ? [harm(reason)] : []), ...objections], notes };
+  }
+  const next = await run(
+    { name: 'restart-after', purpose: 'whether the patched files survive a rollout' },
+    failsOver ? afterFailover(rollout.restartNew) : rollout.restartNew,
+  );
+  const { objections: ofRestart } = requirePass(next);
+  if (ofRestart) return { objections: [...objections, ...ofRestart], notes };
+  const ids = [...new Set(failuresOf(decided).map(({ id }) => id))].join(', ');
+  const reason = `the rollout meets the old pods' defect once more: it fails ${ids}, as a plain restart does without the patch and does not with it`;
+  return { risks: [{ kind: 'pod-replaced', reason, workloads: [] }], notes };
 }
 
-async function reviewUpgrade(upgrade: Trial, plans: RolloutPlans, run: RunPlan): Promise<Review> {
+/** Null for a failure that the run does not explain by itself. */
+function reviewUpgrade(upgrade: Trial): Review | null {
   const { verdict, checks, notJudged = [] } = upgrade.report;
   if (!hasStarted(upgrade))
     return reviewWithObjection(
       'inconclusive',
       'your files started in the first run, but not for the upgrade',
     );
-  if (verdict === 'fail') return explainFailure(upgrade, plans, run);
+  if (verdict === 'fail') return unappliedSettings(upgrade);
   if (verdict !== 'pass') return requirePass(upgrade);
   const excused = checks.find((one) => one.verdict === 'fail');
   if (excused)
@@ -98,8 +118,7 @@ async function reviewUpgrade(upgrade: Trial, plans: RolloutPlans, run: RunPlan):
   return { risks: [{ kind: 'files-left-behind', reason: endsWithPod, workloads: [] }] };
 }
 
-/** The old set-up is to blame only if a plain restart breaks it in the same way, and spares the new one. */
-async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan): Promise<Review> {
+function unappliedSettings(upgrade: Trial): Review | null {
   const failures = failuresOf(upgrade);
   // This check has compared the servers with the fresh install already.
   if (failures.every(({ id, fix }) => id === 'settings-applied' && fix)) {
@@ -112,31 +131,5 @@ async function explainFailure(upgrade: Trial, plans: RolloutPlans, run: RunPlan)
       })),
     };
   }
-  const old = withoutFailover(
-    await run(
-      { name: 'restart-before', purpose: 'whether your files fail any rollout' },
-      plans.restartOld,
-    ),
-  );
-  const recurs = ({ id, client, probe }: Finding): boolean =>
-    failuresOf(old).some((one) => one.id === id && one.client === client && one.probe === probe);
-  if (old.report.verdict === 'pass') {
-    const { objections = [] } = requirePass(upgrade);
-    return {
-      objections: [
-        harm('your files survive a restart, but not the rollout of the patch'),
-        ...objections,
-      ],
-    };
-  }
-  if (!failures.every(recurs)) return requirePass(upgrade);
-  const next = await run(
-    { name: 'restart-after', purpose: 'whether the patched files survive a rollout' },
-    plans.restartNew,
-  );
-  if (next.report.verdict !== 'pass')
-    return { objections: [upgrade, next].flatMap((one) => requirePass(one).objections ?? []) };
-  const ids = [...new Set(failures.map(({ id }) => id))].join(', ');
-  const reason = `the rollout meets the old pods' defect once more: it fails ${ids}, as a plain restart does without the patch and does not with it`;
-  return { risks: [{ kind: 'pod-replaced', reason, workloads: [] }] };
+  return null;
 }

@@ -8,6 +8,7 @@ import { serverWorkloads } from '../source/parts/workloads.ts';
 import { factsOfServers } from '../source/server-facts.ts';
 import { addresses } from './changes.ts';
 import type { Patching, RunFindings } from './patching.ts';
+import type { Rollout } from './rollout.ts';
 import { compareRuns, missedFaults } from './same-faults.ts';
 import {
   failuresOf,
@@ -28,6 +29,8 @@ export interface Rounds {
   readonly last: Trial | null;
   /** The reviews have no objection if the patched files pass on a fresh install. */
   readonly reviews: readonly Review[];
+  /** The review of the last round's rollout. */
+  readonly rollout?: Review;
 }
 
 /** The same plan on the user's files and on the draft. */
@@ -38,8 +41,11 @@ export interface Plans {
 
 type GrowingPatch = Pick<Patching, 'extend' | 'changes'>;
 
+export type PassedRound = Pick<Rollout, 'before' | 'last' | 'extendPatch'>;
+
 /**
  * @param runPatched makes the run of each round
+ * @param rollOut answers as `reviewRollout` does
  * @throws UsageError when a run refuses the user's own files
  */
 export async function runRounds(
@@ -47,10 +53,30 @@ export async function runRounds(
   patch: GrowingPatch,
   run: RunPlan,
   runPatched: RunPlan = run,
+  rollOut: (round: PassedRound) => Promise<Review | null> = async () => ({}),
 ): Promise<Rounds> {
   const earlier: Trial[] = [];
   let last = await run({ name: 'before', purpose: 'your files as they are' }, plans.original);
-  while (earlier.length < maxRounds && (await patch.extend(findingsOf(last)))) {
+  const extend = async (trial: Trial): Promise<boolean> =>
+    earlier.length < maxRounds && patch.extend(findingsOf(trial));
+  const upgrades: Trial[] = [];
+  const extendPatch = async (upgrade: Trial): Promise<boolean> => {
+    upgrades.push(upgrade);
+    // An upgrade's warnings and settings may be those of the old pods.
+    const report = { ...upgrade.report, warnings: [] };
+    return report.verdict === 'fail' && extend({ ...last, report });
+  };
+  while (true) {
+    if (!(await extend(last))) {
+      const [before] = earlier;
+      const reviews = await reviewRound(earlier, last, plans, patch, run);
+      if (!before || reviews.some(({ objections }) => objections?.length))
+        return { earlier, last, reviews };
+      const rollout = await rollOut({ before, last, extendPatch });
+      // Only an upgrade that passes shows that the failures of the earlier ones are gone.
+      const cured = upgrades.at(-1)?.report.verdict === 'pass' ? upgrades.slice(0, -1) : [];
+      if (rollout) return { earlier: [...earlier, ...cured], last, reviews, rollout };
+    }
     earlier.push(last);
     if (last.report.verdict === 'error')
       return { earlier, last: null, reviews: [requirePass(last)] };
@@ -68,16 +94,25 @@ export async function runRounds(
       };
     }
   }
+}
+
+async function reviewRound(
+  earlier: readonly Trial[],
+  last: Trial,
+  plans: Plans,
+  patch: GrowingPatch,
+  run: RunPlan,
+): Promise<readonly Review[]> {
   const [before] = earlier;
   if (!before || last.report.verdict !== 'pass') {
     const isWorse = before?.report.verdict === 'pass' && last.report.verdict === 'fail';
     const objections = isWorse ? [harm('your files pass without the patch, and fail with it')] : [];
-    return { earlier, last, reviews: [{ objections }, requirePass(last)] };
+    return [{ objections }, requirePass(last)];
   }
   const reviews: Review[] = [];
   for (const trial of earlier) reviews.push(await answer(trial, last, plans.patched, run));
   reviews.push(await ruleOutChance(earlier, plans.original, patch, run));
-  return { earlier, last, reviews };
+  return reviews;
 }
 
 function findingsOf(trial: Trial): RunFindings {

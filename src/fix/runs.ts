@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { lintSettings } from '../lint/reported.ts';
 import { InterruptedError } from '../model/errors.ts';
@@ -77,6 +77,7 @@ export function runsOn(
   const trials: Trial[] = [];
   const notes: string[] = [];
   let ahead: Ended | null = null;
+  let lastRound: string | null = null;
 
   function start(head: RunHead, plan: Plan, beside?: Partial<Task>): Promise<Ended> {
     const { name, purpose, freshInstall } = head;
@@ -117,6 +118,18 @@ export function runsOn(
     ahead = null;
   }
 
+  /** The runs that followed a round may follow the next too, so they give up their names. */
+  function setAsideAfter(round: string): void {
+    const first = trials.findIndex(({ name }) => name === round) + 1;
+    for (const trial of trials.splice(first)) {
+      const name = `${trial.name}-of-${round}`;
+      const reportDir = join(folder, name);
+      rmSync(reportDir, { recursive: true, force: true });
+      renameSync(trial.reportDir, reportDir);
+      trials.push({ ...trial, name, reportDir });
+    }
+  }
+
   async function run(head: RunHead, plan: Plan): Promise<Trial> {
     const made = ahead?.task.name === head.name ? ahead : null;
     if (made) ahead = null;
@@ -129,6 +142,8 @@ export function runsOn(
     run,
     async runAhead(head, plan, next) {
       dropAhead();
+      if (lastRound !== null) setAsideAfter(lastRound);
+      lastRound = head.name;
       if (runner.jobs === 1) return run(head, plan);
       const stop = new AbortController();
       let second: Promise<Ended | null> = Promise.resolve(null);

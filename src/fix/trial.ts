@@ -57,6 +57,12 @@ export function failuresOf({ report }: Reported): readonly Finding[] {
   return report.checks.filter(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
 }
 
+export function hasStarted(trial: Reported): boolean {
+  return (
+    trial.report.faults.length > 0 || !failuresOf(trial).some(({ id }) => id === 'topology-formed')
+  );
+}
+
 /** Judges a failed run again without `findings`. Returns `trial` itself if nothing is removed. */
 export function withoutFindings<T extends Reported>(trial: T, findings: readonly Finding[]): T {
   const { report } = trial;

@@ -2,7 +2,6 @@
 import { freshInstall } from '../checker/structure/fresh-install.ts';
 import { UsageError } from '../model/errors.ts';
 import { restartFault } from '../model/fault.ts';
-import type { Plan } from '../model/plan.ts';
 import { planOf } from '../run/suite/choice.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../run/upgrade-from-base.ts';
 import { upgradeRefusal } from '../source/upgrade/render-upgrade.ts';
@@ -10,11 +9,11 @@ import { readEvents } from '../stored/stored-evidence.ts';
 import { afterFailover } from './failover-first.ts';
 import type { FixInput } from './input.ts';
 import type { Patching } from './patching.ts';
-import { hasStarted, reviewRollout, startsAfterFailover, upgradeHead } from './rollout.ts';
-import { type Plans, type Rounds, runRounds } from './rounds.ts';
+import { reviewRollout, startsAfterFailover, upgradeHead } from './rollout.ts';
+import { type PassedRound, type Plans, type Rounds, runRounds } from './rounds.ts';
 import { type FixContext, type NextRun, openRuns } from './runs.ts';
 import { reviewOtherSettings } from './settings.ts';
-import { type Review, type RunPlan, reviewWithObjection, type Trial } from './trial.ts';
+import { hasStarted, type Review, type RunPlan, reviewWithObjection, type Trial } from './trial.ts';
 
 export interface Verification extends Rounds {
   /** The last round passed, and answers the earlier ones. */
@@ -48,13 +47,19 @@ export async function patchAndVerify(
     const plan = startsAfterFailover(before) ? afterFailover(upgrade.plan) : upgrade.plan;
     return { head: upgradeHead(installed), plan };
   };
+  const rollOut = async (round: PassedRound): Promise<Review | null> => {
+    if (needsMigration()) return {};
+    if (hasStarted(round.before)) return tryRollout(input, plans, round, run, context.signal);
+    return {
+      notes: ['no upgrade was tested, because your files do not become healthy without the patch'],
+    };
+  };
   const reviews: Review[] = [];
   let rounds: Rounds;
   let hasPassed: boolean;
   try {
-    rounds = await runRounds(plans, patching, run, (head, plan) =>
-      runAhead(head, plan, upgradeOfRound),
-    );
+    const runRound: RunPlan = (head, plan) => runAhead(head, plan, upgradeOfRound);
+    rounds = await runRounds(plans, patching, run, runRound, rollOut);
     hasPassed = rounds.reviews.every(({ objections = [] }) => objections.length === 0);
     const {
       earlier: [before],
@@ -62,17 +67,7 @@ export async function patchAndVerify(
     } = rounds;
     if (before && last)
       reviews.push(reviewOtherSettings(patching.changes, before.servers, last.servers));
-    if (before && last && hasPassed && !needsMigration()) {
-      reviews.push(
-        hasStarted(before)
-          ? await tryRollout(input, plans, [before, last], run, context.signal)
-          : {
-              notes: [
-                'no upgrade was tested, because your files do not become healthy without the patch',
-              ],
-            },
-      );
-    }
+    if (rounds.rollout) reviews.push(rounds.rollout);
   } finally {
     for (const error of await close()) reviews.push(reviewWithObjection('error', error));
   }
@@ -94,10 +89,11 @@ function planUpgrade(
 async function tryRollout(
   input: FixInput,
   { original, patched }: Plans,
-  [before, { reportDir: freshRun }]: readonly [Trial, Trial],
+  round: PassedRound,
   run: RunPlan,
   signal: AbortSignal,
-): Promise<Review> {
+): Promise<Review | null> {
+  const freshRun = round.last.reportDir;
   const untested = (why: string): Review =>
     reviewWithObjection('pass', `the upgrade cannot be tested: ${why}`);
   const upgrade = await planUpgrade(
@@ -106,15 +102,14 @@ async function tryRollout(
     signal,
   );
   if (typeof upgrade === 'string') return untested(upgrade);
-  const restart = (plan: Plan): Plan =>
-    planOf(plan, { id: restartFault, fault: restartFault, hold: 'auto' }, { failovers: 1 });
+  const restart = { id: restartFault, fault: restartFault, hold: 'auto' } as const;
+  const restartNew = planOf(patched, restart, { failovers: 1 });
   try {
-    const plans = {
-      upgrade: upgrade.plan,
-      restartOld: restart(original),
-      restartNew: restart(patched),
-    };
-    const review = await reviewRollout(plans, before, freshInstall(readEvents(freshRun)), run);
+    const review = await reviewRollout(
+      { ...round, upgrade, restartNew, freshInstall: freshInstall(readEvents(freshRun)) },
+      run,
+    );
+    if (review === null) return null;
     return {
       ...review,
       notes: [review.notes, upgrade.note, upgrade.hidden?.assumed].flatMap((one) => one ?? []),

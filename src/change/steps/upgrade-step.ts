@@ -1,3 +1,4 @@
+import { rename, rm } from 'node:fs/promises';
 import { relative } from 'node:path';
 import { reasonsOf } from '../../checker/compose.ts';
 import { evaluate } from '../../checker/evaluate.ts';
@@ -5,6 +6,7 @@ import { indexEvidence } from '../../checker/index-evidence.ts';
 import { ofKind } from '../../checker/run-index.ts';
 import { judgeOperator } from '../../checker/structure/operator-rollout.ts';
 import { warningsOf } from '../../checker/warnings/warnings.ts';
+import { type Ran, runUpgrade } from '../../fix/upgrade-runs.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { upgradeFault } from '../../model/fault.ts';
 import { notTestedPrefix, type Report } from '../../model/report.ts';
@@ -20,7 +22,6 @@ import type { Block, ChangeState, Launched, RunningContext } from '../context.ts
 import type { WayThrough } from '../result.ts';
 import { gateRun } from './gate.ts';
 import { type LintedChange, predictingRules } from './lint-change.ts';
-import { type Ran, runUpgrade } from './upgrade-runs.ts';
 import { waiverLines } from './waiver-line.ts';
 import { entriesFor, type Review, reviewUpgrade } from './waivers.ts';
 
@@ -65,6 +66,7 @@ export async function upgradeStep(
   const ran = await runUpgrade(upgrade, {
     fresh: fresh.report,
     isAccepted: (one) => reviewOf(one).verdict === 'pass',
+    setAside,
     async run(own, purpose, isUpgrade) {
       runner.say(`testing ${purpose}`);
       const one = await (isUpgrade
@@ -105,6 +107,14 @@ export async function upgradeStep(
   return block && review.verdict === 'fail'
     ? { ...block, waysThrough: await waysAfter(review, linted) }
     : block;
+}
+
+/** Frees the upgrade's folder for the run that decides. */
+export async function setAside(reportDir: string, suffix: string): Promise<string> {
+  const aside = `${reportDir}-${suffix}`;
+  await rm(aside, { recursive: true, force: true });
+  await rename(reportDir, aside);
+  return aside;
 }
 
 /**

@@ -2,8 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { runUpgrade } from '../../../src/change/steps/upgrade-runs.ts';
+import { setAside } from '../../../src/change/steps/upgrade-step.ts';
 import { failuresOf } from '../../../src/fix/trial.ts';
+import { runUpgrade } from '../../../src/fix/upgrade-runs.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { FaultName } from '../../../src/model/fault.ts';
 import { faultsText } from '../../../src/model/fault-step.ts';
@@ -49,6 +50,7 @@ async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrad
     { plan, restart, hidden: undefined, canFailOver: true, affectsServers: true, ...facts },
     {
       fresh: passing,
+      setAside,
       isAccepted: (ran) => failuresOf(ran).every(({ id }) => id === waived.id),
       async run({ faults, reportDir }) {
         const report = outcomes[runs.length] ?? expect.unreachable('one run too many');

@@ -68,6 +68,19 @@ test('the upgrade of an earlier round does not stand for a later patch', async (
   expect(verdicts()).toEqual(['round-1 pass', 'round-2 pass', 'upgrade fail']);
 });
 
+test('an upgrade that another round follows keeps its report under another name', async () => {
+  const { runs, round, verdicts, ...jobs } = roundOn(1);
+  await jobs.end('round-1');
+  await round;
+  await Promise.all([runs.run(upgrade, plan), jobs.end('upgrade', failed)]);
+  await Promise.all([
+    runs.runAhead({ name: 'round-2', purpose: '' }, plan, next),
+    jobs.end('round-2'),
+  ]);
+  expect(verdicts()).toEqual(['round-1 pass', 'upgrade-of-round-1 fail', 'round-2 pass']);
+  expect(jobs.folders()).toEqual(['round-1', 'round-2', 'upgrade-of-round-1']);
+});
+
 test('a fresh run that a stall left undecided runs again once the upgrade has ended', async () => {
   const { runs, round, verdicts, ...jobs } = roundOn(2);
   await jobs.reachFault('round-1');

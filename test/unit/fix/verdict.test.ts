@@ -191,14 +191,20 @@ async function rollout(outcomes: Outcomes, first: Outcome = {}) {
   const trial = await withRuns({ before: first }, (run) => run({ name: 'before' }));
   const withFault = (name) => ({ ...plan, faults: { ...plan.faults, name, steps: [] } });
   const restart = withFault('rolling-restart');
-  const plans = { upgrade: withFault('upgrade'), restartOld: restart, restartNew: restart };
+  const given = {
+    upgrade: { plan: withFault('upgrade'), restart, affectsServers: true },
+    restartNew: restart,
+    before: trial,
+    last: trial,
+    extendPatch: async () => false,
+  };
   const faults = [];
   const {
     objections = [],
     risks = [],
     notes,
   } = await withRuns(outcomes, (run) =>
-    reviewRollout(plans, trial, { kind: 'fresh-install', servers: [], routes: [] }, (head, own) => {
+    reviewRollout(given, (head, own) => {
       faults.push(
         stepsOf(own.faults)
           .map(({ fault }) => fault)
@@ -220,25 +226,34 @@ describe('the upgrade of a cluster', () => {
   const failsIn = (faultId) => ({ ...both, ...failing({ faultId }) });
 
   test('starts after a failover, as do its controls', async () => {
-    const runs = { upgrade: failsIn('f2'), 'restart-before': failsIn('f2'), 'restart-after': both };
+    const runs = {
+      upgrade: failsIn('f2'),
+      'restart-before': failsIn('f2'),
+      'upgrade-fresh': failing(),
+      'restart-after': both,
+    };
     expect(await rollout(runs, cluster)).toMatchObject({
       result: 'migration',
       faults: [
         'master-delete,upgrade',
         'master-delete,rolling-restart',
+        'upgrade',
         'master-delete,rolling-restart',
       ],
     });
   });
 
   test('is neither blamed nor excused by what the old files fail in that failover', async () => {
-    expect((await rollout({ upgrade: failsIn('f1') }, cluster)).result).toBe('');
+    expect((await rollout({ upgrade: failsIn('f1'), 'upgrade-fresh': {} }, cluster)).result).toBe(
+      '',
+    );
     const runs = { upgrade: failsIn('f2'), 'restart-before': failsIn('f1') };
     expect((await rollout(runs, cluster)).result).toBe('harm,fail');
   });
 
   test('does not pass without its rollout', async () => {
-    expect((await rollout({ upgrade: {} }, cluster)).result).toBe('inconclusive');
+    const runs = { upgrade: {}, 'upgrade-fresh': { verdict: 'inconclusive' } };
+    expect((await rollout(runs, cluster)).result).toBe('inconclusive');
   });
 
   test('starts from a fresh install if the old files do not recover, and says so', async () => {
@@ -252,9 +267,37 @@ describe('the upgrade of a cluster', () => {
     expect(await rollout({ upgrade: broken, 'upgrade-fresh': {} }, cluster)).toEqual({
       result: '',
       faults: ['master-delete,upgrade', 'upgrade'],
-      notes,
+      notes: expect.stringContaining('does not pass a failover'),
     });
   });
+});
+
+test.each([
+  ['passes', passing(), ['before', 'round-1', 'upgrade-1']],
+  ['fails', failing(), ['before', 'round-1']],
+])('a failed rollout extends the patch, whose next rollout %s', async (_, second, answered) => {
+  const known = new Set();
+  const extend = async ({ causes }) => causes.some((id) => !known.has(id) && known.add(id));
+  const runs = {
+    before,
+    'round-1': passing(),
+    'upgrade-1': failing({ cause: { id: 'second' } }),
+    'round-2': passing(),
+    'upgrade-2': second,
+  };
+  const { earlier, last } = await withRuns(runs, (run) =>
+    runRounds(
+      { original: plan, patched: plan },
+      { changes: [change], extend },
+      run,
+      run,
+      async (round) => {
+        const upgrade = await run({ name: round.last.name.replace('round', 'upgrade') });
+        return (await round.extendPatch(upgrade)) ? null : {};
+      },
+    ),
+  );
+  expect([...earlier, last].map(({ name }) => name)).toEqual([...answered, 'round-2']);
 });
 
 test.each([

@@ -1,6 +1,11 @@
-/** The runs that tell what an upgrade breaks from what its base breaks by itself. */
-import { rename, rm } from 'node:fs/promises';
+/** The runs that tell what an upgrade breaks from what its base breaks by itself, for `fix` and the required check. */
 import { relative } from 'node:path';
+import { UsageError } from '../model/errors.ts';
+import type { Plan } from '../model/plan.ts';
+import type { Report } from '../model/report.ts';
+import { type CheckId, checkTraits } from '../model/verdict/checks.ts';
+import type { Finding } from '../model/verdict/finding.ts';
+import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import {
   afterFailover,
   hasManagedFailover,
@@ -8,15 +13,8 @@ import {
   reachedRollout,
   staysBrokenAfterFailover,
   withoutFailover,
-} from '../../fix/failover-first.ts';
-import { hasStarted } from '../../fix/rollout.ts';
-import { failuresOf, withoutFindings } from '../../fix/trial.ts';
-import { UsageError } from '../../model/errors.ts';
-import type { Plan } from '../../model/plan.ts';
-import type { Report } from '../../model/report.ts';
-import { type CheckId, checkTraits } from '../../model/verdict/checks.ts';
-import type { Finding } from '../../model/verdict/finding.ts';
-import type { PlannedUpgrade } from '../../run/upgrade-from-base.ts';
+} from './failover-first.ts';
+import { failuresOf, hasStarted, withoutFindings } from './trial.ts';
 
 export interface Ran {
   readonly report: Report;
@@ -31,6 +29,8 @@ export interface UpgradeRunner {
   run(plan: Plan, purpose: string, isUpgrade: boolean): Promise<Ran>;
   /** Whether waivers cover every failure, so that no further run is needed. */
   isAccepted(ran: Ran): boolean;
+  /** Keeps the report of an upgrade that another one follows, and returns its folder. */
+  setAside(reportDir: string, suffix: string): Promise<string>;
 }
 
 type Decided = Ran & { readonly warnings: readonly string[] };
@@ -62,9 +62,8 @@ async function fromFailover(upgrade: PlannedUpgrade, runner: UpgradeRunner): Pro
   const isRefused = whole.failure instanceof UsageError && !reachedRollout(whole);
   if (!isRefused && (hasError(whole) || !hasStarted(whole))) return { ...whole, warnings: [] };
 
-  const aside = `${whole.reportDir}-after-failover`;
   const startAgain = async (why: string | null): Promise<Decided> => {
-    await move(whole.reportDir, aside);
+    const aside = await runner.setAside(whole.reportDir, 'after-failover');
     const warning = `${why}, so the upgrade of a fresh base decides; see ${relative('.', aside)}`;
     return fromFreshBase(upgrade, runner, why === null ? [] : [warning]);
   };
@@ -103,8 +102,7 @@ async function fromFreshBase(
 }
 
 async function withoutRestart(ran: Decided, plan: Plan, runner: UpgradeRunner): Promise<Decided> {
-  const aside = `${ran.reportDir}-with-restart`;
-  await move(ran.reportDir, aside);
+  const aside = await runner.setAside(ran.reportDir, 'with-restart');
   const asInProduction = { ...plan, faults: { ...plan.faults, skipsOwnRestart: true } };
   const next = await runner.run(
     asInProduction,
@@ -131,7 +129,7 @@ function mayComeFromRestart(ran: Ran, runner: UpgradeRunner): boolean {
 }
 
 /** Says how a plain restart of the base fails, if that explains all that blocks the upgrade. */
-async function defectInRestart(
+export async function defectInRestart(
   upgraded: Ran,
   restart: Plan,
   runner: UpgradeRunner,
@@ -177,10 +175,4 @@ function isBlocking(ran: Ran, runner: UpgradeRunner): boolean {
 function listed(findings: readonly Finding[]): string {
   const ids = [...new Set(findings.map(({ id }) => id))];
   return ids.length > 0 ? ` (${ids.join(', ')})` : '';
-}
-
-/** Frees the upgrade's folder for the run that decides. */
-async function move(reportDir: string, to: string): Promise<void> {
-  await rm(to, { recursive: true, force: true });
-  await rename(reportDir, to);
 }
