@@ -86,6 +86,12 @@ async function fixDraft(
     );
     if (!lintOnly) reviews.push(await patching.reviewOriginals(context.signal));
   }
+  const ofClaims = newClaimQuestions(patching);
+  if (ofClaims.length > 0) {
+    const reason =
+      'the patched server may not start on your disks; answer the question about its new claim';
+    reviews.push(reviewWithObjection('inconclusive', reason));
+  }
   const files = draft.changes().map(({ path }) => path);
   const concluded = conclude({
     ...verification,
@@ -94,10 +100,7 @@ async function fixDraft(
     left,
     only: input.only,
     linted: await patching.lint(context.signal),
-    questions: [
-      ...disposableQuestions(patching, verification.trials[0]),
-      ...newClaimQuestions(patching),
-    ],
+    questions: [...disposableQuestions(patching, verification.trials[0]), ...ofClaims],
     patch: diff ? { path: saved(patchFile, diff), root: draft.root, files, diff } : null,
     cureCount: cure?.changes.length ?? 0,
     cure: cure && {

@@ -41,7 +41,7 @@ export function newClaimQuestions({ changes, left }: Patching): readonly string[
     .flatMap(changedWorkloads);
   const questions = left.flatMap(({ proposal: { id, workload, reason, correction } }) =>
     correction.doubt && workloads.includes(workload)
-      ? `Does the new claim of ${workload} work on your disks? No run has shown that, and ${reason}. If that applies, also make the change for ${id} under "Left".`
+      ? `Does the new claim of ${workload} work on your disks? No run has shown that, and ${reason}. If that applies, also make the change for ${id} under "Left". If not, suppress that rule.`
       : [],
   );
   return [...new Set(questions)];

@@ -137,7 +137,7 @@ describe("the owner's decision", () => {
     expect(added((await fixed(text, { only: [id] })).patch)).toContain(line);
   });
 
-  test('a new claim goes in with the question of the user id', async () => {
+  test('a new claim goes in with the question of the user id, and does not pass', async () => {
     const result = await fixed(server({ image: 'redis:8', config: ['appendonly yes'] }), {
       only: ['cure'],
     });
@@ -145,7 +145,7 @@ describe("the owner's decision", () => {
     expect(added(result.patch)).not.toContain('999');
     expect(whyLeft(result, 'entrypoint-skips-chown')).toContain('OpenShift');
     expect(plainText(fixResultLines(result))).toMatch(
-      /^Answer this first\n {2}Does the new claim of kv work/,
+      /^Answer this first\n {2}Does the new claim of kv work.*\nINCONCLUSIVE: /s,
     );
   });
 
