@@ -45,7 +45,10 @@ function setupReader(subjects: readonly Subject[]): (server: Subject) => OwnSetu
     if (!known.has(server))
       known.set(
         server,
-        serverFacts(server, [...server.selectedBy, ...(caps.get(server.namespace) ?? [])]),
+        serverFacts(server, [
+          ...new Set([server, ...server.watched].flatMap(({ selectedBy }) => selectedBy)),
+          ...(caps.get(server.namespace) ?? []),
+        ]),
       );
     return known.get(server) ?? null;
   };
@@ -75,7 +78,7 @@ function setupReader(subjects: readonly Subject[]): (server: Subject) => OwnSetu
       ...masters,
       ...masters.flatMap(({ sentinels }) => sentinels).flatMap((one) => [one, ...one.watched]),
       ...subject.watched.flatMap((one) => [one, ...one.sentinels]),
-      ...masters
+      ...[...masters, ...subject.watched]
         .flatMap(namesOf)
         .flatMap((name) => followers.get(name) ?? [])
         .filter(isNear)

@@ -2,6 +2,7 @@ import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { hasLabels, serviceLabels } from '../model/kube/label-selector.ts';
 import { singleServer } from '../source/parts/data-loss.ts';
+import { monitoredHosts, serviceHosts } from '../source/server/monitored-services.ts';
 import { namespacesIn, type Server, serversOf, settingValue } from '../source/server/server.ts';
 import { plainValues } from '../source/server/texts.ts';
 
@@ -69,8 +70,8 @@ export function subjectsOf(
         namespace,
       });
     }
-    linkSentinels(subjects);
     linkSelectors(subjects, others);
+    linkSentinels(subjects);
     return subjects;
   });
 }
@@ -143,11 +144,15 @@ function namespaceWith(
   };
 }
 
-/** A Sentinel watches the server in its own pod, or else the workloads whose pods it names. */
+/** A Sentinel watches the server in its own pod, or else the workloads whose pods or Service it names. */
 function linkSentinels(subjects: readonly Subject[]): void {
-  const data = Map.groupBy(
-    subjects.filter(({ kind }) => kind === 'data'),
-    ({ workload }) => workload.metadata.name,
+  const servers = subjects.filter(({ kind }) => kind === 'data');
+  const data = Map.groupBy(servers, ({ workload }) => workload.metadata.name);
+  const byHost = Map.groupBy(
+    servers.flatMap((server) =>
+      server.selectedBy.flatMap(serviceHosts).map((host) => ({ host, server })),
+    ),
+    ({ host }) => host,
   );
   for (const sentinel of subjects.filter(({ kind }) => kind === 'sentinel')) {
     const { workload, beforeStart, settings, container } = sentinel;
@@ -163,7 +168,10 @@ function linkSentinels(subjects: readonly Subject[]): void {
     const alike = [...new Set(pods)].flatMap((name) => data.get(name) ?? []);
     // Only the pods of a StatefulSet have such names.
     const named = alike.filter((one) => one.workload.kind === 'StatefulSet');
-    for (const server of beside?.length ? beside : named) {
+    const served = monitoredHosts(sentinel)
+      .flatMap((host) => byHost.get(host) ?? [])
+      .map(({ server }) => server);
+    for (const server of beside?.length ? beside : new Set([...named, ...served])) {
       server.sentinels.push(sentinel);
       sentinel.watched.push(server);
     }

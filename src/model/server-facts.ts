@@ -22,6 +22,10 @@ export interface ServerFacts {
   } | null;
   /** A Service that leads to the server's port. */
   readonly service: string | null;
+  /** The Services through which a Sentinel finds its first master. */
+  readonly monitoredServices?: readonly string[];
+  /** All Services that select the server's pods. */
+  readonly services?: readonly string[];
   readonly container: string;
   /** The fields that exist, such as `container.env` and `pod.securityContext`. */
   readonly fields: readonly string[];

@@ -53,6 +53,7 @@ export async function makePatch(
   const { draft, redact } = input;
   const changes: MadeChange[] = [];
   const left: LeftProposal[] = [];
+  const refused = new Set<Proposal>();
   const first = await rendered(draft);
   /** What the draft rendered after each of `changes`. */
   const stages: Source[] = [];
@@ -67,14 +68,18 @@ export async function makePatch(
       const change = changes[index];
       if (change) changes[index] = alsoFor(change, proposal);
       else left.push({ proposal, reason: 'The files have this correction already' });
+    } else if (lacksNamedScript(proposal, input.proposals, refused)) {
+      left.push({ proposal, reason: 'The script that the cause names cannot be patched' });
     } else {
       const made = await correct(
         { ...input, writers, earlier: [...input.earlier, ...changes] },
         proposal,
         0,
       );
-      if (typeof made === 'string') left.push({ proposal, reason: made });
-      else {
+      if (typeof made === 'string') {
+        left.push({ proposal, reason: made });
+        refused.add(proposal);
+      } else {
         const source = await rendered(draft);
         changes.push(...made);
         stages.push(...made.map(() => source));
@@ -89,6 +94,17 @@ export async function makePatch(
     diff: diffOf(files, redact, stages.at(-1) ?? first) ?? '',
     files: files.map(({ path }) => path),
   };
+}
+
+/** A cause's first proposal is for the server that it names. Another's script alone cures nothing. */
+function lacksNamedScript(
+  { source, id, correction: { goals = [] } }: Proposal,
+  all: readonly Proposal[],
+  refused: ReadonlySet<Proposal>,
+): boolean {
+  if (source !== 'cause' || !goals.some(({ kind }) => kind === 'script')) return false;
+  const named = all.find((one) => one.source === source && one.id === id);
+  return named !== undefined && refused.has(named);
 }
 
 function alsoFor(change: MadeChange, proposal: Proposal): MadeChange {

@@ -37,11 +37,11 @@ type Kept =
   | 'formerly' | 'functionLibraries' | 'hops' | 'id' | 'image' | 'imageDigest' | 'info' | 'instance' | 'ip'
   | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'master'
   | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'masters' | 'maxmemoryPolicy' | 'members'
-  | 'modules' | 'monitor' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
+  | 'modules' | 'monitor' | 'monitoredServices' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
   | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'outdated' | 'own' | 'owner' | 'path'
   | 'pattern' | 'permissions' | 'phase' | 'pod' | 'podIpVariable' | 'pods' | 'probe'
   | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'replicationId' | 'runId' | 'save'
-  | 'script' | 'secret' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'shard' | 'silent'
+  | 'script' | 'secret' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'services' | 'shard' | 'silent'
   | 'size' | 'slots' | 'spared' | 'spreadKeys' | 'state' | 'status' | 'summary' | 'template' | 'uid'
   | 'untried' | 'value' | 'variable' | 'version' | 'was' | 'who' | 'withFailover' | 'working' | 'workload' | 'zone';
 

@@ -106,6 +106,14 @@ function firstRoleLines(server: ServerFacts, sentinel: ServerFacts): readonly st
   ];
 }
 
+function monitors(sentinel: ServerFacts, server: ServerFacts): boolean {
+  const { monitoredServices = [] } = sentinel;
+  return (
+    monitoredPod(sentinel, server) !== null ||
+    monitoredServices.some((name) => server.services?.includes(name))
+  );
+}
+
 const becomingReplicas: Hazard = {
   kind: 'other',
   reason:
@@ -138,7 +146,7 @@ export const askSentinelsAtStart = remedy(
   ),
   (setup) => {
     const { server, servers } = setup;
-    const sentinel = servers.find((one) => monitoredPod(one, server)) ?? sentinelOf(setup);
+    const sentinel = servers.find((one) => monitors(one, server)) ?? sentinelOf(setup);
     if (!sentinel || !(sentinel.masterName || sentinel.script?.monitor)) return null;
     // The Sentinel beside a starting server knows the least, so those of every workload are asked.
     const all = servers.filter(
@@ -166,7 +174,7 @@ export const askSentinelsAtStart = remedy(
     // A server that these Sentinels do not watch would lose its data as a replica of their master.
     const isWatched =
       'replicaof' in server.settings ||
-      monitoredPod(sentinel, server) !== null ||
+      monitors(sentinel, server) ||
       all.some(({ workload }) => workload.name === server.workload.name);
     if (server.script?.asksPeers) return { showsExample: true };
     const whole = together(
@@ -179,9 +187,10 @@ export const askSentinelsAtStart = remedy(
       const question = `Does the ${kind} ${name} belong to these Sentinels? sentinel monitor names none of its pods; if it does not, test it by itself`;
       return { ...whole, question };
     }
+    const startsAsMaster = monitors(sentinel, server) && !('replicaof' in server.settings);
     return {
       ...whole,
-      ...(firstRole.length > 0 && Number(server.replicas) > 1 && { migration: becomingReplicas }),
+      ...(startsAsMaster && Number(server.replicas) > 1 && { migration: becomingReplicas }),
       ...(login.length > 0 && { question: whichLogin }),
       ...(unnamed.length > 0 && { question: whetherHeadless }),
     };

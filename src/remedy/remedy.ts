@@ -76,6 +76,19 @@ export function isRemedy(value: unknown): value is Remedy {
   return typeof value === 'object' && value !== null && 'id' in value && 'write' in value;
 }
 
+/** Puts a server that the finding names first. If the remedy can correct no such server, drops the others. */
+export function namedFirst(
+  { write }: Remedy,
+  named: readonly OwnSetup[],
+  all: readonly OwnSetup[],
+): readonly OwnSetup[] {
+  const first = named.find((setup) => {
+    const { goals = [], question } = write(setup) ?? {};
+    return goals.length > 0 && question === undefined;
+  });
+  return first ? [first, ...all.filter(({ server }) => server !== first.server)] : named;
+}
+
 /** A correction with the finding that asks for it. */
 export interface Proposal {
   readonly source: 'lint' | 'cause' | 'warning';

@@ -128,13 +128,19 @@ function byHostNames(setup: OwnSetup, isFull = false): Correction {
   if (data.some((one) => one.hidesSettings && !byIp.includes(one)))
     return { goals: [], showsExample: true };
   const haveNames = byIp.every((one) => one.podDomain?.isHeadless && one.script?.hasPodHostName);
-  if (sentinels.length === 0 || !sentinels.every(canUseNames) || !haveNames)
+  const announced = byIp.map((one) => announcedName(one, setup, isFull));
+  if (
+    sentinels.length === 0 ||
+    !sentinels.every(canUseNames) ||
+    !haveNames ||
+    announced.includes(null)
+  )
     return { goals: [], showsExample: true };
   const monitors = sentinels.map((one) => monitorGoals(one, setup));
   const goals = [
     ...monitors.flatMap((own) => own ?? []),
     ...sentinels.flatMap((one) => directives(one, ...hostNameLines).goals ?? []),
-    ...byIp.flatMap((one) => announcedName(one, setup, isFull)?.goals ?? []),
+    ...announced.flatMap((one) => one?.goals ?? []),
   ];
   return { goals, ...(monitors.includes(null) && { question: whichNamespace }) };
 }
@@ -187,6 +193,9 @@ function announcing(setup: OwnSetup, isFull: boolean): Correction | null {
   return own && { ...own, ...byHostNames(setup, isFull), migration: forgettingAddresses };
 }
 
+const whetherAnnounced =
+  'Can each server announce a host name of its own, and sentinel monitor name one of those? With this setting alone, the Sentinels may list a server twice';
+
 export const resolveHostNames = remedy(
   { id: 'resolve-host-names', title: 'Let the Sentinel resolve host names' },
   sentinelConf('# needs Redis 6.2', resolveLine),
@@ -194,10 +203,17 @@ export const resolveHostNames = remedy(
     if (setup.server.kind !== 'sentinel') return null;
     const alone = directives(setup.server, resolveLine);
     const { goals = [], question } = byHostNames(setup);
-    if (!alone.goals || goals.length <= 1 || question) return alone;
+    if (!alone.goals || (goals.length === 1 && !question)) return alone;
+    if (goals.length === 0) {
+      const mayUseIp = setup.servers.some(
+        ({ kind, script, hidesSettings }) =>
+          kind === 'data' && (script?.isKnownByIp || hidesSettings),
+      );
+      return { ...alone, ...(mayUseIp && { question: whetherAnnounced }) };
+    }
     const caveat =
       "with sentinel announce-hostnames yes, and each server's host name as its replica-announce-ip, it knows each under one name";
-    return { ...alone, goals, caveat, title: byHostName, otherwise: alone };
+    return { ...alone, goals, caveat, title: byHostName, ...(question && { question }) };
   },
 );
 

@@ -6,7 +6,9 @@ import { exporterPorts } from './parts/exporters.ts';
 import { serversUnderTest } from './places.ts';
 import { evictionPolicy } from './server/cache.ts';
 import { factsOf } from './server/facts.ts';
+import { monitoredHosts, serviceHosts } from './server/monitored-services.ts';
 import { dataFolderOf, type Server } from './server/server.ts';
+import { plainWord } from './server/start-facts.ts';
 import { takesSnapshots } from './server/version.ts';
 import type { Setup } from './setup.ts';
 
@@ -22,12 +24,24 @@ export function isResourceCap({ kind }: KubeObject): boolean {
   return kind === 'LimitRange' || kind === 'ResourceQuota';
 }
 
-/** The facts of one server; `objects` has at least the Services that select it, and the caps. */
+/** The facts of one server; `objects` has at least the Services that select it or its master, and the caps. */
 export function serverFacts(server: Server, objects: readonly KubeObject[]): ServerFacts | null {
   const services = objects.filter((one) => serviceSelects(one, server.labels));
   const facts = factsOf(server, sortedByName(services), exporterOf(server));
   const isCache = evictionPolicy(server) !== null && takesSnapshots(server) === false;
-  return facts && { ...facts, isCache, hasResourceCaps: objects.some(isResourceCap) };
+  const hosts = monitoredHosts(server);
+  const monitored = objects.filter((one) => serviceHosts(one).some((host) => hosts.includes(host)));
+  const namesOf = (some: readonly KubeObject[]) =>
+    sortedByName(some).flatMap(({ metadata }) => plainWord(metadata.name) ?? []);
+  return (
+    facts && {
+      ...facts,
+      isCache,
+      services: namesOf(services),
+      monitoredServices: namesOf(monitored),
+      hasResourceCaps: objects.some(isResourceCap),
+    }
+  );
 }
 
 /** The evidence from which the checker writes its snippets. */

@@ -4,7 +4,7 @@ import type { ServerFacts } from '../../model/server-facts.ts';
 import type { Fix } from '../../model/verdict/fix.ts';
 import { summaryOf, withCautions } from '../../remedy/cautions.ts';
 import { dataServerOf, labelMap, sentinelOf } from '../../remedy/forms.ts';
-import type { Correction, OwnSetup } from '../../remedy/remedy.ts';
+import { type Correction, namedFirst, type OwnSetup } from '../../remedy/remedy.ts';
 import type { Advice, GeneralFix } from './advice.ts';
 
 /** The fix as the catalogue has it. */
@@ -48,7 +48,7 @@ export function remedyOf(advice: Advice, recorded: RecordedSetup): Fix['remedy']
   if (!remedy) return undefined;
   // The fault chose one victim, but the other workloads may have the same mistake.
   const { inVictim: _, ...forAll } = advice;
-  const servers = setupsFor(forAll, recorded)
+  const servers = namedFirst(remedy, setupsFor(advice, recorded), setupsFor(forAll, recorded))
     .filter(({ server }) => server.workload.name === (advice.workload ?? server.workload.name))
     .filter((setup) => {
       const { goals = [], question } = remedy.write(setup) ?? {};

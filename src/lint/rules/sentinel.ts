@@ -5,19 +5,10 @@ import { asksPeers, needsEverySentinel, writeFenceOffBy } from '../../source/ser
 import { secondStart } from '../../source/server/second-start.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
-import type { Subject } from '../subject.ts';
 
 const resets = /\bsentinel\W+reset\b/i;
 /** Sentinel's own default. */
 const slowDetectionMs = 30_000;
-
-function monitorsServiceOf(sentinel: Subject, { selectedBy }: Subject): boolean {
-  const host = wordsOf(sentinel, 'sentinel monitor')[1]?.replace(/\.svc(\..*)?$/, '');
-  return selectedBy.some(
-    ({ kind, metadata: { name, namespace = 'default' } }) =>
-      kind === 'Service' && (host === name || host === `${name}.${namespace}`),
-  );
-}
 
 export const sentinelRules: readonly LintRule[] = [
   {
@@ -31,9 +22,7 @@ export const sentinelRules: readonly LintRule[] = [
       const { workload, namespace, sentinels } = server;
       if (namespace.onlyServer !== workload || server.setting('replicaof').state === 'set')
         return null;
-      const isWatched = namespace.servers.some(
-        (one) => one.replicas !== 0 && (sentinels.includes(one) || monitorsServiceOf(one, server)),
-      );
+      const isWatched = sentinels.some(({ replicas }) => replicas !== 0);
       const isAutoscaled = namespace.objects.some(
         ({ spec }) => valueAt(spec, ['scaleTargetRef', 'name']) === workload.metadata.name,
       );
