@@ -1,4 +1,5 @@
 /** The Action with `base`: runs the required check, and publishes its result. */
+
 import { requireBase } from '../change/base/base-checkout.ts';
 import { checkChange } from '../change/check-change.ts';
 import type { Runner } from '../change/context.ts';
@@ -8,6 +9,7 @@ import { runnerWith } from '../change/runner.ts';
 import { isComparison } from '../lint/catalogue.ts';
 import type { Plan } from '../model/plan.ts';
 import { withinLimit } from '../report/markdown.ts';
+import { newRunId } from '../run/launch.ts';
 import { annotate, annotationsOf } from './annotations.ts';
 import { compareWithBaseline, worseThanBaseline } from './baseline.ts';
 import { commentIn, commentNote, commentPart } from './comment.ts';
@@ -15,7 +17,8 @@ import { actionInputs, defaultProvider } from './input-table.ts';
 import { type ActionInputs, inputLines } from './inputs.ts';
 import { annotateFindings } from './lint-step.ts';
 import { setOutputs } from './outputs.ts';
-import { annotateRun, beginRun, endRun, maskPassword } from './run-step.ts';
+import { actionStateDir, annotateRun, beginRun, endRun, maskPassword } from './run-step.ts';
+import { saveRunBeside } from './state.ts';
 import { logAnnotation, logFolded, logLines, logText } from './step-log.ts';
 import { addToSummary } from './summary.ts';
 
@@ -24,7 +27,7 @@ export async function changeStep(
   plan: Plan,
   inputs: ActionInputs,
   signal: AbortSignal,
-  run: Runner['run'] = runInStep(inputs, signal),
+  { run, runBeside }: Omit<Runner, 'say'> = runnerInStep(inputs, signal),
 ): Promise<'success' | 'failure'> {
   await requireBase('input base', base);
   maskPassword(plan);
@@ -33,6 +36,7 @@ export async function changeStep(
   let ofBaseline = '';
   const runner: Runner = {
     say: logText,
+    ...(runBeside && { runBeside }),
     async run(own, kind, ...rest) {
       if (kind === 'upgrade') setOutputs({ 'upgrade-verdict': 'error' });
       const ran = await run(own, kind, ...rest);
@@ -55,13 +59,25 @@ export async function changeStep(
 }
 
 /** The figures in the outputs are those of the fresh install. */
-function runInStep(
+function runnerInStep(
   { baseline, verifyFix, planPath, source }: ActionInputs,
   signal: AbortSignal,
-): Runner['run'] {
+): Omit<Runner, 'say'> {
   const judge = ['run', `origin/${process.env.GITHUB_BASE_REF || 'HEAD'}`] as const;
   const invocation = { planPath, flags: source.values, judge };
-  return async (plan, kind, ...rest) => {
+  const runBeside: Runner['runBeside'] = async (plan, ...rest) => {
+    const runId = newRunId();
+    saveRunBeside(runId);
+    const progress = { say: (text: string) => logText(text), phase() {}, status() {}, end() {} };
+    return runnerWith({
+      runId,
+      stateDir: actionStateDir(),
+      progress,
+      signal,
+      invocation,
+    }).runBeside(plan, ...rest);
+  };
+  const run: Runner['run'] = async (plan, kind, ...rest) => {
     const isFirst = kind === 'fresh-install';
     const options = await beginRun(plan, isFirst, signal);
     try {
@@ -77,6 +93,7 @@ function runInStep(
       options.progress.end();
     }
   };
+  return { run, runBeside };
 }
 
 function planInputs(): Record<string, readonly string[]> {

@@ -1,6 +1,6 @@
 import * as core from '@actions/core';
 import { UsageError } from '../model/errors.ts';
-import { parseSelection, type SuiteSelection } from '../model/suite.ts';
+import { parseJobs, parseSelection, type SuiteSelection } from '../model/suite.ts';
 import { type Part, parsePart } from '../model/suite-part.ts';
 import { type FailOn, parseFailOn } from '../model/verdict/warning.ts';
 import { parseBoolean } from '../plan/boolean.ts';
@@ -13,6 +13,8 @@ export interface ActionInputs {
   readonly planPath: string | null;
   /** A checkout of the branch that a pull request is to be merged into. */
   readonly base: string | null;
+  /** With a base: how many runs may go side by side. */
+  readonly jobs?: number | null;
   /** A report folder, or a folder of several, to compare this run with. */
   readonly baseline: string | null;
   readonly source: PlanSource;
@@ -67,6 +69,7 @@ export function readInputs(): ActionInputs {
     sarif: given('sarif'),
     planPath: given('plan'),
     base: given('base'),
+    ...(given('base') && { jobs: parseJobs('input ', given('jobs')) }),
     baseline: given('baseline'),
     source: readPlanOptions(options),
     failOn: parseFailOn(
@@ -89,7 +92,7 @@ function suiteInputs(
 ): ActionInputs['suite'] {
   const [only, budget, part] = [given('only'), given('budget'), given('part')];
   if (!isSuite) {
-    const stray = ['only', 'budget', 'part', 'jobs'].find(given);
+    const stray = ['only', 'budget', 'part', ...(given('base') ? [] : ['jobs'])].find(given);
     if (stray === undefined) return null;
     throw new UsageError(`input ${stray}: it needs suite: true`);
   }

@@ -30,6 +30,13 @@ const keepable: ReadonlySet<string> = new Set([
 export async function postStep(signal: AbortSignal): Promise<'success' | 'failure'> {
   const state = readState();
   if (state === null) return nothing('main made nothing');
+  const outcomes = [await undoRun(state, signal)];
+  if (state.besideRunId)
+    outcomes.push(await undoRun({ ...state, runId: state.besideRunId }, signal));
+  return outcomes.includes('failure') ? 'failure' : 'success';
+}
+
+async function undoRun(state: ActionState, signal: AbortSignal): Promise<'success' | 'failure'> {
   if (findRun(state) === null) return nothing(`run ${state.runId} cleaned up after itself`);
   const journal = await ownerGone(state, signal);
   if (journal === null) return nothing(`run ${state.runId} cleaned up after itself`);

@@ -136,7 +136,7 @@ function hasNoWarnings({ warnings = [] }: Pick<Report, 'warnings'>): boolean {
  * The journal and the kubeconfigs are in the job's temporary folder: `post` of the same job
  * finishes what the journal holds, and the runner empties the folder afterwards.
  */
-function actionStateDir(): string {
+export function actionStateDir(): string {
   const temp = process.env.RUNNER_TEMP;
   return temp ? join(temp, 'redis-k8s-chaos') : stateDir();
 }

@@ -9,6 +9,8 @@ import type { Verdict } from '../model/verdict/verdict.ts';
  */
 export interface ActionState {
   readonly runId: string;
+  /** A run in another process, which has a journal of its own. */
+  readonly besideRunId?: string;
   readonly journalDir: string;
   readonly keep: Plan['keep'];
   /** Null when `main` ended before there was a verdict. */
@@ -25,6 +27,10 @@ export function saveRun(run: Pick<ActionState, 'runId' | 'journalDir' | 'keep'>)
   core.saveState('keep', run.keep);
 }
 
+export function saveRunBeside(runId: string): void {
+  core.saveState('besideRunId', runId);
+}
+
 export function saveVerdict(verdict: Verdict): void {
   core.saveState('verdict', verdict);
 }
@@ -36,8 +42,10 @@ export function readState(): ActionState | null {
   if (runId === '' || journalDir === '') return null;
   const keep = core.getState('keep');
   const verdict = core.getState('verdict');
+  const besideRunId = core.getState('besideRunId');
   return {
     runId,
+    ...(besideRunId && { besideRunId }),
     journalDir,
     keep: keeps.find((name) => name === keep) ?? 'never',
     verdict: verdicts.find((name) => name === verdict) ?? null,

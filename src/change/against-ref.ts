@@ -13,7 +13,7 @@ import { checkChange } from './check-change.ts';
 import type { ChangeRequest, Runner } from './context.ts';
 import type { ChangeResult } from './result.ts';
 
-type RefRequest = Pick<ChangeRequest, 'base' | 'planPath' | 'source' | 'failOn'>;
+type RefRequest = Pick<ChangeRequest, 'base' | 'planPath' | 'source' | 'failOn' | 'jobs'>;
 
 /** @param runner null for the static part alone */
 export function checkAgainstRef(

@@ -3,7 +3,9 @@
 import { UsageError } from '../model/errors.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
+import { refuseSharedCluster } from '../run/jobs/capacity.ts';
 import { hasUpgrade } from '../source/upgrade/upgraded-plan.ts';
+import { writeChangePage } from './change-page.ts';
 import { testForRoutes } from './compare/changed-routes.ts';
 import { type Comparison, compareWithBase } from './compare/compare-with-base.ts';
 import { atChangedValue, differencesOf } from './compare/differences.ts';
@@ -13,13 +15,16 @@ import {
   type ChangeContext,
   type ChangeRequest,
   ChangeState,
+  counting,
   type Runner,
   type RunningContext,
 } from './context.ts';
 import type { ChangeResult } from './result.ts';
 import { differenceTexts } from './result-text.ts';
+import { freshInstallStep } from './steps/fresh-install.ts';
 import { gateRun } from './steps/gate.ts';
 import { gateLint, type LintedChange, lintChange } from './steps/lint-change.ts';
+import { withoutOldDefects } from './steps/old-defects.ts';
 import { routesStep } from './steps/routes-step.ts';
 import { upgradeStep } from './steps/upgrade-step.ts';
 
@@ -34,6 +39,7 @@ export async function checkChange(
   runner: Runner | null,
   signal: AbortSignal,
 ): Promise<ChangeResult> {
+  refuseSharedCluster(plan, request.jobs ?? null);
   if (hasUpgrade(plan))
     throw new UsageError('a base adds the upgrade itself, so the plan must not name one');
   const state = new ChangeState();
@@ -58,12 +64,13 @@ export async function checkChange(
     runner?.say(
       [`testing, because ${whyRun}`, ...differenceTexts(differences).slice(0, 1)].join(': '),
     );
+  const ofLint = linted && (await gateLint(linted, context));
   const block =
-    (linted && (await gateLint(linted, context))) ??
+    ofLint ??
     (runner &&
       (await runStages({ ...context, runner }, { ...comparison, whyRun }, linted, hasNewRoutes))) ??
     gateGaps(context);
-  return {
+  const result: ChangeResult = {
     verdict: state.verdict,
     blocks: block !== null,
     reason: block?.reason ?? scopeOfPass(state, whyRun !== null, hasNewRoutes, runner !== null),
@@ -81,24 +88,35 @@ export async function checkChange(
     notes: state.notes,
     waysThrough: block?.waysThrough ?? [],
   };
+  const hasRun = !ofLint && (whyRun !== null || hasNewRoutes);
+  const page = runner && writeChangePage(plan.reportDir, result, hasRun);
+  return page ? { ...result, page } : result;
 }
 
 async function runStages(
   given: RunningContext,
-  { whyRun, from, baseSettings, newImages }: Comparison,
+  comparison: Comparison,
   linted: LintedChange | null,
   hasNewRoutes: boolean,
 ): Promise<Block | null> {
-  const { state, runner } = given;
+  const { state } = given;
+  const { whyRun, from, baseSettings } = comparison;
   if (whyRun === null) {
     if (baseSettings && hasNewRoutes) return routesStep(given, baseSettings, null);
     const text = 'the set-up, the plan and the workflow are the same as in the base';
     state.notes.push({ level: 'notice', title: 'no run', text });
     return null;
   }
-  const context = withOneRedis(given, linted);
-  const fresh = await runner.run(context.plan, 'fresh-install', undefined, newImages);
-  const { report, failure, objection } = fresh;
+  const counted = {
+    ...withOneRedis(given, linted),
+    runner: counting(given.runner, 'why' in from ? 1 : 2),
+  };
+  const { fresh, runner } = await freshInstallStep(counted, comparison);
+  const context = { ...counted, runner };
+  const { failure, objection } = fresh;
+  const report = baseSettings
+    ? await withoutOldDefects(context, baseSettings, fresh)
+    : fresh.report;
   const isSameRedis = baseSettings && 'why' in from && from.level === 'notice';
   if (isSameRedis) for (const { id } of report.warnings ?? []) state.warningsOfBase.add(id);
   const { reportDir } = context.plan;

@@ -1,12 +1,14 @@
 /** What the stages of the check share. */
 
 import type { Ran } from '../fix/upgrade-runs.ts';
+import type { FreshInstallEvent } from '../model/event/settings.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
+import type { Installed } from '../run/run-options.ts';
 import type { NewImages } from '../source/upgrade/new-images.ts';
 import type { ChangeRun, Note, WayThrough } from './result.ts';
 
@@ -19,6 +21,8 @@ export interface ChangeRequest {
   readonly defaultProvider: 'auto' | 'kind';
   readonly failOn: FailOn;
   readonly failOnInconclusive: boolean;
+  /** How many runs may go side by side; by default, what the machine carries. */
+  readonly jobs?: number | null;
   /** Only for the Action: the lines of each input that shapes the plan. */
   readonly workflowInputs?: Readonly<Record<string, readonly string[]>>;
 }
@@ -38,7 +42,19 @@ export interface Runner {
    * @param fresh the run with whose servers the upgraded ones are compared
    * @param newImages for a fresh install: the images that the base lacks
    */
-  run(plan: Plan, kind: RunKind, fresh?: Launched, newImages?: NewImages): Promise<Launched>;
+  run(
+    plan: Plan,
+    kind: RunKind,
+    fresh?: Launched,
+    newImages?: NewImages,
+    onFirstFault?: (installed: Installed) => void,
+  ): Promise<Launched>;
+  /** Makes an upgrade in a process of its own, while another run goes on. */
+  readonly runBeside?: (
+    plan: Plan,
+    fresh: FreshInstallEvent,
+    stop: AbortSignal,
+  ) => Promise<Launched>;
   say(text: string): void;
 }
 
@@ -53,6 +69,8 @@ export class ChangeState {
   verdict: Verdict = 'pass';
   upgradeVerdict: Verdict | 'skipped' = 'skipped';
   routes?: Finding;
+  /** What a run of the base failed, if the fresh install shares any of it. */
+  oldFailures: readonly Finding[] = [];
   readonly runs: ChangeRun[] = [];
   readonly notes: Note[] = [];
   readonly warningsOfBase = new Set<string>();
@@ -63,7 +81,11 @@ export class ChangeState {
   }
 
   /** `text` has no secret, because the comment shows it. */
-  warn(title: string, text: string, more: Pick<Note, 'file' | 'isGap' | 'isWaiver'> = {}): void {
+  warn(
+    title: string,
+    text: string,
+    more: Pick<Note, 'file' | 'isGap' | 'isWaiver' | 'isOldDefect'> = {},
+  ): void {
     this.notes.push({ level: 'warning', title, text, ...more });
   }
 
@@ -86,4 +108,31 @@ export interface ChangeContext extends ChangeRequest {
 
 export interface RunningContext extends ChangeContext {
   readonly runner: Runner;
+}
+
+/** Says how many runs are expected, and numbers each. A failure may add runs, or save some. */
+export function counting(runner: Runner, expected: number): Runner {
+  const { runBeside } = runner;
+  let count = 0;
+  const announce = (): void => {
+    count++;
+    runner.say(
+      count > expected
+        ? `run ${count}, beyond the ${expected} expected`
+        : `run ${count} of ${expected} expected`,
+    );
+  };
+  return {
+    say: (text) => runner.say(text),
+    run(...order) {
+      announce();
+      return runner.run(...order);
+    },
+    ...(runBeside && {
+      runBeside(...order) {
+        announce();
+        return runBeside(...order);
+      },
+    }),
+  };
 }

@@ -9,6 +9,7 @@ import { answers, answersMarkdown, answerText } from '../report/answers/answers.
 import { lossOfPass } from '../report/answers/losses.ts';
 import { briefFile, briefPurpose, hasBrief } from '../report/brief.ts';
 import { caveatsOfRuns, firstFailure } from '../report/comment.ts';
+import type { Overview } from '../report/html/overview-page.ts';
 import { escapedCell as cell, folded, joinBlocks } from '../report/markdown.ts';
 import { caveats } from '../report/result-text.ts';
 import { evidenceBlocks } from '../report/summary-markdown.ts';
@@ -42,6 +43,7 @@ function reservations({ blocks, isCompared, runs, notes }: ChangeResult): string
   const all = [
     runs.map(({ report }) => lossOfPass(report)).findLast(Boolean),
     notes.some(({ isWaiver }) => isWaiver) && 'with a waiver',
+    notes.some(({ isOldDefect }) => isOldDefect) && 'with an old defect',
     isCompared
       ? notes.some(({ isGap }) => isGap) && 'partly untested'
       : 'not compared with the base',
@@ -184,9 +186,35 @@ export function changeMarkdown(
 
 /** @param verbose also prints the warnings that the base has too */
 export function changeLines(result: ChangeResult, verbose = false): readonly Line[] {
+  return [
+    ...labelled(`${badgeOf(result)}: `, result.reason, {
+      tone: verdictTones[shownVerdict(result)],
+    }),
+    ...detailLines(result, verbose),
+    ...(result.page ? ['', `page: ${result.page}`] : []),
+  ];
+}
+
+export function changeOverview(result: ChangeResult): Overview {
+  const notes = result.notes.map((note) =>
+    note.quotesInput ? { ...note, text: 'the log says why' } : note,
+  );
+  return {
+    verdict: shownVerdict(result),
+    badge: badgeOf(result),
+    isQualified: reservations(result) !== '',
+    reason: result.reason,
+    lines: detailLines({ ...result, notes }, false),
+  };
+}
+
+function badgeOf(result: ChangeResult): string {
+  return shownVerdict(result).toUpperCase() + reservations(result);
+}
+
+function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
   const { runs, notes, lint } = result;
   const { blocking, warnings, ofBase } = itemsOf(result);
-  const verdict = shownVerdict(result);
   const code = (text = ''): string[] => (text ? text.split('\n').map((one) => `    ${one}`) : []);
   const itemLines = ({ id, message, fix, group }: Item): Line[] => [
     ...labelled('  ', `${id}: ${message}`),
@@ -200,9 +228,6 @@ export function changeLines(result: ChangeResult, verbose = false): readonly Lin
   const ofRuns = runs.flatMap(({ report }) => caveats(report));
   const failed = runs.filter(({ report }) => report.verdict !== 'pass');
   return [
-    ...labelled(`${verdict.toUpperCase()}${reservations(result)}: `, result.reason, {
-      tone: verdictTones[verdict],
-    }),
     ...part('What changed', indented(differenceTexts(result.differences))),
     ...part('Why', [
       ...blocking.flatMap(itemLines),

@@ -25,6 +25,8 @@ export interface ChangeResult {
   readonly warningsOfBase: readonly string[];
   readonly notes: readonly Note[];
   readonly waysThrough: readonly WayThrough[];
+  /** The path of index.html, if the check left a report. */
+  readonly page?: string;
 }
 
 /** A field of a deployed object, or with an empty `field` the object itself. Secrets are hidden. */
@@ -58,6 +60,8 @@ export interface Note {
   readonly text: string;
   readonly file?: string;
   readonly isWaiver?: true;
+  /** A check failed, and fails in the base too. */
+  readonly isOldDefect?: true;
   /** Whether a part of the change went untested. */
   readonly isGap?: true;
   /** The text may quote an input with a secret, which a CI system masks in no file. */

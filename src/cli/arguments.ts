@@ -2,7 +2,7 @@ import type { FixRequest } from '../fix/input.ts';
 import { parseDurationMs } from '../model/duration.ts';
 import { UsageError } from '../model/errors.ts';
 import type { TopologyName } from '../model/plan.ts';
-import { parseSelection, type SuiteSelection } from '../model/suite.ts';
+import { parseJobs, parseSelection, type SuiteSelection } from '../model/suite.ts';
 import { type Part, parsePart } from '../model/suite-part.ts';
 import { didYouMean } from '../model/text/suggestion.ts';
 import { type FailOn, parseFailOn } from '../model/verdict/warning.ts';
@@ -32,6 +32,7 @@ export type Invocation =
       readonly flags: PlanSource;
       readonly failOn: FailOn;
       readonly verifyFix: boolean;
+      readonly jobs?: number | null;
       readonly baseRef?: string;
     } & Output)
   | ({
@@ -214,12 +215,15 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
   switch (command) {
     case 'run':
     case 'plan':
+      if (flags.has('jobs') && !base)
+        throw new UsageError('--jobs: a plain run is one job; it is for suite and run --base');
       return {
         command,
         planPath: operands[0] ?? null,
         flags: planSource(command, flags),
         failOn,
         verifyFix: switchOf(flags, 'verify-fix'),
+        ...(flags.has('jobs') && { jobs: parseJobs('--', onceOf(flags, 'jobs', '')) }),
         ...base,
         ...output,
       };

@@ -19,6 +19,7 @@ interface ChangeInvocation extends RunOutput {
   readonly command: string;
   readonly planPath: string | null;
   readonly flags: PlanSource;
+  readonly jobs?: number | null;
   readonly sarif?: string | null;
   readonly annotations?: boolean;
 }
@@ -29,7 +30,15 @@ export async function changeCommand(
   invocation: ChangeInvocation,
   signal: AbortSignal,
 ): Promise<number> {
-  const { command, planPath, flags: source, failOn, verifyFix = false, sarif } = invocation;
+  const {
+    command,
+    planPath,
+    flags: source,
+    failOn,
+    verifyFix = false,
+    sarif,
+    jobs = null,
+  } = invocation;
   const progress = command === 'run' ? progressOf(invocation) : null;
   const runner =
     progress &&
@@ -40,9 +49,11 @@ export async function changeCommand(
       verifyFix,
       invocation: { planPath, flags: source.values, judge: ['run', base] },
     });
-  const result = await checkAgainstRef({ base, planPath, source, failOn }, runner, signal).finally(
-    () => progress?.end(),
-  );
+  const result = await checkAgainstRef(
+    { base, planPath, source, failOn, jobs },
+    runner,
+    signal,
+  ).finally(() => progress?.end());
   if (sarif && result.lint) await writeSarif(sarif, result.lint);
   if (invocation.annotations)
     (await import('../action/lint-step.ts')).annotateFindings(result.lint?.findings ?? []);

@@ -160,16 +160,17 @@ const initSources = planFlags
         }
       : flag,
   );
+const jobs: FlagSpec = {
+  ...own('jobs', 'run this many rows side by side'),
+  placeholder: 'N',
+  defaultText: 'on embedded, as many as CPU and memory allow; otherwise 1',
+};
 const suiteFlags: readonly FlagSpec[] = [
   {
     ...own('budget', 'leave out the rows that are not expected to fit into this time'),
     placeholder: 'DURATION',
   },
-  {
-    ...own('jobs', 'run this many rows side by side'),
-    placeholder: 'N',
-    defaultText: 'on embedded, as many as CPU and memory allow; otherwise 1',
-  },
+  jobs,
   { ...own('only', 'run only these rows (a list)'), placeholder: 'ROWS', choices: batteryIds },
   {
     ...own('part', 'split the rows into N parts and run part I; `merge` joins the reports'),
@@ -188,7 +189,19 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   run: {
     summary: 'deploy Redis, inject a fault under load, and check the recovery',
     operands: [planFile],
-    flags: [...planFlags, base, verifyFix, failOn, json, quiet, verbose],
+    flags: [
+      ...planFlags,
+      base,
+      {
+        ...jobs,
+        description: 'with --base: 2 runs the fresh install and the upgrade side by side',
+      },
+      verifyFix,
+      failOn,
+      json,
+      quiet,
+      verbose,
+    ],
   },
   lint: {
     summary: 'find Redis mistakes in manifests or a chart, without a cluster',

@@ -15,6 +15,7 @@ import { disposableQuestions, newClaimQuestions } from './questions.ts';
 import type { FixResult } from './result.ts';
 import { restartNotes, reviewComparisons, strategyNotes } from './rollout-notes.ts';
 import type { FixContext } from './runs.ts';
+import { fixOverview } from './text.ts';
 import { reviewWithObjection } from './trial.ts';
 import { generatedNotes, whyBaseStays, writeChanges } from './user-files.ts';
 import type { Verification } from './verify.ts';
@@ -120,6 +121,8 @@ async function fixDraft(
   context.signal.throwIfAborted();
   const result = withOwnPathsIn(write ? writeIfAllowed(concluded, draft) : concluded);
   folder.write('fix.json', `${JSON.stringify(result, null, 2)}\n`);
+  if (!lintOnly)
+    (await import('../stored/overview.ts')).writeOverview(reportDir, fixOverview(result));
   return result;
 }
 

@@ -1,4 +1,5 @@
 /** Runs the plan, patches what it finds, and runs again. */
+
 import { settingProposals } from '../lint/proposals.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
@@ -9,7 +10,7 @@ import { factsOfServers } from '../source/server-facts.ts';
 import { addresses } from './changes.ts';
 import type { Patching, RunFindings } from './patching.ts';
 import type { Rollout } from './rollout.ts';
-import { compareRuns, missedFaults } from './same-faults.ts';
+import { withSameFaults } from './same-faults.ts';
 import {
   failuresOf,
   harm,
@@ -110,7 +111,7 @@ async function reviewRound(
     return [{ objections }, requirePass(last)];
   }
   const reviews: Review[] = [];
-  for (const trial of earlier) reviews.push(await answer(trial, last, plans.patched, run));
+  for (const trial of earlier) reviews.push(await withSameFaults(trial, last, plans.patched, run));
   reviews.push(await ruleOutChance(earlier, plans.original, patch, run));
   return reviews;
 }
@@ -132,25 +133,6 @@ function findingsOf(trial: Trial): RunFindings {
     ...settingProposals(objects, reported).filter(({ id }) => !accepted.includes(id)),
   ];
   return { propose, causes: failuresOf(trial).flatMap(({ cause }) => cause?.id ?? []) };
-}
-
-/** A run adapts its faults to the set-up: it holds a StatefulSet's pod down, but not a Deployment's. */
-async function answer(trial: Trial, passed: Trial, patched: Plan, run: RunPlan): Promise<Review> {
-  if (missedFaults(trial, passed).length === 0) return compareRuns(trial, passed);
-  if (failuresOf(trial).length === 0) {
-    const note = `${passed.name} met other faults than ${trial.name}, so their outages cannot be compared: only ${trial.name} had ${missedFaults(trial, passed).join(', ')}`;
-    return { ...compareRuns(trial, passed), notes: [note] };
-  }
-  const again = await run(
-    {
-      name: `faults-of-${trial.name}`,
-      purpose: 'the patched copy with the very faults that failed',
-    },
-    { ...patched, faults: trial.report.plan.faults },
-  );
-  if (again.report.verdict !== 'pass') return requirePass(again);
-  const note = `${passed.name} met other faults than ${trial.name}, so compare the figures of ${again.name}`;
-  return { ...compareRuns(trial, again), notes: [note] };
 }
 
 /** A failure that no change was made for may have gone by chance, so it has to come a second time. */

@@ -57,7 +57,7 @@ export async function openRuns(plan: Plan, context: FixContext): Promise<Runs> {
 }
 
 /** One for a fresh install, and one for its upgrade. A plan that is refused is left to the first run. */
-async function jobsFor(plan: Plan, signal: AbortSignal): Promise<number> {
+export async function jobsFor(plan: Plan, signal: AbortSignal): Promise<number> {
   const { name } = plan.provider;
   if ((name !== 'auto' && name !== 'embedded') || takesCore(plan)) return 1;
   try {

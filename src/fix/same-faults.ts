@@ -1,8 +1,41 @@
 /** Whether a pass with the patch answers a run without it. */
+
 import { firstAttemptOf } from '../model/fault-step.ts';
+import type { Plan } from '../model/plan.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
-import { failuresOf, type Objection, type Review, type Trial } from './trial.ts';
+import {
+  failuresOf,
+  type Objection,
+  type Review,
+  type RunPlan,
+  requirePass,
+  type Trial,
+} from './trial.ts';
+
+/** A run adapts its faults to the set-up: it holds a StatefulSet's pod down, but not a Deployment's. */
+export async function withSameFaults(
+  trial: Trial,
+  passed: Trial,
+  patched: Plan,
+  run: RunPlan,
+): Promise<Review> {
+  if (missedFaults(trial, passed).length === 0) return compareRuns(trial, passed);
+  if (failuresOf(trial).length === 0) {
+    const note = `${passed.name} met other faults than ${trial.name}, so their outages cannot be compared: only ${trial.name} had ${missedFaults(trial, passed).join(', ')}`;
+    return { ...compareRuns(trial, passed), notes: [note] };
+  }
+  const again = await run(
+    {
+      name: `faults-of-${trial.name}`,
+      purpose: 'the patched files with the very faults that failed',
+    },
+    { ...patched, faults: trial.report.plan.faults },
+  );
+  if (again.report.verdict !== 'pass') return requirePass(again);
+  const note = `${passed.name} met other faults than ${trial.name}, so compare the figures of ${again.name}`;
+  return { ...compareRuns(trial, again), notes: [note] };
+}
 
 /** A patch must not pass by meeting a milder fault, or by taking something out of the checks' sight. */
 export function compareRuns(earlier: Trial, passed: Trial): Review {

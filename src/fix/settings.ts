@@ -7,6 +7,7 @@ import { escaped } from '../model/text/secret-patterns.ts';
 import type { MadeChange } from '../patch/ports.ts';
 import { type SettingGoal, variableMark } from '../remedy/goal.ts';
 import { plural } from '../report/text/plural.ts';
+import { endsProtection } from '../source/safeguards.ts';
 import type { ChangedSetting } from './result.ts';
 import { harm, type Objection, type Review } from './trial.ts';
 
@@ -91,19 +92,6 @@ function agrees(name: string, wanted: string, reported: string): boolean {
   );
 }
 
-const safeguards = [
-  'save',
-  'appendonly',
-  'appendfsync',
-  'requirepass',
-  'masterauth',
-  'aclfile',
-  'tls-port',
-  'maxmemory',
-  'min-replicas-to-write',
-  'min-replicas-max-lag',
-];
-
 /** The settings that differ with the patch although no change names them. None may end a safeguard. */
 export function reviewOtherSettings(
   changes: readonly MadeChange[],
@@ -123,8 +111,7 @@ export function reviewOtherSettings(
     )
       continue;
     const reason = `the patch also changes ${name} of ${server.workload} from "${value}" to "${freshValue}"`;
-    if (safeguards.includes(name) && ['', 'no', '0'].includes(freshValue))
-      objections.push(harm(reason));
+    if (endsProtection(name, freshValue)) objections.push(harm(reason));
     else notes.push(reason);
   }
   return { objections, notes };

@@ -1,6 +1,8 @@
 /** The last screen of `fix`. */
+
 import { relative, resolve } from 'node:path';
 import { answerLabels } from '../report/answers/answers.ts';
+import type { Overview } from '../report/html/overview-page.ts';
 import { shellWord } from '../report/replay.ts';
 import { fixLines, placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
@@ -160,4 +162,16 @@ function patchLines({
     `patch: ${path}`,
     `apply: git ${words.map(shellWord).join(' ')}`,
   ];
+}
+
+export function fixOverview(result: FixResult): Overview {
+  const { verdict, patch, migrations } = result;
+  const isQualified = patch?.isVerified === false || migrations.length > 0;
+  return {
+    verdict,
+    badge: verdict.toUpperCase(),
+    isQualified,
+    reason: headline(result),
+    lines: fixResultLines(result),
+  };
 }

@@ -74,16 +74,24 @@ export function comparisons(
     }));
 }
 
-/** The findings for brief.md: errors, then mistakes that a run repeats as warnings, then the rest. */
+/**
+ * The findings for brief.md: errors, then mistakes that a run repeats as warnings, then the rest. A
+ * warning that only a fault confirms cannot explain a failed start.
+ */
 export function briefFindings(
   objects: readonly KubeObject[],
   selector: string | null,
+  hasFaults: boolean,
 ): BriefFacts['lint'] {
   const rank = ({ id, severity }: LintFinding) =>
     severity === 'error' ? 0 : isRunRule(id) ? 1 : 2;
   try {
     return lintObjects(objects, { selector })
-      .findings.toSorted((a, b) => rank(a) - rank(b))
+      .findings.filter(
+        ({ severity, confirm }) =>
+          hasFaults || severity === 'error' || confirm.endsWith('--fault noop'),
+      )
+      .toSorted((a, b) => rank(a) - rank(b))
       .map(({ id, message, fix }) => ({ id, message, place: fix.place }));
   } catch (error) {
     // A wrong annotation must not cost the report.

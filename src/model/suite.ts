@@ -131,12 +131,16 @@ export function parseSelection(
       `${prefix}budget: expected a duration above 0 with its unit, e.g. 10m, got ${JSON.stringify(budget)}`,
     );
   }
+  return { only: ids, budgetMs, jobs: parseJobs(prefix, jobs) };
+}
+
+export function parseJobs(prefix: string, jobs: string | null): number | null {
   if (jobs !== null && !/^[1-9]\d{0,5}$/.test(jobs.trim())) {
     throw new UsageError(
       `${prefix}jobs: expected a whole number from 1, e.g. 4, got ${JSON.stringify(jobs)}`,
     );
   }
-  return { only: ids, budgetMs, jobs: jobs === null ? null : Number(jobs) };
+  return jobs === null ? null : Number(jobs);
 }
 
 /**

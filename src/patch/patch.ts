@@ -44,7 +44,11 @@ type Linting<T> = (
 export interface PatchLint {
   readonly lintProposals: Linting<readonly Proposal[]>;
   readonly findingKeys: Linting<ReadonlySet<string>>;
-  briefFindings(objects: readonly KubeObject[], selector: string | null): BriefFacts['lint'];
+  briefFindings(
+    objects: readonly KubeObject[],
+    selector: string | null,
+    hasFaults: boolean,
+  ): BriefFacts['lint'];
   comparisons(before: Source, after: Source, selector: string | null): readonly Comparison[];
 }
 

@@ -137,7 +137,7 @@ function failureLines(
 ): readonly string[] {
   const [check] = checks;
   if (!check) return [withoutEscapes(text)];
-  const { verdict, observed, evidence, cause } = check;
+  const { verdict, observed, evidence, cause, why } = check;
   const seen = diagnostics.slice(0, 2).flatMap(({ kind, summary, lines }, at) => {
     const count = at === 0 ? quotes : Math.ceil(quotes / 3);
     // A log ends with its error, whereas other lists begin with the most important line.
@@ -147,15 +147,16 @@ function failureLines(
     ];
   });
   const advice = withoutEscapes(fix?.summary ?? '');
+  const title = `${verdict === 'fail' ? 'FAILED' : 'UNDECIDED'} ${idsOf(checks)}: ${withoutEscapes(observed)}`;
   return [
-    `${verdict === 'fail' ? 'FAILED' : 'UNDECIDED'} ${idsOf(checks)}: ${withoutEscapes(observed)}`,
+    title,
     ...[
       ...seen,
       ...evidence
-        .filter((line) => line !== observed)
+        .filter((line) => !title.includes(line))
         .slice(0, seen.length > 0 ? 1 : Math.min(3, quotes / 2))
         .map(withoutEscapes),
-      ...(cause || !text.includes(observed) ? [`Our guess: ${withoutEscapes(text)}`] : []),
+      ...(cause || (why && !text.includes(observed)) ? [`Our guess: ${withoutEscapes(text)}`] : []),
       ...(advice ? [`If so: ${advice}`] : []),
       ...(fix?.place ? [`At: ${placeText(fix.place)}`] : []),
     ].map((line) => `  ${line}`),

@@ -1,27 +1,31 @@
 /** The runs of `fix --base`: the base, a fresh install with the edits, and their rollout. */
+
 import { join } from 'node:path';
 import { ofKind } from '../../checker/run-index.ts';
-import { compareRuns } from '../../fix/same-faults.ts';
-import { failuresOf, type Trial } from '../../fix/trial.ts';
+import { withSameFaults } from '../../fix/same-faults.ts';
+import { failuresOf, type RunPlan, type Trial } from '../../fix/trial.ts';
 import { UsageError } from '../../model/errors.ts';
-import { firstAttemptOf } from '../../model/fault-step.ts';
+import { restartFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
-import type { Finding } from '../../model/verdict/finding.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
 import { briefFile, hasBrief } from '../../report/brief.ts';
 import { isInterrupted } from '../../run/run.ts';
+import { planOf } from '../../run/suite/choice.ts';
 import { readEvents } from '../../stored/stored-evidence.ts';
 import { readStoredReport } from '../../stored/stored-reports.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { withBasePlan } from '../base/base-run.ts';
 import type { Comparison } from '../compare/compare-with-base.ts';
-import { isSameFailure } from '../compare/same-failure.ts';
 import type { Launched, RunningContext } from '../context.ts';
+import { counting } from '../context.ts';
+import type { ChangeRun, Note } from '../result.ts';
 import type { LintedChange } from '../steps/lint-change.ts';
+import { idsOf } from '../steps/reviewed-report.ts';
 import { routesStep } from '../steps/routes-step.ts';
 import { upgradeStep } from '../steps/upgrade-step.ts';
-import { baseRecord } from './failed-base.ts';
+import { type BaseRecord, baseRecord } from './failed-base.ts';
+import { compareFailures, faultsPassed, whichFailure } from './failures.ts';
 import { objectionsToRun } from './objections.ts';
 import type { CureFailure, CureObjection, CureResult, CureRun } from './result.ts';
 
@@ -47,13 +51,19 @@ export function objected({ objections, accepted }: Findings): Outcome | null {
 }
 
 export async function runEdits(
-  given: RunningContext,
+  uncounted: RunningContext,
   comparison: Compared,
   linted: LintedChange,
   found: Findings,
   stateDir: string,
 ): Promise<Outcome> {
-  const before = await failedBase(given, comparison, found, stateDir);
+  const { baseInputs, baseSettings } = comparison;
+  const record = await baseRecord(stateDir, join(uncounted.plan.reportDir, baseRun), [
+    baseInputs,
+    baseSettings.values,
+  ]);
+  const given = { ...uncounted, runner: counting(uncounted.runner, record.isCurrent ? 2 : 3) };
+  const before = await failedBase(given, baseSettings, found, record);
   if (before.report.verdict === 'pass') {
     const reason =
       'the base passes this plan, so no run can show a cure; if it fails only at times, give more --failovers';
@@ -77,22 +87,32 @@ export async function runEdits(
   found.failures = compareFailures(before, after);
   found.faults = faultsPassed(after.report);
   if (after.report.verdict === 'fail')
-    return { answer: 'not-cured', verdict: 'fail', reason: whichFailure(found), ...briefOf(after) };
+    return {
+      answer: 'not-cured',
+      verdict: 'fail',
+      reason: whichFailure(found.failures),
+      ...briefOf(after),
+    };
   if (after.report.verdict !== 'pass') return undecided('the run with the edits', after);
 
   found.objections.push(...objectionsToRun(before, after));
   for (const { id, message } of after.report.warnings ?? []) {
     if (!before.report.warnings?.some((old) => old.id === id))
-      found.notes.push(`warning ${id}, which the base's run lacks: ${message}`);
+      found.notes.push(`warning ${id}: ${message}`);
   }
-  const { objections: gaps = [] } = compareRuns(before, after);
+  const { objections: gaps = [] } = await withSameFaults(
+    before,
+    after,
+    plan,
+    controlRuns(context, found),
+  );
   const gap = gaps.find(({ verdict }) => verdict === 'fail') ?? gaps[0];
   const stop = objected(found) ?? (gap && against(gap));
   if (stop) return stop;
   if (before.report.faults.length === 0)
     return onInstall('the base does not become healthy, so there is nothing to upgrade');
   const { state } = context;
-  const block = await routesStep(context, comparison.baseSettings, fresh.events());
+  const block = await routesStep(context, baseSettings, fresh.events());
   if (block)
     return against({ verdict: state.verdict, reason: state.routes?.observed ?? block.reason });
   return rollOut(context, comparison, linted, fresh, found);
@@ -100,21 +120,19 @@ export async function runEdits(
 
 async function failedBase(
   context: RunningContext,
-  { baseSettings, baseInputs }: Compared,
+  baseSettings: PlanSource,
   found: Findings,
-  stateDir: string,
+  { isCurrent: isReused, save }: BaseRecord,
 ): Promise<Trial> {
   const { plan, runner } = context;
   const reportDir = join(plan.reportDir, baseRun);
-  const record = baseRecord(stateDir, reportDir, [baseInputs, baseSettings.values]);
-  const isReused = await record.isCurrent();
   runner.say(isReused ? `reusing the base's failed run in ${reportDir}` : 'testing the base');
   const report = isReused
     ? readStoredReport(reportDir)
     : ended(
         await withBasePlan(context, baseSettings, reportDir, (own) => runner.run(own, 'control')),
       );
-  if (report.verdict === 'fail') await record.save();
+  if (report.verdict === 'fail') await save();
   found.runs.push({
     name: baseRun,
     reportDir,
@@ -133,10 +151,7 @@ async function rollOut(
 ): Promise<Outcome> {
   const { state } = context;
   const harm = linted.result.findings.find(({ blocks }) => blocks);
-  if (harm)
-    return onInstall(
-      `${harm.message}; a server that already runs needs a migration (docs/reference/migrations.md)`,
-    );
+  if (harm) return onInstall(`${harm.message}; ${needsMigration}`);
   if ('why' in from) {
     return from.level === 'notice'
       ? {
@@ -150,16 +165,60 @@ async function rollOut(
   const block = await upgradeStep(context, from, fresh, linted);
   const [run] = state.runs;
   if (run) found.runs.push({ name: 'upgrade', reportDir: run.reportDir, verdict: state.verdict });
+  if (block && run && state.verdict === 'fail') return afterFailedRollout(context, run, found);
   if (block) {
     const reason = [block.reason, run?.report.reasons[0] ?? []].flat().join(': ');
     return { ...onInstall(reason), verdict: state.verdict, ...(run && briefOf(run)) };
   }
   const gap = state.notes.find(({ isGap, isWaiver }) => isGap || isWaiver);
-  if (gap || !run) return onInstall(gap?.text ?? 'no upgrade was run');
+  if (gap || !run) return onInstall(gap ? storedText(gap) : 'no upgrade was run');
   return {
     answer: 'cured',
     verdict: 'pass',
     reason: 'the base fails, and the edits pass the same faults and their rollout',
+  };
+}
+
+/** The old pods are to blame only if the cause is the base's, and the new pods survive a restart. */
+async function afterFailedRollout(
+  context: RunningContext,
+  upgrade: ChangeRun,
+  found: Findings,
+): Promise<Outcome> {
+  const failures = failuresOf(upgrade);
+  const what = failures[0]?.headline ?? idsOf(failures);
+  const failed = {
+    ...onInstall(`the rollout fails: ${what}`),
+    verdict: 'fail',
+    ...briefOf(upgrade),
+  } as const;
+  if (!failures.every(({ cause }) => found.failures.some((old) => old.cause === cause?.id)))
+    return failed;
+  const restart = await controlRuns(context, found)(
+    { name: 'restart-after', purpose: 'whether the edited files survive a restart' },
+    planOf(context.plan, { id: restartFault, fault: restartFault, hold: 'auto' }, { failovers: 1 }),
+  );
+  if (restart.report.verdict === 'fail') {
+    const reason =
+      "the base's failure came again in the rollout, and the edited files fail a plain restart";
+    return { answer: 'not-cured', verdict: 'fail', reason, ...briefOf(restart) };
+  }
+  if (restart.report.verdict !== 'pass') return failed;
+  return onInstall(
+    `the rollout meets the old pods' defect once more (${what}), which no edit can prevent; ${needsMigration}`,
+  );
+}
+
+const needsMigration =
+  'a server that already runs needs a migration (docs/reference/migrations.md)';
+
+function controlRuns({ plan, runner }: RunningContext, { runs }: Findings): RunPlan {
+  return async ({ name, purpose }, own) => {
+    const reportDir = join(plan.reportDir, name);
+    runner.say(`testing ${purpose}`);
+    const report = ended(await runner.run({ ...own, reportDir }, 'control'));
+    runs.push({ name, reportDir, verdict: report.verdict });
+    return trialOf(name, reportDir, report);
   };
 }
 
@@ -187,53 +246,6 @@ function trialOf(name: string, reportDir: string, report: Report): Trial {
   return { name, reportDir, report, reported: [], servers };
 }
 
-function compareFailures(before: Trial, after: Trial): readonly CureFailure[] {
-  const [old, now] = [failuresOf(before), failuresOf(after)];
-  const entry = (
-    { id, cause, headline, observed }: Finding,
-    state: CureFailure['state'],
-  ): CureFailure => ({
-    check: id,
-    cause: cause?.id ?? null,
-    message: headline ?? observed,
-    state,
-  });
-  const hasPassed = ({ id }: Finding): boolean => {
-    const same = after.report.checks.filter((one) => one.id === id);
-    return (
-      after.report.verdict === 'pass' ||
-      (same.length > 0 && same.every(({ verdict }) => verdict === 'pass'))
-    );
-  };
-  const all = [
-    ...now.map((one) => entry(one, old.some((other) => isSameFailure(other, one)) ? 'old' : 'new')),
-    ...old
-      .filter((one) => !now.some((other) => isSameFailure(one, other)))
-      .map((one) => entry(one, hasPassed(one) ? 'gone' : 'unchecked')),
-  ];
-  return [...new Map(all.map((one) => [[one.check, one.cause, one.state].join(), one])).values()];
-}
-
-function whichFailure({ failures }: Findings): string {
-  const has = (wanted: CureFailure['state']) => failures.some(({ state }) => state === wanted);
-  if (has('old'))
-    return `the base's failure remains${has('new') ? ', and there is a new one' : ''}`;
-  return has('unchecked')
-    ? "there is a new failure, which may hide the base's"
-    : "the base's failure is gone, and this one is new";
-}
-
-/** The last attempt decides a fault, and each of its targets must pass. */
-function faultsPassed({ faults }: Report): NonNullable<CureResult['faults']> {
-  const all = [...Map.groupBy(faults, ({ id }) => firstAttemptOf(id)).values()];
-  const passed = all.filter((same) =>
-    same.every(
-      ({ id, verdict }) => verdict === 'pass' || (verdict !== 'fail' && id !== same.at(-1)?.id),
-    ),
-  );
-  return { passed: passed.length, injected: all.length };
-}
-
 function briefOf({
   report,
   reportDir,
@@ -253,4 +265,9 @@ function undecided(run: string, trial: Trial): Outcome {
 
 function onInstall(reason: string): Outcome {
   return { answer: 'cured-on-install', verdict: 'pass', reason };
+}
+
+/** The result goes into files, where a CI system masks no secret. */
+export function storedText({ title, text, quotesInput }: Note): string {
+  return `${title}: ${quotesInput ? 'the log says why' : text}`;
 }

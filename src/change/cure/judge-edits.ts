@@ -9,6 +9,7 @@ import type { PlanSource } from '../../plan/plan-source.ts';
 import { emptySource } from '../../plan/plan-source.ts';
 import { isOutside } from '../../platform/files.ts';
 import { planFrom, readPlan } from '../../source/plan-from.ts';
+import { writeOverview } from '../../stored/overview.ts';
 import { checkReportFolder, openReportFolder } from '../../stored/report-folder.ts';
 import { withBase } from '../against-ref.ts';
 import { inBase } from '../base/base-checkout.ts';
@@ -17,11 +18,11 @@ import { differencesOf } from '../compare/differences.ts';
 import { type ChangeRequest, ChangeState, type Runner } from '../context.ts';
 import { runnerWith } from '../runner.ts';
 import { lintChange } from '../steps/lint-change.ts';
-import { baseRun, type Findings, objected, runEdits } from './cure-runs.ts';
+import { baseRun, type Findings, objected, runEdits, storedText } from './cure-runs.ts';
 import { judgingSettings, planObjections } from './judging-plan.ts';
 import { changesNothing, objectionsToFiles } from './objections.ts';
 import type { CureResult } from './result.ts';
-import { cureFiles } from './text.ts';
+import { cureFiles, cureOverview } from './text.ts';
 
 export interface EditsRequest extends Pick<ChangeRequest, 'base' | 'planPath' | 'source'> {
   /** The names of the objections that a person accepts. */
@@ -95,6 +96,8 @@ export function judgeEdits(
     const objections = [...Map.groupBy(found.objections, ({ name }) => name).values()].flatMap(
       ([one]) => (one ? { ...one, isAccepted: given.accepted.includes(one.name) } : []),
     );
+    for (const { title, text, quotesInput } of state.notes)
+      if (quotesInput) runner.say(`${title}: ${text}`);
     const result: CureResult = {
       brief: null,
       ...outcome,
@@ -111,10 +114,11 @@ export function judgeEdits(
         ...linted.result.findings
           .filter(({ isInBase }) => !isInBase)
           .map(({ id, severity, message }) => `new lint ${severity} ${id}: ${message}`),
-        ...state.notes.map(({ title, text }) => `${title}: ${text}`),
+        ...state.notes.map(storedText),
       ],
     };
     for (const [name, text] of cureFiles(result)) folder?.write(name, text);
+    if (folder) writeOverview(plan.reportDir, cureOverview(result));
     return result;
   });
 }

@@ -39,7 +39,8 @@ export interface CureFailure {
 }
 
 export interface CureRun {
-  readonly name: 'before' | 'after' | 'upgrade';
+  /** `before`, `after`, `upgrade`, or the name of a control run. */
+  readonly name: string;
   readonly reportDir: string;
   readonly verdict: Verdict;
   /** An earlier attempt made this run. */

@@ -1,4 +1,5 @@
 /** The judgement of edits for people and agents. */
+import type { Overview } from '../../report/html/overview-page.ts';
 import { escapedCell as cell, joinBlocks } from '../../report/markdown.ts';
 import { placeText } from '../../report/text/fix-text.ts';
 import { plural } from '../../report/text/plural.ts';
@@ -57,12 +58,24 @@ export function cureLines(result: CureResult): readonly Line[] {
   return [
     { mark: titleOf(result), tone: verdictTones[result.verdict], rest: '' },
     ...labelled('  ', result.reason),
-    ...partsOf(result).flatMap(({ title, lines }): Line[] => [
+    ...cureOverview(result).lines,
+  ];
+}
+
+export function cureOverview(result: CureResult): Overview {
+  const { verdict, reason } = result;
+  const badge = titleOf(result);
+  return {
+    verdict,
+    badge,
+    isQualified: badge !== answers.cured,
+    reason,
+    lines: partsOf(result).flatMap(({ title, lines }): Line[] => [
       '',
       { mark: title, tone: 'heading', rest: '' },
       ...lines.flatMap((line) => labelled('  - ', line)),
     ]),
-  ];
+  };
 }
 
 /** The files of the report folder, by name. */

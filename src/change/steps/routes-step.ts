@@ -1,6 +1,5 @@
 /** Compares the clients' routes on fresh installs of both sides of a pull request. */
 
-import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { routeResults } from '../../checker/applications/route-results.ts';
 import { routeText, triedClients } from '../../checker/applications/routes.ts';
@@ -65,8 +64,8 @@ async function install(plan: Plan, runner: Runner): Promise<readonly RunEvent[]>
 
 async function installHead({ plan, runner, state }: RunningContext): Promise<readonly RunEvent[]> {
   runner.say("testing the clients' routes without a fault, because only their settings change");
-  // The next run refuses a folder without our marker.
-  if (!existsSync(plan.reportDir)) openReportFolder(plan.reportDir).useReserve();
+  // An earlier run's report would pass for this check's.
+  openReportFolder(plan.reportDir).useReserve();
   const reportDir = join(plan.reportDir, 'routes');
   const events = await install({ ...plan, reportDir }, runner);
   const clients = triedClients(events);

@@ -1,7 +1,6 @@
 import { rename, rm } from 'node:fs/promises';
 import { relative } from 'node:path';
 import { reasonsOf } from '../../checker/compose.ts';
-import { evaluate } from '../../checker/evaluate.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
 import { ofKind } from '../../checker/run-index.ts';
 import { judgeOperator } from '../../checker/structure/operator-rollout.ts';
@@ -12,16 +11,16 @@ import { upgradeFault } from '../../model/fault.ts';
 import { notTestedPrefix, type Report } from '../../model/report.ts';
 import { isRunRule } from '../../model/setting-rules.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
-import type { Finding } from '../../model/verdict/finding.ts';
-import { upgradeFromBase } from '../../run/upgrade-from-base.ts';
+import { type PlannedUpgrade, upgradeFromBase } from '../../run/upgrade-from-base.ts';
 import { allObjects } from '../../source/select/left-out.ts';
 import { unreadSettings } from '../../source/upgrade/unread-settings.ts';
 import { readEvents, readEvidence } from '../../stored/stored-evidence.ts';
 import { type BaseSetup, planFile, settingsOf } from '../compare/compare-with-base.ts';
-import type { Block, ChangeState, Launched, RunningContext } from '../context.ts';
+import type { Block, Launched, RunningContext } from '../context.ts';
 import type { WayThrough } from '../result.ts';
 import { gateRun } from './gate.ts';
 import { type LintedChange, predictingRules } from './lint-change.ts';
+import { findingsWithLossAllowed, idsOf, reviewed } from './reviewed-report.ts';
 import { waiverLines } from './waiver-line.ts';
 import { entriesFor, type Review, reviewUpgrade } from './waivers.ts';
 
@@ -32,18 +31,12 @@ export async function upgradeStep(
   fresh: Launched,
   linted: LintedChange | null,
 ): Promise<Block | null> {
-  const { base, plan, state, runner, signal } = context;
+  const { state, runner } = context;
   const skip = (why: string): null => {
     state.skipped(upgradeFault, why);
     return null;
   };
-  // The embedded provider refuses such a set-up before any pod could fail to pull.
-  const unknown = from.droppedImages.find((image) => from.imagesForKind.includes(image));
-  if (plan.provider.name === 'embedded' && unknown !== undefined) {
-    return skip(`the embedded provider cannot pull the base's image ${unknown}`);
-  }
-  const settings = settingsOf(await planFile(context.planPath, signal), context);
-  const upgrade = await upgradeFromBase({ base, from: from.plan, to: plan, settings }, signal);
+  const upgrade = await planUpgrade(context, from);
   if (typeof upgrade === 'string') return skip(upgrade);
   if (upgrade.note) runner.say(upgrade.note);
   const { undecided: untestable = [], assumed = [] } = upgrade.hidden ?? {};
@@ -59,6 +52,7 @@ export async function upgradeStep(
   const reviewOf = ({ report, reportDir }: Ran): Review =>
     reviewUpgrade(report, {
       waivers: linted?.waivers ?? [],
+      oldFailures: state.oldFailures,
       untestable: [...untestable, ...operatorGaps({ report, reportDir }).map(({ text }) => text)],
       withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
     });
@@ -102,11 +96,26 @@ export async function upgradeStep(
   for (const id of ofBase) state.warningsOfBase.add(id);
   // The fresh install has those of the base's warnings that the change keeps.
   const warnings = ran.report.warnings?.filter(({ id }) => !ofBase.includes(id)) ?? [];
-  const report = { ...reviewed(ran.report, review, state), warnings };
+  const report = { ...reviewed(ran.report, review, state, 'the upgrade'), warnings };
   const block = gateRun({ stage: 'upgrade', reportDir, report }, null, context);
   return block && review.verdict === 'fail'
     ? { ...block, waysThrough: await waysAfter(review, linted) }
     : block;
+}
+
+/** @returns why there is no upgrade, instead */
+export async function planUpgrade(
+  context: RunningContext,
+  from: BaseSetup,
+): Promise<PlannedUpgrade | string> {
+  const { base, plan, signal } = context;
+  // The embedded provider refuses such a set-up before any pod could fail to pull.
+  const unknown = from.droppedImages.find((image) => from.imagesForKind.includes(image));
+  if (plan.provider.name === 'embedded' && unknown !== undefined) {
+    return `the embedded provider cannot pull the base's image ${unknown}`;
+  }
+  const settings = settingsOf(await planFile(context.planPath, signal), context);
+  return upgradeFromBase({ base, from: from.plan, to: plan, settings }, signal);
 }
 
 /** Frees the upgrade's folder for the run that decides. */
@@ -201,41 +210,6 @@ function defectOfBase(
   return failure === null && neverFormed ? "the base's set-up does not become healthy" : null;
 }
 
-function findingsWithLossAllowed(reportDir: string, report: Report): readonly Finding[] {
-  const { plan, ...evidence } = readEvidence(reportDir, report);
-  return evaluate({ ...evidence, plan: { ...plan, assert: { ...plan.assert, loss: 'any' } } })
-    .findings;
-}
-
-/** The report without what the change accepts. The notes name that. */
-function reviewed(
-  report: Report,
-  { verdict, waived, unwaived, violations, unreached, undecided }: Review,
-  state: ChangeState,
-): Report {
-  if (verdict === report.verdict && waived.length === 0) return report;
-  for (const { id, headline } of waived)
-    state.warn('waived', `${id}: ${headline ?? checkTraits[id].failure}`);
-  if (waived.some(({ cause }) => cause?.id === 'change-refused')) {
-    state.notTested(
-      'the whole rollout, because the waived refusal stopped it. Nothing shows that the rest of this change reaches the servers or keeps their data; put that into a pull request of its own',
-    );
-  } else if (unreached.length > 0) {
-    state.notTested(
-      `the upgrade after its waived failure, which left ${idsOf(unreached)} undecided`,
-    );
-  }
-  const open = [...violations, ...unwaived, ...undecided];
-  return {
-    ...report,
-    verdict,
-    reasons: [...reasonsOf(open), ...(report.leftovers ?? [])],
-    checks: report.checks.filter(
-      (one) => one.verdict === 'pass' || one.expectedRed || open.includes(one),
-    ),
-  };
-}
-
 async function waysAfter(
   { violations, unwaived }: Review,
   linted: LintedChange | null,
@@ -252,8 +226,4 @@ async function waysAfter(
   const rules = predictingRules([...result.findings, ...result.suppressed], sides.head);
   const entries = entriesFor(unwaived, rules, allObjects(linted.sides.base));
   return waiverLines(entries, allObjects(sides.head), result);
-}
-
-function idsOf(findings: readonly Finding[]): string {
-  return [...new Set(findings.map(({ id }) => id))].join(', ');
 }

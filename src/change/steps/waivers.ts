@@ -1,4 +1,5 @@
 /** Which failures of the upgrade a pull request accepts. A waiver ends when the base has it too. */
+
 import type { CauseId } from '../../checker/causes/catalogue.ts';
 import { mayClear, reasonOf } from '../../checker/excuses.ts';
 import {
@@ -11,6 +12,7 @@ import type { Report } from '../../model/report.ts';
 import { type CheckId, checkIds, checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
+import { isOldDefect } from '../compare/same-failure.ts';
 
 const startsEmpty: readonly CauseId[] = [
   'empty-after-upgrade',
@@ -105,6 +107,8 @@ export interface Review {
 
 export interface ReviewContext {
   readonly waivers: readonly IgnoreEntry[];
+  /** The base's own failures, which count like a waiver of the same. */
+  readonly oldFailures?: readonly Finding[];
   /** The changes that the run could not make, in the words of `upgrade-accepted`. */
   readonly untestable: readonly string[];
   /** The findings of the same evidence under `--loss any`, which tells loss from wrong data. */
@@ -116,7 +120,11 @@ export function reviewUpgrade(report: Report, context: ReviewContext): Review {
   const failures = deciding.filter(({ verdict }) => verdict === 'fail');
   const violations = violationsAmong(failures, context);
   const waivable = failures.filter((one) => !violations.includes(one));
-  const waived = waivable.filter((one) => context.waivers.some(({ id }) => covers(id, one)));
+  const waived = waivable.filter(
+    (one) =>
+      isOldDefect(context.oldFailures ?? [], one) ||
+      context.waivers.some(({ id }) => covers(id, one)),
+  );
   const unwaived = waivable.filter((one) => !waived.includes(one));
 
   const open = deciding.filter(({ verdict }) => verdict === 'inconclusive');

@@ -75,7 +75,9 @@ export function briefFacts(
   };
   return withOwnPathsIn({
     places: [...new Map(places.map((one) => [JSON.stringify(one), one])).values()],
-    lint: (patchLint?.briefFindings(objects, report.plan.setup.selector) ?? []).map((one) => ({
+    lint: (
+      patchLint?.briefFindings(objects, report.plan.setup.selector, report.faults.length > 0) ?? []
+    ).map((one) => ({
       ...one,
       message: redact(one.message),
     })),

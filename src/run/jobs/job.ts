@@ -8,7 +8,7 @@ import type { Progress } from '../watch/progress.ts';
 import { shareProvider } from './shared-provider.ts';
 
 /** What a job needs to make one run. It can be sent to another process. */
-export interface Order extends Pick<RunOptions, 'freshInstall'> {
+export interface Order extends Pick<RunOptions, 'freshInstall' | 'invocation'> {
   readonly plan: Plan;
   /** Whether a failed run writes fix.patch. */
   readonly writesPatch: boolean;
@@ -57,7 +57,7 @@ export function openLocalJob(
 ): Job {
   const shared = shareProvider(id, undo);
   return {
-    async run({ plan, freshInstall, writesPatch }, watchers) {
+    async run({ plan, freshInstall, invocation, writesPatch }, watchers) {
       const createdBeforeMs = shared.creationMs();
       let reported: readonly ReportedSettings[] = [];
       const { report, failure } = await launch(plan, {
@@ -66,6 +66,7 @@ export function openLocalJob(
         stateDir,
         keepsV8Flags,
         freshInstall,
+        invocation,
         openProvider: shared.open,
         patchLint: writesPatch ? patchLint : undefined,
         lintSettings:

@@ -1,6 +1,6 @@
 /** Runs again, with the machine to itself, what a stall left undecided beside other runs. */
 import { renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { isUndecidedByStall, laterRunSettles } from '../../checker/verdict/second-run.ts';
 import type { RanAgain } from '../../model/suite.ts';
 import type { Runner, Task, TaskResult } from './runner.ts';
@@ -14,38 +14,43 @@ export interface Repeated extends TaskResult {
   readonly ranAgain?: RanAgain;
 }
 
-/**
- * The run that decides keeps the task's report folder, and the other one moves into it.
- * @param announce returns false if the command is ending
- */
+/** @param announce returns false if the command is ending */
 export function runAgainAlone(
   runner: Pick<Runner, 'inTurn'>,
   task: Task,
   first: TaskResult,
   announce: () => boolean,
 ): Promise<Repeated> {
-  const folder = task.plan.reportDir;
-  const aside = `${folder}.first-run`;
   return runner.inTurn(
     () => true,
     async (run) => {
       if (!announce()) return first;
-      renameSync(folder, aside);
-      const second = await run(task).catch(() => null);
-      if (second === null || second.failure !== null) {
-        rmSync(folder, { recursive: true, force: true });
-        renameSync(aside, folder);
-        return first;
-      }
-      if (laterRunSettles(first.report, second.report)) {
-        moveInto(folder, aside, 'first-run');
-        return { ...second, ranAgain: { decidedBy: 'second-run' } };
-      }
-      moveInto(aside, folder, 'second-run');
-      renameSync(aside, folder);
-      return { ...first, ranAgain: { decidedBy: 'first-run' } };
+      return settleByRun(task.plan.reportDir, first, () => run(task));
     },
   );
+}
+
+/** The run that decides keeps the report folder, and the other one moves into it. */
+export async function settleByRun<Result extends Pick<TaskResult, 'report' | 'failure'>>(
+  folder: string,
+  first: Result,
+  runAgain: () => Promise<Result>,
+): Promise<Result & Pick<Repeated, 'ranAgain'>> {
+  const aside = `${resolve(folder)}.first-run`;
+  renameSync(folder, aside);
+  const second = await runAgain().catch(() => null);
+  if (second === null || second.failure !== null) {
+    rmSync(folder, { recursive: true, force: true });
+    renameSync(aside, folder);
+    return first;
+  }
+  if (laterRunSettles(first.report, second.report)) {
+    moveInto(folder, aside, 'first-run');
+    return { ...second, ranAgain: { decidedBy: 'second-run' } };
+  }
+  moveInto(aside, folder, 'second-run');
+  renameSync(aside, folder);
+  return { ...first, ranAgain: { decidedBy: 'first-run' } };
 }
 
 function moveInto(kept: string, other: string, name: RanAgain['decidedBy']): void {

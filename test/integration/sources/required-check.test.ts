@@ -108,9 +108,9 @@ test.each<Row>([
     'a fresh install fails',
   ],
   [
-    "a label beside the base's broken rollout",
+    "an annotation beside the base's broken rollout",
     rolling,
-    rolling.replace('  name: redis\n', '$&  labels: {team: shop}\n'),
+    rolling.replace('  name: redis\n', '$&  annotations: {team: shop}\n'),
     0,
     'Redis fails a restart',
   ],

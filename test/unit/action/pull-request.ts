@@ -94,7 +94,7 @@ export async function pullRequest(before: Files, changes: Files, options: Option
     const plan = await planFrom(inputs.planPath, inputs.source, 'kind');
     const { signal } = new AbortController();
     beginComment();
-    const outcome = await changeStep(inputs.base ?? '', plan, inputs, signal, run);
+    const outcome = await changeStep(inputs.base ?? '', plan, inputs, signal, { run });
     const faults = runs.map((one) => one.faults.name);
     endComment(outcome);
     const { 'comment-file': _, ...outputs } = runner.values('GITHUB_OUTPUT');

@@ -184,7 +184,16 @@ describe('the answer', () => {
     ['not-shown', 'inconclusive', 'the base passes', [green]],
     ['not-shown', 'inconclusive', 'the base has no verdict', [undecided]],
     ['not-shown', 'inconclusive', 'the edits has no verdict', [red, undecided]],
-    ['not-shown', 'inconclusive', 'did not inject', [red, milder]],
+    ['not-shown', 'inconclusive', 'did not inject', [red, milder, milder]],
+    ['cured', 'pass', 'the same faults', [red, milder, green, green]],
+    ['cured-on-install', 'pass', "old pods' defect", [red, green, red, green, green]],
+    ['not-cured', 'fail', 'fail a plain restart', [red, green, red, green, red]],
+    [
+      'cured-on-install',
+      'fail',
+      'the rollout fails',
+      [red, green, outcome({ promotion: 'other' }), green],
+    ],
     ['not-cured', 'fail', "the base's failure remains", [red, red]],
     [
       'not-cured',

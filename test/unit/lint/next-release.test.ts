@@ -144,6 +144,20 @@ test('an older server is an error only where it surely finds the newer files', (
   expect([severity({}), severity(hidden)]).toEqual(['error', 'warning']);
 });
 
+test('an older server that must sync from the old master is an error, also with hidden settings', () => {
+  const script =
+    '[ "$HOSTNAME" = redis-0 ] || echo "replicaof redis-0.redis 6379" >> /own.conf; exec redis-server /own.conf $EXTRA_FLAGS';
+  const severity = (replicas) =>
+    found(
+      images('redis:7.4', 'redis:7.0', {
+        replicas,
+        container: { command: ['sh', '-c', script], args: [] },
+      }),
+      'older-server-on-newer-data',
+    )[0]?.severity;
+  expect([severity(3), severity(1)]).toEqual(['error', 'warning']);
+});
+
 describe('the commands', () => {
   const { signal } = new AbortController();
   let runner: FakeRunner;

@@ -1,0 +1,182 @@
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { checkAgainstRef } from '../../../src/change/against-ref.ts';
+import { reviewUpgrade } from '../../../src/change/steps/waivers.ts';
+import { freshInstall } from '../../../src/checker/structure/fresh-install.ts';
+import { emptySource } from '../../../src/plan/plan-source.ts';
+import { openReportFolder } from '../../../src/stored/report-folder.ts';
+import { faultOf, findingOf, reportOf } from '../action/report.ts';
+
+/** Goal: the check blames only the change, whichever run ends first, and leaves one page with its answer. */
+
+beforeEach(() => {
+  const [root, cwd] = [mkdtempSync(join(tmpdir(), 'check-runs-')), process.cwd()];
+  for (const side of ['base', 'work'])
+    cpSync(join(import.meta.dirname, '../../../examples/guide/swap'), join(root, side), {
+      recursive: true,
+    });
+  process.chdir(join(root, 'work'));
+  edit('--dir', "--hz, '20', --dir");
+  return () => {
+    process.chdir(cwd);
+    rmSync(root, { recursive: true });
+  };
+});
+
+const read = (file) => readFileSync(file, 'utf8');
+const edit = (from, to) => writeFileSync('redis.yaml', read('redis.yaml').replace(from, to));
+
+function outcome(...failures) {
+  const checks = failures.map((one) => findingOf({ verdict: 'fail', faultId: 'f1', ...one }));
+  return { verdict: checks[0]?.verdict ?? 'pass', checks, faults: [faultOf({})] };
+}
+
+/** @param outcomes by the kind of run, in order; further runs pass */
+async function check(outcomes, { jobs = 1, values = {}, first = 'beside', installed = {} } = {}) {
+  const kinds = [];
+  const ended = { beside: Promise.withResolvers(), 'fresh-install': Promise.withResolvers() };
+  async function run(plan, kind, _fresh, _images, onFirstFault) {
+    kinds.push(kind);
+    const folder = openReportFolder(plan.reportDir);
+    onFirstFault?.({ freshInstall: freshInstall([]), ...installed });
+    if (jobs > 1 && kind !== first) await ended[first].promise;
+    const report = reportOf({ ...(outcomes[kind]?.shift() ?? outcome()), plan });
+    folder.write('report.json', JSON.stringify(report));
+    folder.write('report.html', '<body>\n<main>\n<h1>');
+    folder.write('summary.md', `## ${report.verdict}`);
+    ended[kind]?.resolve();
+    const events = [{ atUs: 0, kind: 'routes', faultId: null, clients: [] }];
+    return { report, failure: null, reportDir: folder.path, events: () => events };
+  }
+  const said = [];
+  const runner = { say: (text) => said.push(text), run, runBeside: (plan) => run(plan, 'beside') };
+  const source = { ...emptySource, values: { manifests: 'redis.yaml', ...values } };
+  const request = { base: '../base', planPath: null, source, failOn: 'failure', jobs };
+  return { ...(await checkAgainstRef(request, runner, new AbortController().signal)), kinds, said };
+}
+
+const lostRoute = (name) => ({
+  id: 'routes-kept',
+  cause: { id: 'route-pinned' },
+  subjects: [{ kind: 'workload', name }],
+});
+const old = lostRoute('web');
+const unapplied = { id: 'settings-applied' };
+
+describe('a fresh install that fails', () => {
+  test('for a defect of the base goes on to the upgrade, and is no plain pass', async () => {
+    const result = await check({
+      'fresh-install': [outcome(old)],
+      control: [outcome(old)],
+      upgrade: [outcome(old)],
+    });
+    expect(result).toMatchObject({ blocks: false, kinds: ['fresh-install', 'control', 'upgrade'] });
+    expect(read('report/index.html')).toContain(
+      '"verdict lossy">PASS, with an old defect, partly untested',
+    );
+  });
+
+  const unknown = { id: 'promotion' };
+  const unformed = {
+    ...outcome({ id: 'topology-formed', cause: { id: 'container-crashes' } }),
+    faults: [],
+  };
+  // biome-ignore format: one case in each line
+  test.each([
+    ['a base that passes', outcome(old), outcome()],
+    ['a base without a verdict', outcome(old), outcome({ ...old, verdict: 'inconclusive' })],
+    ['a further check', outcome(old, { ...old, id: 'app-survives' }), outcome(old)],
+    ['another subject', outcome(lostRoute('worker')), outcome(old)],
+    ['another cause', outcome({ ...old, cause: { id: 'route-follows-late' } }), outcome(old)],
+    ['another object', outcome({ ...old, fix: { summary: '', place: { object: 'Service new' } } }), outcome(old)],
+    ['an unknown cause', outcome(unknown), outcome(unknown)],
+    ['a set-up that never forms', unformed, unformed],
+    ['an image that both sides share', outcome(old), outcome(old), { provider: 'kind', loadImages: ['web:pr'] }],
+  ])('blocks with %s', async (_, head, base, values = {}) => {
+    const result = await check({ 'fresh-install': [head], control: [base] }, { values });
+    expect(result).toMatchObject({ blocks: true, reason: 'the test of a fresh install fails' });
+  });
+
+  test('excuses no new failure of the upgrade', async () => {
+    const result = await check({
+      'fresh-install': [outcome(old)],
+      control: [outcome(old)],
+      upgrade: [outcome(old, unapplied)],
+    });
+    expect(result).toMatchObject({ blocks: true, upgradeVerdict: 'fail' });
+  });
+
+  test('excuses no consistency violation', () => {
+    const report = reportOf(
+      outcome({ id: 'counter-continuity', cause: { id: 'x' }, contradiction: 'sure' }),
+    );
+    const verdictWith = (remaining) =>
+      reviewUpgrade(report, {
+        waivers: [],
+        untestable: [],
+        oldFailures: report.checks,
+        withLossAllowed: () => remaining,
+      }).verdict;
+    expect([verdictWith(report.checks), verdictWith([])]).toEqual(['fail', 'pass']);
+  });
+});
+
+describe.each(['beside', 'fresh-install'])('two jobs, of which %s ends first', (first) => {
+  const options = { jobs: 2, first };
+  test('the early upgrade decides, and is not made again', async () => {
+    const result = await check({ beside: [outcome(unapplied)] }, options);
+    expect(result).toMatchObject({ upgradeVerdict: 'fail', kinds: ['fresh-install', 'beside'] });
+    expect(result.said.join()).toMatch(/because the set-up changes: .*hz.*run 1 of 2.*run 2 of 2/);
+  });
+
+  test('a failed fresh install discards the upgrade', async () => {
+    const result = await check({ 'fresh-install': [outcome({})] }, options);
+    expect(result).toMatchObject({ blocks: true, upgradeVerdict: 'skipped' });
+    expect(existsSync('report/upgrade')).toBe(false);
+  });
+
+  test('an early upgrade with another plan does not count', async () => {
+    const result = await check(
+      { upgrade: [outcome(unapplied)] },
+      { ...options, installed: { foundLogin: { user: 'app' } } },
+    );
+    expect(result.upgradeVerdict).toBe('fail');
+  });
+
+  test('a stalled upgrade runs again, alone', async () => {
+    const stalled = outcome({
+      id: 'outage-within-budget',
+      verdict: 'inconclusive',
+      doubt: 'stall',
+    });
+    expect((await check({ beside: [stalled] }, options)).kinds).toEqual([
+      'fresh-install',
+      'beside',
+      'upgrade',
+    ]);
+  });
+});
+
+describe('the page', () => {
+  test('of a change that its upgrade blocks is red, and the green run says so', async () => {
+    await check({ upgrade: [outcome({ ...unapplied, observed: '<b>hz</b>' })] });
+    expect(read('report/index.html')).toMatch(
+      /<title>FAIL.*"upgrade\/report.html".*What changed.*&lt;b&gt;hz/s,
+    );
+    expect(read('report/report.html')).toMatch(/FAIL.*href="index.html"/);
+    expect(read('report/upgrade/report.html')).toContain('href="../index.html"');
+    expect(read('report/summary.md')).toMatch(/^> \*\*The change is blocked/);
+    expect(JSON.parse(read('report/report.json')).verdict).toBe('pass');
+  });
+
+  test('of an earlier pass does not outlive a block by lint', async () => {
+    await check({});
+    expect(read('report/index.html')).toContain('<title>PASS');
+    edit('1Gi', '2Gi');
+    await check({});
+    expect(read('report/index.html')).toMatch(/<title>FAIL.*immutable-field-changed/s);
+    expect(existsSync('report/report.html')).toBe(false);
+  });
+});
