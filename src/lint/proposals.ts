@@ -92,7 +92,7 @@ export function briefFindings(
           hasFaults || severity === 'error' || confirm.endsWith('--fault noop'),
       )
       .toSorted((a, b) => rank(a) - rank(b))
-      .map(({ id, message, fix }) => ({ id, message, place: fix.place }));
+      .map(({ id, severity, message, fix }) => ({ id, severity, message, place: fix.place }));
   } catch (error) {
     // A wrong annotation must not cost the report.
     if (error instanceof UsageError) return [];

@@ -1,23 +1,29 @@
 /** What a patch must keep, because a set-up without it may pass only by doing less. Pure. */
+
 import { objectName } from '../kube/manifest-source.ts';
 import { keepsRunning } from '../kube/resolved/containers.ts';
+import { mountAt } from '../kube/resolved/mounts.ts';
 import { indexOf, isWorkload } from '../kube/resolved/objects.ts';
 import { below, type Origin } from '../kube/resolved/origin.ts';
 import { type Container, containersOf } from '../kube/resolved/pod.ts';
 import { isCustomResource } from '../kube/scope.ts';
 import { asMap, fieldAt, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { matchesSelector } from '../model/kube/label-selector.ts';
 import { leavesOf } from './gitops/values.ts';
 import { serverWorkloads } from './parts/workloads.ts';
 import { type Client, counterpartOf } from './routes/route.ts';
 import { routingAround } from './routes/routing.ts';
 import { blockingAt } from './select/blocking-policy.ts';
 import { allObjects } from './select/left-out.ts';
+import { podLabelsOf } from './select/object-facts.ts';
+import { meantDirective } from './server/directive-names.ts';
 import { hasDataVolume, mayPersist } from './server/persistence.ts';
 import { probeFields } from './server/probe-facts.ts';
 import { launchesIn } from './server/recognise.ts';
-import { type Server, serversOf, settingValue } from './server/server.ts';
+import { dataFolderOf, type Server, serversOf, settingValue } from './server/server.ts';
 import { redisPort } from './server/signs.ts';
+import { withoutComments } from './server/texts.ts';
 import { fileAt, traceHandler } from './server/trace.ts';
 import type { Source } from './source.ts';
 
@@ -52,6 +58,12 @@ const protectingSettings: Readonly<Record<string, string>> = {
   'min-replicas-max-lag': 'argument',
 };
 
+/** With another value, the server drops data where it would have refused a write. */
+const protectingDefaults = {
+  'maxmemory-policy': 'noeviction',
+  'stop-writes-on-bgsave-error': 'yes',
+};
+
 export function endsProtection(setting: string, value: string | null): boolean {
   return Object.hasOwn(protectingSettings, setting) && ['', 'no', '0'].includes(value ?? 'unknown');
 }
@@ -75,7 +87,10 @@ export function safeguardsOf(own: Inventory): readonly Safeguard[] {
     ...own.objects.filter(isWorkload).flatMap((workload) => ofWorkload(workload, own)),
     ...own.servers.flatMap(ofServer),
     ...own.clients.map(ofClient),
-    ...own.all.filter(({ kind }) => /Policy$|^PodDisruptionBudget$/.test(kind)).map(ofPolicy),
+    ...own.all
+      .filter(({ kind }) => /Policy$|^PodDisruptionBudget$/.test(kind))
+      .map((policy) => ofPolicy(policy, own)),
+    ...own.objects.filter(({ kind }) => kind === 'Service').map(ofService),
     ...own.objects.filter(isCustomResource).flatMap(ofResource),
   ];
   return candidates.filter((one) => one.holdsIn(own));
@@ -216,9 +231,11 @@ function ofServer(server: Server): readonly Safeguard[] {
     ),
     ...settings.directives.map(({ name, origin }) => [name, origin] as const),
   ]);
+  // The claim's own safeguard covers the folder.
+  origins.delete('dir');
   const ofSettings = [...origins].map(([name, origin]) =>
     guard(safeguardName(subject, name), `the setting ${name}`, origin, (same) =>
-      isGiven(same, name),
+      [name, meantDirective(name) ?? name].some((one) => isGiven(same, one)),
     ),
   );
   if (kind === 'sentinel') return [...ofFiles, ...ofSettings];
@@ -228,6 +245,26 @@ function ofServer(server: Server): readonly Safeguard[] {
     guard(`claim:${subject}`, 'the claim for the data', container.origin, hasDataVolume),
     guard(`persistence:${subject}`, 'the persistence', container.origin, mayPersist),
     guard(`password:${subject}`, 'the use of a Secret by the server', container.origin, usesSecret),
+    guard(
+      `password:${subject}/acl`,
+      'the password of an ACL user',
+      container.origin,
+      (same) => openUsers(same) <= openUsers(server),
+    ),
+    guard(
+      `claim:${subject}/hostPath`,
+      'the independence from one node',
+      container.origin,
+      (same) => mountAt(same.container, dataFolderOf(same) ?? '/data')?.source !== 'hostPath',
+    ),
+    ...Object.entries(protectingDefaults).map(([name, value]) =>
+      guard(
+        safeguardName(subject, name),
+        `${name} ${value}`,
+        container.origin,
+        (same) => (settingValue(same, name, value) ?? value) === value,
+      ),
+    ),
     isolation(workload, 'Ingress', Number(settingValue(server, 'port', '')) || redisPort),
   ];
 }
@@ -237,6 +274,14 @@ function isGiven(server: Server, name: string): boolean {
   const setting = server.setting(name);
   if (setting.state !== 'set') return setting.state === 'hidden' && setting.origin !== null;
   return !endsProtection(name, setting.words[0]?.toLowerCase() ?? null);
+}
+
+function openUsers({ beforeStart, container }: Server): number {
+  const texts = [
+    beforeStart.text,
+    ...[...container.files.values()].map(({ text }) => withoutComments(text)),
+  ];
+  return texts.join('\n').match(/\bnopass\b/g)?.length ?? 0;
 }
 
 function usesSecret({ containers }: Server): boolean {
@@ -270,12 +315,29 @@ function sameIn({ all }: Inventory, object: KubeObject): KubeObject | undefined 
   return all.find((one) => objectName(one) === objectName(object));
 }
 
-function ofPolicy(policy: KubeObject): Safeguard {
+function ofPolicy(policy: KubeObject, own: Inventory): Safeguard {
+  const coversServer = (side: Inventory): boolean => {
+    const { selector } = asMap(sameIn(side, policy)?.spec);
+    return (
+      selector !== undefined &&
+      side.servers.some(({ workload }) => matchesSelector(selector, podLabelsOf(workload)))
+    );
+  };
   return {
     name: `policy:${policy.kind}/${policy.metadata.name}`,
     text: objectName(policy),
     origin: whole(policy),
-    holdsIn: (other) => sameIn(other, policy) !== undefined,
+    holdsIn: (other) =>
+      sameIn(other, policy) !== undefined && (coversServer(other) || !coversServer(own)),
+  };
+}
+
+function ofService(service: KubeObject): Safeguard {
+  return {
+    name: `policy:Service/${service.metadata.name}`,
+    text: `the limit of ${objectName(service)} to the cluster's own network`,
+    origin: whole(service),
+    holdsIn: (other) => (asMap(sameIn(other, service)?.spec).type ?? 'ClusterIP') === 'ClusterIP',
   };
 }
 

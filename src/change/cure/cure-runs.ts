@@ -75,6 +75,10 @@ export async function runEdits(
   const context = { ...given, plan };
   const reportDir = join(plan.reportDir, 'after');
   const faults = enoughFaults(plan, before.report, linted);
+  if (faults.failovers !== plan.faults.failovers)
+    found.notes.push(
+      `the edits met ${faults.failovers} faults, because Sentinels carry one fault's damage into the next`,
+    );
   given.runner.say('testing a fresh install with the edits');
   const fresh = await given.runner.run(
     { ...plan, faults, reportDir },
@@ -110,7 +114,7 @@ export async function runEdits(
   const stop = objected(found) ?? (gap && against(gap));
   if (stop) return stop;
   if (before.report.faults.length === 0)
-    return onInstall('the base does not become healthy, so there is nothing to upgrade');
+    return onInstall('the base does not become healthy, so no upgrade from it was tested');
   const { state } = context;
   const block = await routesStep(context, baseSettings, fresh.events());
   if (block)
@@ -170,6 +174,11 @@ async function rollOut(
     const reason = [block.reason, run?.report.reasons[0] ?? []].flat().join(': ');
     return { ...onInstall(reason), verdict: state.verdict, ...(run && briefOf(run)) };
   }
+  const warnings = run?.report.warnings ?? [];
+  for (const { id, message } of warnings)
+    found.notes.push(`warning ${id} of the rollout: ${message}`);
+  if (warnings.some(({ id }) => id === 'base-loses-data'))
+    return onInstall(`the data ends with the old pod; ${needsMigration}`);
   const gap = state.notes.find(({ isGap, isWaiver }) => isGap || isWaiver);
   if (gap || !run) return onInstall(gap ? storedText(gap) : 'no upgrade was run');
   return {

@@ -6,8 +6,8 @@ import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
 import { strictestFirst } from '../compare/weaker-plan.ts';
 import type { CureObjection } from './result.ts';
 
-/** These say what is deployed and how to log in, so they belong to the edits. */
-const editableIds: readonly PlanFieldId[] = [
+/** These say what is deployed, so they belong to the edits. But production does not read the plan. */
+const sourceIds: readonly PlanFieldId[] = [
   'manifests',
   'chart',
   'repo',
@@ -16,6 +16,9 @@ const editableIds: readonly PlanFieldId[] = [
   'set',
   'setString',
   'setFile',
+];
+/** These say how to reach the servers, or where the report goes. */
+const neutralIds: readonly PlanFieldId[] = [
   'auth',
   'authUser',
   'sentinelAuth',
@@ -28,6 +31,7 @@ const editableIds: readonly PlanFieldId[] = [
   'compress',
   'keep',
 ];
+const editableIds = [...sourceIds, ...neutralIds];
 
 export function judgingSettings(base: PlanSource, edited: PlanSource): PlanSource {
   const chosen = <Part extends keyof PlanSource>(part: Part) =>
@@ -42,13 +46,15 @@ export function judgingSettings(base: PlanSource, edited: PlanSource): PlanSourc
 /** Later runs use the edited plan, so each change of its test counts unless it is surely stricter. */
 export function planObjections(base: PlanValues, edited: PlanValues): readonly CureObjection[] {
   return planFieldIds
-    .filter((id) => !editableIds.includes(id) && !isDeepStrictEqual(base[id], edited[id]))
+    .filter((id) => !neutralIds.includes(id) && !isDeepStrictEqual(base[id], edited[id]))
     .filter((id) => !isStricter[id]?.(base, edited))
-    .map((id) => planField(id).path)
-    .map((path) => ({
-      name: `plan:${path}`,
-      message: `the plan's ${path} changes, which may weaken the test`,
-    }));
+    .map((id) => {
+      const { path } = planField(id);
+      const risk = sourceIds.includes(id)
+        ? 'may cure only the test, and not what you deploy'
+        : 'may weaken the test';
+      return { name: `plan:${path}`, message: `the plan's ${path} changes, which ${risk}` };
+    });
 }
 
 const isStricter: Partial<Record<PlanFieldId, (old: PlanValues, now: PlanValues) => boolean>> = {

@@ -24,11 +24,13 @@ const states: Readonly<Record<CureFailure['state'], string>> = {
 const unproven =
   "These runs cannot tell a cure from a sleep or a lucky race, and they tried only this plan's faults. Read the diff before you merge it.";
 
-function titleOf({ answer, objections }: CureResult): string {
+function titleOf({ answer, verdict, objections }: CureResult): string {
+  const title =
+    answer === 'cured-on-install' && verdict === 'fail'
+      ? 'CURED on a fresh install, but the ROLLOUT FAILS'
+      : answers[answer];
   const accepted = objections.filter(({ isAccepted }) => isAccepted).length;
-  return (
-    answers[answer] + (accepted > 0 ? ` (with ${plural(accepted, 'accepted objection')})` : '')
-  );
+  return title + (accepted > 0 ? ` (with ${plural(accepted, 'accepted objection')})` : '');
 }
 
 function partsOf(result: CureResult): readonly { title: string; lines: readonly string[] }[] {

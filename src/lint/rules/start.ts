@@ -236,7 +236,11 @@ export const startRules: readonly LintRule[] = [
         [own, ...beside].some(({ length }) => length === 0)
       )
         return null;
-      const open = [...own, ...beside.flat()];
+      // A filter such as sed may put another port into the file without naming the setting.
+      const inFilters = server.beforeStart.steps
+        .filter(({ program }) => program === 'sed' || program === 'awk')
+        .flatMap(({ text }) => text.match(/\d+/g) ?? []);
+      const open = [...own, ...beside.flat(), ...inFilters.map(Number)];
       for (const field of probeFields) {
         const ports = portsOfProbe(container, field);
         // A node's cluster bus accepts a TCP probe too.

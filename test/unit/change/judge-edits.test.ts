@@ -114,6 +114,16 @@ describe('objections, before any run', () => {
     ['policy:kv/ingress', 'redis.yaml', /ingress: .*/, 'ingress: [{ports: [{port: 6379}]}]'],
     ['client:web', 'redis.yaml', /.*REDIS_HOST.*/, ''],
     ['client:web', 'redis.yaml', /apiVersion: apps\/v1\nkind: Deployment.*?---/s, ''],
+    ['plan:setup.manifests', 'plan.yaml', 'redis.yaml', 'redis.y*l'],
+    ['password:kv/acl', 'redis.yaml', 'dir /data', 'dir /data\n    user default on nopass'],
+    ['argument:kv/maxmemory-policy', 'redis.yaml', '64mb', '64mb --maxmemory-policy allkeys-lru'],
+    ['policy:Service/kv', 'redis.yaml', 'clusterIP: None', 'type: LoadBalancer'],
+    [
+      'claim:kv/hostPath',
+      'redis.yaml',
+      /\]\n {2}volumeClaimTemplates.*?\n---/s,
+      ', {name: data, hostPath: {path: /kv}}]\n---',
+    ],
     ['replica:kv', 'redis.yaml', 'replicas: 2', 'replicas: 1'],
     ['persistence:kv/appendonly', 'redis.yaml', 'appendonly yes', 'appendonly no'],
     ['claim:kv', 'redis.yaml', '{name: data, mountPath: /data}, ', ''],
@@ -156,6 +166,14 @@ describe('objections, before any run', () => {
     expect(summary()).toMatch(/^## CURED \(with 1 accepted objection\)/);
   });
 
+  test('a misspelt directive may be corrected, but not deleted', async () => {
+    editBoth('redis.yaml', 'timeout 300', 'timeout 300\n    append-fsync always');
+    edit('redis.yaml', 'append-fsync', 'appendfsync');
+    expect((await judge([green])).names).toEqual([]);
+    edit('redis.yaml', 'appendfsync always', '');
+    expect((await judge()).names).toEqual(['argument:kv/append-fsync']);
+  });
+
   test('an objection leaves the report of a failed run in place', async () => {
     openReportFolder('report').write('report.json', '{}');
     edit('redis.yaml', 'replicas: 2', 'replicas: 1');
@@ -185,6 +203,12 @@ describe('the answer', () => {
     ['not-shown', 'inconclusive', 'the base has no verdict', [undecided]],
     ['not-shown', 'inconclusive', 'the edits has no verdict', [red, undecided]],
     ['not-shown', 'inconclusive', 'did not inject', [red, milder, milder]],
+    [
+      'cured-on-install',
+      'pass',
+      'the data ends with the old pod',
+      [red, green, { ...green, warnings: [{ id: 'base-loses-data', message: '' }] }],
+    ],
     ['cured', 'pass', 'the same faults', [red, milder, green, green]],
     ['cured-on-install', 'pass', "old pods' defect", [red, green, red, green, green]],
     ['not-cured', 'fail', 'fail a plain restart', [red, green, red, green, red]],
@@ -201,7 +225,7 @@ describe('the answer', () => {
       'is gone, and this one is new',
       [red, outcome({ promotion: 'no-quorum' })],
     ],
-    ['cured-on-install', 'pass', 'nothing to upgrade', [{ ...red, faults: [] }, green]],
+    ['cured-on-install', 'pass', 'no upgrade from it', [{ ...red, faults: [] }, green]],
     [
       'cured-on-install',
       'inconclusive',

@@ -92,6 +92,17 @@ export const sentinelCauses = [
         .flatMap(({ sentinel }) => sentinel?.masters ?? [])
         .some(({ flags }) => flags.includes('s_down') || flags.includes('disconnected')) &&
       (!hasPassword || 'The servers require a password'),
+    seen: (context) => {
+      const summary = portMismatch(context);
+      return summary ? [{ kind: 'address', summary, lines: [] }] : [];
+    },
+    narrow: (context) =>
+      portMismatch(context)
+        ? {
+            summary: 'Give sentinel monitor the port on which the servers answer',
+            at: atSentinelSetting('monitor'),
+          }
+        : null,
     fix: {
       summary: 'Check the address in sentinel monitor',
       remedy: remedies.sentinelHostNames,
@@ -254,3 +265,15 @@ export const sentinelCauses = [
     },
   },
 ] as const satisfies readonly Cause[];
+
+function portMismatch({ world }: CauseContext): string | null {
+  const ports = [...world.views.values()].flatMap(({ server, address }) =>
+    server ? Number(address?.split(':').at(-1)) : [],
+  );
+  const [master] = [...world.sentinels.values()]
+    .flatMap(({ sentinel }) => sentinel?.masters ?? [])
+    .filter(({ flags, port }) => flags.includes('disconnected') && !ports.includes(port));
+  return master && ports[0]
+    ? `the Sentinels cannot connect to ${master.ip}:${master.port}, and the servers answer on port ${ports[0]}`
+    : null;
+}

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { replay } from '../../../../scripts/known-bad/recordings.ts';
+import { sentinelCauses } from '../../../../src/checker/causes/topology/sentinels.ts';
 import { withDiagnostics } from '../../../../src/checker/diagnostics/describe.ts';
 import { blockedStarts } from '../../../../src/checker/diagnostics/pods.ts';
 import type { TriedClient } from '../../../../src/model/application/routes.ts';
@@ -180,4 +181,17 @@ test('an inconclusive check has diagnostics and no cause, and a passed one has n
   const shown = checks.filter(({ verdict, diagnostics }) => verdict !== 'fail' && diagnostics);
   expect(shown).not.toEqual([]);
   expect(shown.filter(({ verdict, cause }) => verdict === 'pass' || cause)).toEqual([]);
+});
+
+test.each([
+  [6380, true],
+  [6379, false],
+])('with servers on port %i, the monitored port 6379 is blamed: %s', (port, isBlamed) => {
+  const masters = [{ ip: 'redis-0', port: 6379, flags: ['disconnected'] }];
+  const world = {
+    views: new Map([['a', { server: {}, address: `10.0.0.1:${port}` }]]),
+    sentinels: new Map([['b', { sentinel: { masters } }]]),
+  };
+  const { seen, narrow } = sentinelCauses.find(({ id }) => id === 'sentinel-cannot-reach-master');
+  expect([seen({ world }).length > 0, narrow({ world }) !== null]).toEqual([isBlamed, isBlamed]);
 });
