@@ -1,7 +1,5 @@
-# Copy to .github/workflows/. Each night: a held delete, which makes the replica take over, and a plain
-# one, after which the same master comes back. Every run has a new seed; to repeat a failed one, start
-# the workflow by hand with the seed that its summary shows. The second job adds the night to the history
-# and shows the trend.
+# `init` writes this workflow for your plans. To copy it to .github/workflows/ yourself, list your plans
+# in the matrix, and replace org/redis-k8s-chaos and its SHA by those of the release you use.
 name: redis-chaos-nightly
 on:
   schedule:
@@ -9,7 +7,7 @@ on:
   workflow_dispatch:
     inputs:
       seed:
-        description: seed of the run to repeat; blank for a new one
+        description: seed of the night to repeat; blank for a new one
         required: false
         type: string
 permissions:
@@ -18,13 +16,16 @@ concurrency:
   group: redis-chaos-nightly
   cancel-in-progress: false
 jobs:
-  chaos:
+  suite:
+    name: suite ${{ matrix.name }}
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        hold: [auto, none]
+        include:
+          - name: redis
+            plan: .github/redis-chaos.yaml
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -32,20 +33,19 @@ jobs:
       - id: chaos
         uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
         with:
-          manifests: deploy/redis
-          fault: master-delete
-          hold: ${{ matrix.hold }}
-          failovers: 5
+          plan: ${{ matrix.plan }}
+          suite: true
           seed: ${{ inputs.seed }}
       - if: always()
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
-          name: redis-chaos-nightly-${{ matrix.hold }}
+          name: redis-chaos-nightly-${{ matrix.name }}
           path: ${{ steps.chaos.outputs.report-dir }}
           if-no-files-found: ignore
           retention-days: 30
+          overwrite: true
   trend:
-    needs: chaos
+    needs: suite
     # A failed night belongs in the history too.
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
@@ -80,10 +80,10 @@ jobs:
         id: history
         run: |
           mkdir -p history tonight
-          find tonight -name verify-fix -prune -o -name report.json -print0 | while IFS= read -r -d '' report; do
-            folder=history/$(jq -r '"\(.run.startedAt[:10])/\(.run.id)"' "$report")
+          find tonight -name suite.json -print0 | while IFS= read -r -d '' suite; do
+            folder=$PWD/history/$(jq -r '"\(.suite.startedAt[:10])/\(.suite.id)"' "$suite")
             mkdir -p "$folder"
-            cp "$report" "$folder/"
+            (cd "$(dirname "$suite")" && find . -maxdepth 2 \( -name suite.json -o -name report.json \) -exec cp --parents -t "$folder" {} +)
           done
           find history -mindepth 1 -maxdepth 1 | sort | head -n -180 | xargs -r rm -r
           echo "days=$(find history -mindepth 1 -maxdepth 1 | wc -l)" >> "$GITHUB_OUTPUT"

@@ -126,7 +126,7 @@ const threshold: FlagSpec = {
   plan: null,
 };
 const action: FlagSpec = {
-  ...own('action', 'the Action that the workflow uses: OWNER/REPO@REF or ./PATH'),
+  ...own('action', 'the Action that the workflows use: OWNER/REPO@REF or ./PATH'),
   placeholder: 'REF',
   defaultText: "this release's tag",
 };
@@ -295,12 +295,12 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     flags: [...planFlags, verifyFix, failOn, json, quiet, verbose],
   },
   init: {
-    summary: "find this repository's Redis, and write a plan and a pull-request workflow for it",
+    summary: "find this repository's Redis, and write a plan and two workflows for it",
     operands: [],
     flags: [
       ...initSources,
       snapshot,
-      own('all', 'write a plan for each set-up in the repository, and one workflow for all plans'),
+      own('all', 'write a plan for each set-up in the repository, and workflows that run them all'),
       action,
       json,
     ],

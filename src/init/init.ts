@@ -27,7 +27,14 @@ import { namedPlanPath, planPath, planText, snapshotPath } from './plan/plan-fil
 import { repositoryFiles, requireRepositoryRoot, submodulesOf } from './repository-files.ts';
 import { findCandidates, type InvalidFile, isBelow } from './search/candidates.ts';
 import { initSnapshot } from './snapshot/init-snapshot.ts';
-import { requiredCheck, type WorkflowPlan, workflowPath, workflowText } from './workflow-file.ts';
+import {
+  nightlyPath,
+  nightlyText,
+  requiredCheck,
+  type WorkflowPlan,
+  workflowPath,
+  workflowText,
+} from './workflow-file.ts';
 
 export interface InitOptions extends Advisers {
   /** The source as the flags name it; without one, the repository is searched. */
@@ -50,7 +57,7 @@ type PlanFile = Planned & WorkflowPlan;
 const actionReference = /^(\.\/[\w./-]*|[\w.-]+\/[\w./-]+@[\w./-]+)$/;
 
 /**
- * Writes a checked plan and a pull-request workflow for the Redis in the repository at `root`. A
+ * Writes a checked plan and its two workflows for the Redis in the repository at `root`. A
  * plan that needs something from the user is written too, and the result says what.
  * @throws UsageError, with nothing written, when one of the files exists or the set-up is not clear
  */
@@ -74,7 +81,7 @@ export async function init(
     }
     return initSnapshot(root, options.snapshot, options.flags.values, options, signal);
   }
-  for (const path of [planPath, workflowPath]) requireAbsent(root, path);
+  for (const path of [planPath, workflowPath, nightlyPath]) requireAbsent(root, path);
   const { planned, ...leftOut } = await withConfinedSchemas(() =>
     planRepository(root, options, signal),
   );
@@ -107,6 +114,7 @@ export async function init(
       ]),
     ),
     [workflowPath]: workflowText(action, files),
+    [nightlyPath]: nightlyText(action, files),
   };
   signal.throwIfAborted();
   writeNew(root, texts);
@@ -249,13 +257,15 @@ function nextSteps(plans: readonly PlanFile[], defaultAction: string | null): st
     `Get a verified cure for what fails: redis-k8s-chaos fix ${toRead(example)} --only cure${example.plan.needsKind ? ' --provider kind' : ''}`,
     ...(defaultAction === null
       ? []
-      : [`In the workflow, replace ${defaultAction} by the repository and commit that you trust.`]),
+      : [
+          `In both workflows, replace ${defaultAction} by the repository and commit that you trust.`,
+        ]),
     ...(plans.some(({ needsSubmodules }) => needsSubmodules)
       ? [
-          'The workflow fetches the submodules. If one is private, give both checkouts a token that can read it.',
+          'The workflows fetch the submodules. If one is private, give each checkout a token that can read it.',
         ]
       : []),
-    `Commit ${plans.length === 1 ? 'both' : 'these'} files and open a pull request.`,
+    'Commit these files and open a pull request.',
     `To block pull requests that fail, require the check ${requiredCheck} in the branch's rules.`,
   ];
 }

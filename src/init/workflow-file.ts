@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { type Document, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
 import { projectFolder } from '../kube/shipped-files.ts';
 import { UsageError } from '../model/errors.ts';
+import { toolRepository } from '../model/repository.ts';
 
 export const workflowPath = '.github/workflows/redis-chaos.yml';
+export const nightlyPath = '.github/workflows/redis-chaos-nightly.yml';
 
 /** The job to require in the branch's rules, for one plan and for several. */
 export const requiredCheck = 'redis-chaos';
@@ -48,10 +50,8 @@ echo "$PWD" >> "$GITHUB_PATH"
  */
 export function workflowText(action: string, plans: readonly WorkflowPlan[]): string {
   requireUsable(plans);
-  const example = readFileSync(join(projectFolder(), 'workflows', 'pull-request.yml'), 'utf8');
-  const document: Document = parseDocument(example.replace(/^(#.*\n)+/, ''));
+  const document = readExample('pull-request.yml', action);
   const step = ['jobs', requiredCheck, 'steps', actionStep];
-  document.setIn([...step, 'uses'], document.createNode(action));
   const base = document.getIn([...step, 'with', 'base']);
   const isSeveral = plans.length > 1;
   const plan = isSeveral ? expression('matrix.plan') : plans[0]?.path;
@@ -67,6 +67,46 @@ export function workflowText(action: string, plans: readonly WorkflowPlan[]): st
     ` upgrade from the base branch. Any other passes without a run. Require the check ${requiredCheck}.`,
   ].join('\n');
   return document.toString({ lineWidth: 0, nullStr: '' });
+}
+
+/**
+ * The shipped nightly workflow, with a suite for each plan.
+ * @throws UsageError for plans that a workflow cannot name
+ */
+export function nightlyText(action: string, plans: readonly WorkflowPlan[]): string {
+  requireUsable(plans);
+  const document = readExample('nightly.yml', action);
+  document.setIn(['jobs', 'suite', 'strategy', 'matrix'], matrixOf(plans));
+  const steps = document.getIn(['jobs', 'suite', 'steps']) as YAMLSeq;
+  if (plans.some(({ needsSubmodules }) => needsSubmodules)) {
+    steps.setIn([0, 'with', 'submodules'], 'recursive');
+  }
+  if (plans.some(({ needsHelmfile }) => needsHelmfile)) {
+    steps.items.splice(1, 0, document.createNode(installHelmfile));
+  }
+  if (action.startsWith('./')) {
+    // A local Action exists only after a checkout.
+    document.setIn(['jobs', 'trend', 'permissions', 'contents'], 'read');
+    (document.getIn(['jobs', 'trend', 'steps']) as YAMLSeq).items.unshift(steps.items[0]);
+  }
+  document.commentBefore =
+    ' Runs the standard faults on each plan every night, keeps the reports and shows their trend.';
+  return document.toString({ lineWidth: 0, nullStr: '' });
+}
+
+/** A shipped workflow that uses this Action, without its opening comment. */
+function readExample(file: string, action: string): Document {
+  const text = readFileSync(join(projectFolder(), 'workflows', file), 'utf8');
+  const placeholder = new RegExp(`${toolRepository}@.*`, 'g');
+  return parseDocument(text.replace(/^(#.*\n)+/, '').replace(placeholder, action));
+}
+
+/** The name of a single plan is not checked, so it is not used. */
+function matrixOf(plans: readonly WorkflowPlan[]) {
+  const isSeveral = plans.length > 1;
+  return {
+    include: plans.map(({ name, path }) => ({ name: isSeveral ? name : 'redis', plan: path })),
+  };
 }
 
 /** A worktree has no submodules and no token to fetch them, so actions/checkout makes every base. */
@@ -94,10 +134,9 @@ function makeMatrix(document: Document, plans: readonly WorkflowPlan[]): void {
     ['steps', actionStep + 1, 'with', 'name'],
     `redis-chaos-report-${expression('matrix.name')}`,
   );
-  const include = plans.map(({ name, path }) => ({ name, plan: path }));
   job.items.unshift(
     document.createPair('name', `${matrixJob} ${expression('matrix.name')}`),
-    document.createPair('strategy', { 'fail-fast': false, matrix: { include } }),
+    document.createPair('strategy', { 'fail-fast': false, matrix: matrixOf(plans) }),
   );
   const gate = document.createNode({
     needs: matrixJob,

@@ -195,6 +195,9 @@ function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' | 'condi
       chart: environment.charts?.map(({ name, version }) => `${name} ${version}`) ?? null,
       client: clients?.map(({ id, version }) => `${id} ${version}`) ?? null,
       '--chart-version': given(...charts.map(({ chartVersion }) => chartVersion)),
+      '--selector': given(setup.selector),
+      '--release-name': given(setup.releaseName),
+      '--helmfile-environment': given(setup.helmfileEnvironment),
       '--image': pairs(setup.images),
       '--values': charts.flatMap(({ values }) => given(...[values].flat())),
       '--set': charts.flatMap(({ set = [], setString = [], setFile = [] }) => [

@@ -107,13 +107,19 @@ describe.skipIf(!hasJq)('the shell steps of nightly.yml', () => {
       [2, 'fail', 'failure'],
     ] as const) {
       rmSync(at('tonight'), { recursive: true });
-      store('tonight/auto', nightReport(day, { verdict }));
-      store('tonight/auto/verify-fix', nightReport(day, { seed: 9 }));
-      store('tonight/none', nightReport(day, { seed: 2, faults: { hold: 'none' } }));
+      const report = nightReport(day, { verdict });
+      store('tonight/redis/held', report);
+      store('tonight/redis/held/first-run', nightReport(day, { seed: 9 }));
+      store('tonight/redis/skipped', nightReport(day, { seed: 2, verdict: 'error' }));
+      const rows = [
+        { report: 'held', outcome: verdict, claimed: true },
+        { report: 'skipped', outcome: 'skipped', claimed: true },
+      ];
+      writeFileSync(at('tonight/redis/suite.json'), JSON.stringify({ suite: report.run, rows }));
       expect(runStep('history')).toBe(`days=${day}\n`);
       expect(await trendStep()).toBe(outcome);
     }
-    expect(readdirSync(at('history/2026-01-02'))).toEqual(['r2s1', 'r2s2']);
+    expect(readdirSync(at('history/2026-01-02/r2s1/held'))).toEqual(['report.json']);
     expect(runner.summary()).toContain(
       '2026-01-02, master-delete, held. Worse: verdict pass → fail',
     );

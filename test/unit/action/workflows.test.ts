@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import { tiers } from '../../../scripts/test-tiers.ts';
 import { actionInputs } from '../../../src/action/input-table.ts';
 import { actionOutputs } from '../../../src/action/outputs.ts';
-import { requiredCheck, workflowText } from '../../../src/init/workflow-file.ts';
+import { nightlyText, requiredCheck, workflowText } from '../../../src/init/workflow-file.ts';
 import { toolRepository } from '../../../src/model/repository.ts';
 
 /**
@@ -320,6 +320,33 @@ describe('the workflow that init writes', () => {
       execFileSync('/bin/sh', ['-ec', steps[0].run], { env: { RESULT } });
     expect(gate('success')).not.toThrow();
     for (const result of ['failure', 'cancelled', 'skipped']) expect(gate(result)).toThrow();
+  });
+
+  test.each([1, 2])('has a valid nightly with a suite for each of %i plans', (count) => {
+    const some = plans
+      .slice(0, count)
+      .map((plan) => ({ ...plan, needsHelmfile: true, needsSubmodules: true }));
+    const text = nightlyText(action, some);
+    expect(complaints('workflows/nightly.yml', text)).toEqual(
+      Array(2).fill(`not pinned to a commit: uses: ${action}`),
+    );
+    expect(parse(text).jobs.suite).toMatchObject({
+      strategy: { matrix: { include: some.map(({ path }) => ({ plan: path })) } },
+      steps: [
+        { with: { submodules: 'recursive' } },
+        { name: 'Install helmfile' },
+        { with: { suite: true } },
+        { if: 'always()' },
+      ],
+    });
+  });
+
+  test('checks out a local Action for the trend too', () => {
+    const text = nightlyText('./', plans);
+    expect(complaints('workflows/nightly.yml', text)).toEqual([]);
+    const { permissions, steps } = parse(text).jobs.trend;
+    expect(permissions.contents).toBe('read');
+    expect(steps[0].uses).toMatch(/^actions\/checkout@/);
   });
 
   test('refuses a path that GitHub would evaluate', () => {

@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { init } from '../../../src/init/init.ts';
 import { initText } from '../../../src/init/init-text.ts';
-import { workflowPath } from '../../../src/init/workflow-file.ts';
+import { nightlyPath, workflowPath } from '../../../src/init/workflow-file.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { checkPlan } from '../../../src/run/check-plan.ts';
@@ -32,12 +32,13 @@ export function repository(files: Files, programs: Files = {}) {
     if (invocation.command !== 'init') throw new Error('not init');
     return init(join(root, folder), { ...invocation, checkPlan }, new AbortController().signal);
   };
-  /** What it wrote, with its first plan, once the plans have been parsed and the workflow linted. */
+  /** What it wrote, with its first plan, once the plans have been parsed and the workflows linted. */
   const written = async (...args: string[]) => {
     const result = await run(args);
     for (const { path } of result.plans) await planFrom(join(root, path), emptySource, 'kind');
     const workflow = read(workflowPath);
-    expect((await createLinter())(workflow, workflowPath)).toEqual([]);
+    const lint = await createLinter();
+    for (const path of [workflowPath, nightlyPath]) expect(lint(read(path), path)).toEqual([]);
     const [first] = result.plans;
     if (first === undefined) throw new Error('no plan');
     const planText = read(first.path);

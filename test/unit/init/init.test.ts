@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { planPath } from '../../../src/init/plan/plan-file.ts';
-import { requiredCheck, workflowPath } from '../../../src/init/workflow-file.ts';
+import { nightlyPath, requiredCheck, workflowPath } from '../../../src/init/workflow-file.ts';
 import { toolRepository } from '../../../src/model/repository.ts';
 import { toolVersion } from '../../../src/platform/tool-version.ts';
 import { service } from '../cli/searched-repository.ts';
@@ -168,12 +168,17 @@ test('leaves out ignored files, packages and report folders, and needs the root'
   expect((await written()).setup).toEqual({ manifests: ['.k8s'], onlyRedis: true });
 });
 
-test.each([planPath, workflowPath])('overwrites nothing when %s exists', async (path) => {
-  const { root, run, read } = repository({ 'k8s/redis.yaml': redis, [path]: 'mine' });
-  await expect(run()).rejects.toThrow(`${path} exists`);
-  expect(read(path)).toBe('mine');
-  expect([planPath, workflowPath].filter((one) => existsSync(join(root, one)))).toEqual([path]);
-});
+test.each([planPath, workflowPath, nightlyPath])(
+  'overwrites nothing when %s exists',
+  async (path) => {
+    const { root, run, read } = repository({ 'k8s/redis.yaml': redis, [path]: 'mine' });
+    await expect(run()).rejects.toThrow(`${path} exists`);
+    expect(read(path)).toBe('mine');
+    expect(
+      [planPath, workflowPath, nightlyPath].filter((one) => existsSync(join(root, one))),
+    ).toEqual([path]);
+  },
+);
 
 test('does not write through a link', async () => {
   const { root, run } = repository({ 'k8s/redis.yaml': redis });

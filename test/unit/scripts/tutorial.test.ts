@@ -79,15 +79,12 @@ test.skipIf(!hasHelm)(
 );
 
 test("the tutorial's nightly workflow runs the same suite as its command", () => {
-  const { steps } = parse(tutorialText('nightly', 'yaml')).jobs.suite;
-  const inputs = steps.at(-1).with;
-  const action = parse(readFileSync(join(root, 'action.yml'), 'utf8'));
-  expect(Object.keys(action.inputs)).toEqual(expect.arrayContaining(Object.keys(inputs)));
-  expect(inputs.suite).toBe(true);
+  const { steps, strategy } = parse(readFileSync(join(root, 'workflows/nightly.yml'), 'utf8')).jobs
+    .suite;
+  expect(steps[1].with.suite).toBe(true);
   expect(parseArguments(tutorialArguments('nightly', 'redis-k8s-chaos suite'))).toMatchObject({
     command: 'suite',
-    planPath: inputs.plan,
-    flags: { values: { zones: inputs.zones } },
+    planPath: strategy.matrix.include[0].plan,
   });
 });
 

@@ -206,6 +206,13 @@ describe('series', () => {
     expect(lengths(trend)).toEqual([6, 6]);
   });
 
+  test.each(['selector', 'releaseName'])('of two plans with another %s stay apart', (field) => {
+    const plans = ['a', 'b'].map((name, seed) =>
+      nightReports(1, 3, { seed, setup: { [field]: name } }),
+    );
+    expect(lengths(trendOf(...plans))).toEqual([3, 3]);
+  });
+
   test('of a matrix of values all go on when the version of all is raised', () => {
     const matrix = (first: number, redis: string) =>
       ['a', 'b'].flatMap((file, seed) =>
