@@ -1,17 +1,124 @@
 name: Redis on Kubernetes chaos check
 author: redis-k8s-chaos
-description: Deletes the master of a Redis on Kubernetes under load and checks failover, recovery and lost writes
+description: Deletes the master of Redis or Valkey (Cluster or Sentinel) on Kubernetes, and checks failover, recovery and lost writes
 branding:
   icon: activity
   color: red
 # generated from src/action/input-table.ts and outputs.ts by scripts/generate-docs.ts:
 inputs:
+  # Common inputs
   plan:
-    description: 'plan file; the inputs below override it'
+    description: 'file with the settings of the run, such as the .github/redis-chaos.yaml that init writes; other inputs override it'
+    required: false
+  manifests:
+    description: 'the manifests to test: a file, a folder, a glob or a kustomization; one per line (default: the shipped ones)'
+    required: false
+  chart:
+    description: 'a Helm chart: a folder, an archive, oci://…, REPO/NAME, a name in the input repo, or the file of a Flux, Argo CD or Helmfile release (needs helm on PATH)'
+    required: false
+  values:
+    description: 'a values file for the chart; one per line'
+    required: false
+  only-redis:
+    description: 'deploy only Redis and what it depends on, and leave out the rest of the application (default: false)'
+    required: false
+  base:
+    description: 'folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base'
+    required: false
+  suite:
+    description: 'run the standard faults, each on a new deployment, and report one table'
+    required: false
+    default: 'false'
+  fault:
+    description: 'the fault to inject under load: master-delete, replica-delete, proxy-delete, sentinel-delete, long-outage, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none (default: master-delete)'
     required: false
   provider:
     description: 'the Kubernetes to run on (auto: embedded if this machine can run it, otherwise kind): auto, embedded, kind, kubeconfig (default: kind)'
     required: false
+  outage-budget:
+    description: 'longest time without an acknowledged write that still passes, as a duration such as 30s (default: the longest predicted outage + 3s)'
+    required: false
+  loss:
+    description: 'which acknowledged writes may be lost (window: those that Redis may lose by design in the fault; strict: none; any: all, as in a cache): window, strict, any (default: window)'
+    required: false
+  fail-on:
+    description: 'what fails the step: failure (a failed check), error (also an error that lint finds; needs the input lint or base) or warning (also any warning)'
+    required: false
+    default: 'failure'
+  # The Redis to test
+  topology:
+    description: 'the Redis topology to test: cluster, cluster-auth, cluster-dns, cluster-handover, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-handover, sentinel-proxy (default: cluster; with manifests, read from the servers)'
+    required: false
+  repo:
+    description: 'the repository that has the chart, as URL'
+    required: false
+  chart-version:
+    description: 'version of a remote chart, or a range (default: the latest)'
+    required: false
+  set:
+    description: 'one value of the chart, as KEY=VALUE; one per line'
+    required: false
+  set-string:
+    description: 'one value of the chart that stays a string, as KEY=VALUE; one per line'
+    required: false
+  set-file:
+    description: 'one value of the chart, read from a file, as KEY=FILE; one per line'
+    required: false
+  release-name:
+    description: 'name of the chart''s release; chooses among the releases of a file (default: the last part of chart)'
+    required: false
+  run-helmfile:
+    description: 'start helmfile for a templated Helmfile, which can run the repository''s commands (not in a plan file) (default: false; true for run and suite)'
+    required: false
+  helmfile-environment:
+    description: 'the environment for which a Helmfile is read (default: helmfile''s own)'
+    required: false
+  include:
+    description: 'with the input only-redis, also deploy this object and what it depends on, as KIND/NAME; one per line'
+    required: false
+  images:
+    description: 'replace an image of the manifests, on the left, with another, as NAME=NAME; one per line'
+    required: false
+  node-timeout:
+    description: 'node timeout of the shipped manifests (Sentinel: down-after), as a duration such as 30s; your own manifests keep theirs (default: 5s)'
+    required: false
+  storage-class:
+    description: 'StorageClass of the shipped manifests'' claims (default: the cluster''s default)'
+    required: false
+  form:
+    description: 'who joins the servers into a Redis Cluster (tool: this Action; self: your manifests): auto, tool, self (default: auto)'
+    required: false
+  cluster-replicas:
+    description: 'replicas of each master when the tool forms the cluster (default: as many as leave three masters)'
+    required: false
+  auth:
+    description: 'where the password is: env:VARIABLE or secret:NAME/KEY'
+    required: false
+  auth-user:
+    description: 'the ACL user to log in as; the shipped cluster-auth gets it in place of the default user (default: the default user)'
+    required: false
+  sentinel-auth:
+    description: 'where the Sentinels'' password is, if it differs from the servers'': env:VARIABLE or secret:NAME/KEY'
+    required: false
+  tls:
+    description: 'connect with TLS, and take the servers'' CA from secret:NAME/KEY, from file:PATH or, with auto, from a Secret that they mount'
+    required: false
+  tls-client:
+    description: 'the client certificate, if the servers ask for one: secret:NAME or file:CERTIFICATE,KEY'
+    required: false
+  selector:
+    description: 'label selector of the Redis pods (default: what answers on its Redis port)'
+    required: false
+  container:
+    description: 'container of the Redis pods that runs the server (default: the one that starts a server)'
+    required: false
+  port:
+    description: 'port of the Redis servers (default: the one at which it answers)'
+    required: false
+  existing:
+    description: 'test what already runs in the input namespace on your own cluster, instead of deploying it (default: false; true with assert-only on your own cluster)'
+    required: false
+  # Where it runs
   nodes:
     description: 'nodes of the kind cluster or of embedded; the first of several is the control plane (default: 1, or one more than zones)'
     required: false
@@ -19,10 +126,10 @@ inputs:
     description: 'availability zones of the kind cluster or of embedded; the workers get their labels in turn (default: none)'
     required: false
   not-ready-after:
-    description: 'embedded: how long a lost node is silent before it is NotReady (default: 40s, as on a real cluster)'
+    description: 'with the provider embedded: how long a lost node is silent before it is NotReady, as a duration such as 30s (default: 40s, as on a real cluster)'
     required: false
   evict-after:
-    description: 'embedded: from NotReady to the deletion of its pods (default: 5m, as on a real cluster)'
+    description: 'with the provider embedded: how long a lost node is NotReady before its pods are deleted, as a duration such as 30s (default: 5m, as on a real cluster)'
     required: false
   node-image:
     description: 'node image of the kind cluster (default: kind''s own)'
@@ -46,115 +153,29 @@ inputs:
     description: 'the one namespace to work in'
     required: false
   load-images:
-    description: 'local image to load into the kind nodes, one a line'
+    description: 'local image to load into the kind nodes; one per line'
     required: false
   pod-patch:
-    description: 'YAML to merge into our pods: resources, tolerations, pull secrets, labels, annotations'
+    description: 'YAML file to merge into the pods that this Action adds: resources, tolerations, pull secrets, labels, annotations'
     required: false
   source-ranges:
-    description: 'kubeconfig: addresses that the LoadBalancers we add admit, one a line (default: every address)'
+    description: 'with the provider kubeconfig: addresses that the LoadBalancers we add admit, as CIDR; one per line (default: every address)'
     required: false
   service-annotations:
-    description: 'kubeconfig: annotation for the LoadBalancers we add, one a line'
+    description: 'with the provider kubeconfig: annotation for the LoadBalancers we add, as KEY=VALUE; one per line'
     required: false
   expose:
-    description: 'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer; app also opens the built-in page, one a line: app, redis'
+    description: 'with the provider kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer; app also opens the built-in page; one per line: app, redis'
     required: false
-  topology:
-    description: 'the Redis topology to test: cluster, cluster-auth, cluster-dns, cluster-handover, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-handover, sentinel-proxy (default: cluster; with manifests, read from the servers)'
-    required: false
-  manifests:
-    description: 'your own manifests: a file, a folder, a glob, a kustomization or - for standard input, one a line (default: the shipped ones)'
-    required: false
-  chart:
-    description: 'a Helm chart: a folder, an archive, oci://…, REPO/NAME, a name in --repo, or the file of a Flux, Argo CD or Helmfile release (needs helm on PATH)'
-    required: false
-  repo:
-    description: 'the repository that has the chart'
-    required: false
-  chart-version:
-    description: 'version of a remote chart, or a range (default: the latest)'
-    required: false
-  values:
-    description: 'the chart''s values, one a line'
-    required: false
-  set:
-    description: 'one value of the chart, one a line'
-    required: false
-  set-string:
-    description: 'one value of the chart that stays a string, one a line'
-    required: false
-  set-file:
-    description: 'one value of the chart, read from a file, one a line'
-    required: false
-  release-name:
-    description: 'name of the chart''s release; chooses among the releases of a file (default: the last part of chart)'
-    required: false
-  run-helmfile:
-    description: 'start helmfile for a templated Helmfile, which can run the repository''s commands (not in a plan file) (default: false; true for run and suite)'
-    required: false
-  helmfile-environment:
-    description: 'the environment for which a Helmfile is read (default: helmfile''s own)'
-    required: false
-  only-redis:
-    description: 'deploy only Redis and what it depends on, and leave out the rest of the application (default: false)'
-    required: false
-  include:
-    description: 'with --only-redis, also deploy this object and what it depends on, one a line'
-    required: false
-  images:
-    description: 'run the same manifests on another image, one a line'
-    required: false
-  node-timeout:
-    description: 'node timeout of the shipped manifests (Sentinel: down-after); your own manifests keep theirs (default: 5s)'
-    required: false
-  storage-class:
-    description: 'StorageClass of the shipped manifests'' claims (default: the cluster''s default)'
-    required: false
-  form:
-    description: 'who forms the cluster (self: the manifests): auto, tool, self (default: auto)'
-    required: false
-  cluster-replicas:
-    description: 'replicas of each master when the tool forms the cluster (default: as many as leave three masters)'
-    required: false
-  auth:
-    description: 'where the password is: env:VARIABLE or secret:NAME/KEY'
-    required: false
-  auth-user:
-    description: 'the ACL user to log in as; the shipped cluster-auth gets it in place of the default user (default: the default user)'
-    required: false
-  sentinel-auth:
-    description: 'where the Sentinels'' password is, if they have another one'
-    required: false
-  tls:
-    description: 'use TLS; where the CA of the servers is: secret:NAME/KEY, file:PATH, or auto (the flag alone): in a Secret that they mount'
-    required: false
-  tls-client:
-    description: 'the client certificate, if the servers ask for one: secret:NAME or file:CERTIFICATE,KEY'
-    required: false
-  selector:
-    description: 'label selector of the Redis pods (default: what answers on its Redis port)'
-    required: false
-  container:
-    description: 'container of the Redis pods that runs the server (default: the one that starts a server)'
-    required: false
-  port:
-    description: 'port of the Redis servers (default: the one at which it answers)'
-    required: false
-  existing:
-    description: 'test what already runs in --namespace on your own cluster, instead of deploying it (default: false; true with assert-only on your own cluster)'
-    required: false
-  fault:
-    description: 'the fault to inject (master-delete: the master of the key hits): master-delete, replica-delete, proxy-delete, sentinel-delete, long-outage, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none (default: master-delete)'
-    required: false
+  # Faults
   hold:
     description: 'whether a deleted pod is kept down until its replica is promoted, and a while longer: auto, none (default: auto)'
     required: false
   away:
-    description: 'how much longer a held pod stays down, under load, once its replica is promoted (default: 5s, or the node timeout where that is longer)'
+    description: 'how much longer a deleted master is kept down once its replica is promoted, as a duration such as 30s (default: 5s, or the node timeout where that is longer)'
     required: false
   grace:
-    description: 'grace period of the delete; 0 forces it (default: the pod''s own)'
+    description: 'grace period of a deleted pod, in seconds; 0 forces the delete (default: the pod''s own)'
     required: false
   failovers:
     description: 'number of faults to inject in sequence (default: 1; 3 with Sentinels)'
@@ -169,10 +190,10 @@ inputs:
     description: 'Deployment of the operator that operator-away scales down (default: the one whose service account may create pods)'
     required: false
   to-images:
-    description: 'the image that image-upgrade upgrades the servers to, one a line'
+    description: 'the image that image-upgrade upgrades the servers to, as NAME=NAME; one per line'
     required: false
   to-manifests:
-    description: 'the manifests that the fault upgrade rolls out, one a line'
+    description: 'the manifests that the fault upgrade rolls out; one per line'
     required: false
   to-chart:
     description: 'the Helm chart that the fault upgrade rolls out (default: the same chart)'
@@ -181,10 +202,10 @@ inputs:
     description: 'version of the remote chart that the fault upgrade rolls out (default: the same; of another chart, the latest)'
     required: false
   to-values:
-    description: 'the values files after the upgrade, in place of the first ones, one a line (default: the same values)'
+    description: 'the values files after the upgrade, in place of the first ones; one per line (default: the same values)'
     required: false
   to-set:
-    description: 'one value of the chart that the upgrade adds or changes, one a line'
+    description: 'one value of the chart that the upgrade adds or changes, as KEY=VALUE; one per line'
     required: false
   repetitions:
     description: 'how often the steps of a plan file are repeated (default: 1)'
@@ -193,7 +214,7 @@ inputs:
     description: 'keep injecting faults for this many minutes of load'
     required: false
   jitter:
-    description: 'longest random wait before each fault but the first; the seed draws it (default: 1s)'
+    description: 'longest random wait before each fault but the first, as a duration such as 30s; the seed draws it (default: 1s)'
     required: false
   attempts:
     description: 'most attempts at a fault whose timing a stall or a failed election left undecided (default: 3; 1 with existing)'
@@ -207,6 +228,20 @@ inputs:
   claims:
     description: 'the classes of fault that the set-up should survive (a list; no class includes another); another fault may cause an outage and lose the data whose storage it destroys, but never cause a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; for cluster-dns, cluster-handover and sentinel-claims also all)'
     required: false
+  # The suite
+  budget:
+    description: 'with suite, run only the most telling faults that fit into this time, such as 10m'
+    required: false
+  jobs:
+    description: 'with suite, run this many faults side by side; by default, what the machine carries on embedded, and otherwise 1'
+    required: false
+  only:
+    description: 'with suite, run only these rows of its table, such as held-delete,partition'
+    required: false
+  part:
+    description: 'with suite, run one of N shares of the faults, as I/N; the command `merge` joins their reports'
+    required: false
+  # The load and your app
   workload:
     description: 'what each request does: count, add a job to a queue, or publish a message: counter, queue, bullmq, pubsub (default: counter)'
     required: false
@@ -214,7 +249,7 @@ inputs:
     description: 'requests per second over all keys (default: 200)'
     required: false
   request-timeout:
-    description: 'timeout of one request (default: 1s)'
+    description: 'timeout of one request, as a duration such as 30s (default: 1s)'
     required: false
   max-in-flight:
     description: 'highest number of requests in flight; when it is reached, the generator falls behind (default: 10000)'
@@ -232,19 +267,19 @@ inputs:
     description: 'number of pods of the built-in app (default: 2)'
     required: false
   clients:
-    description: 'a client library to test beside the app, as NAME[:tuned][@VERSION], all, all:tuned or none, one a line (default: in a default run, ioredis:tuned for information)'
+    description: 'a client library to test beside the app, as NAME[:tuned][@VERSION], all, all:tuned or none; one per line (default: in a default run, ioredis:tuned for information)'
     required: false
   probes:
-    description: 'a URL of a Service, or ''KIND/NAME: COMMAND'' in your container, to try through the faults, one a line'
+    description: 'a URL of a Service, or ''KIND/NAME: COMMAND'' in your container, to try through the faults; one per line'
     required: false
   data:
     description: 'data to write before the load and to verify after each fault, over all shards, such as 64Mi or 4Gi; 0 for none (default: up to 10Mi; none with existing)'
     required: false
   data-churn:
-    description: 'keys of that data to rewrite per second during the run, about 1 KiB each'
+    description: 'keys of the test data to rewrite per second during the run, about 1 KiB each'
     required: false
   service:
-    description: 'your own app''s Service (default: hit-counter-lb)'
+    description: 'the Service of your own app, which takes the load in place of the built-in app (default: hit-counter-lb)'
     required: false
   pattern:
     description: 'regular expression whose first group is the counter on your own app''s page (default: our own app''s)'
@@ -258,14 +293,9 @@ inputs:
   key:
     description: 'the key that your own app counts under (in a hash: ''HGET KEY FIELD''): its master is the fault''s target (default: the one that grows with the hits)'
     required: false
-  outage-budget:
-    description: 'longest time without an acknowledged write (default: the longest predicted outage + 3s)'
-    required: false
+  # What passes
   green-within:
-    description: 'how long the set-up may take to become healthy, at the start and after each fault (default: 60s and what the pods'' probes allow)'
-    required: false
-  loss:
-    description: 'which acknowledged writes may be lost: those of the fault''s window, none (strict), or any, as in a cache: window, strict, any (default: window)'
+    description: 'how long the set-up may take to become healthy, at the start and after each fault, as a duration such as 30s (default: 60s and what the pods'' probes allow)'
     required: false
   must-fail:
     description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, app-consumers-resume, subscribers-resume, jobs-processed, consumers-resume, metrics, upgrade-accepted, client-survives, app-survives, routes-kept, probe-recovers, work-resumes, jobs-done, locks-exclusive'
@@ -276,48 +306,26 @@ inputs:
   project-to:
     description: 'size of the production data; warns of limits that the measured rates would pass at that size'
     required: false
+  # Reports, lint and the result of the step
   seed:
-    description: 'the same seed makes the same choices (default: random, printed)'
+    description: 'seed of the random choices, such as targets and waits; give that of an earlier run to repeat it (default: random, printed)'
     required: false
   report-dir:
     description: 'folder of the report (default: report)'
     required: false
   compress:
-    description: 'store the history with gzip, as history.ndjson.gz (default: false)'
+    description: 'store the history of requests with gzip, as history.ndjson.gz (default: false)'
     required: false
   keep:
     description: 'when to keep the set-up afterwards: always, on-failure, never (default: never)'
     required: false
-  base:
-    description: 'folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base'
-    required: false
   baseline:
     description: 'report folder, or a folder of several, to compare this run with; the step fails if it got worse'
     required: false
-  fail-on:
-    description: 'with warning, the step also fails when the report has warnings; with error, when lint finds an error: failure, error, warning'
-    required: false
-    default: 'failure'
   verify-fix:
     description: 'if the run fails and writes fix.patch, run again on a patched copy and report whether the fix works'
     required: false
     default: 'false'
-  suite:
-    description: 'run the standard faults, each on a new deployment, and report one table'
-    required: false
-    default: 'false'
-  budget:
-    description: 'with suite, run only the most telling faults that fit into this time'
-    required: false
-  jobs:
-    description: 'with suite, run this many rows side by side; by default, what the machine carries on embedded, and otherwise 1'
-    required: false
-  only:
-    description: 'with suite, run only these rows (a list)'
-    required: false
-  part:
-    description: 'with suite, run one of N shares of the rows, as I/N; `merge` joins them'
-    required: false
   lint:
     description: 'only lint the manifests or the chart, and deploy nothing'
     required: false
@@ -326,10 +334,10 @@ inputs:
     description: 'with lint, the file to write the findings to, as SARIF 2.1.0'
     required: false
   trend:
-    description: 'only show the trend of the reports in these folders, one a line, and deploy nothing'
+    description: 'only show the trend of the reports in these folders, one per line, and deploy nothing'
     required: false
   fail-on-inconclusive:
-    description: 'fail the step when there was not enough evidence'
+    description: 'fail the step when there was not enough evidence for a verdict'
     required: false
     default: 'true'
 outputs:

@@ -4,16 +4,15 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { actionInputs } from '../src/action/input-table.ts';
 import { actionOutputs } from '../src/action/outputs.ts';
 import { checkLimits } from '../src/cli/limits.ts';
 import { faultLimits } from '../src/fault/limits.ts';
 import { exemptionBounds } from '../src/model/verdict/exemption-bounds.ts';
-import { planField } from '../src/plan/fields.ts';
 import { checkRows } from './docs/check-table.ts';
 import { causeEntries, lintEntries, warningEntries } from './docs/entries.ts';
 import { faultRows } from './docs/fault-table.ts';
 import { flagTables } from './docs/flag-tables.ts';
+import { inputGroups } from './docs/input-groups.ts';
 import { planTables } from './docs/plan-tables.ts';
 import { cell, table } from './docs/table.ts';
 import { tunedEntries } from './docs/tuned-options.ts';
@@ -127,12 +126,15 @@ export function withPart(before: string, part: Generated): string {
 }
 
 function actionYaml(): string {
-  const inputs = actionInputs.flatMap(({ name, description, defaultText, declaredDefault }) => {
-    const told = declaredDefault === null && defaultText !== null;
-    const text = told ? `${description} (default: ${defaultText})` : description;
-    const lines = [`  ${name}:`, `    description: ${quoted(text)}`, '    required: false'];
-    return declaredDefault === null ? lines : [...lines, `    default: '${declaredDefault}'`];
-  });
+  const inputs = inputGroups.flatMap((group) => [
+    `  # ${group.title}`,
+    ...group.inputs.flatMap(({ name, description, defaultText, declaredDefault }) => {
+      const told = declaredDefault === null && defaultText !== null;
+      const text = told ? `${description} (default: ${defaultText})` : description;
+      const lines = [`  ${name}:`, `    description: ${quoted(text)}`, '    required: false'];
+      return declaredDefault === null ? lines : [...lines, `    default: '${declaredDefault}'`];
+    }),
+  ]);
   const outputs = Object.entries(actionOutputs).flatMap(([name, description]) => [
     `  ${name}:`,
     `    description: ${quoted(description)}`,
@@ -140,15 +142,16 @@ function actionYaml(): string {
   return `${['inputs:', ...inputs, 'outputs:', ...outputs].join('\n')}\n`;
 }
 
-/** Only the inputs that docs/reference/cli.md does not already describe as a flag of the same name. */
 function inputRows(): string {
-  const rows = actionInputs.flatMap(({ name, description, defaultText, plan }) => {
-    const flag = plan === null ? null : planField(plan).flag;
-    if (flag === name && plan !== 'provider') return [];
-    const meaning = flag === null ? cell(description) : `as \`--${flag}\``;
-    return [[`\`${name}\``, meaning, cell(defaultText ?? '')]];
+  const parts = inputGroups.map(({ title, inputs }) => {
+    const rows = inputs.map((one) => [
+      `\`${one.name}\``,
+      cell(one.description),
+      cell(one.defaultText ?? ''),
+    ]);
+    return `\n### ${title}\n\n${table(['input', 'meaning', 'default'], rows)}`;
   });
-  return table(['input', 'meaning', 'default'], rows);
+  return `${parts.join('')}\n`;
 }
 
 function outputRows(): string {

@@ -32,23 +32,59 @@ const own = (
   plan: null,
 });
 
+/** By input, where the flag's description leans on its neighbours in the help or on a shell. */
+const rewordings: Readonly<Record<string, string>> = {
+  manifests: 'the manifests to test: a file, a folder, a glob or a kustomization (repeatable)',
+  values: 'a values file for the chart (repeatable)',
+  'outage-budget': 'longest time without an acknowledged write that still passes',
+  fault: 'the fault to inject under load',
+  loss: 'which acknowledged writes may be lost (window: those that Redis may lose by design in the fault; strict: none; any: all, as in a cache)',
+  images: 'replace an image of the manifests, on the left, with another (repeatable)',
+  form: 'who joins the servers into a Redis Cluster (tool: this Action; self: your manifests)',
+  'sentinel-auth':
+    "where the Sentinels' password is, if it differs from the servers': env:VARIABLE or secret:NAME/KEY",
+  tls: "connect with TLS, and take the servers' CA from secret:NAME/KEY, from file:PATH or, with auto, from a Secret that they mount",
+  'evict-after': 'embedded: how long a lost node is NotReady before its pods are deleted',
+  'pod-patch':
+    'YAML file to merge into the pods that this Action adds: resources, tolerations, pull secrets, labels, annotations',
+  away: 'how much longer a deleted master is kept down once its replica is promoted',
+  grace: 'grace period of a deleted pod, in seconds; 0 forces the delete',
+  'data-churn': 'keys of the test data to rewrite per second during the run, about 1 KiB each',
+  service: 'the Service of your own app, which takes the load in place of the built-in app',
+  seed: 'seed of the random choices, such as targets and waits; give that of an earlier run to repeat it',
+  compress: 'store the history of requests with gzip, as history.ndjson.gz',
+};
+
+/** An input has no placeholder, so its description shows the form of the value. */
+function formText(placeholder: string | null): string {
+  if (placeholder === 'DURATION') return ', as a duration such as 30s';
+  return /[=/]|CIDR|URL/.test(placeholder ?? '') ? `, as ${placeholder}` : '';
+}
+
 const planInputs: readonly ActionInput[] = planFieldIds.flatMap((id) => {
-  const { description, defaultText, codec } = planField(id);
+  const { description, defaultText, codec, placeholder } = planField(id);
   const choices = codec.names ? `: ${codec.names.join(', ')}` : '';
   const name = inputName(id);
   if (name === null) return [];
+  const text = (rewordings[name] ?? description)
+    .replace(/^(embedded|kubeconfig):/, 'with the provider $1:')
+    .replaceAll(/--(?=[a-z])/g, 'the input ')
+    .replace(' (repeatable)', '; one per line')
+    .replace(/(?=;|$)/, formText(placeholder));
   return {
     name,
-    description: `${description.replace(' (repeatable)', ', one a line')}${choices}`,
+    description: `${text}${choices}`,
     defaultText: id === 'provider' ? defaultProvider : (defaultText?.replace('--', '') ?? null),
     declaredDefault: null,
     plan: id,
   };
 });
 
-/** Every input, in the order of action.yml. */
 export const actionInputs: readonly ActionInput[] = [
-  own('plan', 'plan file; the inputs below override it'),
+  own(
+    'plan',
+    'file with the settings of the run, such as the .github/redis-chaos.yaml that init writes; other inputs override it',
+  ),
   ...planInputs,
   own(
     'base',
@@ -60,7 +96,7 @@ export const actionInputs: readonly ActionInput[] = [
   ),
   own(
     'fail-on',
-    'with warning, the step also fails when the report has warnings; with error, when lint finds an error: failure, error, warning',
+    'what fails the step: failure (a failed check), error (also an error that lint finds; needs the input lint or base) or warning (also any warning)',
     'failure',
   ),
   own(
@@ -69,18 +105,28 @@ export const actionInputs: readonly ActionInput[] = [
     'false',
   ),
   own('suite', 'run the standard faults, each on a new deployment, and report one table', 'false'),
-  own('budget', 'with suite, run only the most telling faults that fit into this time'),
+  own(
+    'budget',
+    'with suite, run only the most telling faults that fit into this time, such as 10m',
+  ),
   own(
     'jobs',
-    'with suite, run this many rows side by side; by default, what the machine carries on embedded, and otherwise 1',
+    'with suite, run this many faults side by side; by default, what the machine carries on embedded, and otherwise 1',
   ),
-  own('only', 'with suite, run only these rows (a list)'),
-  own('part', 'with suite, run one of N shares of the rows, as I/N; `merge` joins them'),
+  own('only', 'with suite, run only these rows of its table, such as held-delete,partition'),
+  own(
+    'part',
+    'with suite, run one of N shares of the faults, as I/N; the command `merge` joins their reports',
+  ),
   own('lint', 'only lint the manifests or the chart, and deploy nothing', 'false'),
   own('sarif', 'with lint, the file to write the findings to, as SARIF 2.1.0'),
   own(
     'trend',
-    'only show the trend of the reports in these folders, one a line, and deploy nothing',
+    'only show the trend of the reports in these folders, one per line, and deploy nothing',
   ),
-  own('fail-on-inconclusive', 'fail the step when there was not enough evidence', 'true'),
+  own(
+    'fail-on-inconclusive',
+    'fail the step when there was not enough evidence for a verdict',
+    'true',
+  ),
 ];

@@ -31,13 +31,20 @@ interface Metadata {
 
 test('action.yml has the inputs and outputs of the tables, and runs the bundle on Node 24', () => {
   const action = parse(read('action.yml')) as Metadata;
-  expect(Object.keys(action.inputs)).toEqual(actionInputs.map(({ name }) => name));
+  expect(Object.keys(action.inputs).sort()).toEqual(actionInputs.map(({ name }) => name).sort());
+  expect(Object.keys(action.inputs).slice(0, 12)).toEqual(
+    expect.arrayContaining(['plan', 'manifests', 'chart', 'base', 'suite']),
+  );
   expect(Object.keys(action.outputs)).toEqual(Object.keys(actionOutputs));
   expect(action.runs).toEqual({
     using: 'node24',
     main: 'dist/action.cjs',
     post: 'dist/post.cjs', // no post-if: its default is always()
   });
+});
+
+test('no description of an input speaks of the command line', () => {
+  expect(read('action.yml')).not.toMatch(/--[a-z]|\bflag\b|standard input|repeatable/);
 });
 
 test('the description is short enough for the Marketplace', () => {
@@ -49,9 +56,9 @@ test('no setting of the plan has a declared default, which would win over the pl
   const { inputs } = parse(read('action.yml')) as Metadata;
   const declared = Object.entries(inputs).filter(([, input]) => input.default !== undefined);
   expect(declared.map(([name]) => name)).toEqual([
+    'suite',
     'fail-on',
     'verify-fix',
-    'suite',
     'lint',
     'fail-on-inconclusive',
   ]);
