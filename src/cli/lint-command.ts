@@ -29,7 +29,9 @@ export async function lintCommand(
     annotateFindings(result.findings);
     process.stdout.write(printable(`${totalLines(result).join('\n')}\n`));
   } else {
-    process.stdout.write(json ? printableJson(result) : printable(lintText(result, quiet)));
+    process.stdout.write(
+      json ? printableJson(result) : printable(lintText(result, quiet, process.stdout.isTTY)),
+    );
   }
   return failsOn(failOn, result) ? exitCodes.fail : exitCodes.pass;
 }

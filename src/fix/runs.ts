@@ -78,6 +78,7 @@ export function runsOn(
   const notes: string[] = [];
   let ahead: Ended | null = null;
   let lastRound: string | null = null;
+  let started = 0;
 
   function start(head: RunHead, plan: Plan, beside?: Partial<Task>): Promise<Ended> {
     const { name, purpose, freshInstall } = head;
@@ -86,7 +87,10 @@ export function runsOn(
     return runner.inTurn(
       () => beside === undefined,
       async (run) => {
-        progress.say(`fix: ${name}: ${purpose}`);
+        started++;
+        // An upgrade follows each round.
+        const expected = Math.max(3, started + Number(name === lastRound));
+        progress.say(`fix: ${name} (run ${started} of about ${expected}): ${purpose}`);
         return { task, result: await run({ ...task, ...beside }) };
       },
     );

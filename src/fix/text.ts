@@ -93,14 +93,17 @@ function cureLines({ cure, patch }: FixResult): readonly Line[] {
 const proofTexts = {
   run: 'a run had this finding, and the run with the patch does not',
   lint: 'lint only',
-  nothing: 'none',
+  nothing: 'nothing shows that this change helps',
 } as const;
 
 function changeLines(change: FixChange, index: number): readonly Line[] {
   const { title, workload, findings, places, sideEffects, provedBy, settings } = change;
   const field = (label: string, texts: readonly string[]): Line[] =>
     [...new Set(texts)].flatMap((text) => labelled(`     ${label}:`.padEnd(12), text));
-  const evidence = settings.map((one) => `${one.name} is ${one.state}: ${one.evidence}`);
+  const evidence = settings.map(
+    (one) =>
+      `${one.name} is ${one.state === 'confirmed' ? 'in force' : one.state}: ${one.evidence}`,
+  );
   return [
     ...labelled(`${index + 1}. `.padStart(5), `${workload}: ${title}`),
     ...field(

@@ -32,6 +32,9 @@ export async function patchAndVerify(
       `fix: the chart refuses an upgrade with these values, so a patch may stay unverified; add what it asks for with --set or --values. Helm says: ${patching.redact(refusal)}`,
     );
   }
+  context.progress.say(
+    'fix: expecting 3 runs: your files, a patched copy and the upgrade to it; what they find may add or save some',
+  );
   const plans = { original: input.plan, patched: patching.draft.plan };
   const { run, runAhead, trials, notes, close } = await openRuns(input.plan, context);
   const needsMigration = (): boolean =>

@@ -2,9 +2,21 @@ import { fixLines, placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
+const maxSnippetLines = 10;
+
 /** What follows a finding's message: its fix, and how to confirm it. */
-export function adviceLines({ fix: { place: _, ...fix }, confirm }: LintFinding): string[] {
-  return [...fixLines(fix), `confirm: ${confirm}`];
+export function adviceLines(
+  { fix: { place: _, ...fix }, confirm }: LintFinding,
+  folds = false,
+): string[] {
+  const [summary = '', ...code] = fixLines(fix);
+  // A snippet is whole or absent, because a part of one would be copied too.
+  const folded = `     Its snippet has ${code.length} lines. To see it, add "| less" to this command.`;
+  return [
+    summary,
+    ...(folds && code.length > maxSnippetLines ? [folded] : code),
+    `confirm: ${confirm}`,
+  ];
 }
 
 /** The counts, and what could not be checked. */
@@ -50,13 +62,16 @@ function uncheckedText(servers: LintResult['servers']): string {
   return `; only a run can check the hidden settings of ${plural(hidden, 'workload')}`;
 }
 
-/** The result for a terminal. `brief` gives each finding one line. */
-export function lintText(result: LintResult, brief = false): string {
+/** The result as text. `brief` gives each finding one line, and `folds` leaves out long snippets. */
+export function lintText(result: LintResult, brief = false, folds = false): string {
   const findings = result.findings.flatMap((finding) => {
-    const mark = finding.severity === 'error' ? ' (error)' : '';
-    const head = `${placeText(finding.fix.place)}: ${finding.id}${mark}`;
+    const head = `${placeText(finding.fix.place)}: ${finding.id} (${finding.severity})`;
     if (brief) return `${head}: ${finding.message}`;
-    return [head, ...[finding.message, ...adviceLines(finding)].map((line) => `  ${line}`), ''];
+    return [
+      head,
+      ...[finding.message, ...adviceLines(finding, folds)].map((line) => `  ${line}`),
+      '',
+    ];
   });
   return `${[...findings, ...totalLines(result)].join('\n')}\n`;
 }

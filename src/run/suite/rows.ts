@@ -10,6 +10,7 @@ import { isShipped, type Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import { emptyRow, type RowResult, rowOf, unfinishedRow } from '../../report/suite/suite.ts';
 import { rowResult } from '../../report/suite/suite-table.ts';
+import { plural } from '../../report/text/plural.ts';
 import { takesCore } from '../jobs/capacity.ts';
 import { needsSecondRun, runAgainAlone } from '../jobs/run-again.ts';
 import type { Runner, RunTask, Task, TaskResult } from '../jobs/runner.ts';
@@ -70,6 +71,9 @@ class Schedule {
   }
 
   async run(): Promise<ReadonlyMap<PlannedRow, RowResult>> {
+    const { runner, budgetMs, progress } = this.#context;
+    const runs = `${budgetMs === null ? '' : 'up to '}${plural(this.#rows.length, 'run')}`;
+    progress.say(`suite: expecting ${runs}${runner.jobs > 1 ? `, ${runner.jobs} at a time` : ''}`);
     // Every run must have ended before the jobs are closed.
     const ends = await Promise.allSettled(this.#rows.map((row) => this.#follow(row)));
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
@@ -173,7 +177,8 @@ class Schedule {
   #report(row: PlannedRow, result: RowResult): void {
     this.#results.set(row, result);
     const { text, tone } = rowResult(result.row);
-    this.#context.progress.say(`suite: ${text}`, tone);
+    const done = this.#rows.filter((one) => this.#results.has(one)).length;
+    this.#context.progress.say(`suite: ${text}; ${done} of ${this.#rows.length} done`, tone);
   }
 }
 

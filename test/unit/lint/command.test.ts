@@ -8,6 +8,7 @@ import { parseArguments } from '../../../src/cli/arguments.ts';
 import { lintCommand } from '../../../src/cli/lint-command.ts';
 import type { LintResult } from '../../../src/lint/result.ts';
 import { sarifOf } from '../../../src/lint/sarif.ts';
+import { lintText } from '../../../src/lint/text.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
 import { manifestText } from './build.ts';
@@ -66,6 +67,20 @@ test('the text has the place, the rule, the fix and the run that confirms it', a
     '1 error and 0 warnings in 1 Redis workload',
     '',
   ]);
+});
+
+test('a warning is marked, and only a terminal folds its long snippet', async () => {
+  const [found] = await findings('--manifests', file);
+  const fix = { ...found.fix, snippet: { text: Array(36).fill('echo').join('\n') } };
+  const result = {
+    servers: [],
+    suppressed: [],
+    findings: [{ ...found, severity: 'warning', fix }],
+  };
+  expect(lintText(result).match(/echo/g)).toHaveLength(36);
+  expect(lintText(result, false, true)).toMatch(
+    / \(warning\)\n.*\n {2}fix: .*\n.*has 36 lines.*\n {2}confirm/,
+  );
 });
 
 test('--fail-on warning exits with 1 only for a finding that is not suppressed', async () => {

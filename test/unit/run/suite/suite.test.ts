@@ -422,10 +422,11 @@ test.for([
 test('a row is reported before the next one starts', async () => {
   const steps: string[] = [];
   const runner = runnerWith(1, async () => ({}));
-  const progress = { say: (text: string) => steps.push(text.split(';')[0] ?? '') };
+  const progress = { say: (text: string) => steps.push(text.replace(/;.*;/, ';')) };
   await runRows(rowsOf().slice(0, 2), { ...calmContext, runner, progress });
   expect(steps).toEqual([
-    ...['suite: held-delete (1 of 2)', 'suite: held-delete: passed'],
-    ...['suite: plain-delete (2 of 2)', 'suite: plain-delete: passed'],
+    'suite: expecting 2 runs',
+    ...['suite: held-delete (1 of 2)', 'suite: held-delete: passed; 1 of 2 done'],
+    ...['suite: plain-delete (2 of 2)', 'suite: plain-delete: passed; 2 of 2 done'],
   ]);
 });
