@@ -119,13 +119,16 @@ function caveats(
   { warnings = [] }: Partial<Result>,
   reports: readonly Report[],
 ): readonly string[] {
+  const ofFailures = reports.flatMap((one) =>
+    one.verdict === 'fail' ? standInsOf(one.environment) : [],
+  );
   const sections = reports.flatMap((report) => [
     chartDefaults(report),
     { title: 'Left behind', lines: report.leftovers ?? [] },
     // A failure has this section already, with advice.
     {
       title: 'Tested on another version',
-      lines: report.verdict === 'fail' ? [] : standInsOf(report.environment),
+      lines: standInsOf(report.environment).filter((line) => !ofFailures.includes(line)),
     },
     {
       title: 'Path of the load',

@@ -18,5 +18,5 @@ test('--project-to measures a save, a load and a full sync of real servers', {
   expect(projection, output).toMatchObject({ save: measured, load: measured, fullSync: measured });
   expect(output).toContain('to 20 GiB');
   expect(warnings.map(({ id }) => id)).not.toContain('replica-differs');
-  expect(untested).toEqual([expect.stringContaining('The modules of redis:8')]);
+  expect(untested).toBeUndefined();
 });

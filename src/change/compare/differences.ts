@@ -146,14 +146,20 @@ const freeTexts: readonly unknown[] = [
 /** A bare option, or numbers and switches after a name. */
 const plainSetting =
   /^--[a-z-]+$|^([a-z-]+ ){0,3}((\d{1,10}[a-zA-Z]{0,2}|yes|no|true|false|"")( |$))+$/;
+/** A Sentinel's quorum or one of its timeouts, which a script often writes. */
+const sentinelSetting =
+  /\bsentinel (monitor \S+ \S+|down-after-milliseconds|failover-timeout|parallel-syncs) \S+ \d+\b/i;
 
 function displayValue(value: unknown, row: Row): string {
   if (typeof value === 'object') return asText(asMap(value).name) ?? '(several values)';
   const line = hideSecretsOfUrls(String(value)).trim().replaceAll(/\s+/g, ' ') || '""';
   const names = [line.replace(/^--| .*/g, ''), fieldText(row).split(' --')[1] ?? ''];
   const isSetting = plainSetting.test(line) || names.some(isCommonDirective);
-  if (!isSetting && row.path.some((key) => freeTexts.includes(key))) return '(text)';
-  return line.length > maxValueLength ? `${line.slice(0, maxValueLength)}…` : line;
+  const isFree = !isSetting && row.path.some((key) => freeTexts.includes(key));
+  const settingIn = (text: unknown) => sentinelSetting.exec(String(text))?.[0];
+  const changed = settingIn(row.before) === settingIn(row.after) ? undefined : settingIn(line);
+  const shown = isFree ? (changed ?? '(text)') : line;
+  return shown.length > maxValueLength ? `${shown.slice(0, maxValueLength)}…` : shown;
 }
 
 /** A value is secret by the rules that keep a line out of a patch. */

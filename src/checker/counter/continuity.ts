@@ -144,7 +144,9 @@ function deepestDrops(
     .flatMap((account) => account.stale.deepest(12, excused).map((drop) => ({ account, drop })))
     .sort((a, b) => depth(b.drop) - depth(a.drop))
     .map(({ account, drop }, place) => {
-      const text = `${account.key} went back: ${describe(history, drop.operation)}, after ${describe(history, drop.earlier)}`;
+      const [from, to] = [history.value[drop.earlier], history.value[drop.operation]];
+      const change = from === to ? `gave ${to} twice` : `went back from ${from} to ${to}`;
+      const text = `the counter ${account.key} ${change}: request ${describe(history, drop.earlier)}, and then ${describe(history, drop.operation)}`;
       // With a ledger, the loss behind a drop has its own severity. Without one, the counter may
       // have been reset.
       const severity = account.ledger === null ? storage.ofKey(account.key) : null;

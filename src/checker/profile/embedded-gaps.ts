@@ -34,12 +34,18 @@ export function exceededMemoryLimit(run: Pick<RunIndex, 'events'>) {
   return [{ message, evidence: [tightest.text] }];
 }
 
-/** No local program has the modules of Redis 8's images. */
+/**
+ * No local program has the modules of Redis 8's images. Bitnami's chart loads them, and the user's
+ * workloads may call them. Embedded refuses any other set-up that names one.
+ */
 function missingModules(run: Pick<RunIndex, 'events'>): readonly string[] {
   const pods = new Set(simulatedServers(run).map(({ pod }) => pod));
+  const hasApps = run.events.some(
+    (one) => one.kind === 'workloads' || (one.kind === 'app' && !one.own),
+  );
   const image = ofKind(run.events, 'pod')
     .flatMap(({ pod }) => (pods.has(pod.name) ? pod.containers : []))
-    .find(({ image }) => hasBundledModules(image) || hasBitnamiModules(image))?.image;
+    .find(({ image }) => (hasApps && hasBundledModules(image)) || hasBitnamiModules(image))?.image;
   return image ? [`The modules of ${image} are missing: Search, JSON, time series and Bloom`] : [];
 }
 

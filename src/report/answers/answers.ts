@@ -12,6 +12,7 @@ import { meaningCaveat } from '../compare/comparison-text.ts';
 import { type FigureId, outageDecided } from '../compare/figures.ts';
 import { escapedCell } from '../markdown.ts';
 import {
+  countedOutcomes,
   endedByHandover,
   faultsText,
   outcomeName,
@@ -22,6 +23,7 @@ import {
 } from '../text/fault-text.ts';
 import { notJudgedClause } from '../text/not-judged-text.ts';
 import { plural } from '../text/plural.ts';
+import { addressAnswer } from './address-answer.ts';
 import { appFigureName, appOutageAnswer, isAppFigure, notMeasuredText } from './app-outage.ts';
 import { lossOfPass } from './losses.ts';
 import { markedText, unmarkedPart } from './marked.ts';
@@ -38,6 +40,7 @@ export const answerLabels = {
   app: 'App outage',
   losses: 'Acknowledged writes lost (RPO)',
   consumers: 'Consumer outage',
+  address: 'Return at a new address',
   trend: 'Slower than the previous run',
 } as const;
 
@@ -60,6 +63,7 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
   const injected = withoutRefusedUpgrade(report);
   const client = clientOutageAnswer([report]);
   const app = appOutageAnswer([report]);
+  const address = addressAnswer(injected);
   const verdict = result(report);
   const more = `${verdict.more}${notJudgedClause(report.notJudged, report.faults)}`;
   const caveat = lostRouteCaveat(report);
@@ -79,6 +83,7 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
       : []),
     { topic: 'losses', label: answerLabels.losses, ...ofLoad(writesLost(report)) },
     ...consumerPause(report),
+    ...(address ? [{ topic: 'address', label: answerLabels.address, ...address } as const] : []),
     ...(trend ? [{ topic: 'trend', label: answerLabels.trend, ...trend } as const] : []),
   ];
 }
@@ -258,25 +263,7 @@ function outcomesText(faults: readonly FaultRecord[]): string {
   const isSpecial = (fault: FaultRecord) => endedByHandover(fault) || fault.missed;
   return mode !== undefined && others.length === 0 && !faults.some(isSpecial)
     ? `${modeTexts[mode]} each time`
-    : [...Map.groupBy(faults, outcomeClause)]
-        .map(([clause, { length }]) => `${clause} ${timesText(length)}`)
-        .join(', and ');
-}
-
-function outcomeClause(fault: FaultRecord): string {
-  if (fault.missed) return 'a target was not hit';
-  if (endedByHandover(fault)) return 'the master handed over';
-  if (fault.removed && fault.mode === 'unrecovered') return 'a target was removed';
-  const ofTarget = {
-    restarted: 'a target came back in its old role',
-    wiped: 'a target came back empty',
-    unrecovered: 'the set-up did not recover',
-  };
-  return { ...modeTexts, ...ofTarget }[fault.mode];
-}
-
-function timesText(count: number): string {
-  return ['once', 'twice'][count - 1] ?? `${count} times`;
+    : countedOutcomes(faults);
 }
 
 function outcomeText(fault: FaultRecord): string {
@@ -284,14 +271,14 @@ function outcomeText(fault: FaultRecord): string {
   if (endedByHandover(fault)) return `a planned handover${untested}`;
   const { mode, target, timeline } = fault;
   if (mode === 'promoted' && traitsOf(fault).takeover === 'commanded') {
-    return `a replica took over on command${untested}`;
+    return `a replica was promoted on command${untested}`;
   }
   const zeroMs = silentFromMs(timeline);
   if (mode === 'promoted' && timeline.promotedMs !== null && zeroMs !== null) {
     const afterMs = timeline.promotedMs - zeroMs;
     return afterMs > 0
-      ? `a replica took over after ${formatMs(afterMs)}`
-      : 'a replica took over before it exited';
+      ? `a replica was promoted after ${formatMs(afterMs)}`
+      : 'a replica was promoted before it exited';
   }
   if (mode === 'unrecovered' && masteredShard(target) === null) return 'it did not come back';
   if (mode === 'unrecovered' && timeline.promotedMs !== null) {
@@ -301,7 +288,7 @@ function outcomeText(fault: FaultRecord): string {
 }
 
 const modeTexts = {
-  promoted: 'a replica took over',
+  promoted: 'a replica was promoted',
   restarted: 'it came back in its old role',
   wiped: 'its data is gone',
   drifted: 'masters and replicas changed their roles',

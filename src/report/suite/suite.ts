@@ -14,7 +14,7 @@ import { timedFaults } from '../attempts.ts';
 import { lostWrites, outageDecided } from '../compare/figures.ts';
 import { setupName } from '../compare/side-by-side.ts';
 import { environmentText } from '../text/environment-text.ts';
-import { countedText, outcomeName } from '../text/fault-text.ts';
+import { countedOutcomes, outcomeName } from '../text/fault-text.ts';
 
 export type RowHead = Pick<SuiteRow, 'id' | 'fault' | 'hold' | 'claimed'>;
 
@@ -75,9 +75,15 @@ function isBeyondExcuse({ verdict, checks, leftovers = [] }: Report): boolean {
   return verdict === 'fail' || (verdict === 'error' && (hasFailure || leftovers.length > 0));
 }
 
-function recoveryText({ faults, operations, plan }: Report): string {
+function recoveryText(report: Report): string {
+  const { faults, operations, plan } = report;
   const names = faults.map(outcomeName);
-  const text = new Set(names).size === 1 ? (names[0] ?? '') : countedText(names);
+  const outcomes = new Set(names).size > 1 ? countedOutcomes(faults) : (names[0] ?? '');
+  const isHeld = outageDecided(report.checks) && rtoOf(report)?.heldMs != null;
+  const release = faults.some(({ joint }) => joint)
+    ? 'let the deleted pods return'
+    : 'ended the fault';
+  const text = isHeld ? `writes stopped until the run ${release}; ${outcomes}` : outcomes;
   if (operations.lost === 0) return text;
   return plan.assert.loss === 'any'
     ? `${text}; --loss any allows the loss`

@@ -2,11 +2,12 @@ import { findFault, traitsOf } from '../../fault/catalogue.ts';
 import type { FaultRecord, FaultTarget, RecoveryMode } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
+import { plural } from './plural.ts';
 
 /** The outcome of a fault, in a word or two. */
 const outcomes: Readonly<Record<RecoveryMode, string>> = {
   promoted: 'replica took over',
-  restarted: 'came back as it was',
+  restarted: 'came back in its old role',
   wiped: 'came back empty',
   drifted: 'roles changed',
   unrecovered: 'not recovered',
@@ -123,11 +124,24 @@ function timesText(count: number): string {
   return count === 1 ? '' : count === 2 ? ' twice' : ` ${count} times`;
 }
 
-/** Each word once, with how often it comes. */
-export function countedText(words: readonly string[]): string {
-  return [...Map.groupBy(words, (word) => word)]
-    .map(([word, { length }]) => (length === 1 ? word : `${length} × ${word}`))
-    .join(', ');
+function outcomeClause(fault: FaultRecord): string {
+  if (fault.missed) return 'were not hit';
+  if (endedByHandover(fault)) return 'handed over to a replica';
+  return {
+    promoted: 'were replaced by a promoted replica',
+    restarted: 'came back in the same role',
+    wiped: 'came back empty',
+    drifted: 'left the roles changed',
+    unrecovered: fault.removed ? 'were removed' : 'left the set-up unhealthy',
+  }[fault.mode];
+}
+
+/** `of 3 targets, 1 was replaced by a promoted replica and 2 came back in the same role`. */
+export function countedOutcomes(faults: readonly FaultRecord[]): string {
+  const clauses = [...Map.groupBy(faults, outcomeClause)].map(
+    ([clause, { length }]) => `${length} ${length === 1 ? clause.replace('were', 'was') : clause}`,
+  );
+  return `of ${plural(faults.length, 'target')}, ${clauses.join(' and ')}`;
 }
 
 /** `master of slots 0-5460`, `a replica`: the role of a target. */

@@ -79,7 +79,7 @@ const outcomes = {
 /** Whether the patch works, in sentences. */
 function verificationText(verification: Verification | undefined): string {
   if (!verification)
-    return 'It is not tested; fix --only cure in place of run tests the cure and its rollout.';
+    return 'It is not tested. To test it and its rollout, replace "run" in your command with "fix --only cure".';
   const { verdict, reasons, reportDir } = verification;
   const why = verdict === 'pass' || !reasons[0] ? '' : ` (${reasons[0]})`;
   return `${outcomes[verdict]}${why}.${reportDir ? ` Its report is in ${reportDir}/.` : ''}`;

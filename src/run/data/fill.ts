@@ -78,7 +78,7 @@ export async function fillDataSet(
     const work = async () => {
       for (const blocks of queue) {
         if (!requested && clock.nowUs() - startUs > defaultBudgetMs * 1000) {
-          stopped ??= 'without --data, the run stops writing it after 2 s';
+          stopped ??= 'as much as could be written in 2 s; --data sets a size';
         }
         if (stopped !== null) return;
         const error = await writeBatch(context, data, blocks, requested ? maxAttempts : 1);

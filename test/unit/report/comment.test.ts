@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Report } from '../../../src/model/report.ts';
-import { overviewComment, runComment } from '../../../src/report/comment.ts';
+import { caveatsOfRuns, overviewComment, runComment } from '../../../src/report/comment.ts';
 import { commentBytes } from '../../../src/report/markdown.ts';
 import { mergeReports } from '../../../src/report/merge/merge.ts';
 import { mergedComment } from '../../../src/report/merge/merged-markdown.ts';
@@ -75,6 +75,8 @@ test.for(['pass', 'inconclusive', 'fail'] as const)('%s names another version on
   const fidelity = ['stand-in: Redis 7.0.15 runs in place of redis:8.0'];
   const report = reportOf({ verdict, environment: { ...reportOf().environment, fidelity } });
   expect(unfolded(runComment(report)).match(/in place of redis:8.0/g)).toHaveLength(1);
+  const ofTwo = caveatsOfRuns([{ ...report, verdict: 'pass' }, report]);
+  expect(ofTwo.join().match(/in place of redis:8.0/g)).toHaveLength(1);
 });
 
 test('a refused upgrade shows the refusal', () => {

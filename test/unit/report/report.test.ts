@@ -328,7 +328,7 @@ describe('summary.md', () => {
     expect(head).toContain('**Result** Passed: 15 of 15 checks passed');
     expect(head).toContain('**Fault target** redis-0: master of slots 0-5460, deleted');
     expect(head).toContain(
-      '**Write outage (RTO)** 7.5s: budget 13.0s; a replica took over after 7.4s',
+      '**Write outage (RTO)** 7.5s: budget 13.0s; a replica was promoted after 7.4s',
     );
     expect(head).toMatch(
       /\*\*Acknowledged writes lost \(RPO\)\*\* None: all [\d,]+ acknowledged writes were kept/,

@@ -248,3 +248,15 @@ test('an unclaimed group shows its defect although the data could not be read', 
   ]);
   expect(ran('pair-delete', unread, false).row.outcome).toBe('inconclusive');
 });
+
+test('a passed row says that writes waited for the deleted pods, and how each came back', () => {
+  const faults = (['promoted', 'restarted', 'restarted'] as const).map((mode) => ({
+    ...faultOf({}),
+    mode,
+    joint: true,
+  }));
+  const held = { ...operations, longestSurvivingGap: { ...exactGap, heldMs: 5000 } };
+  expect(ran('pair-delete', { faults, operations: held }).row.detail).toBe(
+    'writes stopped until the run let the deleted pods return; of 3 targets, 1 was replaced by a promoted replica and 2 came back in the same role',
+  );
+});

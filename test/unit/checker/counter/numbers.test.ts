@@ -124,7 +124,8 @@ describe('with a ledger', () => {
   test('a number went back: the deepest first, in front of what is missing', () => {
     const operations = [op('a', 1, 9), op('b', 2, 2), op('c', 3, 1), op('d', 4, 4)];
     const { continuity } = judged(operations, [begun, ledger(['a', 'b', 'c']), value(3)]);
-    const drop = (who: string) => `hits went back: ${who}, after a (1.000-1.001 s) got 9`;
+    const drop = (who: string) =>
+      `the counter hits went back from 9 to ${who.split(' ').at(-1)}: request a (1.000-1.001 s) got 9, and then ${who}`;
     expect(continuity.evidence).toEqual([
       drop('c (3.000-3.001 s) got 1'),
       'd (4.000-4.001 s) got 4 and is missing',
@@ -328,7 +329,8 @@ describe('without a ledger', () => {
     expect(final(2, twice).linearizable.symptoms?.[0]).toEqual({ kind: 'duplicate-value' });
     expect(final(2, twice, [window]).linearizable).toEqual(said('inconclusive', line));
     // A number that was given twice is no lost write as long as the total holds.
-    const drop = 'hits went back: b (2.000-2.001 s) got 1, after a (1.000-1.001 s) got 1';
+    const drop =
+      'the counter hits gave 1 twice: request a (1.000-1.001 s) got 1, and then b (2.000-2.001 s) got 1';
     expect(final(2, twice).continuity).toEqual(said('inconclusive', drop));
     const missing = 'hits grew by 1, and 2 increments were acknowledged';
     expect(final(1, twice).continuity).toEqual(said('fail', drop, [drop, missing]));

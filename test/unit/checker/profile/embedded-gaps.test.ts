@@ -70,5 +70,10 @@ test.each([
     part: 'redis',
     pod: { ...state, name: victim.pod, containers },
   });
-  expect(embeddedGaps({ events: [pod, ...events], faults })).toHaveLength(count);
+  const apps = at(0, { kind: 'workloads', faultId: 'f1', workloads: [{ name: 'Deployment/web' }] });
+  expect(embeddedGaps({ events: [pod, apps, ...events], faults })).toHaveLength(count);
+  // Without an app, only Bitnami's chart would have used them.
+  expect(embeddedGaps({ events: [pod, ...events], faults })).toHaveLength(
+    image.includes('bitnami') ? count : 0,
+  );
 });

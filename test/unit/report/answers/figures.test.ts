@@ -78,7 +78,7 @@ describe('a marked attempt', () => {
       ?.expected.split(' ')
       .at(-1);
     expect(report.attempts).toBeUndefined();
-    expect(shown(report, 'outage')).toContain(`s: budget ${budget}; a replica took over`);
+    expect(shown(report, 'outage')).toContain(`s: budget ${budget}; a replica was promoted`);
   });
 });
 

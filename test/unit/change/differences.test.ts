@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { differencesOf } from '../../../src/change/compare/differences.ts';
+
+function source(line) {
+  const data = { 'start.sh': `set -e\n${line}\n` };
+  return { objects: [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'redis' }, data }] };
+}
+
+test.each([
+  ['sentinel monitor main redis-0.redis 6379 N', 'sentinel monitor main redis-0.redis 6379 3'],
+  [
+    'echo "sentinel monitor main $HOST 6379 N" >> f; login hunter',
+    'sentinel monitor main $HOST 6379 3',
+  ],
+  ['echo "sentinel monitor main $HOST 6379 2" >> f; login hunterN', '(text)'],
+])('a change of N in %s is shown as %s', async (line, after) => {
+  const [base, head] = ['2', '3'].map((number) => source(line.replace('N', number)));
+  expect(await differencesOf(base, head, [[], []])).toMatchObject([{ after }]);
+});
