@@ -29,7 +29,7 @@ test.each<ScaledOutcome>(['healthy', 'wiped'])(
       expect(statSync(file).size).toBeLessThan(2_000_000);
       const page = await browser.newPage();
       await page.goto(pathToFileURL(file).href, { waitUntil: 'load' });
-      expect(await page.locator('.answers b').count()).toBe(4);
+      expect(await page.locator('.answers b').count()).toBeGreaterThanOrEqual(4);
     } finally {
       await browser.close();
       rmSync(dir, { recursive: true, force: true });

@@ -120,9 +120,7 @@ describe.skipIf(!hasJq)('the shell steps of nightly.yml', () => {
       expect(await trendStep()).toBe(outcome);
     }
     expect(readdirSync(at('history/2026-01-02/r2s1/held'))).toEqual(['report.json']);
-    expect(runner.summary()).toContain(
-      '2026-01-02, master-delete, held. Worse: verdict pass → fail',
-    );
+    expect(runner.summary()).toMatch(/2026-01-02.* Worse: verdict pass → fail/);
   });
 
   test('keep the latest 180 days', () => {

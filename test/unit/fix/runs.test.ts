@@ -106,10 +106,18 @@ test('each run says how far fix is, and a further round raises the total', async
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const said: string[] = [];
   const { runner, end } = steeredRuns(1);
-  const runs = runsOn(runner, folder, { ...calmContext, progress: { say: (text) => said.push(text) } });
+  const runs = runsOn(runner, folder, {
+    ...calmContext,
+    progress: { say: (text) => said.push(text) },
+  });
   for (const name of ['before', 'round-1', 'round-2', 'upgrade']) {
     const start = name.startsWith('round') ? runs.runAhead : runs.run;
     await Promise.all([start({ name, purpose: '' }, plan, next), end(name)]);
   }
-  expect(said.join().match(/\d of about \d/g)).toEqual(['1 of about 3', '2 of about 3', '3 of about 4', '4 of about 4']);
+  expect(said.join().match(/\d of about \d/g)).toEqual([
+    '1 of about 3',
+    '2 of about 3',
+    '3 of about 4',
+    '4 of about 4',
+  ]);
 });

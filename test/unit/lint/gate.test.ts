@@ -61,7 +61,7 @@ test('an error comes first and is marked, also in SARIF', async () => {
   await lint('--manifests', fileWith(broken), '--quiet', '--sarif', sarif);
   expect(runner.log().trimEnd().split('\n')).toEqual([
     expect.stringContaining(': server-daemonizes (error): '),
-    expect.stringContaining(': aof-never-synced: '),
+    expect.stringContaining(': aof-never-synced (warning): '),
     '1 error and 1 warning in 1 Redis workload',
   ]);
   expect(JSON.parse(readFileSync(sarif, 'utf8')).runs[0].results).toMatchObject([

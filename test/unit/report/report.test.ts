@@ -227,7 +227,7 @@ describe('the terminal', () => {
     expect(why.match(/nobody looked at/g)).toHaveLength(5);
     expect(why).toMatch(/ {2}cannot clean up\n {2}and \d+ more, above$/);
     expect(rest.join('\n')).toMatch(
-      /Acknowledged writes lost \(RPO\) .*\nreport: report\/report\.html/,
+      /Acknowledged writes lost \(RPO\) .*\n {2}Return at a new address .*\nreport: report\/report\.html/,
     );
   });
   test('shows the last note of each check in a passed run, and no notes in a failed one', () => {

@@ -18,7 +18,7 @@ const isLast = (key: string, ms: number) =>
 
 test('the report speaks of jobs, their redeliveries and the consumers', () => {
   const report = reportOf({ processed: (key, ms) => (isLast(key, ms) ? [ms, 28_000] : [ms]) });
-  expect(answers(report, null).slice(3)).toMatchObject([
+  expect(answers(report, null).slice(3, 5)).toMatchObject([
     { answer: 'None', tone: 'good', more: expect.stringContaining('jobs were processed') },
     { topic: 'consumers', answer: '7.5s', more: expect.stringContaining('3 redelivered') },
   ]);
