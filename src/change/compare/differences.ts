@@ -1,8 +1,10 @@
 /** What a change does to the deployed objects, for a reader. No verdict depends on it. */
+
 import { Document, stringify } from 'yaml';
 import { ignoreAnnotation } from '../../kube/ignore-annotation.ts';
 import { chartOriginOf, objectName, type ValueChanges } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
+import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { isComparison } from '../../lint/catalogue.ts';
 import { asMap, asText, fieldAt, isMap } from '../../model/json-value.ts';
@@ -43,10 +45,18 @@ export async function differencesOf(
   head: Source,
   renderings: readonly [Objects, Objects],
 ): Promise<readonly Difference[]> {
-  const drawn = new Set(rowsOf(...renderings).map(keyOf));
-  const rows = rowsOf(base.objects, head.objects)
-    .filter((row) => !drawn.has(keyOf(row)) && !row.path.includes(ignoreAnnotation))
-    .toSorted((a, b) => rank(a) - rank(b));
+  const found = (compare: typeof rowsOf): readonly Row[] => {
+    const drawn = new Set(compare(...renderings).map(keyOf));
+    return compare(base.objects, head.objects).filter(
+      (row) => !drawn.has(keyOf(row)) && !row.path.includes(ignoreAnnotation),
+    );
+  };
+  const plain = found(rowsOf);
+  // A checksum that covers a label restarts the pods, which no other row would explain.
+  const checksums = plain.every(({ path }) => path[0] === 'metadata')
+    ? found(podAnnotationRows)
+    : [];
+  const rows = [...plain, ...checksums].toSorted((a, b) => rank(a) - rank(b));
   const places = await placesInValues(rows, base, head);
   const isSecret = secretTest([base, head]);
   return rows.map((row) => {
@@ -90,6 +100,21 @@ export function atChangedValue(finding: ChangeFinding, all: readonly Difference[
 
 function rowsOf(before: Objects, after: Objects): readonly Row[] {
   return differences({ objects: before }, { objects: after }).flatMap(split);
+}
+
+function podAnnotationRows(old: Objects, now: Objects): readonly Row[] {
+  return now.filter(isWorkload).flatMap((object) => {
+    const path = [...(podTemplatePath(object) ?? []), 'metadata', 'annotations'];
+    const was = asMap(
+      fieldAt(
+        old.find((one) => objectName(one) === objectName(object)),
+        path,
+      ),
+    );
+    return Object.entries(asMap(fieldAt(object, path)))
+      .filter(([key, after]) => after !== was[key])
+      .map(([key, after]) => ({ object, path: [...path, key], before: was[key], after }));
+  });
 }
 
 /** A text is compared by its lines, and a map that comes or goes by its keys. */

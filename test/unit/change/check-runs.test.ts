@@ -180,3 +180,19 @@ describe('the page', () => {
     expect(existsSync('report/report.html')).toBe(false);
   });
 });
+
+test("a pod's checksum is named where nothing else explains the run", async () => {
+  const text = read('redis.yaml');
+  for (const [side, digit] of [
+    ['../base', 'a'],
+    ['.', 'b'],
+  ])
+    writeFileSync(
+      `${side}/redis.yaml`,
+      text.replace(
+        /template:\n +metadata:\n/,
+        `$&      annotations: {checksum/conf: ${digit.repeat(64)}}\n`,
+      ),
+    );
+  expect((await check({})).said[0]).toContain('annotations.checksum/conf');
+});
