@@ -7,5 +7,6 @@ exports.UsageError = api.UsageError;
 exports.check = api.check;
 exports.checkChange = api.checkChange;
 exports.fix = api.fix;
+exports.judgeEdits = api.judgeEdits;
 exports.lint = api.lint;
 exports.run = api.run;

@@ -684,6 +684,8 @@ export type ChangeResult = {
     readonly text: string;
     readonly file?: string | undefined;
     readonly isWaiver?: true | undefined;
+    /** A check failed, and fails in the base too. */
+    readonly isOldDefect?: true | undefined;
     /** Whether a part of the change went untested. */
     readonly isGap?: true | undefined;
     /** The text may quote an input with a secret, which a CI system masks in no file. */
@@ -703,6 +705,8 @@ export type ChangeResult = {
       readonly value?: string | undefined;
     };
   }>;
+  /** The path of index.html, if the check left a report. */
+  readonly page?: string | undefined;
 };
 
 /** The base class of this tool's errors. A message says what was tried, on what, what was expected, what happened, and the next step. The original error is the `cause`. */
@@ -783,6 +787,100 @@ export type CheckResult = {
   readonly decidedBy?: string | undefined;
   readonly expectedRed?: boolean | undefined;
   readonly asPlanned?: boolean | undefined;
+};
+
+/** What `fix --base` prints with `--json`, and writes to cure.json. */
+export type CureResult = {
+  /** `cured-on-install`: a fresh install passes, but the rollout is untested or needs steps. */
+  readonly answer: "cured" | "cured-on-install" | "not-cured" | "not-shown";
+  /** Decides the exit code. */
+  readonly verdict: Verdict;
+  readonly reason: string;
+  readonly objections: ReadonlyArray<{
+    /** `KIND:SUBJECT` */
+    readonly name: string;
+    readonly message: string;
+    readonly place?: undefined | {
+      readonly object: string;
+      readonly file?: string | undefined;
+      readonly line?: number | undefined;
+      readonly template?: string | undefined;
+      readonly value?: string | undefined;
+    };
+    readonly isAccepted: boolean;
+  }>;
+  readonly failures: ReadonlyArray<{
+    readonly check: string;
+    /** Null when the cause is unknown. */
+    readonly cause: null | string;
+    readonly message: string;
+    /** `old` fails on both sides. `unchecked` failed in the base, and has not passed since. */
+    readonly state: "gone" | "new" | "old" | "unchecked";
+  }>;
+  /** Of the fresh install with the edits; null without that run. */
+  readonly faults: null | {
+    readonly passed: number;
+    readonly injected: number;
+  };
+  readonly differences: ReadonlyArray<{
+    readonly field: string;
+    /** Null on the side that lacks it. */
+    readonly before: null | string;
+    readonly after: null | string;
+    readonly place: {
+      readonly object: string;
+      readonly file?: string | undefined;
+      readonly line?: number | undefined;
+      readonly template?: string | undefined;
+      readonly value?: string | undefined;
+    };
+  }>;
+  readonly runs: ReadonlyArray<{
+    /** `before`, `after`, `upgrade`, or the name of a control run. */
+    readonly name: string;
+    readonly reportDir: string;
+    readonly verdict: Verdict;
+    /** An earlier attempt made this run. */
+    readonly isReused?: true | undefined;
+  }>;
+  readonly notes: ReadonlyArray<string>;
+  /** The path of the brief of the run that decided against the edits. */
+  readonly brief: null | string;
+};
+
+export type EditsOptions = {
+  /** The names of the objections that a person accepts. */
+  readonly accept?: ReadonlyArray<string> | undefined;
+  readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
+  readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly failovers?: number | undefined;
+  /** Requests per second. */
+  readonly rate?: number | undefined;
+  readonly loss?: "any" | "strict" | "window" | undefined;
+  /** A duration with its unit, such as `10s`. */
+  readonly outageBudget?: string | undefined;
+  readonly seed?: number | undefined;
+  /** By default `report`. Runs at the same time need a folder each. */
+  readonly reportDir?: string | undefined;
+  /** Gets each line of progress. If it throws, the run is stopped. */
+  readonly onProgress?: ((line: string) => void) | undefined;
+  /** The path of a plan file, which the other options override. */
+  readonly plan?: string | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly manifests?: ReadonlyArray<string> | string | undefined;
+  readonly chart?: string | undefined;
+  readonly repo?: string | undefined;
+  readonly chartVersion?: string | undefined;
+  readonly values?: ReadonlyArray<string> | string | undefined;
+  readonly set?: ReadonlyArray<string> | string | undefined;
+  /** Any other flag of the plan, without its dashes: `{ 'node-timeout': '2s' }`. */
+  readonly flags?: undefined | {
+    readonly [key: string]: ReadonlyArray<string> | boolean | number | string | undefined;
+  };
+  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
+  readonly signal?: AbortSignal | undefined;
+  /** A folder with the base's files, or a Git revision whose merge base with HEAD is taken. */
+  readonly base: string;
 };
 
 export type FaultName = "all-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
@@ -2105,6 +2203,9 @@ export declare function checkChange(options: ChangeOptions): Promise<ChangeResul
 
 /** Patches what lint and a run find, verifies the patch and writes it to the report folder. Resolves whatever the verdict, and rejects with a UsageError for bad input. */
 export declare function fix(options: FixOptions): Promise<FixResult>;
+
+/** Judges the edits in the work tree, as `fix --base`. Resolves whatever the answer. As with `checkChange`, no other call may overlap it. */
+export declare function judgeEdits(options: EditsOptions): Promise<CureResult>;
 
 /** Finds Redis mistakes in manifests or a chart, without a cluster. Rejects with a UsageError for bad input, and when no workload runs a Redis server. */
 export declare function lint(options?: SetupOptions): Promise<LintResult>;
