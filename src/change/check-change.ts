@@ -115,7 +115,7 @@ async function runStages(
   const context = { ...counted, runner };
   const { failure, objection } = fresh;
   const report = baseSettings
-    ? await withoutOldDefects(context, baseSettings, fresh)
+    ? await withoutOldDefects(context, baseSettings, fresh, linted)
     : fresh.report;
   const isSameRedis = baseSettings && 'why' in from && from.level === 'notice';
   if (isSameRedis) for (const { id } of report.warnings ?? []) state.warningsOfBase.add(id);

@@ -18,7 +18,12 @@ export function runnerWith(options: Options): Required<Runner> {
       const { stateDir, signal, invocation, runId: id = newRunId() } = options;
       // The phases on the display stay those of the fresh install.
       const say: Progress['say'] = (text, tone) => options.progress.say(`upgrade: ${text}`, tone);
-      const progress = { say, phase: (label: string) => say(label), status() {}, end() {} };
+      const progress = {
+        say,
+        phase: (label: string) => say(label, 'detail'),
+        status() {},
+        end() {},
+      };
       const jobs = openRunner({ id, jobs: 2, stateDir, progress, signal });
       const task = {
         name: 'upgrade',

@@ -81,7 +81,7 @@ export async function init(
     }
     return initSnapshot(root, options.snapshot, options.flags.values, options, signal);
   }
-  for (const path of [planPath, workflowPath, nightlyPath]) requireAbsent(root, path);
+  for (const path of [planPath, workflowPath]) requireAbsent(root, path);
   const { planned, ...leftOut } = await withConfinedSchemas(() =>
     planRepository(root, options, signal),
   );
@@ -114,7 +114,8 @@ export async function init(
       ]),
     ),
     [workflowPath]: workflowText(action, files),
-    [nightlyPath]: nightlyText(action, files),
+    // A team may have copied the nightly by hand.
+    ...(!existsSync(join(root, nightlyPath)) && { [nightlyPath]: nightlyText(action, files) }),
   };
   signal.throwIfAborted();
   writeNew(root, texts);

@@ -1,3 +1,4 @@
+import { unknownCause } from '../checker/causes/catalogue.ts';
 import { targetRoleText } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
 import { escapeControls } from '../model/text/printable.ts';
@@ -139,7 +140,7 @@ function failureLines(
 ): readonly string[] {
   const [check] = checks;
   if (!check) return [withoutEscapes(text)];
-  const { verdict, observed, evidence, cause, why } = check;
+  const { verdict, observed, evidence, why } = check;
   const seen = diagnostics.slice(0, 2).flatMap(({ kind, summary, lines }, at) => {
     const count = at === 0 ? quotes : Math.ceil(quotes / 3);
     // A log ends with its error, whereas other lists begin with the most important line.
@@ -155,10 +156,10 @@ function failureLines(
     ...[
       ...seen,
       ...evidence
-        .filter((line) => !title.includes(line))
+        .filter((line) => line !== observed)
         .slice(0, seen.length > 0 ? 1 : Math.min(3, quotes / 2))
         .map(withoutEscapes),
-      ...(cause || (why && !text.includes(observed)) ? [`Our guess: ${withoutEscapes(text)}`] : []),
+      ...(why && why !== unknownCause ? [`Our guess: ${withoutEscapes(text)}`] : []),
       ...(advice ? [`If so: ${advice}`] : []),
       ...(fix?.place ? [`At: ${placeText(fix.place)}`] : []),
     ].map((line) => `  ${line}`),

@@ -1,13 +1,21 @@
 /** Tells the failures of a fresh install that the base has too from those that the change brings. */
+
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { failuresOf } from '../../fix/trial.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Report } from '../../model/report.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
+import { type Inventory, inventoryOf, safeguardsOf } from '../../source/safeguards.ts';
+import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
+import { serverProgram, shells } from '../../source/server/trace.ts';
 import { withBasePlan } from '../base/base-run.ts';
 import { doubtAbout } from '../compare/doubts.ts';
 import { isOldDefect } from '../compare/same-failure.ts';
 import type { Launched, RunningContext } from '../context.ts';
+import type { LintedChange } from './lint-change.ts';
 import { findingsWithLossAllowed, reviewed } from './reviewed-report.ts';
 import { reviewUpgrade } from './waivers.ts';
 
@@ -16,6 +24,7 @@ export async function withoutOldDefects(
   context: RunningContext,
   baseSettings: PlanSource,
   fresh: Launched,
+  linted: LintedChange | null,
 ): Promise<Report> {
   const { plan, runner, state, signal } = context;
   const { report } = fresh;
@@ -29,7 +38,7 @@ export async function withoutOldDefects(
     failures.every(({ cause }) => cause);
   if (!mayBeOld) return report;
   // What both sides share, such as an image built from the change, would fail the base too.
-  const doubt = await doubtAbout(context);
+  const doubt = (await doubtAbout(context)) ?? hiddenHarm(failures, linted, plan.setup.selector);
   if (doubt !== null) {
     state.notes.push({
       level: 'notice',
@@ -57,4 +66,41 @@ export async function withoutOldDefects(
     withLossAllowed: () => findingsWithLossAllowed(fresh.reportDir, report),
   });
   return reviewed(report, review, state, 'the fresh install');
+}
+
+/** Why a new defect may fail the same check, where the old one would hide it; null without a reason. */
+function hiddenHarm(
+  failures: readonly Finding[],
+  linted: LintedChange | null,
+  selector: string | null,
+): string | null {
+  if (!linted?.sides.base) return 'lint cannot compare the two sides';
+  const error = linted.result.findings.find(
+    ({ severity, isInBase }) => severity === 'error' && !isInBase,
+  );
+  if (error) return `lint has the new error ${error.id}`;
+  const [base, head] = [
+    inventoryOf(linted.sides.base, selector),
+    inventoryOf(linted.sides.head, selector),
+  ];
+  // A short run loses all its writes on both sides, although production's base has older ones on disk.
+  const mayLoseMore =
+    failures.some(({ id }) => checkTraits[id].aboutData !== null) &&
+    base.servers.some((server) => hasDataVolume(server) && mayPersist(server));
+  if (!mayLoseMore) return null;
+  const lost = safeguardsOf(base).find(
+    (one) => /^(claim|persistence):/.test(one.name) && !one.holdsIn(head),
+  );
+  if (lost) return `the change takes away ${lost.text}`;
+  return isDeepStrictEqual(commandsAround(base), commandsAround(head))
+    ? null
+    : "the change edits the scripts in the servers' pods, which can reach their data";
+}
+
+/** What the servers' pods run besides the servers, and the shells that only spell that out. */
+function commandsAround({ servers }: Inventory): readonly string[] {
+  return servers
+    .flatMap(({ inPod }) => inPod.steps)
+    .filter(({ program }) => !serverProgram.test(program) && !shells.test(program))
+    .map(({ words, output }) => [...words, output].join(' '));
 }

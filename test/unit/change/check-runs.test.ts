@@ -99,6 +99,24 @@ describe('a fresh install that fails', () => {
     expect(result).toMatchObject({ blocks: true, reason: 'the test of a fresh install fails' });
   });
 
+  test.each([
+    ['redis-server --dir /data --save 900 1 --hz 20', false],
+    ['redis-server --dir /data --save ""', true],
+    ['redis-server --dir /tmp --save 900 1', true],
+    ['rm -r /data/*; redis-server --dir /data --save 900 1', true],
+  ])('for an old loss of data, with the start %s, blocks: %s', async (start, blocks) => {
+    const text = read('../base/redis.yaml');
+    const startingWith = (script) =>
+      text.replace(/(args|command): .*--dir.*/, `command: [sh, -c, '${script} | cat']`);
+    writeFileSync('../base/redis.yaml', startingWith('redis-server --dir /data --save 900 1'));
+    writeFileSync('redis.yaml', startingWith(start));
+    const loss = outcome({ id: 'data-kept', cause: { id: 'killed-after-grace-period' } });
+    expect(await check({ 'fresh-install': [loss], control: [loss] })).toMatchObject({
+      blocks,
+      changed: true,
+    });
+  });
+
   test('excuses no new failure of the upgrade', async () => {
     const result = await check({
       'fresh-install': [outcome(old)],

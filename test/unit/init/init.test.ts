@@ -168,17 +168,20 @@ test('leaves out ignored files, packages and report folders, and needs the root'
   expect((await written()).setup).toEqual({ manifests: ['.k8s'], onlyRedis: true });
 });
 
-test.each([planPath, workflowPath, nightlyPath])(
-  'overwrites nothing when %s exists',
-  async (path) => {
-    const { root, run, read } = repository({ 'k8s/redis.yaml': redis, [path]: 'mine' });
-    await expect(run()).rejects.toThrow(`${path} exists`);
-    expect(read(path)).toBe('mine');
-    expect(
-      [planPath, workflowPath, nightlyPath].filter((one) => existsSync(join(root, one))),
-    ).toEqual([path]);
-  },
-);
+test('keeps a nightly that exists, and writes the rest', async () => {
+  const { run, read } = repository({ 'k8s/redis.yaml': redis, [nightlyPath]: 'mine' });
+  expect((await run()).written).toEqual([planPath, workflowPath]);
+  expect(read(nightlyPath)).toBe('mine');
+});
+
+test.each([planPath, workflowPath])('overwrites nothing when %s exists', async (path) => {
+  const { root, run, read } = repository({ 'k8s/redis.yaml': redis, [path]: 'mine' });
+  await expect(run()).rejects.toThrow(`${path} exists`);
+  expect(read(path)).toBe('mine');
+  expect(
+    [planPath, workflowPath, nightlyPath].filter((one) => existsSync(join(root, one))),
+  ).toEqual([path]);
+});
 
 test('does not write through a link', async () => {
   const { root, run } = repository({ 'k8s/redis.yaml': redis });

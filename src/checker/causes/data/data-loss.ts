@@ -187,6 +187,14 @@ export const dataLossCauses = [
       at: inScript,
       inVictim: true,
     },
+    narrow: ({ isUpgrade }) =>
+      isUpgrade
+        ? {
+            summary:
+              'The killed pod ran the old release, which no edit reaches, so stop the writers and save the data before this rollout. Later rollouts need a server that receives SIGTERM',
+            at: [],
+          }
+        : null,
   },
   {
     id: 'replacement-started-early',
