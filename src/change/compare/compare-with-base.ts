@@ -96,7 +96,9 @@ export async function compareWithBase(inputs: ChangeContext): Promise<Comparison
   const weakened = weakenedAssertions(old.plan.assert, plan.assert);
   // A second rendering of each side shows which values a chart draws anew.
   const isEqual = isDeepStrictEqual(old.inputs, head.inputs);
-  const [headAgain, oldAgain] = isEqual ? [head, old] : [await readHead(), await readBase()];
+  const headAgain = isEqual ? head : await readHead();
+  // If only the base draws a value, that is a change in any case.
+  const oldAgain = isDeepStrictEqual(head, headAgain) ? old : await readBase();
   const differs = (form: 'inputs' | 'effects' | 'rendered' | 'hidden'): boolean =>
     !isDeepStrictEqual(
       withoutDrawn(old[form], asMap(oldAgain)[form]),

@@ -2,7 +2,9 @@ import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
 import type { WritesRefusedEvent } from '../../../model/event/counter.ts';
 import { redisConf, shell } from '../../../model/verdict/fix.ts';
+import type { Symptom } from '../../../model/verdict/symptom.ts';
 import * as remedies from '../../../remedy/remedies.ts';
+import { isLastingExit } from '../../diagnostics/pods.ts';
 import { atSetting, inConfig, inWorkload } from '../../fixes/advice.ts';
 import { patientProbes } from '../../fixes/shared-advice.ts';
 import {
@@ -13,6 +15,7 @@ import {
   relatedSymptoms,
   symptomsOfKind,
 } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
 import { findWhatStops, lacks, ofServers, without } from '../declared.ts';
 import { proxyErrors } from '../service/network.ts';
 import { refusedWith } from '../service/server-errors.ts';
@@ -99,15 +102,27 @@ export const startCauses = [
     explanation:
       'The Service leads to no port on which a server listens, or to a proxy that reaches none',
     matches: (symptoms) => has(symptoms, 'service-refuses'),
+    narrow: (context, _, symptoms) => {
+      const place = exitingProxy(context, symptoms)?.place;
+      return place
+        ? {
+            summary: 'The proxy keeps exiting; correct what its last log lines name',
+            at: [],
+            place,
+          }
+        : null;
+    },
     seen: (context, symptoms) =>
-      symptomsOfKind(symptoms, 'service-refuses').flatMap(({ service }) => [
-        ...(service === context.declared?.proxy?.service ? proxyErrors(context) : []),
-        {
-          kind: 'blocked',
-          summary: `Service ${service} accepts no connection; its endpoints: ${context.world.endpoints.get(service)?.join(', ') || 'none'}`,
-          lines: [],
-        },
-      ]),
+      exitingProxy(context, symptoms)
+        ? []
+        : symptomsOfKind(symptoms, 'service-refuses').flatMap(({ service }) => [
+            ...(service === context.declared?.proxy?.service ? proxyErrors(context) : []),
+            {
+              kind: 'blocked',
+              summary: `Service ${service} accepts no connection; its endpoints: ${context.world.endpoints.get(service)?.join(', ') || 'none'}`,
+              lines: [],
+            },
+          ]),
     fix: {
       summary:
         "Make the Service's selector fit the pods' labels, and its targetPort the port that they listen on; for a proxy, also check the hosts and the password of its backends",
@@ -214,3 +229,15 @@ export const startCauses = [
     },
   },
 ] as const satisfies readonly Cause[];
+
+/** The proxy behind a refusing Service, if its own last words explain that. */
+function exitingProxy({ declared, diagnosis }: CauseContext, symptoms: readonly Symptom[]) {
+  const proxy = declared?.proxy;
+  const isBehind = symptomsOfKind(symptoms, 'service-refuses').some(
+    ({ service }) => service === proxy?.service,
+  );
+  return isBehind &&
+    diagnosis.exits.some((one) => one.workload === proxy?.workload && isLastingExit(one))
+    ? proxy
+    : undefined;
+}

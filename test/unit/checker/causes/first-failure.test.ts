@@ -195,3 +195,15 @@ test.each([
   const { seen, narrow } = sentinelCauses.find(({ id }) => id === 'sentinel-cannot-reach-master');
   expect([seen({ world }).length > 0, narrow({ world }) !== null]).toEqual([isBlamed, isBlamed]);
 });
+
+test.each([
+  [[proxyExit], 'The proxy keeps exiting'],
+  [[], "Make the Service's selector"],
+])('a refusing Service is blamed only while its proxy runs (%#)', (exits, advice) => {
+  const finding = failed('topology-formed', { kind: 'service-refuses', service: 'proxy' });
+  const { fix } = explained(finding, {
+    declared: allowing('other'),
+    diagnosis: { ...noDiagnosis, exits },
+  });
+  expect(fix?.summary).toContain(advice);
+});
