@@ -73,7 +73,8 @@ describe('a victim that stays away after the promotion', () => {
     expect(found.observed).toBe(
       "no write of hits, k0 was acknowledged in the 5.4s that the victim stayed away after the promotion, not even the observer's own",
     );
-    expect(found.why).toMatch(/min-replicas-to-write/);
+    // No server answered NOREPLICAS, so nothing points to min-replicas-to-write.
+    expect(found.why).toBe('The cause is unknown');
     const generous = { plan: away(null, { outageBudgetMs: 60_000 }) };
     expect(outage({ ...silentUntil(33_200), ...generous }).verdict).toBe('fail');
   });
