@@ -112,9 +112,20 @@ export function hiddenInputsOf(
 
 function readerIn(chart: Chart, root: string): (text: string) => Named {
   const ownValues = valuesIn(chart, root);
+  // A large chart has thousands of values, and names hundreds of paths.
+  const entries = ownValues.flatMap((value) => {
+    const { seenAs } = value;
+    const paths =
+      seenAs === null
+        ? [null]
+        : [...seenAs.matchAll(/\./g)].map(({ index }) => seenAs.slice(0, index + 1));
+    return paths.map((path) => ({ path, value }));
+  });
+  const byPath = Map.groupBy(entries, ({ path }) => path);
+  const valuesBelow = (path: string | null) => byPath.get(path)?.map(({ value }) => value) ?? [];
   const known = new Map<string, Named>();
   return (text) => {
-    const named = known.get(text) ?? namedIn(actionsIn(text), chart, root, ownValues);
+    const named = known.get(text) ?? namedIn(actionsIn(text), chart, root, valuesBelow);
     known.set(text, named);
     return named;
   };
@@ -124,7 +135,7 @@ function namedIn(
   code: string,
   { files, definitions }: Chart,
   root: string,
-  ownValues: readonly ScopedValue[],
+  valuesBelow: (path: string | null) => readonly ScopedValue[],
 ): Named {
   const texts = new Set<string>();
   if (code === '') return { texts, values: [], fields: [], readsCluster: false };
@@ -143,9 +154,7 @@ function namedIn(
   }
   const found = code.matchAll(/\.(?:Values(?:\.AsMap)?|Subcharts)\b((?:\.\w+)*)/g);
   const paths = [...new Set([...found].map(([, one]) => `${one}.`))];
-  const values = ownValues.filter(({ seenAs }) =>
-    paths.some((one) => seenAs === null || seenAs.startsWith(one)),
-  );
+  const values = paths.length === 0 ? [] : [null, ...paths].flatMap(valuesBelow);
   for (const { value } of values) for (const inner of textsIn(value)) texts.add(inner);
   // A helper that is given the whole chart takes a version from it.
   const fields = [...code.matchAll(/\.Chart\b(?:\.(\w+))?/g)].flatMap(
