@@ -151,7 +151,7 @@ test('an image may be a local program; one that is unknown cannot be pulled, by 
     ],
     signal,
   );
-  await statusOf('mapped', ({ phase }) => phase === 'Running');
+  // The first reason is brief, so nothing else is awaited before it.
   const { containerStatuses } = await statusOf(
     'unknown',
     (status) => status.containerStatuses?.[0]?.state.waiting?.reason === 'ErrImagePull',
@@ -161,6 +161,7 @@ test('an image may be a local program; one that is unknown cannot be pulled, by 
     'unknown',
     (status) => status.containerStatuses?.[0]?.state.waiting?.reason === 'ImagePullBackOff',
   );
+  await statusOf('mapped', ({ phase }) => phase === 'Running');
   expect(provider.environment().fidelity.join('\n')).toContain(`${namedProgram} is the local `);
 });
 
