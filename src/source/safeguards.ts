@@ -184,13 +184,13 @@ function isolation(
     holdsIn({ all }) {
       const same = workloadIn(all, workload);
       if (!same) return true;
-      const stranger = {
+      const unlabelledPod = {
         ...same,
         kind: 'Pod',
         metadata: { ...same.metadata, labels: {} },
         spec: {},
       };
-      const [from, to] = direction === 'Ingress' ? [stranger, same] : [same, stranger];
+      const [from, to] = direction === 'Ingress' ? [unlabelledPod, same] : [same, unlabelledPod];
       return blockingAt(indexOf(all), { from, to, port }, direction) !== undefined;
     },
   };
