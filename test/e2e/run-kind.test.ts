@@ -256,8 +256,8 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     expect(applied).not.toContain('type: LoadBalancer');
   });
 
-  // those that never get to a fault mostly wait, and their verdicts are no matter of time: side by side
-  test.concurrent('an existing set-up passes, or fails the expected check, and is left unchanged', async () => {
+  // Alone, because its claims would wait at the one provisioner behind those of the tests below.
+  test('an existing set-up passes, or fails the expected check, and is left unchanged', async () => {
     const { provider, kubeconfig, context } = cluster;
     const signal = AbortSignal.timeout(300_000);
     const folder = join(import.meta.dirname, '..', 'fixtures', 'field', 'assert-only');
@@ -338,6 +338,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     await redis('kv-1', 'replicaof', 'kv-0.kv', '6379');
   });
 
+  // These runs never reach a fault and mostly wait, so they go side by side.
   test
     .skipIf(!hasHelm)
     .concurrent('Helm installs a chart with its hooks, lookup and generated password', async () => {
