@@ -48,8 +48,11 @@ export function killedAfterGrace(run: RunIndex, fault: IndexedFault): KilledAfte
     if (!first || graceMs === 0) continue; // a forced one is our own kill
     const killed = ending.find(({ pod }) => pod.containers.some(wasKilled));
     const gone = ofKind(run.events, 'pod-gone').find(({ uid }) => uid === target.uid);
+    // An init container or a sidecar that has exited says nothing about the server.
     const ended = ending.some(({ pod }) =>
-      pod.containers.some(({ exitCode }) => exitCode !== null),
+      pod.containers.some(
+        ({ name, exitCode }) => exitCode !== null && name === (target.container ?? name),
+      ),
     );
     // A pod that is not held may be gone before its exit status is seen.
     const endUs = killed?.atUs ?? (ended ? null : (gone?.atUs ?? null));

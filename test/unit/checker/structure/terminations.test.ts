@@ -51,6 +51,15 @@ describe('killedAfterGrace', () => {
     expect(of(ending(10_000), beside(137))?.afterMs).toBe(30_000);
     expect(of(ending(10_000), beside(0), gone(41_000))).toBeNull();
   });
+  test("does not take an init container's exit for the server's", () => {
+    const init = container({ name: 'init', state: 'terminated', exitCode: 0 });
+    const events = [
+      ending(10_000, { containers: [...init, ...container({ name: 'redis' })] }),
+      gone(41_000),
+    ];
+    const targets = fault.targets.map((target) => ({ ...target, container: 'redis' }));
+    expect(killedAfterGrace(runIndexOf(events), { ...fault, targets })?.afterMs).toBe(31_000);
+  });
   test('ignores a victim with an unknown grace period', () => {
     const pod = { ...podState(0, ipOf(0)), terminating: true };
     expect(of(at(10_000, { kind: 'pod', part: 'redis', pod }), gone(41_000))).toBeNull();
