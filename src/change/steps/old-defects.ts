@@ -7,6 +7,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
+import { planField } from '../../plan/fields.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
 import { type Inventory, inventoryOf, safeguardsOf } from '../../source/safeguards.ts';
 import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
@@ -38,7 +39,10 @@ export async function withoutOldDefects(
     failures.every(({ cause }) => cause);
   if (!mayBeOld) return report;
   // What both sides share, such as an image built from the change, would fail the base too.
-  const doubt = (await doubtAbout(context)) ?? hiddenHarm(failures, linted, plan.setup.selector);
+  const doubt =
+    (await doubtAbout(context)) ??
+    sharedFlag(context) ??
+    hiddenHarm(failures, linted, plan.setup.selector);
   if (doubt !== null) {
     state.notes.push({
       level: 'notice',
@@ -66,6 +70,17 @@ export async function withoutOldDefects(
     withLossAllowed: () => findingsWithLossAllowed(fresh.reportDir, report),
   });
   return reviewed(report, review, state, 'the fresh install');
+}
+
+/** Unlike a path, which each side reads from its own files, these flags give both sides one value. */
+const valueFlags = ['repo', 'chartVersion', 'set', 'setString', 'images'] as const;
+
+/** The Action's inputs need no such rule, because `doubtAbout` compares the two workflows. */
+function sharedFlag({ source, workflowInputs }: RunningContext): string | null {
+  const id = workflowInputs
+    ? undefined
+    : valueFlags.find((one) => source.values[one] !== undefined);
+  return id ? `a flag gives ${planField(id).path} to both sides; put it into the plan file` : null;
 }
 
 /** Why a new defect may fail the same check, where the old one would hide it; null without a reason. */

@@ -94,6 +94,7 @@ describe('a fresh install that fails', () => {
     ['an unknown cause', outcome(unknown), outcome(unknown)],
     ['a set-up that never forms', unformed, unformed],
     ['an image that both sides share', outcome(old), outcome(old), { provider: 'kind', loadImages: ['web:pr'] }],
+    ['a flag that changes both sides', outcome(old), outcome(old), { images: [{ from: 'redis:8', to: 'redis:7' }] }],
   ])('blocks with %s', async (_, head, base, values = {}) => {
     const result = await check({ 'fresh-install': [head], control: [base] }, { values });
     expect(result).toMatchObject({ blocks: true, reason: 'the test of a fresh install fails' });
