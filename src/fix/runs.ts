@@ -186,6 +186,6 @@ export function runsOn(
   };
 }
 
-function installedServers(reportDir: string): readonly ServerSettings[] {
+export function installedServers(reportDir: string): readonly ServerSettings[] {
   return readEvents(reportDir).find((event) => event.kind === 'server-settings')?.servers ?? [];
 }

@@ -9,6 +9,7 @@ import { faultFields } from '../plan/fault-fields.ts';
 import { causesOf } from './causes.ts';
 import { joinBlocks } from './markdown.ts';
 import { signedText, timelineRows } from './tables/timeline-rows.ts';
+import { checkIdsText } from './text/cause-lines.ts';
 import { withDiagnostics } from './text/diagnostics-text.ts';
 import { faultName } from './text/fault-text.ts';
 import { codeBlock, placeText, withFixes } from './text/fix-text.ts';
@@ -78,7 +79,7 @@ function briefWithin(
       ...all
         .slice(0, room.failures)
         .flatMap((one, at) => failureLines(one, at === 0 ? room.quotes : 2)),
-      ...(more.length > 0 ? [`Also: ${idsOf(more)}`] : []),
+      ...(more.length > 0 ? [`Also: ${checkIdsText(more)}`] : []),
     ]),
     quoted('Where to look', [
       ...placeLines(places.slice(0, room.places)),
@@ -150,7 +151,7 @@ function failureLines(
     ];
   });
   const advice = withoutEscapes(fix?.summary ?? '');
-  const title = `${verdict === 'fail' ? 'FAILED' : 'UNDECIDED'} ${idsOf(checks)}: ${withoutEscapes(observed)}`;
+  const title = `${verdict === 'fail' ? 'FAILED' : 'UNDECIDED'} ${checkIdsText(checks)}: ${withoutEscapes(observed)}`;
   return [
     title,
     ...[
@@ -193,8 +194,4 @@ function placeLines(places: BriefFacts['places']): readonly string[] {
 
 function fileOf({ file, line, object }: Place): string {
   return file === undefined ? object : [file, line ?? []].flat().join(':');
-}
-
-function idsOf(checks: readonly Finding[]): string {
-  return [...new Set(checks.map(({ id }) => id))].join(', ');
 }

@@ -1,18 +1,18 @@
 /** The runs of `fix --base`: the base, a fresh install with the edits, and their rollout. */
 
 import { join } from 'node:path';
-import { ofKind } from '../../checker/run-index.ts';
+import { afterFailover } from '../../fix/failover-first.ts';
+import { installedServers } from '../../fix/runs.ts';
 import { withSameFaults } from '../../fix/same-faults.ts';
 import { failuresOf, type RunPlan, type Trial } from '../../fix/trial.ts';
 import { UsageError } from '../../model/errors.ts';
-import { restartFault } from '../../model/fault.ts';
+import { defaultFault, restartFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
 import { briefFile, hasBrief } from '../../report/brief.ts';
 import { isInterrupted } from '../../run/run.ts';
 import { planOf } from '../../run/suite/choice.ts';
-import { readEvents } from '../../stored/stored-evidence.ts';
 import { readStoredReport } from '../../stored/stored-reports.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { withBasePlan } from '../base/base-run.ts';
@@ -166,7 +166,15 @@ async function rollOut(
         }
       : onInstall(from.why);
   }
-  const block = await upgradeStep(context, from, fresh, linted);
+  // The upgrade would look for the login in the plan's report folder, which has no run here.
+  const { foundLogin } = fresh.report.plan.setup;
+  const setup = { ...context.plan.setup, ...(foundLogin && { foundLogin }) };
+  const block = await upgradeStep(
+    { ...context, plan: { ...context.plan, setup } },
+    from,
+    fresh,
+    linted,
+  );
   const [run] = state.runs;
   if (run) found.runs.push({ name: 'upgrade', reportDir: run.reportDir, verdict: state.verdict });
   if (block && run && state.verdict === 'fail') return afterFailedRollout(context, run, found);
@@ -179,6 +187,11 @@ async function rollOut(
     found.notes.push(`warning ${id} of the rollout: ${message}`);
   if (warnings.some(({ id }) => id === 'base-loses-data'))
     return onInstall(`the data ends with the old pod; ${needsMigration}`);
+  const excused = run?.report.checks.find(
+    ({ verdict, expectedRed }) => verdict === 'fail' && expectedRed,
+  );
+  if (excused)
+    return onInstall(`the rollout fails ${excused.id}, and only the plan's claims excuse that`);
   const gap = state.notes.find(({ isGap, isWaiver }) => isGap || isWaiver);
   if (gap || !run) return onInstall(gap ? storedText(gap) : 'no upgrade was run');
   return {
@@ -203,9 +216,14 @@ async function afterFailedRollout(
   } as const;
   if (!failures.every(({ cause }) => found.failures.some((old) => old.cause === cause?.id)))
     return failed;
+  const plain = planOf(
+    context.plan,
+    { id: restartFault, fault: restartFault, hold: 'auto' },
+    { failovers: 1 },
+  );
   const restart = await controlRuns(context, found)(
     { name: 'restart-after', purpose: 'whether the edited files survive a restart' },
-    planOf(context.plan, { id: restartFault, fault: restartFault, hold: 'auto' }, { failovers: 1 }),
+    upgrade.report.faults[0]?.name === defaultFault ? afterFailover(plain) : plain,
   );
   if (restart.report.verdict === 'fail') {
     const reason =
@@ -251,8 +269,7 @@ function ended({ report, failure }: Launched): Report {
 }
 
 function trialOf(name: string, reportDir: string, report: Report): Trial {
-  const servers = ofKind(readEvents(reportDir), 'server-settings')[0]?.servers ?? [];
-  return { name, reportDir, report, reported: [], servers };
+  return { name, reportDir, report, reported: [], servers: installedServers(reportDir) };
 }
 
 function briefOf({

@@ -18,7 +18,7 @@ function field(name: string, text: string, maxLines = Infinity): Line[] {
   return labelled(`  ${name}:`.padEnd(indent.length), text, { maxLines });
 }
 
-function checkIdsText(checks: readonly Finding[]): string {
+export function checkIdsText(checks: readonly Finding[]): string {
   return [...new Set(checks.map(({ id }) => id))].join(', ');
 }
 

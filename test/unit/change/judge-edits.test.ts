@@ -53,10 +53,17 @@ async function judge(outcomes = [], { accepted = [], values = {} } = {}) {
   const runner = {
     say() {},
     async run(plan) {
-      const { servers = [], ...given } =
-        outcomes[plans.length] ?? expect.unreachable('one run too many');
+      const {
+        servers = [],
+        foundLogin,
+        ...given
+      } = outcomes[plans.length] ?? expect.unreachable('one run too many');
       plans.push(plan);
-      const report = reportOf({ ...given, plan, run: { ...reportOf().run, seed: plan.seed } });
+      const report = reportOf({
+        ...given,
+        plan: { ...plan, setup: { ...plan.setup, foundLogin } },
+        run: { ...reportOf().run, seed: plan.seed },
+      });
       const folder = openReportFolder(plan.reportDir);
       folder.write('report.json', JSON.stringify(report));
       folder.write(
@@ -196,6 +203,12 @@ describe('the answer', () => {
     );
   });
 
+  test('the rollout gets the login that the fresh install found', async () => {
+    const foundLogin = { user: 'app' };
+    const { plans } = await judge([red, { ...green, foundLogin }, green]);
+    expect(plans[2].faults.toLogin).toEqual({ foundLogin });
+  });
+
   const undecided = outcome({}, { verdict: 'inconclusive' });
   const milder = outcome({}, { faults: [{ ...faultOf({}), hold: 'none' }] });
   test.each([
@@ -208,6 +221,16 @@ describe('the answer', () => {
       'pass',
       'the data ends with the old pod',
       [red, green, { ...green, warnings: [{ id: 'base-loses-data', message: '' }] }],
+    ],
+    [
+      'cured-on-install',
+      'pass',
+      "only the plan's claims",
+      [
+        red,
+        green,
+        { ...green, checks: red.checks.map((check) => ({ ...check, expectedRed: true })) },
+      ],
     ],
     ['cured', 'pass', 'the same faults', [red, milder, green, green]],
     ['cured-on-install', 'pass', "old pods' defect", [red, green, red, green, green]],
