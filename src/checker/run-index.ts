@@ -85,7 +85,7 @@ export interface Takeover {
   readonly node: string;
   /** When the new master said that it is one, µs since run start. */
   readonly fromUs: number;
-  /** When the old master said that it is none any more. */
+  /** When the old master reported that it was no longer a master. */
   readonly toUs: number;
   readonly text: string;
 }

@@ -4,7 +4,7 @@ import type { WorkloadDigests } from '../model/event/settings.ts';
 /** One line for each field that a fresh install changes, and the upgrade has not. */
 export interface Arrival {
   readonly missing: readonly string[];
-  /** Those whose difference may have another reason than the operator. */
+  /** The differences that the operator may not have caused. */
   readonly undecided: readonly string[];
 }
 

@@ -11,7 +11,7 @@ export interface ReturningPod {
   readonly isInBackOff: boolean;
   /** Whether the kubelet has started one of its containers since the healing. */
   readonly wasRestarted: boolean;
-  /** It is ready, and connected if its workload was. */
+  /** The pod is ready and, if its workload was connected before the fault, connected again. */
   readonly isBack: boolean;
   /** Since the first such start, or else since the healing. */
   readonly waitedMs: number;

@@ -15,7 +15,10 @@ export interface PendingProbe {
   readonly state: 'delayed' | 'failing' | 'unreported';
   /** By when the probe will have a result, Unix ms. */
   readonly untilMs: number;
-  /** For `unreported`: whose counters tell its result, and from when on an attempt counts, Unix ms. */
+  /**
+   * For `unreported`: the node and pod whose probe counters give the result, and the time from
+   * which attempts count, Unix ms.
+   */
   readonly counted?: { readonly node: string; readonly uid: string; readonly fromMs: number };
 }
 

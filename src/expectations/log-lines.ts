@@ -77,7 +77,7 @@ export function repeatedErrors(log: string): readonly { text: string; count: num
 function isError(line: string): boolean {
   const text = withoutPrefix(line);
   if (/^-failover-abort|^Currently unable to failover/.test(text)) return true;
-  // Every failover logs these, and every start those.
+  // Election and start-up messages are routine, not errors.
   if (text !== line && (electionText.test(text) || startUpText.test(text))) return false;
   return errorText.test(text) || syncFailureText.test(text);
 }

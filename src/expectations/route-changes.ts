@@ -15,7 +15,7 @@ import { serversIn } from './workloads/connected.ts';
 export interface Circumstances {
   /** The deployed workloads that were seen to work after the change. */
   readonly working: readonly string[];
-  /** Those that were only seen connected to a master. */
+  /** The workloads for which the only evidence is a connection to a master. */
   readonly atMaster?: readonly string[];
   /** Lint has compared the manifests, and has decided on their defects. */
   readonly isLinted: boolean;
@@ -84,7 +84,7 @@ export function routeChanges(
     const [route = best] = successors;
     // A connection through a Service of all roles reaches the master by chance.
     if (working.includes(workload) && route.outcome !== 'mixed') return change('kept');
-    // So does one for reading from a replica that was promoted.
+    // A read connection to a replica that was then promoted also reaches the master by chance.
     const hasRisen = has.some((one) => !client.routes.includes(one));
     if (atMaster.includes(workload) && route.outcome !== 'mixed' && !hasRisen)
       return change('kept');

@@ -16,7 +16,10 @@ export interface Tilt extends Span {
 const blockedUs = 2_000_000;
 /** A Sentinel shows TILT with its next timer tick, but may block again before that, µs. */
 const shownWithinUs = 10_000_000;
-/** One block may be an unmeasured pause of its node; two within this time are not, µs. */
+/**
+ * A Sentinel that blocks twice within this time of a TILT caused the TILT. A single block may be an
+ * unmeasured pause of the node.
+ */
 const repeatedWithinUs = 60_000_000;
 
 /**

@@ -56,7 +56,10 @@ export async function openRuns(plan: Plan, context: FixContext): Promise<Runs> {
   return runsOn(runner, plan.reportDir, context);
 }
 
-/** One for a fresh install, and one for its upgrade. A plan that is refused is left to the first run. */
+/**
+ * The number of parallel runs, at most two: a fresh install and its upgrade. An invalid plan gives
+ * 1, and the first run reports the error.
+ */
 export async function jobsFor(plan: Plan, signal: AbortSignal): Promise<number> {
   const { name } = plan.provider;
   if ((name !== 'auto' && name !== 'embedded') || takesCore(plan)) return 1;

@@ -16,7 +16,7 @@ export function settingGoals({ correction }: MadeChange): readonly SettingGoal[]
 }
 
 export interface SettingReading extends ChangedSetting {
-  /** The servers told their settings, and Redis does not list this one. */
+  /** The servers reported their settings, but this setting was not among them. */
   readonly isUnlisted?: boolean;
 }
 
@@ -72,7 +72,7 @@ function reportedAs(
   return `${name} ${master}` in settings ? [`${name} ${master}`, rest.join(' ')] : [name, value];
 }
 
-/** Several lines of these add up to one value. */
+/** Directives whose repeated lines combine into one value. */
 const cumulative = ['save', 'client-output-buffer-limit'];
 
 function agrees(name: string, wanted: string, reported: string): boolean {

@@ -1,4 +1,7 @@
-/** The runs that tell what an upgrade breaks from what its base breaks by itself, for `fix` and the required check. */
+/**
+ * Runs that separate failures caused by an upgrade from failures that the base already has. Used by
+ * `fix` and the required check.
+ */
 import { relative } from 'node:path';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
@@ -113,7 +116,7 @@ async function withoutRestart(ran: Decided, plan: Plan, runner: UpgradeRunner): 
   return { ...next, warnings: [...ran.warnings, ...(isBlocking(next, runner) ? [] : [warning])] };
 }
 
-/** A restart lacks these checks, so it need not run to explain them. */
+/** Checks that only an upgrade has. A control run with a plain restart cannot explain their failures. */
 const upgradeChecks: readonly CheckId[] = [
   'upgrade-accepted',
   'settings-applied',
@@ -158,7 +161,10 @@ function areAlike(one: Finding, other: Finding): boolean {
   return breaksSame && one.client === other.client && one.probe === other.probe;
 }
 
-/** The checks of the data cover the whole run, so they cannot tell such a loss from a later one. */
+/**
+ * The failed data checks, if the initial failover lost writes. Data checks cover the whole run, so
+ * they cannot separate that loss from a later loss.
+ */
 function lossesInFailover(ran: Ran): readonly Finding[] {
   if (!ran.report.faults[0]?.survivingGap) return [];
   return failuresOf(ran).filter(({ id }) => checkTraits[id].aboutData !== null);

@@ -50,7 +50,7 @@ export interface ClientRule extends Omit<ReleaseRule, 'of' | 'check'> {
   check(target: Target): ClientProblem | null;
 }
 
-interface Found extends ReleaseProblem {
+interface ClientRuleProblem extends ReleaseProblem {
   readonly rule: ClientRule;
   readonly workload: KubeObject;
   readonly isNew?: boolean;
@@ -61,7 +61,7 @@ export function clientProblems(
   rules: readonly ClientRule[],
   release: LintedRelease,
   previous: LintedRelease | null,
-): Found[] {
+): ClientRuleProblem[] {
   const problemsIn = (one: LintedRelease, before: LintedRelease | null = null) =>
     targetsIn(one, before).flatMap((target) =>
       rules.flatMap((rule) => {
@@ -80,7 +80,7 @@ export function clientProblems(
   );
   return problems
     .filter(({ key, onlyIfNew }) => !onlyIfNew || (previous !== null && !known.has(key)))
-    .map(({ key, hint = '', onlyIfNew: _, errorIfNew, ...problem }): Found => {
+    .map(({ key, hint = '', onlyIfNew: _, errorIfNew, ...problem }): ClientRuleProblem => {
       const isNew = !known
         .get(key)
         ?.some(({ severity }) => [problem.severity, 'error'].includes(severity));

@@ -36,7 +36,7 @@ export function fixWriter(
   };
 }
 
-/** Returns what gives the facts of a server and of those that belong with it. */
+/** Returns a cached look-up of the facts about a server and its related servers. */
 function setupReader(subjects: readonly Subject[]): (server: Subject) => OwnSetup | null {
   const namespaces = [...new Set(subjects.map(({ namespace }) => namespace))];
   const caps = new Map(namespaces.map((one) => [one, one.objects.filter(isResourceCap)]));

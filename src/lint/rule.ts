@@ -44,7 +44,7 @@ export interface LintRule {
   check(server: Subject, previous?: Subject, leftOut?: readonly KubeObject[]): Problem | null;
 }
 
-/** A release with what `--only-redis` left out of it. */
+/** A release, including the objects that `--only-redis` dropped. */
 export interface LintedRelease extends SplitSource {
   readonly servers: readonly Subject[];
   /** The default namespace of the release's objects. */

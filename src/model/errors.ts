@@ -41,7 +41,7 @@ export type UsageErrorKind =
   | 'not-a-manifest'
   /** A YAML text is too large or too deep. The message quotes none of it. */
   | 'over-limit'
-  /** A YAML text has what copying from a web page leaves. The message quotes none of it. */
+  /** A YAML text has artefacts of copying from a web page. The message does not quote the text. */
   | 'pasted'
   /** Helm refused to render, install or upgrade a release. */
   | 'refused-by-helm'

@@ -14,7 +14,7 @@ import { applyEdits } from './edits.ts';
 import { readGoal, serverFor } from './goals/read-goal.ts';
 
 interface ValueDifference {
-  /** In the later value, unless it is a removal. */
+  /** The path in the new value; for a removal, in the old value. */
   readonly path: YamlPath;
   readonly before: unknown;
   readonly after: unknown;

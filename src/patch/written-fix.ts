@@ -53,7 +53,7 @@ function cautioned(snippet: Snippet, corrections: readonly Correction[]): Snippe
   );
 }
 
-/** Where the writers made the changes, and their text to paste there if they have one for each. */
+/** The location of the first change, and a snippet to paste if every change has a snippet. */
 export function writtenFix(
   changes: readonly Pick<MadeChange, 'written' | 'correction'>[],
   redact: Redact,

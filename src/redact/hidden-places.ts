@@ -17,10 +17,10 @@ import { vocabularyOf } from './words.ts';
 export interface HiddenPlace extends Origin {
   /** A `file` is a ConfigMap's key, and a `request` a header or the path of an HTTP probe or hook. */
   readonly kind: 'variable' | 'argument' | 'file' | 'request' | 'annotation' | 'field';
-  /** Of the variable, header, key or annotation; for an argument the one before it. */
+  /** The name of the variable, header, key or annotation; for an argument, the preceding argument. */
   readonly name: string;
   readonly value: string;
-  /** What stands there instead. */
+  /** The redacted text that replaces `value`. */
   readonly shown: string;
 }
 

@@ -10,7 +10,10 @@ import { isProgramFile, isSecretName, type Known, shownValue } from './shown-val
 
 /** Words of this length together are unlikely to be in a log by chance. */
 const minPhraseLength = 16;
-/** `permission denied`. An app's messages may have one, and Redis says with it why it failed. */
+/**
+ * OS error texts, such as `permission denied`. They stay readable even if an app's manifests
+ * contain them, because Redis logs them as the reason for a failure.
+ */
 const systemErrors = new Set([...getSystemErrorMap().values()].map(([, message]) => message));
 const hostOrFile = /\w[./]\w|:\d/;
 
@@ -42,7 +45,8 @@ export function loggedValues(objects: readonly KubeObject[]): readonly string[] 
         .filter(({ value }) => value.length >= minLiteralLength)
         .filter(({ name, value }) => shownValue(name, value, known) !== value)
         .filter(({ name, value }) => isSecretName(name) || !isOrdinary(value))
-        // As the kubelet passes it on, and as the app reads it from a quoted text.
+        // Also match the value after the kubelet unescapes `$$`, and after an app unescapes
+        // backslashes.
         .flatMap(({ value }) => [
           value,
           value.replaceAll('$$', '$'),

@@ -9,7 +9,7 @@ import { hideSecretForms } from './secret-lines.ts';
 export function storedManifests(objects: readonly KubeObject[], redact: Redact): string {
   const places = Map.groupBy(hiddenPlaces(objects), ({ object }) => object);
   const texts = objects.map((object) => {
-    // With aliases, one place would stand for several.
+    // No YAML aliases: redacting one path would also change every alias of that node.
     const document = new Document(withoutContent(object), { aliasDuplicateObjects: false });
     for (const { path, shown } of places.get(object) ?? []) document.setIn(path, shown);
     return document.toString({ lineWidth: 0 });

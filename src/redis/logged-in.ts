@@ -10,7 +10,8 @@ const beforeLogin: readonly string[] = ['NULL', 'auth', 'hello'];
  * @param info the same server's INFO, with errorstats and commandstats
  */
 export function loggedInClients(list: string, info: string): string {
-  // A refused command is a client's last one too, so it counts only if nobody was refused it.
+  // CLIENT LIST shows a client's last command even if it was rejected, so a command proves a login
+  // only if the server has never rejected that command.
   const rejected = /^errorstat_NOAUTH:/m.test(info)
     ? [...info.matchAll(/^cmdstat_([^:]+):.*rejected_calls=[1-9]/gm)].map(([, name]) => name)
     : [];

@@ -8,7 +8,7 @@ import { type Correction, type Hazard, type OwnSetup, remedy, together } from '.
 import { atStart, headlessNote, monitoredPod, podHosts, whetherHeadless } from './script-forms.ts';
 import { addingToConf } from './sentinels.ts';
 
-interface Asking {
+interface SentinelQuery {
   readonly hosts: string;
   /** Null for Sentinels with one master, whose name a script fills in. */
   readonly masterName: string | null;
@@ -31,7 +31,14 @@ const askFunction = (hosts: string, sentinelCli: string) => [
  * as that master without its data would empty the replicas, so it waits for the failover. Of several
  * answers the newest counts, because a Sentinel that has just started knows nothing.
  */
-const askLines = ({ hosts, masterName, sentinelCli, serverCli, port, waitSeconds }: Asking) => [
+const askLines = ({
+  hosts,
+  masterName,
+  sentinelCli,
+  serverCli,
+  port,
+  waitSeconds,
+}: SentinelQuery) => [
   '# Follow the master that the Sentinels name. While it does not answer, wait for the failover.',
   ...askFunction(hosts, sentinelCli),
   `ask_until=$(($(date +%s) + ${waitSeconds}))`,
@@ -65,8 +72,9 @@ const askLines = ({ hosts, masterName, sentinelCli, serverCli, port, waitSeconds
 ];
 
 /**
- * For a Sentinel that restarts with its server. It takes the names as the others spell them, or it
- * would list a server twice, and no IP address, which may be that of a pod that is gone.
+ * Makes a Sentinel that restarts with its server learn the replicas from the other Sentinels. Host
+ * names keep their spelling, to avoid duplicate entries. IP addresses are skipped, as they may be
+ * stale.
  */
 function learningReplicas(sentinel: ServerFacts, server: ServerFacts): Correction | null {
   const { masterName, workload, script } = sentinel;

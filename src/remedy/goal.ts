@@ -26,7 +26,10 @@ interface OfServer {
 /** A variable of the container. */
 export interface Variable {
   readonly name: string;
-  /** The field of the pod to define it from, such as `status.podIP`; null if the container has it. */
+  /**
+   * The downward API field for the variable, such as `status.podIP`; null if the container already
+   * defines the variable.
+   */
   readonly fieldPath: string | null;
 }
 

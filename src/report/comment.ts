@@ -152,7 +152,10 @@ function caveats(
   ];
 }
 
-/** One item with the first few texts; none without a text. `label` is ours. */
+/**
+ * A list item with the first few texts, or nothing if there are no texts. `label` is trusted and
+ * not escaped.
+ */
 function named(label: string, texts: readonly string[]): readonly string[] {
   const distinct = [...new Set(texts)];
   const shown = distinct.slice(0, maxLinesOfKind).map((text) => cell(shortened(text)));

@@ -30,7 +30,7 @@ export interface RunOptions {
   readonly baseline?: string | null;
   /** Given when a patch is to be verified by a second run. */
   readonly runPatched?: RunPatched;
-  /** For an upgrade: what another run saw of a fresh install of the new set-up, to compare with. */
+  /** For an upgrade: another run's observations of a fresh install of the new set-up, for comparison. */
   readonly freshInstall?: FreshInstallEvent | undefined;
   /** For a fresh install of a pull request: the images that its base lacks. */
   readonly newImages?: NewImages | undefined;

@@ -47,7 +47,10 @@ const dnsPod: KubeObject = {
   metadata: { name: 'kube-dns', namespace: 'kube-system', labels: { 'k8s-app': 'kube-dns' } },
 };
 
-/** Only the running servers show which of these they need, and whether the cluster enforces policies. */
+/**
+ * The connections that NetworkPolicies forbid. Only a run shows whether the servers need them, and
+ * whether the cluster enforces policies.
+ */
 function blockedLinks(setup: Declared): Omit<DeclaredFacts, 'workloads'> {
   const { objects } = setup;
   if (!objects.some(({ kind }) => kind === 'NetworkPolicy')) return { blockedLinks: [] };

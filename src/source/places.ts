@@ -30,7 +30,7 @@ import { isSentinelConfig } from './server/texts.ts';
 import type { Setup } from './setup.ts';
 
 type Deployed = Pick<Setup, 'objects' | 'before' | 'owners' | 'selector' | 'app' | 'shipped'>;
-type Found = readonly [Anchor, Origin | null | undefined];
+type AnchorCandidate = readonly [Anchor, Origin | null | undefined];
 
 /** Where an anchor is in the objects: the path and line that an edit would start from. */
 interface AnchoredOrigin {
@@ -79,7 +79,7 @@ function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
   const servers = serversUnderTest({ objects, selector: setup.selector });
   const exporters = exporterPorts(workloads);
   const ofRole = roleServices(objects, setup.selector);
-  const named = ({ metadata }: KubeObject, found: readonly Found[]) =>
+  const named = ({ metadata }: KubeObject, found: readonly AnchorCandidate[]) =>
     found.flatMap(([anchor, origin]) =>
       origin && (anchorsInUse.has(anchor) || anchor.startsWith('directive '))
         ? { anchor, workload: metadata.name, origin }
@@ -92,7 +92,7 @@ function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
         ['server-replicas', field({ object, path: [] }, 'spec', 'replicas')],
         ...containersIn(object)
           .filter(({ name }) => exporters.has(`${object.metadata.name}/${name}`))
-          .map(({ origin }): Found => ['exporter', origin]),
+          .map(({ origin }): AnchorCandidate => ['exporter', origin]),
       ]),
     ),
     ...servers.flatMap((server) =>
@@ -100,7 +100,7 @@ function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
         ...settings(server),
         // Redis may refuse any directive at start-up.
         ...server.settings.directives.map(
-          (one): Found => [`directive ${one.name}`, spelledOut(one, server)],
+          (one): AnchorCandidate => [`directive ${one.name}`, spelledOut(one, server)],
         ),
         ...(server.kind === 'data' ? ofDataServer(server) : ofSentinel(server)),
       ]),
@@ -140,13 +140,13 @@ const repeatable = /^(rename-command$|sentinel )/;
 const writers = /^(echo|printf|cat|sed|awk|set|\w+-(server|sentinel))$/;
 
 /** Each place that may set a directive. More than one means that the place is not known. */
-function settings(server: Server): readonly Found[] {
+function settings(server: Server): readonly AnchorCandidate[] {
   const prefix = server.kind === 'data' ? 'setting ' : 'sentinel ';
   return [...anchorsInUse]
     .filter((anchor) => anchor.startsWith(prefix))
     .flatMap((anchor) => {
       const name = anchor.replace(/^setting /, '');
-      return settingOrigins(server, name).map((origin): Found => [anchor, origin]);
+      return settingOrigins(server, name).map((origin): AnchorCandidate => [anchor, origin]);
     });
 }
 
@@ -182,7 +182,7 @@ function inCopiedFiles({ kind, containers, beforeStart }: Server, name: string):
     );
 }
 
-function ofDataServer(server: Server): readonly Found[] {
+function ofDataServer(server: Server): readonly AnchorCandidate[] {
   const { container, launch, settings } = server;
   const { origin, podOrigin } = container;
   const set = (name: string) => {
@@ -209,10 +209,10 @@ function ofDataServer(server: Server): readonly Found[] {
     ],
     ['appendonly-off', appendOnly?.words[0] === 'no' ? appendOnly.origin : null],
     ['requirepass-without-masterauth', lacksMasterauth(server) ? set('requirepass')?.origin : null],
-    ...addressRewrites(server).map((step): Found => ['address-rewrite', step.origin]),
+    ...addressRewrites(server).map((step): AnchorCandidate => ['address-rewrite', step.origin]),
     ...server.containers
       .flatMap(crlfFiles)
-      .map((file): Found => ['crlf-script', whole(file.origin)]),
+      .map((file): AnchorCandidate => ['crlf-script', whole(file.origin)]),
   ];
 }
 
@@ -231,7 +231,7 @@ function longestProbeWait({ containers }: Server): Origin | undefined {
   return waits.sort((a, b) => b.seconds - a.seconds)[0]?.origin;
 }
 
-function ofSentinel({ workload, container, launch, settings }: Server): readonly Found[] {
+function ofSentinel({ workload, container, launch, settings }: Server): readonly AnchorCandidate[] {
   return [
     ['sentinel-workload', { object: workload, path: [] }],
     ['sentinel-config', whole(settings.fileOrigin)],
@@ -240,10 +240,10 @@ function ofSentinel({ workload, container, launch, settings }: Server): readonly
   ];
 }
 
-function ofApp(object: KubeObject): readonly Found[] {
+function ofApp(object: KubeObject): readonly AnchorCandidate[] {
   return [
     ['app-workload', { object, path: [] }],
-    ...containersIn(object).flatMap(({ origin }): Found[] => [
+    ...containersIn(object).flatMap(({ origin }): AnchorCandidate[] => [
       ['app-liveness-probe', field(origin, 'livenessProbe')],
       ['app-readiness-probe', field(origin, 'readinessProbe')],
     ]),

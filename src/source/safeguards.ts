@@ -341,7 +341,7 @@ function ofService(service: KubeObject): Safeguard {
   };
 }
 
-/** Only its operator knows what a field means, so none may go or be switched off. */
+/** Treats every field of a custom resource as a safeguard, because only the operator knows its meaning. */
 function ofResource(resource: KubeObject): readonly Safeguard[] {
   return leavesOf(resource.spec, ['spec']).map(([path, value]) => ({
     name: `field:${resource.metadata.name}/${path.slice(1, 3).join('.')}`,

@@ -45,7 +45,10 @@ export interface Setup {
   readonly before?: readonly KubeObject[];
   /** The operators that the steps installed in other namespaces. */
   readonly operators?: readonly KubeObject[];
-  /** For each object that an operator has created: the resource among `before`, both by `objectName`. */
+  /**
+   * Maps each operator-created object to its owning resource in `before`. Keys and values are
+   * `objectName`s.
+   */
   readonly owners?: ReadonlyMap<string, string>;
   /** The chart that rendered the objects; absent without a chart, or if steps precede it. */
   readonly chart?: SetupChart;
@@ -80,7 +83,7 @@ export interface Setup {
   readonly tls: boolean;
   /** The Sentinels' password, where they are known to need one; otherwise null. */
   readonly sentinelPassword: string | null;
-  /** Only until the running set-up has answered what the credentials above leave open. */
+  /** Present only until the running servers have resolved what the credentials above leave unknown. */
   readonly login?: {
     readonly open: OpenQuestions;
     /** The same set-up with other credentials. */

@@ -63,7 +63,7 @@ export interface SetupChart extends RenderedChart {
 
 export interface Source extends Manifests {
   readonly chart?: SetupChart;
-  /** What `--only-redis` dropped. Nobody has validated these. */
+  /** The objects that `--only-redis` dropped. They are not validated. */
   readonly leftOut?: readonly KubeObject[];
 }
 

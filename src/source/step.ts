@@ -23,7 +23,7 @@ export interface PreparedStep {
 export interface StepChart {
   readonly rendered: RenderedChart;
   readonly namespace: string;
-  /** Only with `--only-redis`: what is kept of the chart when Helm has rendered it again. */
+  /** With `--only-redis`: filters the chart's objects after Helm has rendered the chart again. */
   readonly select?: (live: RenderedChart) => RenderedChart;
   /** Gives objects the run's labels and images. */
   readonly finish: (objects: readonly KubeObject[]) => readonly KubeObject[];

@@ -10,7 +10,7 @@ export type GeneratorSample = Omit<GeneratorEvent, 'kind' | 'generator'>;
 
 /** One generator's part of a schedule that several share. Slots are numbered from 0. */
 interface Share {
-  /** It sends the slots `index`, `index + count`, … */
+  /** The generator sends the slots `index`, `index + count`, … */
   readonly index: number;
   readonly count: number;
   /** When slot 0 is due, on the clock of `nowUs`. */

@@ -84,7 +84,7 @@ function detectionHint({ faults }: RunIndex): string {
     : '; --fault process-pause tests a master that stops answering without one';
 }
 
-/** The prediction is for a master that nobody expects to go, so it does not apply. */
+/** The result of a planned handover. The predicted promotion time applies only to unplanned failures. */
 function handoverResult(
   run: RunIndex,
   { pod }: FaultTarget,
@@ -158,7 +158,8 @@ function heldResult(
   if (promotedUs !== null && promotedUs <= downUntilUs) {
     const afterMs = fromUs === null ? null : (promotedUs - fromUs) / 1000;
     const observed = `promoted${afterMs === null ? '' : ` ${whenText(afterMs, ending(fault))}`}`;
-    // The prediction is for a master that nobody expects to go, not for one that hands over first.
+    // The predicted promotion time applies to an unplanned failure, not to a handover before the
+    // exit.
     const lost = afterMs !== null && afterMs >= 0;
     const note =
       prediction && lost && (afterMs < prediction.lowMs || afterMs > prediction.highMs)
@@ -240,9 +241,9 @@ function notPromoted({ events }: RunIndex, observed: string, down: Span): Result
 }
 
 /**
- * For a silent master whose container somebody started again, as its kubelet does when a liveness
- * probe gets no answer. It had to be replaced only if that took longer than a promotion; until the
- * time of a failed election has passed as well, nobody can tell.
+ * Judges an unresponsive master whose container was restarted, for example by a liveness probe. A
+ * failover is required only if the restart took longer than a promotion. The result is inconclusive
+ * until the time for a failed election has also passed.
  */
 function startedAgainResult(
   run: RunIndex,

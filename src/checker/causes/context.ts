@@ -107,7 +107,7 @@ export interface CauseContext extends FixContext {
   readonly frequentErrors: readonly CountedError[];
   /** The fault rolled out a new set-up. */
   readonly isUpgrade: boolean;
-  /** That set-up adds, changes or removes a password. */
+  /** The upgrade adds, changes or removes a password. */
   readonly changesPassword?: boolean;
   /** What the API server or Helm answered, if it refused the new set-up. */
   readonly refusal?: string | null;

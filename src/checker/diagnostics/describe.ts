@@ -12,7 +12,7 @@ import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
 import { isName } from '../../topology/host.ts';
 import { startRefusal, syncRefusal } from './server-log.ts';
 
-/** Of each kind; the folder has every log. */
+/** The limit per kind of diagnostic. The report folder has every log. */
 const maxEntries = 4;
 const maxNames = 3;
 const maxErrors = 6;

@@ -25,7 +25,7 @@ interface Period {
 
 type PodOfPart = Pick<PodEvent, 'pod' | 'part'>;
 
-/** Those that others wait for come first. The observer is no part of the set-up. */
+/** Dependencies come before the parts that wait for them. The observer is not part of the set-up. */
 const partOrder: readonly PodEvent['part'][] = ['sentinel', 'redis', 'other', 'app'];
 
 function podsOf({ world, fault, isExisting }: Period): readonly PodOfPart[] {

@@ -40,8 +40,11 @@ function masterDownMs(events: RunIndex['events'], fault: IndexedFault): number {
   return ((back?.atUs ?? fault.endUs) - down.atUs) / 1000;
 }
 
-/** As for an address that leads to the new master late. */
-const emptyForMs = 5000;
+/**
+ * How long a master Service may have no endpoint; the same limit as for an address that follows a
+ * failover late.
+ */
+const maxEmptyMs = 5000;
 
 /**
  * Master Services that stayed without an endpoint although a replica had taken over. It needs no
@@ -68,7 +71,7 @@ export function emptyMasterServices(run: RunIndex, findings: readonly Finding[])
         const fromUs = Math.max(atUs, promoted.atUs);
         const toUs = changes[index + 1]?.atUs ?? endUs;
         const forMs = (toUs - fromUs) / 1000;
-        if (addresses.length > 0 || forMs - stalledMs(run, fromUs, toUs) <= emptyForMs) return [];
+        if (addresses.length > 0 || forMs - stalledMs(run, fromUs, toUs) <= maxEmptyMs) return [];
         return {
           subject: service,
           message:

@@ -59,7 +59,10 @@ function masters(servers: Servers): Servers {
   return servers.filter(({ role }) => role === 'master');
 }
 
-/** The earliest list with the client, so that what one fault broke is not the next one's baseline. */
+/**
+ * The earliest connection list that includes the client, so that damage from one fault does not
+ * become the next fault's baseline.
+ */
 function listBefore(events: readonly RunEvent[], client: Client): Servers {
   const lists = events
     .filter((event) => event.kind === 'connections-before')

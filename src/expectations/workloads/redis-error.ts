@@ -7,7 +7,7 @@ const redisName = /redis(?!tr|cover)|valkey|jedis|lettuce|sentinel|\b2?6379\b/i;
 /** `redis.exceptions.TimeoutError`, `Redis::CannotConnectError`, `JedisConnectionException` */
 const libraryException =
   /\b(?:(?:redis|valkey)\.(?:exceptions|sentinel)\.|P?[Rr]edis\\|Redis|Valkey|Jedis|MaxRetriesPerRequest)[\w:\\]{0,60}(?:Error|Exception)\b|\[ioredis\] Unhandled error/;
-/** As libc, Node, Go and Java word them. Any other service's socket has the same. */
+/** Socket errors as libc, Node, Go and Java print them. They are not specific to Redis. */
 const socketError =
   /\bE(?:CONN[A-Z]+|NOTFOUND|HOSTUNREACH|AI_AGAIN|TIMEDOUT|PIPE)\b|[Cc]onnect(?:ion)? (?:refused|reset|timed out|closed by)|[Bb]roken pipe|No route to host|Name or service not known|failure in name resolution|(?:dial|read|write) tcp|UnknownHostException/;
 const failure =

@@ -44,7 +44,8 @@ export async function chooseOperator(
       stage: operator.stage,
       object: resource,
     };
-    // One that cannot be rendered stays on offer, or another site's version would take its place.
+    // Keep an operator that fails to render as a candidate, or another site's version would be
+    // chosen.
     if (result !== null) nearest.add(resource.kind, { ...place, operator, result });
   }
   const path = source.values?.at(-1) ?? source.chart ?? source.manifests?.split('\n')[0] ?? '.';

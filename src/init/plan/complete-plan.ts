@@ -68,7 +68,7 @@ type CheckPlan = (
   signal: AbortSignal,
 ) => Promise<{ readonly warnings: readonly string[]; readonly needsKind: string | null }>;
 
-/** Who is asked about a plan. */
+/** Callbacks that validate a plan and prompt the user. */
 export interface Advisers {
   readonly checkPlan: CheckPlan;
   /** Asks the user for yes or no, and gives null without an answer. Left out without a terminal. */
@@ -76,7 +76,7 @@ export interface Advisers {
 }
 
 /** What the repository has besides the source. */
-interface Around {
+interface RepositoryExtras {
   readonly operators: readonly OperatorSource[];
   /** The values files for all sites that the source does not use. */
   readonly commonValues: readonly string[];
@@ -88,7 +88,7 @@ type Draft = Pick<CompletedPlan, 'values' | 'comments' | 'notes' | 'needsKind' |
 export async function completePlan(
   root: string,
   source: PlanValues,
-  { operators, commonValues }: Around,
+  { operators, commonValues }: RepositoryExtras,
   { checkPlan, ask }: Advisers,
   signal: AbortSignal,
 ): Promise<CompletedPlan> {

@@ -3,7 +3,7 @@ import { imagesOf } from '../../kube/pod-template.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
 import { Charts } from './charts.ts';
-import { type Found, type Refused, withAdvice } from './found.ts';
+import { type FoundSetup, type Refused, withAdvice } from './found.ts';
 import { joinServers } from './join-servers.ts';
 import { Kustomizations } from './kustomizations.ts';
 import { findManifests, isPlainTemplate, withoutRefusedFiles } from './manifests.ts';
@@ -22,7 +22,7 @@ import { findUnsupported } from './unsupported.ts';
 /** Something in a repository that deploys Redis. Paths start at the repository's root. */
 export interface Candidate
   extends Pick<
-    Found,
+    FoundSetup,
     | 'kind'
     | 'paths'
     | 'description'
@@ -83,9 +83,10 @@ export async function findCandidates(
   const releases = findRedisReleases(repository, charts);
   const users = [...releases.found, ...(await kustomizations.find(renderer))];
   const all = [...users, ...charts.find(users), ...findManifests(repository, plain)];
-  const isListed = (one: Found) => !one.isPart && stageOfFound(repository, one) !== 'test-data';
+  const isListed = (one: FoundSetup) =>
+    !one.isPart && stageOfFound(repository, one) !== 'test-data';
   const refused: Refused[] = [];
-  const usable: Found[] = [];
+  const usable: FoundSetup[] = [];
   for (const one of rankCandidates(repository, all.filter(isListed))) {
     // A release's reader confines its own references.
     const outside =
@@ -122,9 +123,9 @@ export async function findCandidates(
 /** One candidate for each set-up, with all of that set-up's files. */
 function setupsOf(
   repository: Repository,
-  found: readonly Found[],
+  found: readonly FoundSetup[],
   manifests: readonly string[],
-): Found[] {
+): FoundSetup[] {
   // A plan cannot add files to a chart.
   const charts = found.filter(({ kind }) => kind === 'chart');
   const rest = found.filter(({ kind }) => kind !== 'chart');
@@ -133,7 +134,7 @@ function setupsOf(
 }
 
 /** Nothing for a chart that turns out to use Redis's image only as a client. */
-async function renderedChart(found: Found, renderer: Renderer): Promise<Found[]> {
+async function renderedChart(found: FoundSetup, renderer: Renderer): Promise<FoundSetup[]> {
   const objects = await renderer.chart(found);
   if (objects === null) return [found];
   if (redisIn(objects) !== null) return [{ ...found, objects }];
@@ -142,7 +143,7 @@ async function renderedChart(found: Found, renderer: Renderer): Promise<Found[]>
   return [withAdvice(found, advice)];
 }
 
-function sourceOf(repository: Repository, { kind, paths, settings }: Found): PlanValues {
+function sourceOf(repository: Repository, { kind, paths, settings }: FoundSetup): PlanValues {
   const field = kind === 'chart' || kind === 'release' ? 'chart' : 'manifests';
   const named =
     kind === 'manifests' ? paths.map((path) => withoutRefusedFiles(repository, path)) : paths;
@@ -151,8 +152,8 @@ function sourceOf(repository: Repository, { kind, paths, settings }: Found): Pla
 
 function named(
   repository: Repository,
-  found: readonly Found[],
-  copies?: ReadonlyMap<Found, readonly Found[]>,
+  found: readonly FoundSetup[],
+  copies?: ReadonlyMap<FoundSetup, readonly FoundSetup[]>,
 ): Candidate[] {
   const names = namesOf(found);
   return found.map((one, index) => {

@@ -7,7 +7,7 @@ import {
   type JsonMap,
   valueAt,
 } from '../../model/json-value.ts';
-import type { Found } from './found.ts';
+import type { FoundSetup } from './found.ts';
 import { addTo, foldersAbove, pathFrom, type Repository } from './repository.ts';
 import {
   imagesIn,
@@ -68,7 +68,7 @@ export class Charts {
   }
 
   /** @param users the releases and kustomizations, which stand for the charts that they install */
-  find(users: readonly Found[]): Found[] {
+  find(users: readonly FoundSetup[]): FoundSetup[] {
     const found = [...this.folders].flatMap((folder) => this.#candidates(folder));
     const stage = (path: string) => stageOf(this.#repository, path);
     const parts = new Set(
@@ -132,7 +132,7 @@ export class Charts {
   }
 
   /** The chart with its defaults, and with the values of each site that deploys its Redis. */
-  #candidates(folder: string): Found[] {
+  #candidates(folder: string): FoundSetup[] {
     const plain = this.redisOf(folder, {});
     if (plain === null) return [];
     const { type, name } = this.#repository.map(join(folder, 'Chart.yaml'));

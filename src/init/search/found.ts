@@ -6,7 +6,7 @@ import { foldersAbove, type Repository } from './repository.ts';
 import { stageOf } from './stage.ts';
 
 /** Something that deploys Redis, before it is compared with the rest. Paths start at the root. */
-export interface Found {
+export interface FoundSetup {
   readonly kind: 'manifests' | 'kustomization' | 'chart' | 'release';
   readonly paths: readonly string[];
   /** What a plan needs besides the paths. */
@@ -61,20 +61,23 @@ export interface Unsupported {
 }
 
 /** The folders around the candidate's first path, the nearest first. */
-export function foldersAround(repository: Repository, { paths: [path = '.'] }: Found): string[] {
+export function foldersAround(
+  repository: Repository,
+  { paths: [path = '.'] }: FoundSetup,
+): string[] {
   return repository.has(path) || path === '.' ? foldersAbove(path) : [path, ...foldersAbove(path)];
 }
 
-export function placeOf(repository: Repository, found: Found, object: KubeObject): Place {
+export function placeOf(repository: Repository, found: FoundSetup, object: KubeObject): Place {
   const stage = stageOf(repository, found.paths[0] ?? '.');
   return { folders: foldersAround(repository, found), stage, object };
 }
 
-export function withAdvice(found: Found, advice: string): Found {
+export function withAdvice(found: FoundSetup, advice: string): FoundSetup {
   return { ...found, advice: found.advice ? `${found.advice} ${advice}` : advice };
 }
 
-export function hasOnlySentinels({ objects = [] }: Found): boolean {
+export function hasOnlySentinels({ objects = [] }: FoundSetup): boolean {
   const kinds = serversOf(objects).map(({ kind }) => kind);
   return kinds.length > 0 && !kinds.includes('data');
 }

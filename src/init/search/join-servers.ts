@@ -3,7 +3,7 @@ import { indexSource } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
 import { serversOf } from '../../source/server/server.ts';
-import { type Found, hasOnlySentinels, placeOf, withAdvice } from './found.ts';
+import { type FoundSetup, hasOnlySentinels, placeOf, withAdvice } from './found.ts';
 import { Nearest, type Place } from './nearest.ts';
 import { type Repository, unlessInvalid } from './repository.ts';
 import { redisIn } from './signs.ts';
@@ -13,8 +13,8 @@ const masterHost = /(?:replicaof|slaveof|(?:master|primary)_host)["',:=\s]+([a-z
 const sentinelMaster = /\bmonitor +\S+ +([a-z][a-z\d.-]*)/g;
 
 /** Makes one set-up of servers and of the Sentinels or replicas that name them from another folder. */
-export function joinServers(repository: Repository, found: readonly Found[]): Found[] {
-  const hosts = new Nearest<Place & { readonly found: Found }>();
+export function joinServers(repository: Repository, found: readonly FoundSetup[]): FoundSetup[] {
+  const hosts = new Nearest<Place & { readonly found: FoundSetup }>();
   for (const one of found) {
     const objects = one.objects ?? [];
     const workloads = dataWorkloads(objects);
@@ -24,7 +24,7 @@ export function joinServers(repository: Repository, found: readonly Found[]): Fo
     }
   }
   const current = new Map(found.map((one) => [one, one]));
-  const joinedTo = new Map<Found, Found>();
+  const joinedTo = new Map<FoundSetup, FoundSetup>();
   for (const one of found) {
     const named = namedHosts(one.objects ?? []).flatMap(({ name, workload }) =>
       hosts.find(name, placeOf(repository, one, workload), (offer) => offer.found !== one),
@@ -68,7 +68,7 @@ function namedHosts(objects: readonly KubeObject[]) {
   });
 }
 
-function joined(first: Found | undefined, second: Found | undefined): Found | null {
+function joined(first: FoundSetup | undefined, second: FoundSetup | undefined): FoundSetup | null {
   if (!first?.objects || !second?.objects) return null;
   const both = [...first.objects, ...second.objects];
   const objects = unlessInvalid(() => eachOnce(both));

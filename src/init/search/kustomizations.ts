@@ -3,7 +3,7 @@ import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { kustomizationNames } from '../../source/render/kustomize-words.ts';
 import type { Charts } from './charts.ts';
-import type { Found } from './found.ts';
+import type { FoundSetup } from './found.ts';
 import type { Renderer } from './renderer.ts';
 import { addTo, pathFrom, type Repository } from './repository.ts';
 import { redisChart, redisIn, redisInValues, redisWord } from './signs.ts';
@@ -72,8 +72,11 @@ export class Kustomizations {
     );
   }
 
-  /** Those with Redis. An overlay that removes it is left out, and does not hide its base. */
-  async find(renderer: Renderer): Promise<Found[]> {
+  /**
+   * Finds the kustomizations that deploy Redis. An overlay that removes Redis is skipped, and does
+   * not hide its base.
+   */
+  async find(renderer: Renderer): Promise<FoundSetup[]> {
     const reaching = new Set([...this.#byFolder.keys()].filter((one) => this.#listsRedis(one)));
     for (const folder of reaching)
       for (const user of this.#users.get(folder) ?? []) reaching.add(user);
@@ -84,7 +87,7 @@ export class Kustomizations {
       .map((folder) => ({ folder, paths: this.#closure(folder), rank: stageRank(stage(folder)) }))
       .sort((a, b) => b.paths.length - a.paths.length || a.rank - b.rank);
     const covered = new Set<string>();
-    const found: Found[] = [];
+    const found: FoundSetup[] = [];
     for (const { folder, paths } of ordered) {
       const isPart = covered.has(folder);
       const isListed = !isPart && stage(folder) !== 'test-data';
@@ -96,7 +99,10 @@ export class Kustomizations {
     return found;
   }
 
-  /** Those that may define a kind: with a chart, a remote base or a definition at any depth. */
+  /**
+   * The kustomizations that may define a custom kind: they include a chart, a remote base or a CRD
+   * at any depth.
+   */
   possibleDefiners(isWanted: (names: string) => boolean): PossibleDefiner[] {
     const mayDefine = (path: string): boolean =>
       outsideNames(this.#byFolder.get(path)?.content ?? {}).length > 0 ||
@@ -133,7 +139,7 @@ export class Kustomizations {
     folder: string,
     paths: readonly string[],
     renderer: Renderer | null,
-  ): Promise<Found | null> {
+  ): Promise<FoundSetup | null> {
     const all = paths.flatMap((path) => this.#byFolder.get(path) ?? []);
     const inputs = [...new Set([...paths, ...all.flatMap(({ otherFiles }) => otherFiles)])];
     const found = { kind: 'kustomization', paths: [folder], inputs } as const;

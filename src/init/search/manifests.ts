@@ -4,12 +4,12 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
 import { manifestName } from '../../source/render/manifests.ts';
 import { templateFile } from '../repository-files.ts';
-import type { Found } from './found.ts';
+import type { FoundSetup } from './found.ts';
 import { type Repository, unlessInvalid } from './repository.ts';
 import { redisIn, redisWord } from './signs.ts';
 
 /** The Redis in files that are applied as they are, folder by folder. */
-export function findManifests(repository: Repository, files: readonly string[]): Found[] {
+export function findManifests(repository: Repository, files: readonly string[]): FoundSetup[] {
   const siblings = Map.groupBy(repository.files, (file) => posix.dirname(file));
   return [...Map.groupBy(files, (file) => posix.dirname(file))]
     .filter(([, own]) => own.some((file) => redisWord.test(repository.text(file))))
@@ -56,12 +56,16 @@ function hasRedis({ objects }: { readonly objects: readonly KubeObject[] }): boo
 }
 
 /** The folder as a whole if `run` can load it; otherwise its manifests, or each variant alone. */
-function manifestsIn(repository: Repository, files: readonly string[], isAll: boolean): Found[] {
+function manifestsIn(
+  repository: Repository,
+  files: readonly string[],
+  isAll: boolean,
+): FoundSetup[] {
   const loaded = files.flatMap((file) => {
     const objects = repository.objects(file);
     return objects === null ? [] : { file, objects };
   });
-  const candidate = (paths: readonly string[], objects: readonly KubeObject[]): Found[] => {
+  const candidate = (paths: readonly string[], objects: readonly KubeObject[]): FoundSetup[] => {
     const redis = redisIn(objects);
     return redis ? [{ kind: 'manifests', paths, inputs: paths, objects, ...redis }] : [];
   };

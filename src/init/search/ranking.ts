@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { canonicalJson } from '../../model/json-value.ts';
 import { selectRedis } from '../../source/select/select-redis.ts';
 import { serversOf } from '../../source/server/server.ts';
-import { type Found, hasOnlySentinels } from './found.ts';
+import { type FoundSetup, hasOnlySentinels } from './found.ts';
 import type { Repository } from './repository.ts';
 import {
   applicationOf,
@@ -15,7 +15,7 @@ import {
 } from './stage.ts';
 
 /** What is nearer to a cluster comes first, and a source before a file that may be made from it. */
-const kindOrder: readonly Found['kind'][] = ['release', 'kustomization', 'chart', 'manifests'];
+const kindOrder: readonly FoundSetup['kind'][] = ['release', 'kustomization', 'chart', 'manifests'];
 /** Parts of a path that tell no set-up from another. */
 const commonNames =
   /^(\.|k8s|kubernetes|kube|kustomize|deploy|deployments?|manifests?|overlays?|helm|charts?|apps?|helm-?release|release|helmfile|infra|src)$/;
@@ -25,7 +25,7 @@ const maxNameLength = 40;
 /**
  * Infers the stage from the path, or else from the site, values files, release name and namespace.
  */
-export function stageOfFound(repository: Repository, found: Found): Stage {
+export function stageOfFound(repository: Repository, found: FoundSetup): Stage {
   const { paths, site = '', stageHints = [] } = found;
   const own = stageOf(repository, paths[0] ?? '.');
   if (own !== 'unmarked') return own;
@@ -33,7 +33,7 @@ export function stageOfFound(repository: Repository, found: Found): Stage {
   return hinted.find((one) => ['production', 'staging', 'development'].includes(one)) ?? own;
 }
 
-export function rankCandidates(repository: Repository, found: readonly Found[]): Found[] {
+export function rankCandidates(repository: Repository, found: readonly FoundSetup[]): FoundSetup[] {
   const keyed = found.map((one) => ({
     one,
     key: [
@@ -53,7 +53,7 @@ export function rankCandidates(repository: Repository, found: readonly Found[]):
 }
 
 /** A set-up with a failover has more to test. */
-function isSingleServer({ objects = [], serverCount }: Found): boolean {
+function isSingleServer({ objects = [], serverCount }: FoundSetup): boolean {
   if (serverCount !== undefined) return serverCount === 1;
   const servers = serversOf(objects);
   return servers.length === 1 && servers[0]?.replicas === 1;
@@ -63,10 +63,13 @@ function isSingleServer({ objects = [], serverCount }: Found): boolean {
  * The set-ups to list, each with its copies: the sites of its application, the examples and the
  * rendered files that deploy the same Redis objects. Another application's equal Redis is no copy.
  */
-export function withCopies(repository: Repository, found: readonly Found[]): Map<Found, Found[]> {
-  const listed = new Map<Found, Found[]>(found.map((one) => [one, []]));
+export function withCopies(
+  repository: Repository,
+  found: readonly FoundSetup[],
+): Map<FoundSetup, FoundSetup[]> {
+  const listed = new Map<FoundSetup, FoundSetup[]>(found.map((one) => [one, []]));
   for (const equal of Map.groupBy(found, (one) => fingerprintOf(one) ?? one).values()) {
-    const applications = new Map<string, Found>();
+    const applications = new Map<string, FoundSetup>();
     for (const one of equal) {
       const [path = '.'] = one.paths;
       const isDerived =
@@ -85,7 +88,7 @@ export function withCopies(repository: Repository, found: readonly Found[]): Map
 }
 
 /** Without namespaces, annotations, and the labels that an overlay puts on everything. */
-function fingerprintOf({ objects, settings, fingerprint }: Found): string | undefined {
+function fingerprintOf({ objects, settings, fingerprint }: FoundSetup): string | undefined {
   if (objects === undefined) return fingerprint;
   const kept = selectRedis(objects, { selector: settings?.selector ?? null }).kept.filter(
     ({ kind }) => !['Namespace', 'CustomResourceDefinition'].includes(kind),
@@ -100,8 +103,8 @@ function fingerprintOf({ objects, settings, fingerprint }: Found): string | unde
   return texts.length === 0 ? undefined : [...new Set(texts)].sort().join('\n');
 }
 
-/** For each, the shortest end of its path that no earlier one has, in letters, digits and dashes. */
-export function namesOf(found: readonly Found[]): string[] {
+/** Names each set-up by the shortest unique suffix of its path, in letters, digits and dashes. */
+export function namesOf(found: readonly FoundSetup[]): string[] {
   const taken = new Set<string>();
   const choices = found.map(({ paths: [path = '.'], settings, site }) => {
     const parts = [

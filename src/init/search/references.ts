@@ -7,7 +7,7 @@ import { accountOf } from '../../source/select/accounts.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
 import { podLabelsOf } from '../../source/select/object-facts.ts';
 import { serversOf } from '../../source/server/server.ts';
-import { type Found, foldersAround, placeOf, withAdvice } from './found.ts';
+import { type FoundSetup, foldersAround, placeOf, withAdvice } from './found.ts';
 import { areSame, Nearest, type Place } from './nearest.ts';
 import { foldersAbove, type Repository, unlessInvalid } from './repository.ts';
 import { isOperatorResource, redisIn } from './signs.ts';
@@ -28,9 +28,9 @@ const maxAddedFiles = 50;
  */
 export function followReferences(
   repository: Repository,
-  found: readonly Found[],
+  found: readonly FoundSetup[],
   files: readonly string[],
-): Found[] {
+): FoundSetup[] {
   const withServers = new Set(found.flatMap((one) => foldersAround(repository, one)));
   let offers: Nearest<Offer> | undefined;
   return found.map((one) => {
@@ -114,7 +114,7 @@ function resourceNeeds(value: unknown, path: string): string[] {
   return Object.entries(value).flatMap(([key, inner]) => resourceNeeds(inner, `${path}.${key}`));
 }
 
-function completed(repository: Repository, found: Found, offers: Nearest<Offer>): Found {
+function completed(repository: Repository, found: FoundSetup, offers: Nearest<Offer>): FoundSetup {
   let result = found;
   let objects = found.objects ?? [];
   let present = byKey(objects);

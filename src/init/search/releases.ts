@@ -9,7 +9,7 @@ import { kustomizationNames } from '../../source/render/kustomize-words.ts';
 import { passwordTemplate } from '../../source/stand-ins/secret-templates.ts';
 import { sourceFile } from '../repository-files.ts';
 import type { Charts } from './charts.ts';
-import type { Found, Unsupported } from './found.ts';
+import type { FoundSetup, Unsupported } from './found.ts';
 import { pathFrom, type Repository } from './repository.ts';
 import { imagesIn, redisChart, redisInValues } from './signs.ts';
 import { countsFor, stageOf } from './stage.ts';
@@ -23,7 +23,7 @@ export function findRedisReleases(
   repository: Repository,
   charts: Charts,
 ): {
-  readonly found: Found[];
+  readonly found: FoundSetup[];
   readonly unsupported: Unsupported[];
   /** Also those without Redis. */
   readonly all: Release[];
@@ -32,7 +32,7 @@ export function findRedisReleases(
     repository.root,
     repository.files.filter((file) => sourceFile.test(file)),
   ).filter(({ repeatsBase }) => !repeatsBase);
-  const found = releases.flatMap((release): Found[] => {
+  const found = releases.flatMap((release): FoundSetup[] => {
     if (release.name === null) return templatedReleases(repository, release.file);
     const redis = redisOf(release, charts);
     if (redis === null) return [];

@@ -7,7 +7,7 @@ import { privateFolder } from '../../platform/private-folder.ts';
 import { runProcess } from '../../platform/process.ts';
 import { version } from '../../provider/embedded/agent/kube-api/discovery.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
-import type { Found } from './found.ts';
+import type { FoundSetup } from './found.ts';
 import { parseWithoutDefinitions, unlessInvalid } from './repository.ts';
 
 /** For each of Helm and kustomize. Further candidates are judged by their text. */
@@ -40,7 +40,7 @@ export class Renderer {
   }
 
   /** For a chart without a link that leads outside the repository. */
-  async chart({ paths: [folder = '.'], settings }: Found): Promise<KubeObject[] | null> {
+  async chart({ paths: [folder = '.'], settings }: FoundSetup): Promise<KubeObject[] | null> {
     await using view = privateFolder();
     const path = await chartView(resolve(this.#root, folder), join(view.path, 'chart'));
     // Helm would fetch what a schema refers to.

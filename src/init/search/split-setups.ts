@@ -2,11 +2,11 @@ import { objectName } from '../../kube/manifest-source.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
 import { selects } from '../../source/parts/redis-service.ts';
-import { type Found, withAdvice } from './found.ts';
+import { type FoundSetup, withAdvice } from './found.ts';
 import { wordsIn } from './signs.ts';
 
 /** One candidate for each set-up in a source, because a run tests one. */
-export function splitSetups(found: Found): Found[] {
+export function splitSetups(found: FoundSetup): FoundSetup[] {
   const objects = found.objects ?? [];
   const setups = separateSetups(objects);
   if (setups.length < 2) return [found];

@@ -3,13 +3,13 @@
 import { posix } from 'node:path';
 import { helmfileEnvironments } from '../../source/gitops/helmfile-environments.ts';
 import { Repository as ReleaseRepository } from '../../source/gitops/repository.ts';
-import type { Found } from './found.ts';
+import type { FoundSetup } from './found.ts';
 import { pathFrom, type Repository } from './repository.ts';
 import { chartNameOf, redisChart } from './signs.ts';
 import { stageOfSite } from './stage.ts';
 
 /** One for each release of a Redis chart, in each environment. */
-export function templatedReleases(repository: Repository, file: string): Found[] {
+export function templatedReleases(repository: Repository, file: string): FoundSetup[] {
   const text = repository.text(file);
   const releases = releaseTexts(text);
   const isRedis = (entry: string) => redisChart.test(chartNameOf(fieldOf(entry, 'chart') ?? ''));

@@ -18,7 +18,7 @@ const standIn = 'stand-in';
 interface Replaced {
   /** In the order of the given objects. */
   readonly objects: readonly KubeObject[];
-  /** Those of the report's hidden places that have a stand-in now. */
+  /** The places that a report would redact and that now hold a stand-in value. */
   readonly places: readonly HiddenPlace[];
 }
 

@@ -18,7 +18,7 @@ interface Runnable {
   readonly objects: readonly KubeObject[];
   /** `backup in StatefulSet redis` */
   readonly leftOutContainers: readonly string[];
-  /** Those of them that Redis may need: all but exporters. */
+  /** The left-out containers that Redis may need: all except exporters. */
   readonly mayBeNeeded: readonly string[];
   readonly standIns: readonly string[];
 }

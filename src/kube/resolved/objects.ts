@@ -7,9 +7,9 @@ import type { Origin } from './origin.ts';
 
 /** The objects of a source, which nobody has validated yet, for look-ups within a namespace. */
 export interface SourceIndex {
-  /** Those with enough shape for the recognition of servers. */
+  /** The objects that are well-formed enough for server detection. */
   readonly objects: readonly KubeObject[];
-  /** Those of them that create pods. */
+  /** The objects that create pods. */
   readonly workloads: readonly KubeObject[];
   /** The objects of these kinds that are visible from the namespace of `near`. */
   ofKind(near: KubeObject, ...kinds: readonly string[]): readonly KubeObject[];
@@ -19,7 +19,7 @@ export interface SourceIndex {
   find(near: KubeObject, kind: string, name: unknown): KubeObject | undefined;
   /** The readable objects that are visible from the namespace of `near`. */
   around(near: KubeObject): readonly KubeObject[];
-  /** Whether they may be in one namespace. */
+  /** Whether the two objects may be in the same namespace. */
   areNear(one: KubeObject, other: KubeObject): boolean;
 }
 

@@ -3,7 +3,7 @@ import { configKey } from './names.ts';
 import { entries, field, isGiven, type Part, type Problem, problem, stringValue } from './part.ts';
 
 /** The API allows 1 MiB for all values together; etcd's own limit is 1.5 MiB. */
-const bytesMost = 1024 * 1024;
+const maxDataBytes = 1024 * 1024;
 
 export function* checkConfigMap(object: Part): Iterable<Problem> {
   const data = field(object, 'data');
@@ -18,7 +18,8 @@ export function* checkConfigMap(object: Part): Iterable<Problem> {
     if (!isBase64(stringValue(part)))
       yield problem(part, 'is not base64; plain text goes into data');
   }
-  if (size > bytesMost) yield problem(data, `has ${size} bytes, must be ${bytesMost} at most`);
+  if (size > maxDataBytes)
+    yield problem(data, `has ${size} bytes, must be ${maxDataBytes} at most`);
 }
 
 /** The keys that each type of Secret must have: `all` of them, or `one`. */

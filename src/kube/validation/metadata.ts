@@ -68,7 +68,7 @@ export function* checkLabels(labels: Part, name?: string): Iterable<Problem> {
   }
 }
 
-const annotationsMost = 256 * 1024;
+const maxAnnotationBytes = 256 * 1024;
 
 export function* checkAnnotations(annotations: Part): Iterable<Problem> {
   let size = 0;
@@ -78,8 +78,8 @@ export function* checkAnnotations(annotations: Part): Iterable<Problem> {
       yield problem(value, `has the key ${key}, which ${wrong}`, fieldName(annotations));
     size += Buffer.byteLength(key) + Buffer.byteLength(stringValue(value));
   }
-  if (size > annotationsMost) {
-    yield problem(annotations, `has ${size} bytes, must be ${annotationsMost} at most`);
+  if (size > maxAnnotationBytes) {
+    yield problem(annotations, `has ${size} bytes, must be ${maxAnnotationBytes} at most`);
   }
 }
 

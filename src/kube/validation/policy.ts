@@ -19,9 +19,9 @@ export function* checkDisruptionBudget(object: Part): Iterable<Problem> {
  * Higher values are reserved for Kubernetes's own classes (scheduling/v1
  * HighestUserDefinablePriority).
  */
-const priorityMost = 1_000_000_000;
+const maxPriority = 1_000_000_000;
 
 export function* checkPriorityClass(object: Part): Iterable<Problem> {
   const value = field(object, 'value');
-  if ((numberOf(value) ?? 0) > priorityMost) yield* checkRange(value, -(2 ** 31), priorityMost);
+  if ((numberOf(value) ?? 0) > maxPriority) yield* checkRange(value, -(2 ** 31), maxPriority);
 }

@@ -25,9 +25,11 @@ import { isDefault, originOf, wordsOf } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 import { lacksKey } from './removed-sources.ts';
 
-type Given = Pick<Setting, 'value' | 'origin'>;
+type SettingValue = Pick<Setting, 'value' | 'origin'>;
 
-function revealedVariables(container: Container): readonly (Given & { readonly name: string })[] {
+function revealedVariables(
+  container: Container,
+): readonly (SettingValue & { readonly name: string })[] {
   return [...container.variables.values()].map(({ name, origin }) => ({
     name,
     origin,
@@ -36,7 +38,7 @@ function revealedVariables(container: Container): readonly (Given & { readonly n
 }
 
 /** Whether the value reaches the pod as the source has it. */
-function isLiteral({ value, origin }: Given): boolean {
+function isLiteral({ value, origin }: SettingValue): boolean {
   return (
     !!value && !/[$`]/.test(value) && !placeholder.test(value.trim()) && !isEncrypted(origin.object)
   );
@@ -114,7 +116,7 @@ function missingKey({ container, index, setting, related }: Target): ClientProbl
 }
 
 /** The only password that a server accepts; null when the source does not show it. */
-function passwordOf(server: Subject): Given | null {
+function passwordOf(server: Subject): SettingValue | null {
   const [value] = wordsOf(server, 'requirepass');
   if (value === undefined || !isDefault(server, 'user', 'aclfile')) return null;
   if (server.namespace.mentions(setsUser)) return null;
@@ -128,8 +130,11 @@ function passwordOf(server: Subject): Given | null {
 
 const setsUser = /\bacl\W+setuser\b/i;
 
-/** A chart may draw a password anew in each rendering, and look the real one up in a cluster. */
-function mayBeDrawn({ value, origin }: Given): boolean {
+/**
+ * Whether a chart may have generated the password: such a value changes with each rendering, and
+ * the chart looks up the real value in the cluster.
+ */
+function mayBeDrawn({ value, origin }: SettingValue): boolean {
   const chart = chartOriginOf(origin.object);
   return (
     !!chart && !textsIn([...chart.values.values()]).some((text) => text.includes(String(value)))

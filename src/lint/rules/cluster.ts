@@ -84,7 +84,7 @@ export const clusterRules: readonly LintRule[] = [
       if (addressIn(edit(nodeLine(peerIp, 'master'))) === newIp) {
         return { origin, message: `this gives every node in ${file} the address of this pod` };
       }
-      // Redis learns an empty address anew, and an announced one replaces the file's.
+      // Redis rediscovers an empty address, and an announced IP overrides the address in the file.
       if (!own || own === oldIp || own === newIp || !announcesNoIp(server)) return null;
       return {
         origin,

@@ -61,7 +61,7 @@ export function removedSources(release: LintedRelease, previous: LintedRelease):
     const message = messageOf(use);
     const origin = { object: use.reader, path: use.path };
     if (message === null) return [];
-    // What was there beside the old source does not replace it.
+    // A kind of supplier that already existed beside the removed source is not its replacement.
     const oldKinds = possibleSuppliers(before, use).map(({ kind }) => kind);
     const supplier = possibleSuppliers(now, use).find(({ kind }) => !oldKinds.includes(kind));
     if (!supplier) return { origin, message, severity: 'error' };

@@ -88,7 +88,7 @@ export const storageRules: readonly LintRule[] = [
     check(server) {
       if (server.namespace.onlyServer !== server.workload || isOnlyReplica(server)) return null;
       if (hasDataVolume(server) || !mayKeepData(server) || mayMeanOtherFolder(server)) return null;
-      // That is data-not-persistent.
+      // The rule data-not-persistent reports this case.
       if (ephemeralFolder(server) !== null && asksForPersistence(server)) return null;
       return {
         origin: server.container.origin,

@@ -39,7 +39,7 @@ interface UsageEvent {
 }
 
 export interface ServerUsage extends Pick<ServerConnections, 'pod' | 'workloads'> {
-  /** It changes at a restart. */
+  /** The server's `run_id`, which changes at each restart. */
   readonly runId: string;
   /** The count includes the run's own keys. It is null unless a master told it. */
   readonly keysWithoutExpiry: number | null;
@@ -67,7 +67,10 @@ interface ConnectionsBeforeEvent {
   readonly servers: readonly ServerConnections[];
 }
 
-/** One look at a promoted replica. They end once every workload of the old master has reached it. */
+/**
+ * A poll of a promoted replica's clients. Polling ends once all workloads of the old master have
+ * connected.
+ */
 interface ConnectionsAfterEvent {
   readonly kind: 'connections-after';
   readonly faultId: string;

@@ -113,7 +113,10 @@ interface WorkloadRefusedEvent {
 /** At the last deadline a client lacked its connections, and a pod repeated a line that its baseline lacked. */
 interface WorkloadRepeatsEvent {
   readonly kind: 'workload-repeats';
-  /** It comes from one last look at any client, and only keeps a connection from counting as proof. */
+  /**
+   * The line comes from one final log read of all clients. Its only effect is that a connection
+   * does not count as proof of work.
+   */
   readonly isBrief?: true;
   readonly faultId: string;
   readonly workload: string;

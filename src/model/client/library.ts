@@ -40,8 +40,8 @@ export interface ClientLibrary {
   readonly optionNames: Readonly<Record<ClientMode, readonly string[]>>;
   readonly tuned: Readonly<Record<ClientMode, Tuning>>;
   /**
-   * It can take every core during an outage, so its pod gets one. The others have no limit, because
-   * some derive their defaults from the number of cores.
+   * The library can use every core during an outage, so its pod is limited to one core. Other
+   * libraries get no limit, because some derive their defaults from the core count.
    */
   readonly busyWaits?: true;
 }

@@ -45,8 +45,8 @@ const builtInControllers: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether the pod's controller is an operator's. It may replace a server by a new one and tell the
- * others so.
+ * Whether an operator controls the pod. An operator may replace a server and reconfigure the other
+ * servers.
  */
 export function isOperatorOwned(owner: { readonly kind: string } | null | undefined): boolean {
   return owner != null && !builtInControllers.has(owner.kind);
@@ -80,7 +80,7 @@ export function restartedContainer(
 
 /** How often the kubelet has run a container's liveness probe, over all its restarts. */
 export interface LivenessCount {
-  /** Of the pod. */
+  /** The pod's uid. */
   readonly uid: string;
   readonly container: string;
   readonly passed: number;

@@ -37,7 +37,7 @@ const patterns: readonly RegExp[] = [
     String.raw`(\b(?:requirepass|masterauth|primaryauth|sentinel-pass|tls-key-file-pass|tls-client-key-file-pass)\b["']?(?:[ \t]*[:=,][ \t]*|[ \t]+))${prose}${notReference}${value}`,
     'gi',
   ),
-  // Redis quotes the line that it refuses, which may be a misspelling of one of those.
+  // Redis quotes a config line that it rejects, which may be a misspelt password directive.
   /(>>> '(?:req\w*|\w*(?:pas|auth)\w*)[ \t]+)(?!"?\*{3})(.+)(?=')/gi,
   // Redis refuses a misspelt directive and logs its line, and the password is real all the same.
   new RegExp(

@@ -30,7 +30,10 @@ export interface ContainerExit {
   /** `Error`, `OOMKilled`, `Completed`… */
   readonly reason: string;
   readonly restarts: number;
-  /** It was ready at the end, as a crash loop without a probe also is for moments. */
+  /**
+   * The container was ready at the end. A crash-looping container without a probe is also briefly
+   * ready.
+   */
   readonly runsAgain: boolean;
   /** Its decisive log lines. */
   readonly lines: readonly string[];

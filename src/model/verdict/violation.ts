@@ -202,7 +202,7 @@ export type ReplicationViolation =
       readonly name: string;
       readonly knows: number;
       readonly there: number;
-      /** Those that are none of the live Sentinels. Old versions left it out. */
+      /** The entries that match no live Sentinel. Absent in old reports. */
       readonly astray?: readonly string[];
     }
   | {
@@ -211,7 +211,7 @@ export type ReplicationViolation =
       readonly name: string;
       readonly knows: number;
       readonly there: number;
-      /** Those that lead to no live pod. */
+      /** The entries that match no live pod. */
       readonly astray: readonly string[];
     }
   | {

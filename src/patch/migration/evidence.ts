@@ -40,7 +40,10 @@ interface Field {
   readonly isNumber: boolean;
 }
 
-/** Only what differs is asked for, because production may have other values for the rest. */
+/**
+ * Probes only the fields that differ, because production may have other values for the remaining
+ * fields.
+ */
 export function evidenceOf(
   from: readonly KubeObject[],
   to: readonly KubeObject[],
@@ -94,7 +97,8 @@ function claimByText(
     (field?.texts ?? [])
       .flatMap((text) => text.split(/\n| (?=--\w)/))
       .map(oneLine)
-      // Of `--requirepass hunter2`, the flag alone may tell the versions apart.
+      // If a phrase cannot be quoted (`--requirepass hunter2`), keep the flag, which may still
+      // distinguish the versions.
       .map((phrase) => (isQuotable(phrase) ? phrase : (phrase.split(' ')[0] ?? '')))
       .filter((phrase) => /^[^#]/.test(phrase) && isQuotable(phrase));
   // The API server respells quantities, and fills a removed number with a default that may be the same.
@@ -117,7 +121,10 @@ function claimByDirectives(
   return firstClaim(directives, directives, was, now) ?? (was ? null : anyValue);
 }
 
-/** Those of `added` that only the new text has, or else those of `removed` that only the old one has. */
+/**
+ * A claim about the `added` phrases unique to the new text, or else the `removed` phrases unique to
+ * the old text.
+ */
 function firstClaim(
   added: readonly string[],
   removed: readonly string[],

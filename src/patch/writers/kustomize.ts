@@ -38,7 +38,11 @@ interface Written {
 }
 
 /** Applies an object's edits and returns the place of the first edit; null on failure. */
-type Way = (work: Work, object: KubeObject, edits: readonly ObjectEdit[]) => Written | null;
+type EditStrategy = (
+  work: Work,
+  object: KubeObject,
+  edits: readonly ObjectEdit[],
+) => Written | null;
 
 /**
  * Edits the file that holds a field. If other overlays share that file, the tested overlay gets a
@@ -75,7 +79,7 @@ async function* candidates(
   start: Work,
   { draft, source }: WriterTask,
   edits: readonly ObjectEdit[],
-  ways: readonly Way[],
+  ways: readonly EditStrategy[],
 ): AsyncIterable<Candidate> {
   const groups = [...Map.groupBy(edits, (edit) => originOf(edit).object)];
   const origin = edits[0] && originOf(edits[0]);
@@ -218,7 +222,7 @@ function renamed(
   });
 }
 
-function inHolders(reach: Reach): Way {
+function inHolders(reach: Reach): EditStrategy {
   return (work, object, edits) => {
     const resourceOf = (built: KubeObject) =>
       piecesOf(work, built).find(({ form }) => form === 'resource');
@@ -251,7 +255,7 @@ function inHolders(reach: Reach): Way {
   };
 }
 
-function inOverlay(extendsPatch: boolean): Way {
+function inOverlay(extendsPatch: boolean): EditStrategy {
   return (work, object, edits) => {
     const { top } = work;
     const name = nameWithin(top, withoutHash(object.metadata.name));

@@ -46,7 +46,7 @@ export class DataSet {
     this.#poolBytes = Buffer.from(this.#pool, 'latin1');
   }
 
-  /** One command for each key. They expect that the keys do not exist. */
+  /** The commands that write a block, one per key. They assume that the keys do not exist yet. */
   writes(block: Block): Command[] {
     return keysOf(block).map((key, index) =>
       index < stringsPerBlock ? this.#set(key, block, index, 0) : this.#add(key, block, index),

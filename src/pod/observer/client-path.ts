@@ -40,7 +40,7 @@ export interface Surroundings {
  * Most client libraries have no deadline for an answer, so a client that keeps its connection waits
  * until a frozen server wakes up.
  */
-const patienceMs = 120_000;
+const keptCommandTimeoutMs = 120_000;
 /** A Service may still list a dead pod, so after a failure one connection shows too little. */
 const connectionsAfterFailure = 3;
 
@@ -54,7 +54,7 @@ function connect(
   isKept: boolean,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const commandTimeoutMs = isKept ? patienceMs : routeTimeoutMs;
+  const commandTimeoutMs = isKept ? keptCommandTimeoutMs : routeTimeoutMs;
   const connectTimeoutMs = routeTimeoutMs;
   return openConnection({ ...login, address, connectTimeoutMs, commandTimeoutMs, signal });
 }

@@ -72,8 +72,8 @@ export class ObservedServers {
         offset: (offset, atUs) => {
           this.#log.append({ kind: 'offset', uid: target.uid, ...offset }, atUs);
         },
-        // A line mentions only the latest look. A late look is therefore reported at once, or the
-        // silence before it would not show.
+        // A log line covers only the latest poll, so report a late poll at once; otherwise the gap
+        // before that poll would not show.
         late: () => this.#tellLooks(),
       });
       this.#watches.set(target.uid, watch);

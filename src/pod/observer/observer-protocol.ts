@@ -81,7 +81,7 @@ export interface Seed {
 export interface AskRequest {
   /** `HOST:PORT`. */
   readonly address: string;
-  /** One command. */
+  /** A single Redis command with its arguments. */
   readonly argv?: readonly string[];
   /** Several commands that are sent together. */
   readonly argvs?: readonly (readonly string[])[];
@@ -189,7 +189,7 @@ export type ConnectionsReply =
   | {
       /** What the server did instead, to follow its name. */
       readonly failure: string;
-      /** It would answer the same again. */
+      /** True if a retry would fail in the same way. */
       readonly lasting: boolean;
     };
 

@@ -19,7 +19,7 @@ const tellEveryMs = 1000;
 
 type Answer = Pick<ClientEvent, 'server' | 'error'>;
 
-interface Told extends Answer {
+interface RepeatedAnswer extends Answer {
   readonly firstUs: number;
   lastUs: number;
   count: number;
@@ -33,7 +33,7 @@ export class SteadyClient {
   readonly #options: ClientOptions;
   readonly #stop = new AbortController();
   #kept: Opened | null = null;
-  #told: Told | null = null;
+  #told: RepeatedAnswer | null = null;
 
   constructor(options: ClientOptions) {
     this.#options = options;

@@ -11,7 +11,7 @@ import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
 
-interface Found {
+interface ListedObject {
   readonly resource: Resource;
   readonly object: KubeObject;
 }
@@ -57,7 +57,7 @@ export async function emptyCluster(
   await removeNodeLabels(connection, signal);
   const what = 'the previous deployment to be gone';
   await waitFor({ what, timeoutMs: emptyTimeoutMs, everyMs: 500, signal }, async () => {
-    const left: Found[] = [];
+    const left: ListedObject[] = [];
     for (const found of await listEverything(connection, namespace, signal)) {
       const { object } = found;
       if (!before.has(object.metadata.uid)) {
@@ -196,7 +196,7 @@ async function listEverything(
   connection: KubeConnection,
   namespace: string,
   signal: AbortSignal,
-): Promise<readonly Found[]> {
+): Promise<readonly ListedObject[]> {
   const get = async <T>(path: string) =>
     JSON.parse(
       await connection.sendPersistently({ method: 'GET', path, what: `list ${path}` }, signal),
@@ -204,7 +204,7 @@ async function listEverything(
   const { groups } = await get<{ groups: { preferredVersion: { groupVersion: string } }[] }>(
     '/apis',
   );
-  const found: Found[] = [];
+  const found: ListedObject[] = [];
   for (const apiVersion of ['v1', ...groups.map((one) => one.preferredVersion.groupVersion)]) {
     if (apiVersion.startsWith('events.k8s.io/')) continue; // the same objects as in v1
     const { resources } = await get<{

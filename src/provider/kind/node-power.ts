@@ -10,7 +10,7 @@ interface NodePowerUndo extends Undo {
   readonly kind: 'node-power';
   readonly provider: ContainerRuntime['program'];
   readonly node: string;
-  /** Starts it again when nobody else does. */
+  /** The timer process that restarts the node if the run fails to. */
   readonly timer: ProcessIdentity;
 }
 

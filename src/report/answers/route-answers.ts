@@ -50,7 +50,7 @@ export function clientOutageAnswer(reports: readonly Report[]): AppOutageAnswer 
   };
 }
 
-/** For a place with room for one figure: the app's own, or else that of its routes. */
+/** The outage to show where only one figure fits: the app's if measured, otherwise the routes'. */
 export function appOrClientOutage(reports: readonly Report[]): AppOutageAnswer | null {
   const app = appOutageAnswer(reports);
   return app && app.answer !== notMeasuredText ? app : (clientOutageAnswer(reports) ?? app);

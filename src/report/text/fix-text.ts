@@ -3,7 +3,7 @@ import type { Finding } from '../../model/verdict/finding.ts';
 import type { Fix, PatchReport, Place, Snippet, Verification } from '../../model/verdict/fix.ts';
 import { escapedCell } from '../markdown.ts';
 
-/** Said in place of a snippet, so that nobody looks for one. */
+/** Shown when a fix has no snippet, so that the reader does not search for it. */
 export const noSnippet = 'There is no snippet for this.';
 
 /** `k8s/redis.yaml:12 (ConfigMap redis)` */

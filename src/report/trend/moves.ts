@@ -67,7 +67,7 @@ interface Level {
 }
 
 /** A step, with the band that it left. */
-interface Found {
+interface DetectedStep {
   readonly step: Step;
   readonly left: Band;
 }
@@ -82,10 +82,10 @@ export function findSteps(values: readonly number[], rule: Rule): Steps {
   let level = levelOf(values, rule, null);
   let bandBefore: Band | null = null;
   for (let last = 0; last < values.length; last++) {
-    const found: Found | null =
+    const found: DetectedStep | null =
       steadyStep(level, last) ?? intermittentStep(level, last) ?? recovery(level, last, bandBefore);
     if (found === null) continue;
-    const { step, left }: Found = found;
+    const { step, left }: DetectedStep = found;
     steps.push(step);
     level = levelOf(values, rule, step);
     if (step.to > step.from) bandBefore ??= left;
@@ -137,7 +137,7 @@ function levelOf(values: readonly number[], rule: Rule, step: Step | null): Leve
 }
 
 /** The step that `last` confirms as the third night in a row on one side of the band. */
-function steadyStep(level: Level, last: number): Found | null {
+function steadyStep(level: Level, last: number): DetectedStep | null {
   const { values, begin, step: previous } = level;
   const first = last - confirmingNights + 1;
   const isDecided = previous?.share !== undefined && first <= previous.confirmedAt;
@@ -185,7 +185,7 @@ function highBefore(level: Level, night: number): number {
 }
 
 /** The step that `last` confirms as the sixth high night of nine. */
-function intermittentStep(level: Level, last: number): Found | null {
+function intermittentStep(level: Level, last: number): DetectedStep | null {
   const high = highNights(level, last);
   const [at] = high;
   if (at === undefined || high.length < intermittent.high) return null;
@@ -200,7 +200,7 @@ function intermittentStep(level: Level, last: number): Found | null {
  * The end of a regression that spared some nights, so that its own band includes the good ones:
  * nine nights in a row are as good as before it.
  */
-function recovery(level: Level, last: number, before: Band | null): Found | null {
+function recovery(level: Level, last: number, before: Band | null): DetectedStep | null {
   const { values, step } = level;
   const at = last - intermittent.of + 1;
   if (before === null || step === null || at <= step.confirmedAt) return null;

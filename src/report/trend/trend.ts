@@ -22,7 +22,7 @@ export interface Trend {
   readonly verdict: Verdict;
   /** Whether the latest night confirms that a figure got worse. */
   readonly regressed: boolean;
-  /** Those of the latest night, each id once. */
+  /** The warnings of the latest night, deduplicated by id. */
   readonly warnings: readonly Warning[];
   readonly thresholdPercent: number;
   /** The names of all nights, oldest first: the UTC date, with the time if a date has several. */
@@ -33,7 +33,7 @@ export interface Trend {
 /** Runs of one set-up under one fault on one provider. */
 export interface Series {
   readonly name: string;
-  /** What tells it from the other series; empty when there are none. */
+  /** Distinguishes this series from the other series; empty if it is the only series. */
   readonly label: string;
   /** False when the set-up does not claim to survive the fault; it then decides only by a failure that no claim excuses. */
   readonly claimed: boolean;
@@ -50,7 +50,7 @@ export interface Night {
     TrendRun,
     'id' | 'seed' | 'startedAt' | 'verdict' | 'leftOut' | 'decides'
   >[];
-  /** The most that one of its runs lost, also one that is left out; null when none could tell. */
+  /** The largest loss among the night's runs, including left-out runs; null if no run measured loss. */
   readonly lost: Tally | null;
   /** False when all of its runs are left out: it is shown, and is part of no baseline. */
   readonly counted: boolean;
@@ -204,7 +204,7 @@ function followNights(
   const samples = runs.flatMap((run) => run.samples);
   const measured = samples.flatMap(({ id, value }) => (value > 0 || !isOfReadiness(id) ? id : []));
   const ids = new Set<TrendFigureId>(['promotion', 'outage', 'lost', ...measured]);
-  // That of the first nights, so that a raised timeout does not hide its own effect.
+  // Only the earliest spread is used, so that a raised timeout does not hide its own effect.
   const spreads = runs.flatMap(({ spreadMs }) => spreadMs || []);
   const figures = [...ids].map((id) => {
     const counted = nights.filter(({ night }) => night.counted && night.figures[id]);

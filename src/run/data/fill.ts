@@ -24,7 +24,7 @@ export interface ShardData {
   readonly key: string;
   /** The blocks that were written completely. */
   readonly blocks: Block[];
-  /** Those, and the ones that may have been written in part. */
+  /** The complete blocks, plus any that may be partly written. */
   readonly touched: Block[];
 }
 
@@ -146,8 +146,8 @@ function chooseSize(
     }
     const why = doesNotFit(limits, blocksPerShard * bytesPerBlock);
     if (why === null) return { blocksPerShard, reason: null };
-    const mostMib = largestShareMib(limits) * shards.length;
-    const smaller = mostMib > 0 ? `choose at most ${mostMib}Mi` : 'run without --data';
+    const maxMib = largestShareMib(limits) * shards.length;
+    const smaller = maxMib > 0 ? `choose at most ${maxMib}Mi` : 'run without --data';
     throw new UsageError(
       `${flag} does not fit: ${why}. Nothing was written; ${smaller}, or raise the limit`,
     );

@@ -80,7 +80,7 @@ export function readServices(context: TopologyContext): Omit<RunServices, 'resta
   };
 }
 
-/** So many equal polls are quiescence; an app's own timeout is rarely longer than they take. */
+/** This many identical polls count as quiescence; an app's own timeout is rarely longer than they take. */
 const equalPolls = 3;
 /** External clients may go on writing, so the wait ends. The checks take them into account. */
 const quiescence = { what: 'the counters to be at rest', timeoutMs: 10_000, everyMs: 300 };

@@ -71,7 +71,10 @@ export function takesCore({ faults }: Plan): boolean {
   return stepsOf(faults).some(({ fault }) => findFault(fault).takesCore);
 }
 
-/** Only on embedded is it more than one, because a kind cluster needs two cores and may pull images. */
+/**
+ * The default number of parallel runs. Above 1 only on embedded, because a kind cluster needs two
+ * cores and may pull images.
+ */
 export function defaultJobs(
   plan: Plan,
   { provider, setup }: { readonly provider: ProviderName; readonly setup: Deployed },

@@ -14,7 +14,7 @@ export interface Order extends Pick<RunOptions, 'freshInstall' | 'invocation'> {
   readonly writesPatch: boolean;
 }
 
-/** Who follows a run, and who may stop it. */
+/** The caller's hooks for following a run's progress and for aborting the run. */
 export interface Watchers extends Pick<RunOptions, 'onFirstFault'> {
   readonly progress: Progress;
   readonly signal: AbortSignal;

@@ -54,7 +54,8 @@ function planRoute(
 ): PlannedRoute {
   const { container, setting, addresses, unknown } = route;
   const { object, path, line } = setting.origin;
-  // With the run's own login, this route would hide a refused one to the same Service.
+  // Trying this route with the run's own credentials would hide a rejected login to the same
+  // Service.
   const lacksLogin =
     !route.login.password &&
     !unknown &&

@@ -34,7 +34,7 @@ const followWithinMs = 10_000;
 const everyMs = 500;
 
 export interface RouteWatch extends Recovering {
-  /** For the observer, which starts them with the load. */
+  /** The clients that the observer starts together with the load. */
   readonly requests: readonly ClientRequest[];
   afterRecovery(fault: HealedFault): Promise<void>;
 }

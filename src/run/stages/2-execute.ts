@@ -161,7 +161,7 @@ function contextOf(
   runId: string,
 ): Pick<ProviderContext, 'namespace' | 'applied' | 'released' | 'adopted'> {
   const { namespace, existing, upgrade, clientAccess: access } = setup;
-  // Only the user's cluster asks for the rights to these.
+  // Only the kubeconfig provider checks permissions for the clients' objects.
   const ofClients = clients.flatMap((client) =>
     access ? clientObjects(client, {}, { plan, runId, setup, access, provider: 'kubeconfig' }) : [],
   );

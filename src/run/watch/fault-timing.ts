@@ -79,7 +79,7 @@ export function timingOf(
   );
 }
 
-/** The most that TILT can add to the recovery from these faults; the checker grants it if it saw one. */
+/** The maximum delay that TILT can add to recovery. The checker allows it only if TILT was observed. */
 export function possibleTiltMs(faults: readonly InjectedFault[]): number {
   const mayTilt = ({ fault, targets }: InjectedFault): boolean =>
     fault.blocksSentinels ?? targets.some(({ role }) => role === 'sentinel');

@@ -20,7 +20,7 @@ type Search = Pick<ProgramSearch, 'env' | 'signal'>;
 export interface Helmfile {
   readonly repository: Repository;
   readonly file: string;
-  /** What in it needs the program. */
+  /** The position of the construct that only the helmfile binary can evaluate. */
   readonly position: Position;
   readonly environment: string;
 }
@@ -42,8 +42,9 @@ export async function buildRelease(
   const entry = entries[releases.indexOf(chosen)];
   const files = asList(entry?.value.values).flatMap((one) => asText(one) ?? []);
   if (entry === undefined || !files.some((one) => one.endsWith('.gotmpl'))) return chosen;
-  // To render a values file, helmfile resolves the references of all of them. Then `chosen` keeps
-  // its problem, which asks for the rendered file.
+  // To render one values file, helmfile resolves the secret references in all values files. If any
+  // file may use a secret store, return the release unrendered; the user is then asked for the
+  // rendered file.
   const isSafe = (one: string) => {
     const path = /:\/\/|::/.test(one) ? null : repository.inside(entry.folder, one);
     const paths = path === null ? [] : [path, ...repository.matching(path)];

@@ -23,7 +23,7 @@ export interface PasswordCandidate {
   readonly place: string;
 }
 
-/** What the servers' pods are given. Only the servers can tell which of it is their login. */
+/** Credentials found in the servers' pods. Only a login attempt shows which are valid. */
 export interface Candidates {
   readonly passwords: readonly PasswordCandidate[];
   /** Possible ACL users, without `default`. */

@@ -16,7 +16,7 @@ type Variables = ReadonlyMap<string, readonly string[]>;
 const removal = /(?<=^|([\s;&|("'`]))(?:(?:\/usr)?\/bin\/|\\)?rm(?![^\s;&|)"'`])(?=((?:\\\n|.)*))/g;
 const assignment = /^([A-Za-z_]\w*)(\+?)=(.*)$/s;
 /** Bounds variables that refer to each other. */
-const mostExpansions = 200;
+const maxExpansions = 200;
 
 /**
  * Whether an `rm` in the texts may remove one of the files, or a folder above it. What the texts do
@@ -79,7 +79,7 @@ function expansions(word: string, variables: Variables): readonly string[] {
   const done: string[] = [];
   const open = [word];
   for (const [count, text] of open.entries()) {
-    if (count > mostExpansions) return [computed];
+    if (count > maxExpansions) return [computed];
     const [mark] = text.matchAll(variableMark);
     if (mark === undefined) {
       done.push(text);

@@ -41,7 +41,7 @@ export interface Chart extends Omit<ChartSource, 'chart'>, ChartValues {
   readonly capabilities?: Capabilities | undefined;
   /** The chart, if it was fetched already. */
   readonly fetched?: FetchedChart | undefined;
-  /** Only some of its objects will be used, and the caller checks those. */
+  /** Only some of the chart's objects will be used, so the caller validates them after selection. */
   readonly onlyRedis?: boolean | undefined;
 }
 
@@ -49,7 +49,7 @@ export interface RenderedChart {
   readonly release: Release;
   /** What an installation creates. */
   readonly objects: readonly KubeObject[];
-  /** Those of them that are in `crds/`, and their text. */
+  /** The objects that come from the chart's `crds/` folder; `definitions` is their text. */
   readonly crds: readonly KubeObject[];
   readonly definitions: string;
   /** Whether Helm rendered it on the cluster, in order to install or upgrade it. */
@@ -62,7 +62,7 @@ export interface RenderedChart {
   };
   /** The hooks for an upgrade, a deletion or a test. */
   readonly laterHooks: readonly KubeObject[];
-  /** What it had before `--only-redis` chose among it. */
+  /** The chart's objects before `--only-redis` filtered them. */
   readonly whole?: Pick<RenderedChart, 'objects' | 'crds' | 'laterHooks'>;
   /** Which chart it is, and how the result differs from an installation; one line each. */
   readonly remarks: readonly Remark[];

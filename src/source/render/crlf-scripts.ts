@@ -42,14 +42,14 @@ export function crlfScripts(objects: readonly KubeObject[]): readonly CrlfScript
   );
 }
 
-/** Those scripts of one container. */
+/** The container's mounted scripts that CRLF line endings break. */
 export function crlfFiles({ files, spec }: Container): readonly MountedFile[] {
   return [...files]
     .filter(([path, { text }]) => text.includes('\r\n') && breaksOnCr(baseName(path), text, spec))
     .map(([, file]) => file);
 }
 
-/** One line for each such script, for `plan` and the report. */
+/** A warning for each script with CRLF line endings, for `plan` and the report. */
 export function crlfWarnings(objects: readonly KubeObject[]): readonly string[] {
   const problems = new Set(crlfScripts(objects).map(({ problem }) => problem));
   return [...problems].map((problem) => `${problem}, which break a script; save it with LF`);

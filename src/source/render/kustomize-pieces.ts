@@ -13,7 +13,7 @@ import { goPattern } from '../go-pattern.ts';
 import { kustomizationNames, withoutHash } from './kustomize-words.ts';
 
 /** A value in a YAML text. */
-export interface Spot {
+export interface YamlLocation {
   readonly document: number;
   readonly path: YamlPath;
 }
@@ -37,9 +37,9 @@ export interface Piece {
     | 'env';
   readonly file: string;
   /** Absent for `file` and `env`, which are no YAML. */
-  readonly spot?: Spot;
+  readonly spot?: YamlLocation;
   /** For an inline patch: the place within the text at `spot`. */
-  readonly inner?: Spot;
+  readonly inner?: YamlLocation;
   /** The line of an `env`, from 0. */
   readonly line?: number;
   /** Where `value` goes in the object. A JSON patch's `-` stands for the end of a list. */

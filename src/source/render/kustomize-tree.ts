@@ -44,7 +44,7 @@ export async function* referencesOf(
     const charts = [fields.helmcharts, fields.helmchartinflationgenerator]
       .flatMap(asList)
       .map(fieldsOf);
-    // In the old form, the home that one chart names is that of all.
+    // In the legacy syntax, the `chartHome` of any chart applies to all charts.
     const homes = [fieldsOf(fields.helmglobals), ...charts].map(({ charthome }) => charthome);
     for (const charthome of new Set(homes)) {
       for (const chart of charts) yield* chartsOf(file, { ...chart, charthome });

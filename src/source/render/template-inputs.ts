@@ -22,7 +22,7 @@ interface Chart {
   readonly readers: Map<string, (text: string) => Named>;
 }
 
-/** What one text names directly. */
+/** The inputs that a template references directly. */
 interface Named {
   readonly texts: ReadonlySet<string>;
   readonly values: readonly ScopedValue[];

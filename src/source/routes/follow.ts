@@ -157,7 +157,10 @@ export function locate(
 
 const knownPorts = new WeakMap<Server, readonly number[]>();
 
-/** With and without TLS. Where a script hides the port, a declared one or the usual one. */
+/**
+ * The server's plain and TLS ports. If a script hides the port, guesses the default port and the
+ * first declared port.
+ */
 function listeningPorts(server: Server): readonly number[] {
   const usual = server.kind === 'data' ? redisPort : sentinelPort;
   const read = (): readonly number[] => {

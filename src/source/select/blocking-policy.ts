@@ -37,7 +37,7 @@ export function blockingLookups(index: SourceIndex, workload: KubeObject): KubeO
   );
 }
 
-/** As `blockingPolicy`, for one end. */
+/** Like `blockingPolicy`, but checks only ingress or only egress. */
 export function blockingAt(
   index: SourceIndex,
   connection: Connection,

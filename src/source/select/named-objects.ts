@@ -1,4 +1,4 @@
-/** What an object needs, because it names it. */
+/** Finds the objects that an object depends on through references by name. */
 
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';

@@ -1,4 +1,7 @@
-/** `--only-redis` for a plan's source: what else the plan needs, and what to tell the user. */
+/**
+ * Applies `--only-redis` to a plan's source, keeps the other objects that the plan needs, and
+ * writes the remarks.
+ */
 
 import { findFault } from '../../fault/catalogue.ts';
 import { hookEvents, skippedHookRemark } from '../../kube/helm/chart-hooks.ts';
@@ -24,7 +27,7 @@ import { type SelectOptions, selectRedis } from './select-redis.ts';
 
 /** What exists before a set-up is applied. */
 export interface Surroundings {
-  /** For the set-up to upgrade to: the source of the first one. */
+  /** When selecting for an upgrade's new set-up: the source of the old set-up. */
   readonly previous?: {
     readonly objects: readonly KubeObject[];
     readonly leftOut?: readonly KubeObject[];
@@ -57,7 +60,7 @@ export function selectForPlan(
   const { previous, ofSteps = [] } = surroundings;
   const own = [...manifests, ...(chart?.objects ?? [])];
   const hooks = chart?.laterHooks ?? [];
-  // In an upgrade the object may be in either set-up, so the second one checks.
+  // In an upgrade, an included object may be in either set-up, so validate once both are known.
   if (previous !== undefined || !hasUpgrade(plan)) {
     const before = [...ofSteps, ...(previous?.objects ?? []), ...(previous?.leftOut ?? [])];
     requireIncluded(plan.setup.include ?? [], [...own, ...hooks, ...before]);
@@ -66,7 +69,8 @@ export function selectForPlan(
     hookEvents(hook).some((event) => !event.startsWith('test')),
   );
   const selection = selectRedis([...ofSteps, ...own, ...mayRun], optionsOf(plan, surroundings));
-  // Without steps the caller says that there is no server; after them it would wait for one.
+  // Without steps, the caller reports the missing server. With steps, the run would wait for a
+  // server, so fail here.
   if (plan.setup.steps && selection.kept.length === 0 && own.length > 0) {
     refuseUnsupported(own);
     throw new UsageError(
@@ -103,7 +107,7 @@ export function selectForPlan(
   };
 }
 
-/** Those of the manifests beside a chart that are kept, whatever namespaces they name. */
+/** The manifests beside a chart that `--only-redis` keeps. Namespaces are ignored. */
 export function keptBeside(
   plan: Plan,
   manifests: readonly KubeObject[],
@@ -119,7 +123,7 @@ export function wouldLeaveOut(plan: Plan, objects: readonly KubeObject[]): reado
   return selectRedis(objects, optionsOf(plan, {})).leftOut;
 }
 
-/** Those of a set-up's remarks that say what was selected. */
+/** The remarks that describe which objects were selected. */
 export function selectionRemarks(remarks: readonly Remark[]): readonly string[] {
   return remarksOfKind(remarks, 'selection');
 }

@@ -180,8 +180,8 @@ export function isUnfilled(index: SourceIndex, near: KubeObject, reference: Refe
 }
 
 /**
- * The workloads that make a ConfigMap or a Secret: they may write it, and their script or their
- * role names it. An app that only reads it names it elsewhere, and a mere right shows nothing.
+ * The workloads that create a ConfigMap or Secret: they have write permission, and their script or
+ * role names the object. Permission alone proves nothing, and a reader names the object elsewhere.
  */
 export function makersOf(
   index: SourceIndex,

@@ -179,7 +179,7 @@ export function getsNoPassword(container: Container): boolean {
 
 export interface RoleRule {
   readonly rule: JsonMap;
-  /** That of its resourceNames. */
+  /** The origin of the rule's `resourceNames`. */
   readonly origin: Origin;
 }
 

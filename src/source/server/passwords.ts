@@ -15,7 +15,7 @@ export interface SpelledPassword {
   readonly after: string;
   /** For a message: `ConfigMap redis, key redis.conf`. */
   readonly place: string;
-  /** `requirepass` gets it, so it is what the server asks for and not what it sends. */
+  /** True for a `requirepass` value: a password that the server requires, not one that it sends. */
   readonly isRequired?: boolean;
 }
 
@@ -46,7 +46,7 @@ const passwordName = new RegExp(
 );
 const isSwitch = /^(yes|no|true|false|on|off|enabled|disabled|required|optional)$/i;
 
-/** Those in the workloads' commands, probes and variables, and in the ConfigMaps that they use. */
+/** The literal passwords in the workloads' commands, probes, variables and ConfigMaps. */
 export function spelledPasswords(
   objects: readonly KubeObject[],
   workloads: readonly KubeObject[] = objects,

@@ -33,8 +33,8 @@ export function commandOf({ spec }: DeclaredContainer): string {
 }
 
 /**
- * The pod's files that a container's command names, and then those that these name. If it names
- * none, those that the init containers name, because they may write its configuration.
+ * The mounted files that a container's command references, directly or through other files. Falls
+ * back to the files that init containers reference, because these may write the configuration.
  */
 export function namedFiles(container: Container, pod: readonly Container[]): MountedFile[] {
   const files = [container, ...pod].flatMap((one) => [...one.files]);

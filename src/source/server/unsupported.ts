@@ -49,7 +49,7 @@ export function refuseOnlyDragonfly(objects: readonly KubeObject[]): void {
   refuseUnsupported([found.object]);
 }
 
-/** One line for each such server. Those among `tested` were taken for Redis servers. */
+/** A remark for each unsupported server. Servers in `tested` are judged as if they were Redis. */
 export function unsupportedRemarks(
   objects: readonly KubeObject[],
   tested: readonly KubeObject[],

@@ -136,7 +136,7 @@ const kindNames = {
   claim: 'PersistentVolumeClaim',
 };
 
-/** That the first set-up runs in production says nothing about these. */
+/** Notes on stand-ins that only the new set-up needs: production may not have these objects yet. */
 function newNeeds(plan: Plan, first: Completed, next: Completed): readonly string[] {
   const namesOf = (...sides: readonly Completed[]): readonly string[] =>
     (standInFields(plan, sides).standIns ?? []).map((one) => `${kindNames[one.kind]} ${one.name}`);

@@ -6,7 +6,7 @@ import { type Server, serversOf } from '../server/server.ts';
 /** CONFIG GET does not report these, so `settings-applied` cannot compare them. */
 const unreported = ['user', 'rename-command', 'loadmodule'];
 
-/** One line for each such directive that changes in a file of the servers' pods. It has no value. */
+/** A note for each `unreported` directive that changes in the servers' files. Values are not quoted. */
 export function unreadSettings(
   head: readonly KubeObject[],
   base: readonly KubeObject[],

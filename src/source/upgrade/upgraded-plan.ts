@@ -18,7 +18,7 @@ export function upgradedPlan(plan: Plan, namespace: string, installed?: string):
   const { setup, faults } = plan;
   const { repo, chartVersion, setString = [], setFile = [], ...rest } = setup;
   const { toSet = [] } = faults;
-  // Of a chart with manifests beside it, the part that the upgrade does not name stays.
+  // If the set-up has both a chart and manifests, keep whichever the upgrade does not replace.
   const hasBoth = setup.chart !== null && setup.manifests !== null;
   const chart =
     hasBoth || faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;

@@ -58,10 +58,10 @@ function replicasPerMaster(members: number, wanted: number | undefined): number 
 export type Ask = (address: Address, argv: readonly string[]) => Promise<unknown>;
 
 /**
- * The address to give redis-cli for the first member, which all the others are told to meet. Since
- * Redis 7 they connect to the IP that was given, at the bus port that the member announces. Where a
- * Service maps that port, nothing listens on it in the pod: then it is the announced address, if
- * the member itself answers there. Otherwise it is the pod's.
+ * The first member's address, which redis-cli passes to CLUSTER MEET on the other members. Since
+ * Redis 7, they connect to the given IP at the announced bus port. If a Service maps that port, the
+ * pod does not listen on it, so use the announced address, provided that the member answers there.
+ * Otherwise use the pod's address.
  */
 export async function meetingPlace(pod: Address, server: ServerView, ask: Ask): Promise<Address> {
   const own = ownLine(server);

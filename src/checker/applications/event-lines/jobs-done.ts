@@ -28,7 +28,7 @@ type How = Extract<LineSymptom, { kind: 'job-not-done' }>['how'];
 
 /** An acknowledged job that was not done at the last read. */
 interface Undone {
-  /** Its `enqueued` line. */
+  /** The job's `enqueued` event line. */
   readonly line: number;
   readonly atUs: number;
   readonly how: How;

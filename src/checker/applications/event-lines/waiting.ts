@@ -14,13 +14,13 @@ export interface Waiting {
   readonly sinceUs: number | null;
   /** The `enqueued` line of the job that waited first. */
   readonly job?: number;
-  /** That job was never done, so only the absence of a line shows that it waited. */
+  /** The job never finished, so the only evidence of its wait is a missing event line. */
   readonly isUndone?: true;
   /** Another workload does jobs of the same producer, and an undone job may be meant for that one. */
   readonly isShared?: true;
   /** The index of the lock hold that blocked this workload until `sinceUs`. */
   readonly hold?: number;
-  /** Why the lines do not tell whether it could have worked. */
+  /** Why the event lines do not show whether the workload could have made progress. */
   readonly unknown?: string;
 }
 

@@ -7,7 +7,7 @@ import type { RunEvent } from '../../../model/event.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import { ofKind } from '../../run-index.ts';
 
-/** One that gives up at its first error does not outlive its connection by this long. */
+/** A container that runs this long after connecting did not exit at its first error. */
 const workedUs = 5_000_000;
 
 /** Names one run of a container by the restarts before it. */

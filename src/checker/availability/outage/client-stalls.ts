@@ -8,7 +8,7 @@ import { eachGap } from './gaps.ts';
 
 /** A shorter time without an acknowledgement may be a coincidence, µs. */
 const leastSilentUs = 1_000_000;
-/** So is one in which a key had fewer requests than this, as where the load is slow. */
+/** A silence in which a key had fewer requests may also be a coincidence, as at a low request rate. */
 const leastRequests = 10;
 
 /**

@@ -110,9 +110,9 @@ function withoutLoad(budget: Budget, observed: string): Finding {
 }
 
 /** What a result lacks, and why. */
-type Lack = Required<Pick<Finding, 'missingEvidence' | 'doubt'>>;
+type EvidenceGap = Required<Pick<Finding, 'missingEvidence' | 'doubt'>>;
 
-function lack(doubt: Doubt, missingEvidence: string): Lack {
+function lack(doubt: Doubt, missingEvidence: string): EvidenceGap {
   return { doubt, missingEvidence };
 }
 
@@ -156,7 +156,7 @@ function withinBudget(outage: LoadOutages): Finding {
 }
 
 /** Why short outages prove nothing; null when they do. */
-function unprovenBecause({ run, fault, away, worst }: LoadOutages): Lack | null {
+function unprovenBecause({ run, fault, away, worst }: LoadOutages): EvidenceGap | null {
   const period = { fromUs: fault.beginUs, toUs: fault.endUs };
   const short = away === null ? null : downtimeTooShort(run, fault, away);
   if (short !== null) return lack(doubtOfMissing(run, period), short);
@@ -212,7 +212,7 @@ function unmeasuredBecause(
   { run, gaps, worst }: LoadOutages,
   excessMs: (gap: Span) => number,
   guessedBudget: string | null,
-): Lack | null {
+): EvidenceGap | null {
   if (isNumbered(run.events) && run.historyIncomplete !== null)
     return lack('unobserved', run.historyIncomplete);
   if (clockSlackUs(run) > 0 && gaps.every((gap) => excessMs(gap) <= 0)) {
@@ -234,7 +234,7 @@ function unmeasuredBecause(
 }
 
 /** Requests that come more often than this measure an outage well enough, ms. */
-const oftenMs = 500;
+const negligibleIntervalMs = 500;
 
 /**
  * The interval between requests for the gap's key, or for any key if it has none, ms. Generators
@@ -251,7 +251,7 @@ function everyMs(run: RunIndex, { key }: WriteGap): number {
  */
 function samplingErrorMs(run: RunIndex, gap: WriteGap): number {
   const ms = everyMs(run, gap);
-  return ms < oftenMs ? 0 : 2 * ms;
+  return ms < negligibleIntervalMs ? 0 : 2 * ms;
 }
 
 /**

@@ -50,7 +50,7 @@ export function readinessDelay(
     return [...byService].flatMap(([service, changes]) => {
       if (named !== null && !named.includes(service)) return [];
       const listed = changes.findLast((one) => one.atUs <= atUs)?.addresses ?? [];
-      // Where clients discover the master, any other endpoint tells them of it.
+      // Clients that discover the master can do so through any endpoint that is still listed.
       if (listed.length > 0 && timing.promotion !== null) return [];
       const awaited = (listed.length === 0 ? needed : masters).filter(
         (pod) => !isListed(pod, listed),

@@ -4,7 +4,7 @@ import { isAcknowledged } from '../../history.ts';
 import { isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
 
 /** A shorter series of answers may be a burst between two stalls, µs. */
-const leastUs = 1_000_000;
+const minSpanUs = 1_000_000;
 /** The load's own errors for a request without an answer, even if a library uses the same word. */
 const unanswered: readonly string[] = ['timeout', 'connect-timeout'];
 
@@ -21,7 +21,7 @@ export function responsiveSpans(reference: RunIndex, client: RunIndex): readonly
   );
   return served
     .reduce(overlaps, unbroken(answersUs(client), maxGapUs(client)))
-    .filter(({ fromUs, toUs }) => toUs - fromUs >= leastUs);
+    .filter(({ fromUs, toUs }) => toUs - fromUs >= minSpanUs);
 }
 
 /** The time between two requests of a key, and the lag that is not yet a stall. */
@@ -50,7 +50,7 @@ function unbroken(times: Iterable<number>, gapUs: number): readonly Span[] {
     if (last && us - last.toUs <= gapUs) last.toUs = us;
     else spans.push({ fromUs: us, toUs: us });
   }
-  return spans.filter(({ fromUs, toUs }) => toUs - fromUs >= leastUs);
+  return spans.filter(({ fromUs, toUs }) => toUs - fromUs >= minSpanUs);
 }
 
 function overlaps(some: readonly Span[], others: readonly Span[]): readonly Span[] {

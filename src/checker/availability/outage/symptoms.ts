@@ -49,7 +49,7 @@ function waitedForVictim({ run, moments, worst, away }: LongOutage): boolean {
 }
 
 /** A server without a hook stops taking writes at most this long before it exits, µs. */
-const farewellUs = 2_000_000;
+const maxShutdownUs = 2_000_000;
 
 /** Whether the outage began in a preStop hook, and what came after the exit was within the budget. */
 function isOfHook({
@@ -62,7 +62,7 @@ function isOfHook({
   if (stoppedUs === null || ofKind(run.events, 'pre-stop').length === 0) return false;
   if (!isGraceful(fault)) return false;
   const inHookUs = Math.min(stoppedUs, worst.toUs) - Math.max(worst.fromUs, fault.beginUs);
-  return inHookUs > farewellUs && worst.toUs - stoppedUs <= budgetMs * 1000;
+  return inHookUs > maxShutdownUs && worst.toUs - stoppedUs <= budgetMs * 1000;
 }
 
 /**

@@ -234,7 +234,8 @@ export const writeLossCauses = [
     evidence: 'Later writes to the same server survived, with no fault in between',
     explanation: 'Later writes to the same server survived, so the fault did not lose this one',
     matches: (symptoms, context) => {
-      // Only counter-continuity looks for later writes.
+      // Prefer the symptoms of counter-continuity: no other check records whether later writes
+      // survived.
       const own = context.findings.find(({ id }) => id === 'counter-continuity')?.symptoms;
       const lost = symptomsOfKind(own ?? symptoms, 'lost');
       return has(symptoms, 'lost') && lost.length > 0 && lost.every(({ followed }) => followed);

@@ -102,7 +102,10 @@ function blocksOfJobs({ declared, world }: CauseContext): readonly BlockedLink[]
   return world.views.size > 1 && areAlone ? (declared?.blockedJobs ?? []).filter(hasRun) : [];
 }
 
-/** What the policies forbid to a proxy that runs and serves nobody. One that exits has its own last words. */
+/**
+ * The connections that NetworkPolicies deny to a proxy that runs but serves no client. A proxy that
+ * exits is diagnosed from its log instead.
+ */
 function blocksOfProxy(
   { declared, diagnosis, blocking }: CauseContext,
   symptoms: readonly Symptom[],

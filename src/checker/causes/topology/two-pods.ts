@@ -93,7 +93,10 @@ function bootstrapBesideSurvivor(context: CauseContext): string | false {
   return false;
 }
 
-/** Whether the leader of a failover has told a lost replica to follow, and a live one not yet. */
+/**
+ * Whether the failover leader is reconfiguring an unreachable replica while a live replica still
+ * waits.
+ */
 function waitsForLostReplica({ flags, replicas }: SentinelMaster): boolean {
   const hasAny = (own: readonly string[], ...wanted: string[]): boolean =>
     wanted.some((flag) => own.includes(flag));

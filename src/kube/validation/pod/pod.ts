@@ -82,8 +82,8 @@ function* checkNaming(spec: Part): Iterable<Problem> {
   }
 }
 
-const nameserversMost = 3;
-const searchesMost = 32;
+const maxNameservers = 3;
+const maxSearchDomains = 32;
 
 function* checkDns(spec: Part): Iterable<Problem> {
   const config = field(spec, 'dnsConfig');
@@ -93,13 +93,13 @@ function* checkDns(spec: Part): Iterable<Problem> {
   if (isOwn && isGiven(config) && items(servers).length === 0) {
     yield problem(servers, 'needs one at least for the dnsPolicy None');
   }
-  if (items(servers).length > nameserversMost) {
-    yield problem(servers, `must be ${nameserversMost} at most`);
+  if (items(servers).length > maxNameservers) {
+    yield problem(servers, `must be ${maxNameservers} at most`);
   }
   for (const server of items(servers)) yield* requireText(server, ipAddress);
   const searches = field(config, 'searches');
-  if (items(searches).length > searchesMost) {
-    yield problem(searches, `must be ${searchesMost} at most`);
+  if (items(searches).length > maxSearchDomains) {
+    yield problem(searches, `must be ${maxSearchDomains} at most`);
   }
   for (const search of items(searches)) {
     yield* requireText(search, (text) =>

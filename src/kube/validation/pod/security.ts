@@ -13,13 +13,13 @@ import {
   stringValue,
 } from '../part.ts';
 
-const idMost = 2 ** 31 - 1;
+const maxId = 2 ** 31 - 1;
 
 export function* checkPodSecurity(spec: Part): Iterable<Problem> {
   const security = field(spec, 'securityContext');
   yield* checkIds(security, ['runAsUser', 'runAsGroup', 'fsGroup']);
   for (const group of items(field(security, 'supplementalGroups'))) {
-    yield* checkRange(group, 0, idMost);
+    yield* checkRange(group, 0, maxId);
   }
   yield* checkSeccomp(security);
   const sysctls = items(field(security, 'sysctls'));
@@ -51,7 +51,7 @@ export function* checkContainerSecurity(container: Part): Iterable<Problem> {
 }
 
 function* checkIds(security: Part, names: readonly string[]): Iterable<Problem> {
-  for (const name of names) yield* checkRange(field(security, name), 0, idMost);
+  for (const name of names) yield* checkRange(field(security, name), 0, maxId);
 }
 
 function* checkSeccomp(security: Part): Iterable<Problem> {

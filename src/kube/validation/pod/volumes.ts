@@ -64,7 +64,7 @@ const fileFields = [
   'metadata.namespace',
   'metadata.uid',
 ];
-const modeMost = 0o777;
+const maxFileMode = 0o777;
 
 /** A pod's volumes (core/v1 ValidateVolumes). One without a source is an emptyDir. */
 export function* checkVolumes(spec: Part): Iterable<Problem> {
@@ -103,7 +103,7 @@ function* checkSource(volume: Part): Iterable<Problem> {
     text.startsWith('/') ? null : 'must be an absolute path',
   );
   const downward = field(volume, 'downwardAPI');
-  yield* checkRange(field(downward, 'defaultMode'), 0, modeMost);
+  yield* checkRange(field(downward, 'defaultMode'), 0, maxFileMode);
   yield* checkDownward(downward);
   yield* checkProjected(field(volume, 'projected'));
   const template = field(volume, 'ephemeral', 'volumeClaimTemplate');
@@ -116,7 +116,7 @@ function* requirePathIf(part: Part, rule: (text: string) => string | null): Iter
 }
 
 function* checkProjected(projected: Part): Iterable<Problem> {
-  yield* checkRange(field(projected, 'defaultMode'), 0, modeMost);
+  yield* checkRange(field(projected, 'defaultMode'), 0, maxFileMode);
   for (const source of items(field(projected, 'sources'))) {
     if (given(source, projections).length > 1) {
       yield problem(source, `may have one of ${projections.join(', ')} only`);
@@ -139,18 +139,18 @@ function* checkProjected(projected: Part): Iterable<Problem> {
 
 /** The `items` and modes of files from a ConfigMap or Secret. */
 function* checkFiles(source: Part): Iterable<Problem> {
-  yield* checkRange(field(source, 'defaultMode'), 0, modeMost);
+  yield* checkRange(field(source, 'defaultMode'), 0, maxFileMode);
   for (const item of items(field(source, 'items'))) {
     yield* requireText(field(item, 'key'));
     yield* requireText(field(item, 'path'), writtenPath);
-    yield* checkRange(field(item, 'mode'), 0, modeMost);
+    yield* checkRange(field(item, 'mode'), 0, maxFileMode);
   }
 }
 
 function* checkDownward(source: Part): Iterable<Problem> {
   for (const item of items(field(source, 'items'))) {
     yield* requireText(field(item, 'path'), writtenPath);
-    yield* checkRange(field(item, 'mode'), 0, modeMost);
+    yield* checkRange(field(item, 'mode'), 0, maxFileMode);
     const reference = field(item, 'fieldRef');
     const others = field(item, 'resourceFieldRef');
     if (isGiven(reference) === isGiven(others)) {

@@ -39,7 +39,7 @@ export interface FlawRecord {
   readonly early?: true;
 }
 
-/** For the reader of the file. It is a flaw too only if no later read made up for it. */
+/** A failed log read, recorded for information. It is also a flaw only if no later read filled the gap. */
 interface FailedReadRecord {
   readonly kind: 'failed-read';
   readonly atUs: number;

@@ -27,7 +27,7 @@ export function appTemplateGuesses(
       return [
         leaves(controller, {
           type: 'statefulset',
-          // Only its Deployment has a default for this.
+          // The chart has a default for `replicas` only in a Deployment.
           ...(server.replicas === 1 && { replicas: 1 }),
           ...(hasStrategy && { strategy: 'RollingUpdate' }),
         }),

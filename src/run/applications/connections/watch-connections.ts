@@ -18,8 +18,8 @@ export interface ConnectionsContext
 }
 
 const everyMs = 1000;
-/** After this many looks at a new master, the exact time of a reconnection no longer matters. */
-const closeLooks = 120;
+/** After this many polls of a new master, the exact time of a reconnection no longer matters. */
+const maxFastPolls = 120;
 const laterEveryMs = 5000;
 const recoveredEveryMs = 2000;
 /** The window after a recovery must hold enough samples to show a trend. */
@@ -46,7 +46,7 @@ export function watchConnections(context: ConnectionsContext): ApplicationWatche
 
   /** The targets of the current fault, and of those that overlap it. */
   let targets: FaultTarget[] = [];
-  /** The latest look, until the injection records it. */
+  /** The latest poll of connections, held until it is recorded at fault injection. */
   let before: { readonly faultId: string; servers: readonly ServerConnections[] } | null = null;
   let recovered = new AbortController();
   const unsubscribe = recorder.subscribe((event) => {
@@ -96,7 +96,7 @@ export function watchConnections(context: ConnectionsContext): ApplicationWatche
           reached.add(old.pod);
         }
       }
-      await clock.sleep(looks < closeLooks ? everyMs : laterEveryMs, signal);
+      await clock.sleep(looks < maxFastPolls ? everyMs : laterEveryMs, signal);
     }
   }
 
@@ -119,7 +119,7 @@ export function watchConnections(context: ConnectionsContext): ApplicationWatche
 
   async function followUsage(signal: AbortSignal): Promise<void> {
     for (let samples = 0; ; samples++) {
-      await clock.sleep(samples < closeLooks ? usageEveryMs : laterEveryMs, signal);
+      await clock.sleep(samples < maxFastPolls ? usageEveryMs : laterEveryMs, signal);
       const { views, sentinels } = recorder.world;
       const answers = await Promise.all(
         [...views.values(), ...sentinels.values()].map(async (view) =>

@@ -43,7 +43,7 @@ export interface TryLoop {
   endBaseline(): void;
   /** The last moment at which our pod was still starting, or else when the loop began. */
   readonly startedUs: number;
-  /** Why the latest try that was no success was none; null when there is none. */
+  /** The reason for the latest unsuccessful try; null if there was no such try. */
   readonly lastDetail: string | null;
   /** Records the tries that have ended. */
   flush(): void;

@@ -1,4 +1,7 @@
-/** Tells a stuck client from an idle one, whatever its words: it keeps logging what it did not before. */
+/**
+ * Distinguishes a stuck client from an idle client without interpreting its log: a stuck client
+ * keeps repeating a line that it did not log before the fault.
+ */
 
 import type { WorkloadTimeline } from '../../../checker/applications/workloads/timeline.ts';
 import { exitLines } from '../../../expectations/log-lines.ts';
@@ -122,7 +125,7 @@ function stillRepeated(open: readonly Candidate[], log: AddedLines, nowUs: numbe
       const line = added.get(one.shape);
       if (line !== undefined)
         return { ...one, line, seenUs: nowUs, sightings: one.sightings + 1, misses: 0 };
-      // One read may lack it because the host stalled.
+      // Tolerate one miss: a host stall can keep the line out of a single log read.
       const hasStopped = one.misses > 0 && nowUs - one.seenUs > one.maxPauseUs;
       return hasStopped ? [] : { ...one, misses: one.misses + 1 };
     });

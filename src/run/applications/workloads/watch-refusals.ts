@@ -18,7 +18,7 @@ import type { WorkloadContext } from './await-proof.ts';
 const everyMs = 2000;
 /** A client that logs no refusal for this long has got over it. */
 export const quietUs = 15_000_000;
-/** One that has not reached a master may only be backing off, commonly for up to a minute. */
+/** A silent client that has not reached a master may be backing off, commonly for up to a minute. */
 const backOffUs = 65_000_000;
 /** A traceback or a note on the next try may follow the error. */
 const tailLines = 5;
@@ -30,7 +30,7 @@ interface Refusal {
   readonly isBare?: true;
   readonly line: string;
   readonly atUs: number;
-  /** The log ended with it when it was read. */
+  /** The refusal was among the last `tailLines` lines when the log was read. */
   readonly isLast: boolean;
 }
 

@@ -75,7 +75,7 @@ function declaredClients({ recorder: { events } }: TopologyContext): readonly st
     .map(({ name }) => name);
 }
 
-/** By the uid of each server's pod. It is empty for a server that does not tell. */
+/** Client addresses by the uid of each server's pod; empty for a server that does not list its clients. */
 async function connectedAddresses(context: TopologyContext): Promise<Map<string, string[]>> {
   const entries = redisServers(context).map(async ({ uid, address }) => {
     const reply = await context.observer.connections(address, undefined);
@@ -108,7 +108,7 @@ async function sparedAddresses(
 }
 
 /** The clients right before the fault. */
-interface Before {
+interface ClientsBeforeFault {
   readonly declared: readonly string[];
   readonly clients: readonly PodState[];
   readonly connected: readonly PodState[];
@@ -131,7 +131,7 @@ export function mayGetPod(deployment: KubeObject, isConnected: boolean): boolean
 }
 
 /** The new pods stay until the run ends, so that every check sees them. */
-async function startPods(context: TopologyContext, before: Before): Promise<Hold> {
+async function startPods(context: TopologyContext, before: ClientsBeforeFault): Promise<Hold> {
   const { provider, signal, progress, state } = context;
   const old = podsIn(context, 'app', 'other');
   const podsOf = (name: string, pods: readonly PodState[] = podsIn(context, 'app', 'other')) =>
@@ -195,7 +195,7 @@ export function newPodsProof(added: ReadonlyMap<string, PodState | undefined>): 
  */
 async function awaitReturn(
   context: TopologyContext,
-  { clients, connected }: Before,
+  { clients, connected }: ClientsBeforeFault,
   added: readonly PodState[],
 ): Promise<void> {
   const { recorder, plan, setup, signal } = context;

@@ -244,7 +244,10 @@ function restarted(
     : { done: false, seen: now === null ? 'it does not answer' : `its ${what} is the same` };
 }
 
-/** For a kill of all containers: the server's own proof, and the status of the others. */
+/**
+ * Confirms a kill of all containers: the server by its own evidence, the other containers by pod
+ * status.
+ */
 function allRestarted(
   { recorder }: TopologyContext,
   before: PodState | null,

@@ -24,7 +24,7 @@ type ProbeContext = Pick<
 >;
 
 /** A fault that is in force during the wait. */
-interface Held {
+interface HeldFault {
   /** The uids of the pods whose disk it has filled. */
   readonly onFullDisk: readonly string[];
   readonly landedUs: number;
@@ -33,7 +33,10 @@ interface Held {
 
 /** A server that cannot save ignores SIGTERM, so a kill also takes the whole grace period. */
 const killOnFullDiskMs = 300_000;
-/** With the first attempt before it, this outlasts a probe that has the defaults of Kubernetes. */
+/**
+ * Together with the wait for the first attempt, long enough for a liveness probe with default
+ * settings to kill the container.
+ */
 const killMs = 30_000;
 /** The most that `outlastLivenessProbes` adds to a hold. */
 export const longestProbeHoldMs = maxDelayMs + killOnFullDiskMs;
@@ -98,7 +101,7 @@ export async function awaitLivenessProbes(
   context: ProbeContext,
   faultId: string,
   victims: readonly string[] = [],
-  held?: Held,
+  held?: HeldFault,
 ): Promise<void> {
   const { clock, signal, recorder, progress } = context;
   const startMs = clock.wallMs();

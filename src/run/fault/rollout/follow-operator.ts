@@ -1,4 +1,7 @@
-/** Follows what an operator does about a change. A resource's status does not tell, so its objects do. */
+/**
+ * Follows an operator's rollout by watching the objects that it owns, because the custom resource's
+ * status does not show progress.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { compareWorkloads } from '../../../expectations/arrival.ts';

@@ -84,8 +84,8 @@ export async function dialServicesAfter(context: TopologyContext, faultId: strin
 }
 
 /**
- * The ports that may stand for an old one: that of its name, else that of its number, else the new
- * ones. If the Service has dropped it, any of the rest has to reach Redis.
+ * The Service ports that may replace an old port: matched by name, else by number, else all added
+ * ports. If the port was dropped, one of the remaining ports must reach Redis.
  */
 function successorsOf(
   port: number,

@@ -39,7 +39,8 @@ export async function injectAndRecordUpgrade(
       return [];
     }
     const rollOut = async (objects: readonly KubeObject[]) => {
-      // These go first, so that no new pod starts just in time with what it must do without.
+      // Delete the removed objects first, so that no new pod can start with an object that is about
+      // to disappear.
       const deleted = installation?.upgrade ? [] : (upgrade.deleted ?? []);
       for (const object of setup.objects.filter((one) => deleted.includes(nameOf(one))))
         await removeObject(context, object);
@@ -128,7 +129,10 @@ async function openLoadPolicies({ setup, provider, signal }: TopologyContext): P
   if (changing.length > 0) await provider.apply(changing.map(allowingAll), signal);
 }
 
-/** After a failure it is unknown which of the user's policies exist, so none of these stays. */
+/**
+ * Updates the load's NetworkPolicies after an upgrade. A failed apply leaves the user's policies
+ * unknown, so both the added and the removed load policies are deleted.
+ */
 async function closeLoadPolicies(
   { setup, provider, signal }: TopologyContext,
   isApplied: boolean,

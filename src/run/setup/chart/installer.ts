@@ -72,7 +72,8 @@ export async function openInstaller(
       if (/no matches for kind "\w+" in version "monitoring\.coreos\.com/.test(error)) {
         return 'this cluster does not serve monitoring.coreos.com, which the chart uses';
       }
-      // Such as the chart's own Namespace. Applying still refuses what belongs to others.
+      // For example, the chart's own Namespace. A plain apply still refuses objects that the run
+      // does not own.
       const existing = /(\w+ "[^"]+") in namespace "[^"]*" exists and cannot be imported/.exec(
         error,
       );

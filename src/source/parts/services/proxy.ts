@@ -120,7 +120,7 @@ function notForReads(objects: readonly KubeObject[]): readonly KubeObject[] {
 
 const forReads = /(^|-)(read(only|er|s)?|replicas?|slaves?|ro)$/;
 
-/** The ports for writes of these Services, by who listens there in the pods of a known proxy. */
+/** The write ports of the Services in `among` that select a known proxy's pods, filtered by `listener`. */
 function writablePorts(
   objects: readonly KubeObject[],
   servers: readonly KubeObject[],

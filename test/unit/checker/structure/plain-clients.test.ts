@@ -10,7 +10,7 @@ import { sentinelTopology as topology } from '../../../../src/topology/replicati
 import { sentinelView, serverView, worldOf } from '../../topology/replication-world.ts';
 
 /**
- * Goal: what clients meet that know an address alone is judged: writes to a master that was replaced, and where they
+ * Goal: test the checks for clients that use a fixed address: writes to a replaced master, and where the clients
  * end up. Method: redis-0 is cut off at 10 s, redis-1 takes over at 15 s, all is healthy at 30 s, the end is at 50 s.
  */
 const s = 1_000_000;

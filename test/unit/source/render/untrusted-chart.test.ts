@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { planCommand } from '../../../../src/cli/plan-command.ts';
-import type { Found } from '../../../../src/init/search/found.ts';
+import type { FoundSetup } from '../../../../src/init/search/found.ts';
 import { Renderer } from '../../../../src/init/search/renderer.ts';
 import { lint } from '../../../../src/lint/lint.ts';
 import { type PlanSource, readPlanOptions } from '../../../../src/plan/plan-source.ts';
@@ -48,7 +48,9 @@ describe.runIf(hasPrograms)('a chart gets the files of a checkout, but not .git,
 
   it('when init searches', async () => {
     const renderer = new Renderer(await checkout(), process.env, signal);
-    expect(await renderer.chart({ paths: ['.'] } as unknown as Found)).toMatchObject(withoutToken);
+    expect(await renderer.chart({ paths: ['.'] } as unknown as FoundSetup)).toMatchObject(
+      withoutToken,
+    );
   });
 
   it('through a link to the root', async () => {

@@ -36,7 +36,7 @@ interface Release extends Partial<Record<Listed, string>> {
 /** The names come from `--help`, `COMMAND DOCS`, `CONFIG GET *` and the options' choices in these versions. */
 const listedUpTo = { redis: '8.8', valkey: '9.1' } as const;
 const listedFrom = '6.0';
-/** The one option of these versions that a later one refuses. */
+/** The only option of the listed versions that a later version rejects. */
 const removedOption = 'gopher-enabled';
 
 const releases: readonly Release[] = [
@@ -197,7 +197,7 @@ export function refusalInLog(standIn: StandIn, log: string): Refusal | null {
   const all = unresolvedDirectives(log).flatMap(
     (directive) => refusedOption(standIn, directive, 'Bad directive') ?? [],
   );
-  // One option that the image's version refuses too is enough to judge the set-up.
+  // Prefer an option that the image's own version also rejects: that is enough to judge the set-up.
   return (
     all.find((refusal) => !isOfModule(standIn, refusal) && namedHas(standIn, refusal) === 'no') ??
     all[0] ??
