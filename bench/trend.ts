@@ -1,4 +1,4 @@
-/** Prints the false-alarm and detection rates of `trend` on seeded series, as in docs/reference/trend.md. */
+/** Prints the false-alarm and detection rates of `trend` on seeded series, as in bench/results.md. */
 import { detectionShares, falseAlarmShare, intermittentShare, sources } from './trend-series.ts';
 
 const percents = [30, 50, 100];

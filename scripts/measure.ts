@@ -1,6 +1,6 @@
 /**
  * `npm run measure -- NAME [--runs N] [--jobs N] [--seed N] [--keep DIR] [--page FILE] [-- FLAGS]` repeats one
- * measurement of docs/reference/measurements.md or bench/series.md.
+ * measurement of bench/results.md or bench/series.md.
  * FLAGS go to every run and replace the measurement's own of the same name.
  * A published row is overwritten only when it ran as documented, or when `--page` names the file.
  * Exit 1 when a run did not end as expected; its report stays in the `--keep` folder.
@@ -38,7 +38,7 @@ const firstSeed = wholeNumber('seed', 1, 0);
 const asDocumented = extraFlags.length === 0 && !(values.runs ?? values.jobs ?? values.seed);
 const hasRow = (file: string): boolean =>
   existsSync(file) && readFileSync(file, 'utf8').includes(`| \`${name}\` |`);
-const published = join(import.meta.dirname, '../docs/reference/measurements.md');
+const published = join(import.meta.dirname, '../bench/results.md');
 const page = values.page ?? (asDocumented && hasRow(published) ? published : null);
 // Find out before the runs, which may take an hour, that there is no row to write to.
 if (page !== null && !hasRow(page)) usageError(`${page} has no row for ${name}`);

@@ -1,4 +1,4 @@
-/** The rows of docs/reference/measurements.md: how many runs each has, and what each run is. */
+/** The rows of bench/results.md: how many runs each has, and what each run is. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

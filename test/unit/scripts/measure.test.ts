@@ -10,10 +10,7 @@ import { planFrom } from '../../../src/source/plan-from.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
 import { balancedSeeds } from '../../support/variations/draw.ts';
 
-const page = readFileSync(
-  join(import.meta.dirname, '../../../docs/reference/measurements.md'),
-  'utf8',
-);
+const page = readFileSync(join(import.meta.dirname, '../../../bench/results.md'), 'utf8');
 
 test('each measurement has one row, with its result or among the long series', () => {
   const series = readFileSync(join(import.meta.dirname, '../../../bench/series.md'), 'utf8');
