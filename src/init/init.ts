@@ -259,7 +259,7 @@ function nextSteps(plans: readonly PlanFile[], defaultAction: string | null): st
     ...(defaultAction === null
       ? []
       : [
-          `In both workflows, replace ${defaultAction} by the repository and commit that you trust.`,
+          `In each new workflow, replace ${defaultAction} by the repository and commit that you trust.`,
         ]),
     ...(plans.some(({ needsSubmodules }) => needsSubmodules)
       ? [

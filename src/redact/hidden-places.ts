@@ -9,6 +9,7 @@ import { hideUrlSecrets, redactionMark } from '../model/text/hidden-values.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import { routingOf } from '../source/routes/routing.ts';
 import { redisWord, textsIn } from '../source/select/object-facts.ts';
+import { minLiteralLength } from './literals.ts';
 import { isToolObject, type RedisParts, redisPartsOf } from './redis-parts.ts';
 import { isSecretName, type Known, shownArgument, shownFile, shownValue } from './shown-values.ts';
 import { vocabularyOf } from './words.ts';
@@ -126,7 +127,7 @@ function valuesOf(object: KubeObject, parts: RedisParts, known: Known): readonly
   return found;
 }
 
-/** Any field of a custom resource may hold a key. Images, and settings of several words, stay readable. */
+/** Any field of a custom resource may hold a key. Images stay readable. */
 function drawnFields(
   { spec }: KubeObject,
   judged: readonly Candidate[],
@@ -137,15 +138,25 @@ function drawnFields(
     const name = String(path.findLast((step) => typeof step === 'string'));
     if (/image$/i.test(name) || paths.has(path.join())) return [];
     if (typeof value === 'string') {
-      const isShown = /\s/.test(value.trim()) || known.isWords(value);
-      return isShown
-        ? []
-        : [{ kind: 'field', name, value, path, shown: redactionMark, isOfRedis: false }];
+      const shown = shownField(name, value, known);
+      return shown === value ? [] : [{ kind: 'field', name, value, path, shown, isOfRedis: false }];
     }
     const inner = Array.isArray(value) ? [...value.entries()] : Object.entries(asMap(value));
     return inner.flatMap(([step, one]) => visit(one, [...path, step]));
   };
   return visit(spec, ['spec']);
+}
+
+/** An operator may take a directive or an ACL rule without the words by which `secretsOf` knows it. */
+function shownField(name: string, value: string, known: Known): string {
+  if (!/\s/.test(value.trim())) return known.isWords(value) ? value : redactionMark;
+  if (isSecretName(name)) return redactionMark;
+  return value
+    .replaceAll(/(?<=^|\s)>(?![>&/$=])\S+/g, `>${redactionMark}`)
+    .replaceAll(/^([ \t]*auth-pass[ \t]+)[^\s$]\S*$/gm, `$1${redactionMark}`)
+    .replaceAll(/[^\s"'=]+/g, (word) =>
+      known.otherRuns(word).some(({ length }) => length >= minLiteralLength) ? redactionMark : word,
+    );
 }
 
 type Entry = Pick<HiddenPlace, 'name' | 'value' | 'path'>;

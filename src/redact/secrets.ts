@@ -103,6 +103,8 @@ function inlinePasswords(value: unknown): readonly string[] {
 /** `[redis-server, --requirepass, X]`. */
 function optionValues(list: readonly unknown[]): readonly string[] {
   const words = list.filter((word) => typeof word === 'string');
+  // In a list of lines, such as an operator's directives, no item continues another.
+  if (words.every((word) => /\s/.test(word))) return [];
   return words.length === list.length ? valuesByPattern(words.map(withoutComments).join(' ')) : [];
 }
 

@@ -6,6 +6,7 @@ import { chartOriginOf, objectName, type ValueChanges } from '../../kube/manifes
 import { placeOf } from '../../kube/place.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
+import { isCustomResource } from '../../kube/scope.ts';
 import { isComparison } from '../../lint/catalogue.ts';
 import { asMap, asText, fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -180,7 +181,8 @@ function displayValue(value: unknown, row: Row): string {
   const line = hideSecretsOfUrls(String(value)).trim().replaceAll(/\s+/g, ' ') || '""';
   const names = [line.replace(/^--| .*/g, ''), fieldText(row).split(' --')[1] ?? ''];
   const isSetting = plainSetting.test(line) || names.some(isCommonDirective);
-  const isFree = !isSetting && row.path.some((key) => freeTexts.includes(key));
+  const isPhrase = isCustomResource(row.object) && line.includes(' ');
+  const isFree = !isSetting && (isPhrase || row.path.some((key) => freeTexts.includes(key)));
   const settingIn = (text: unknown) => sentinelSetting.exec(String(text))?.[0];
   const changed = settingIn(row.before) === settingIn(row.after) ? undefined : settingIn(line);
   const shown = isFree ? (changed ?? '(text)') : line;

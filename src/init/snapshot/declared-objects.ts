@@ -3,6 +3,7 @@
 import { claimTemplateNames } from '../../kube/claims.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
+import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, changeAt, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 
@@ -51,7 +52,13 @@ export function isOwned({ metadata }: KubeObject): boolean {
 
 function withoutState({ status: _, ...object }: KubeObject): KubeObject {
   const { name, namespace, labels, annotations } = object.metadata;
-  const read = Object.entries(asMap(annotations)).filter(([key]) => readAnnotation.test(key));
+  // An operator reads the annotations under the domain of its API group.
+  const isForOperator = (key: string): boolean =>
+    isCustomResource(object as KubeObject) &&
+    `.${object.apiVersion}`.includes(`.${key.split('/')[0]}/`);
+  const read = Object.entries(asMap(annotations)).filter(
+    ([key]) => readAnnotation.test(key) || isForOperator(key),
+  );
   const metadata = {
     name,
     ...(namespace && { namespace }),

@@ -14,6 +14,7 @@ import { hasToken, passwordToken } from './passwords.ts';
 import { inPlaceOfHidden, mapTexts } from './texts.ts';
 
 const standIn = 'stand-in';
+const minKeyRunLength = 12;
 
 interface Replaced {
   /** In the order of the given objects. */
@@ -81,6 +82,21 @@ function standInFor(
 /** Scripts have `sha256sum` and `TLSv1`, but hardly such a word. */
 const generated = /^(?=.*[a-z])(?=.*[A-Z])(?=.*\d).{8,}$/;
 
+/** A whole word in the alphabet of Base64, also within a URL's query. A path begins with a slash. */
+const encodedWord =
+  /(?<=^|[\s"'=])[A-Za-z\d+%][A-Za-z\d+/%]{11,}(?:={1,2}(?=$|\s)|(?=$|[\s"'&;]))/g;
+/** A long command's name, or a digest or id that Redis needs in this form. */
+const commandOrId = /^(?:[a-z]+|[A-Z]+|[\da-f]+)$/;
+
+/** The slashes of a key split it into runs, some of which look like words. */
+function withoutKeys(line: string, known: Known): string {
+  return line.replaceAll(encodedWord, (word) =>
+    known.otherRuns(word).some((run) => run.length >= minKeyRunLength && !commandOrId.test(run))
+      ? standIn
+      : word,
+  );
+}
+
 /** Redis's own scripts stay readable, apart from what has the form of a password, a key or a webhook. */
 function withoutRandomRuns(text: string, known: Known): string {
   return text.replaceAll(/^.+$/gm, (line) => {
@@ -88,7 +104,7 @@ function withoutRandomRuns(text: string, known: Known): string {
     return known
       .otherRuns(line.replaceAll(passwordToken, ' '))
       .filter((run) => hasSecretForm || generated.test(run))
-      .reduce((rest, run) => rest.replaceAll(run, standIn), line)
+      .reduce((rest, run) => rest.replaceAll(run, standIn), withoutKeys(line, known))
       .replaceAll(/(?<=\bhttps?:\/\/)[\w.~%-]+@/g, `${standIn}@`);
   });
 }

@@ -1,5 +1,6 @@
 /** Walks the texts of an object that can hold a credential. */
 
+import { isCustomResource } from '../../kube/scope.ts';
 import { asMap, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redactionMark } from '../../model/text/hidden-values.ts';
@@ -28,12 +29,18 @@ export function mapTexts(
 ): KubeObject {
   const visit = (node: unknown, path: YamlPath, lead: string): unknown => {
     if (typeof node === 'string') {
-      const isContent = path.at(-1) === 'value' || path.some((key) => contentFields.includes(key));
+      const isContent =
+        path.at(-1) === 'value' ||
+        path.some((key) => contentFields.includes(key)) ||
+        (isCustomResource(object) && /\s/.test(node));
       return change(node, { path, lead, isContent });
     }
     if (Array.isArray(node)) {
       return node.map((item, index) => {
-        const before = node.slice(0, index).filter((word) => typeof word === 'string');
+        // An item of several words is a line of its own, which the next item does not continue.
+        const before = node
+          .slice(0, index)
+          .filter((word) => typeof word === 'string' && !/\s/.test(word));
         return visit(item, [...path, index], `${before.join(' ')} `);
       });
     }

@@ -17,3 +17,20 @@ test.each([
   const [base, head] = ['2', '3'].map((number) => source(line.replace('N', number)));
   expect(await differencesOf(base, head, [[], []])).toMatchObject([{ after }]);
 });
+
+test.each([
+  ['>hunterN ~* +@all', /^(\(text\)|\*+)$/],
+  ['down-after-milliseconds N000', /^down-after-milliseconds 3000$/],
+])("a change of N in a custom resource's %s", async (line, after) => {
+  const [base, head] = ['2', '3'].map((number) => ({
+    objects: [
+      {
+        apiVersion: 'cache.example/v1',
+        kind: 'Redis',
+        metadata: { name: 'kv' },
+        spec: { line: line.replace('N', number) },
+      },
+    ],
+  }));
+  expect((await differencesOf(base, head, [[], []]))[0].after).toMatch(after);
+});

@@ -301,3 +301,38 @@ test('says why the input has no server', () => {
     'check the namespace',
   );
 });
+
+test("a custom resource loses the passwords in its settings, and keeps its operator's annotations", () => {
+  const resource = {
+    apiVersion: 'databases.spotahome.com/v1',
+    kind: 'RedisFailover',
+    metadata: {
+      name: 'kv',
+      annotations: { 'spotahome.com/mode': 'true', 'other.example/owner': 'shop' },
+    },
+    spec: {
+      sentinel: { customConfig: ['auth-pass Zq8vLm2Xp9Rt4Kw7', 'down-after-milliseconds 2000'] },
+      redis: { customConfig: ['requirepass Zq8vLm2Xp9Rt4Kw7', 'rename-command CONFIG Zqconfig'] },
+      users: [{ permissions: '>Zqword ~* +@all', password: 'Zqone Zqother' }],
+    },
+  };
+  const [{ metadata, spec }] = snapshotOf([resource], null).objects;
+  expect(JSON.stringify(spec)).not.toContain('Zq');
+  expect(spec.sentinel.customConfig).toEqual([
+    spec.redis.customConfig[0].replace('requirepass', 'auth-pass'),
+    'down-after-milliseconds 2000',
+  ]);
+  expect(metadata.annotations).toEqual({ 'spotahome.com/mode': 'true' });
+});
+
+test("a key with slashes in Redis's own script is replaced whole", () => {
+  const script = (key) =>
+    `copy --from s3 ${key} /data/dump.rdb\nredis-cli zremrangebyscore jobs 0 1\nexec redis-server`;
+  const server = (key) =>
+    deployed('StatefulSet', 'kv', [
+      { name: 'redis', image: 'redis:8.0', command: ['sh', '-c', script(key)] },
+    ]);
+  expect(snapshotOf([server('qXbnrZTkwPLMV/K7MD/cHxWfqJJRTDGBNSZP')], null).objects).toMatchObject([
+    server('stand-in'),
+  ]);
+});

@@ -217,7 +217,13 @@ test('hides the random fields of a custom resource, and keeps its images and set
     config: ['maxmemory-policy allkeys-lru'],
     mode: 'ReadWriteOnce',
   };
-  const spec = { ...kept, license: 'Zq7kPw92xLm4', users: [{ passwords: ['Zq3hTn81vBc6'] }] };
+  const phrases = ['>Zqword ~* +@all', 'auth-pass Zqother', 'backup --key Zq5mRt20yHd7'];
+  const spec = {
+    ...kept,
+    phrases,
+    license: 'Zq7kPw92xLm4',
+    users: [{ passwords: ['Zq3hTn81vBc6'] }],
+  };
   const objects = [
     { apiVersion: 'cache.example/v1', kind: 'Redis', metadata: { name: 'kv' }, spec },
   ];
