@@ -46,7 +46,7 @@ export function checkArrival(
       `It cannot tell from ${unchecked.join(', ')} without quoting what may be a secret, so compare that yourself.`,
     `If it lists a difference, keep the copy, and find out why your deployment did not bring ${files}: it may still be running, or have taken another revision or overlay.`,
     isChart &&
-      "Helm's --reuse-values ignores a chart's changed defaults, so use --reset-then-reuse-values. Your own values may also override the patch.",
+      "Helm's --reuse-values ignores a chart's changed defaults, so use --reset-then-reuse-values. Flux ignores a chart's edits under an unchanged version. Your own values may also override the patch.",
     retry,
     'Go on in spite of a difference only if production has another value there on purpose.',
   ];

@@ -2,28 +2,42 @@
  * The steps for a deployment's hooks where Redis is down while it deploys. A hook before the objects
  * would find no Redis, and the restore would erase what a later one wrote. So all run after the restore.
  */
-import { isForUpgrade, isRewrittenHook } from '../../kube/helm/chart-hooks.ts';
+
+import {
+  hookEvents,
+  isForUpgrade,
+  isLaterHook,
+  isRewrittenHook,
+} from '../../kube/helm/chart-hooks.ts';
 import { objectName } from '../../kube/manifest-source.ts';
-import { runsAtSync } from '../../kube/sync-annotations.ts';
+import { asArgoHook, runsAtSync } from '../../kube/sync-annotations.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { shellWord } from '../../report/replay.ts';
 import type { Source } from '../../source/source.ts';
+import { isOfArgoCd } from '../../source/upgrade/render-upgrade.ts';
 import { type Step, step } from './steps.ts';
 
 export interface Hooks {
   /** The Jobs and Pods that a deployment runs. Any of them may dial Redis. */
   readonly running: readonly KubeObject[];
-  /** The Helm release that runs them; null for manifests. */
+  /** The Helm release whose record shows their results; null for manifests, Flux and Argo CD. */
   readonly release: string | null;
 }
 
 export function hooksOf({ objects, leftOut = [], laterHooks = [], chart }: Source): Hooks {
   const ofChart = (chart?.whole ?? chart)?.laterHooks ?? [];
   const all = [objects, leftOut, laterHooks, ofChart, chart?.beside.laterHooks ?? []].flat();
+  const isOfArgo = chart !== undefined && isOfArgoCd(chart);
+  // Argo CD cannot tell an install from an upgrade, so it runs the hooks of both at every sync.
+  const runsWithChart = (object: KubeObject): boolean =>
+    isForUpgrade(object) || (isOfArgo && hookEvents(object).length > 0 && !isLaterHook(object));
   const running = all.filter(
-    (object) => runsAtSync(object) || (isForUpgrade(object) && /^(Job|Pod)$/.test(object.kind)),
+    (object) =>
+      runsAtSync(asArgoHook(object)) || (runsWithChart(object) && /^(Job|Pod)$/.test(object.kind)),
   );
-  return { running, release: chart && running.some(isForUpgrade) ? chart.release.name : null };
+  // Argo CD keeps no record of Helm, and Flux may keep it in another namespace.
+  const hasRecord = chart && !isOfArgo && !chart.release.actions && running.some(isForUpgrade);
+  return { running, release: hasRecord ? chart.release.name : null };
 }
 
 /** A template may render its hook only in an upgrade, which only the owner's dry run shows. */
@@ -72,7 +86,7 @@ export function runSkippedHooks({ release }: Hooks): readonly Step[] {
     ),
     {
       title: 'Run the skipped hooks',
-      text: 'Deploy the same files in the same way once more, now with hooks, and wait for them. The writers must stay stopped, because they may rely on the work of the hooks.',
+      text: 'Deploy the same files in the same way once more, now with hooks, and wait for them. Flux does that only in a forced reconciliation. The writers must stay stopped, because they may rely on the work of the hooks.',
     },
     release === null
       ? step(

@@ -1,4 +1,5 @@
 /** Chooses the one procedure for all risks of a patch. */
+
 import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import { type Redact, redactor } from '../../redact/redact.ts';
@@ -9,6 +10,7 @@ import { likelyLines } from '../../source/server/likely.ts';
 import { hasDataVolume } from '../../source/server/persistence.ts';
 import type { Source } from '../../source/source.ts';
 import type { MadeChange } from '../ports.ts';
+import { untestedOverlaysOf } from '../written-fix.ts';
 import { checkArrival } from './arrival.ts';
 import { type Evidence, evidenceOf, type Quoting } from './evidence.ts';
 import {
@@ -112,9 +114,14 @@ export function migrationFor(input: MigrationInput): Migration | null {
   const traps = risks.flatMap(({ kind, trap }) => [trap, tested ? undefined : generalTraps[kind]]);
   if (touchesFiles)
     traps.push('The start may put a snapshot into the data folder, in place of your data');
+  const overlays = untestedOverlaysOf(input.changes).join(', ');
+  const ofOverlays = `the patch edits a base of ${overlays}, where the same holds: these steps cover only the tested overlay, so keep the patch from each other overlay until that has had its own migration`;
   return {
     workloads: atRisk.map(({ name }) => name),
-    reasons: [...new Set(risks.map(({ reason }) => input.redact(reason)))],
+    reasons: [
+      ...new Set(risks.map(({ reason }) => input.redact(reason))),
+      ...(overlays ? [ofOverlays] : []),
+    ],
     traps: [...new Set(traps.filter((trap) => trap !== undefined))],
     isTested: Boolean(tested),
     ...(tested ??
@@ -224,7 +231,7 @@ function replaceServer(
       ...connect,
       ...steps.checkClasses(server),
       steps.checkAlone,
-      steps.suspend,
+      steps.suspend(isChart),
       ...(hasHooks ? [planWithoutHooks(hooks, changed)] : []),
       ...safeCopy(server),
       ...(addsAof ? [steps.turnOnAof, steps.checkAof] : []),
@@ -289,7 +296,7 @@ function rollInPlace(
     steps: [
       ...connect,
       steps.checkRoles,
-      steps.suspend,
+      steps.suspend(isChart),
       ...safeCopy(servers[0]),
       ...(addsAof ? [steps.turnOnAof, steps.checkAof] : []),
       ...deploy(steps.apply(servers), 'forward'),

@@ -95,10 +95,18 @@ export const checkRoles = step(
   `each role && each shows ${inSync}`,
 );
 
-export const suspend: Step = {
-  title: 'Suspend Flux or Argo CD',
-  text: 'If one of them manages Redis or its writers, suspend each of their Kustomizations and HelmReleases, or turn off their automatic sync. It would undo these steps. Also try your deployment of the patched files as a dry run now, while Redis is still up.',
-};
+const ofFluxCharts =
+  "Flux deploys an edit of a chart's own files only under a new version in Chart.yaml, unless the HelmRelease has reconcileStrategy: Revision. Raise that version with the patch now, and again for the way back. Flux also skips a release that has not changed, so force its reconciliation wherever a step deploys, or a deleted workload will not return.";
+
+export function suspend(isChart: boolean): Step {
+  const sentences = [
+    'If one of them manages Redis or its writers, suspend each of their Kustomizations and HelmReleases, or turn off their automatic sync. It would undo these steps.',
+    'A merge reaches every environment that deploys the patched files, so keep each one suspended until it has had a migration of its own.',
+    ...(isChart ? [ofFluxCharts] : []),
+    'Also try your deployment of the patched files as a dry run now, while Redis is still up.',
+  ];
+  return { title: 'Suspend Flux or Argo CD', text: sentences.join(' ') };
+}
 
 export const stopWriters: Step = {
   title: 'Stop the writers',
@@ -247,7 +255,7 @@ export function apply(servers: readonly ServerChange[]): Step {
     : '';
   return {
     title: 'Apply the change',
-    text: `Deploy the patched files once, in your usual way. With Flux or Argo CD, merge the patch now, and resume or sync only what deploys Redis. ${keepStopped}${references}`,
+    text: `Deploy the patched files once, in your usual way. With Flux or Argo CD, merge the patch now, and resume or sync only what deploys this Redis. ${keepStopped}${references}`,
   };
 }
 
@@ -397,5 +405,5 @@ export const compare = step(
 
 export const resume: Step = {
   title: 'Start the writers',
-  text: 'Start the writers again, and resume Flux or Argo CD once Git has the files that you deployed. Keep the copy until you are sure of the result, and then delete it, because it has all your data.',
+  text: 'Start the writers again, and resume Flux or Argo CD for this environment once Git has the files that you deployed. Keep the copy until you are sure of the result, and then delete it, because it has all your data.',
 };

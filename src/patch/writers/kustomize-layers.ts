@@ -36,10 +36,14 @@ export async function layersOf(draft: Draft, folder: string): Promise<Layers> {
   const own = (path: string) => draft.originalOf(path);
   const files = all.map(({ file }) => own(file));
   const above = layersAbove(draft, own(folder));
+  const namespace = all.map(({ fields }) => fields.namespace).find(Boolean);
+  // A lower layer with a namespace of its own may be deployed too, as when staging builds on production.
+  const isOnlyPart = ({ file, fields }: Layer): boolean =>
+    files.includes(file) && (fields.namespace ?? namespace) === namespace;
   // What builds on the tested overlay is meant to get its changes.
   const others = (paths: readonly string[]): readonly Layer[] =>
     [...new Set(paths.flatMap((path) => [...layersAbove(draft, own(path))]))].filter(
-      (layer) => !above.has(layer) && !files.includes(layer.file),
+      (layer) => !above.has(layer) && !isOnlyPart(layer),
     );
   return {
     all,

@@ -127,6 +127,34 @@ patches:
     expect(changes[0]?.sideEffects.join()).toContain('untested overlays: dev');
   });
 
+  test.each([
+    ['live', ['base']],
+    ['prod', undefined],
+  ])('a lower layer with the namespace %s counts as untested: %s', async (namespace, untested) => {
+    const files = {
+      ...inline,
+      'base/kustomization.yaml': `namespace: ${namespace}\n${inline['base/kustomization.yaml']}`,
+      'prod/kustomization.yaml': overlays['prod/kustomization.yaml'],
+    };
+    const { changes } = await fixed(drafted(files, 'prod').root);
+    expect(changes.map(({ untestedOverlays }) => untestedOverlays)).toEqual([untested]);
+  });
+
+  test('a migration names the overlays that its steps do not cover', async () => {
+    const store = withArguments(
+      `command: [sh, -c, "exec redis-server --dir /data --save '' --appendonly no"]`,
+    );
+    const { root } = drafted({ ...overlays, ...inline, 'base/store.yaml': store }, 'prod');
+    const { procedure } = await fix({
+      manifests: join(root, 'prod'),
+      lintOnly: true,
+      reportDir: join(root, 'report'),
+    });
+    expect(readFileSync(procedure?.path ?? '', 'utf8').split('## Steps')[0]).toContain(
+      'edits a base of dev',
+    );
+  });
+
   const probed = cluster.replace(
     '  replicas:',
     "          readinessProbe: { exec: { command: [sh, -c, 'redis-cli ping | grep PONG'] } }\n$&",

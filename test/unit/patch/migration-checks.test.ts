@@ -90,11 +90,15 @@ describe('the evidence of a patch', () => {
 });
 
 describe('the hooks of a deployment', () => {
-  async function stepsFor(files: Record<string, string>, source: 'chart' | 'manifests') {
+  async function stepsFor(
+    files: Record<string, string>,
+    source: 'chart' | 'manifests',
+    path = 'store',
+  ) {
     const root = await folderOf(files);
     execFileSync('git', ['init', '-q', root]);
     const { procedure } = await fix({
-      [source]: join(root, 'store'),
+      [source]: join(root, path),
       lintOnly: true,
       reportDir: join(root, 'report'),
     });
@@ -121,6 +125,35 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: app, image: '
     );
     expect(titles).toBe('Prepare Delete Apply Restore Run Start Delete Apply Restore Run Start');
     expect(markdown).toContain('does not: Job schema.');
+  });
+
+  const application = `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: shop}
+spec: {source: {repoURL: 'https://example.com/shop.git', path: store}, destination: {namespace: shop}}`;
+  const helmRelease = `apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: shop, namespace: flux-system}
+spec: {targetNamespace: shop, chart: {spec: {chart: ./store, sourceRef: {kind: GitRepository, name: flux-system}}}}`;
+
+  test.skipIf(spawnSync('helm', ['version']).status !== 0).each([
+    ['Argo CD', 'post-install', true, application],
+    ['Flux', 'post-install', false, helmRelease],
+    ['Flux', 'pre-upgrade', true, helmRelease],
+  ])('by %s include a %s hook: %s', async (_, event, runs, release) => {
+    const files = {
+      'release.yaml': release,
+      'store/Chart.yaml': 'apiVersion: v2\nname: store\nversion: 1.0.0\n',
+      'store/templates/redis.yaml': singleServer({ config: ['appendonly yes'] }),
+      'store/templates/hook.yaml': `apiVersion: batch/v1
+kind: Job
+metadata: {name: schema, annotations: {helm.sh/hook: ${event}}}
+spec: {template: {spec: {restartPolicy: Never, containers: [{name: app, image: 'node:24'}]}}}`,
+    };
+    const { markdown } = await stepsFor(files, 'chart', 'release.yaml');
+    expect(markdown.includes('does not: Job schema.')).toBe(runs);
+    expect(markdown).not.toContain('helm get');
+    expect(markdown.split('. Delete the')[0]).toContain('a new version in Chart.yaml');
   });
 
   test.skipIf(spawnSync('helm', ['version']).status !== 0)(
