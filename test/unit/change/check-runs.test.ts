@@ -8,6 +8,7 @@ import { freshInstall } from '../../../src/checker/structure/fresh-install.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
+import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
 
 /** Goal: the check blames only the change, whichever run ends first, and leaves one page with its answer. */
 
@@ -214,4 +215,21 @@ test("a pod's checksum is named where nothing else explains the run", async () =
       ),
     );
   expect((await check({})).said[0]).toContain('annotations.checksum/conf');
+});
+
+describe('keeps every field of the JSON of 1.3.0, with its type', () => {
+  // The runs' reports have a schema and fixtures of their own.
+  const released = (file) =>
+    JSON.parse(releasedFiles('5193963e-base')[file], (key, value) =>
+      key === 'report' ? {} : value,
+    );
+
+  test('for a change that passes its runs', async () => {
+    expect(await check({})).toEqual(shapeOf(released('run-base.json')));
+  });
+
+  test('for a change that lint blocks', async () => {
+    edit('1Gi', '2Gi');
+    expect(await check({})).toEqual(shapeOf(released('lint-base.json')));
+  });
 });

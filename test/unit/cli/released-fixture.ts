@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
+import { expect } from 'vitest';
 
 const fixtures = join(import.meta.dirname, '..', '..', 'fixtures', 'released-reports');
 
@@ -21,4 +22,14 @@ export function unpackReleased(
     writeFileSync(join(folder, file), edit(text));
   }
   return folder;
+}
+
+/** Matches any JSON that has at least the sample's fields, each with its type. */
+export function shapeOf(sample: unknown): unknown {
+  if (sample === null || sample === undefined) return sample;
+  if (Array.isArray(sample)) return expect.arrayContaining(sample.map(shapeOf));
+  if (typeof sample !== 'object') return expect.any(sample.constructor);
+  return expect.objectContaining(
+    Object.fromEntries(Object.entries(sample).map(([key, inner]) => [key, shapeOf(inner)])),
+  );
 }

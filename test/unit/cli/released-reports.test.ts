@@ -20,6 +20,7 @@ import { releasedFiles, unpackReleased } from './released-fixture.ts';
  * manifests and page. That of 0e00f318 has `--fault partition`, and lost writes. That of bc32e25b is
  * the lock example's cure at `--rate 30`, with event lines. That of 8d6c3605 is one failover of
  * `sentinel` at `--rate 30`, and that of 107f281d is the guide's shop, which fails and has a patch.
+ * That of 5193963e is one failover of Sentinels, with the route of a left-out client.
  */
 const releases = [
   ['aa341914', 0],
@@ -29,6 +30,7 @@ const releases = [
   ['bc32e25b', 0],
   ['8d6c3605', 0],
   ['107f281d', 1],
+  ['5193963e', 0],
 ] as const;
 
 let dir: string;

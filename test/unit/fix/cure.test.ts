@@ -21,6 +21,7 @@ import { runProposals } from '../../../src/patch/run-proposals.ts';
 import { plainText } from '../../../src/report/text/terminal-lines.ts';
 import { factsOfServers } from '../../../src/source/server-facts.ts';
 import { printedSteps, singleServer } from '../../support/migration-setups.ts';
+import { shapeOf } from '../cli/released-fixture.ts';
 import { failedFor, patchedRepository } from '../patch/repository.ts';
 
 function repository(text) {
@@ -69,15 +70,7 @@ describe('the cure', () => {
   });
 
   test('keeps every field of the fix.json of 1.2.0, with its type', async () => {
-    const shape = (value) =>
-      Array.isArray(value)
-        ? expect.arrayContaining(value.map(shape))
-        : typeof value === 'object'
-          ? expect.objectContaining(
-              Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, shape(inner)])),
-            )
-          : expect.any(value.constructor);
-    expect(await fixed(text)).toEqual(shape(JSON.parse(fixture('107f281d.json'))));
+    expect(await fixed(text)).toEqual(shapeOf(JSON.parse(fixture('107f281d.json'))));
   });
 });
 
