@@ -3,7 +3,7 @@
 import { requireBase } from '../change/base/base-checkout.ts';
 import { checkChange } from '../change/check-change.ts';
 import type { Runner } from '../change/context.ts';
-import type { ChangeResult, WayThrough } from '../change/result.ts';
+import type { ChangeResult, UnblockingAdvice } from '../change/result.ts';
 import { changeLines, changeMarkdown, shownVerdict, waysMarkdown } from '../change/result-text.ts';
 import { runnerWith } from '../change/runner.ts';
 import { isComparison } from '../lint/catalogue.ts';
@@ -133,7 +133,7 @@ async function annotateChange(result: ChangeResult, { probes }: Plan): Promise<v
 }
 
 /** A notice, because a failed run may use up the errors. */
-function annotateWay({ text, snippet, place }: WayThrough): void {
+function annotateWay({ text, snippet, place }: UnblockingAdvice): void {
   logAnnotation('notice', snippet ? `${text}\n${snippet.text}` : text, {
     title: 'redis-k8s-chaos: how to proceed',
     ...(place?.file !== undefined && { file: place.file }),

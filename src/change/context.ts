@@ -10,7 +10,7 @@ import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import type { Installed } from '../run/run-options.ts';
 import type { NewImages } from '../source/upgrade/new-images.ts';
-import type { ChangeRun, Note, WayThrough } from './result.ts';
+import type { ChangeRun, Note, UnblockingAdvice } from './result.ts';
 
 export interface ChangeRequest {
   /** The folder that has the base's files. */
@@ -61,7 +61,7 @@ export interface Runner {
 /** Why a stage ends the check with a failure. */
 export interface Block {
   readonly reason: string;
-  readonly waysThrough: readonly WayThrough[];
+  readonly waysThrough: readonly UnblockingAdvice[];
 }
 
 /** What the stages have found so far. */

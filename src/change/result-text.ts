@@ -18,7 +18,7 @@ import { placeText, snippetMarkdown } from '../report/text/fix-text.ts';
 import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
 import { warningLink } from '../report/text/warning-text.ts';
 import { lossMark, markedTitle } from '../report/verdict-marks.ts';
-import type { ChangeResult, ChangeRun, Difference, WayThrough } from './result.ts';
+import type { ChangeResult, ChangeRun, Difference, UnblockingAdvice } from './result.ts';
 
 const maxFields = 8;
 const maxObjects = 4;
@@ -132,7 +132,7 @@ function section(title: string, lines: readonly string[]): string {
   return lines.length === 0 ? '' : [`### ${title}`, '', ...lines].join('\n').trimEnd();
 }
 
-export function waysMarkdown(ways: readonly WayThrough[]): string {
+export function waysMarkdown(ways: readonly UnblockingAdvice[]): string {
   return section(
     'How to proceed',
     ways.flatMap(({ text, snippet }) => [

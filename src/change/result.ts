@@ -24,7 +24,7 @@ export interface ChangeResult {
   /** The ids of the runs' warnings that the base has too. */
   readonly warningsOfBase: readonly string[];
   readonly notes: readonly Note[];
-  readonly waysThrough: readonly WayThrough[];
+  readonly waysThrough: readonly UnblockingAdvice[];
   /** The path of index.html, if the check left a report. */
   readonly page?: string;
 }
@@ -69,7 +69,7 @@ export interface Note {
 }
 
 /** How a blocked change can pass. */
-export interface WayThrough {
+export interface UnblockingAdvice {
   readonly text: string;
   readonly snippet?: Snippet;
   readonly place?: Place;

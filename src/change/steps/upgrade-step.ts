@@ -17,7 +17,7 @@ import { unreadSettings } from '../../source/upgrade/unread-settings.ts';
 import { readEvents, readEvidence } from '../../stored/stored-evidence.ts';
 import { type BaseSetup, planFile, settingsOf } from '../compare/compare-with-base.ts';
 import type { Block, Launched, RunningContext } from '../context.ts';
-import type { WayThrough } from '../result.ts';
+import type { UnblockingAdvice } from '../result.ts';
 import { gateRun } from './gate.ts';
 import { type LintedChange, predictingRules } from './lint-change.ts';
 import { findingsWithLossAllowed, idsOf, reviewed } from './reviewed-report.ts';
@@ -213,7 +213,7 @@ function defectOfBase(
 async function waysAfter(
   { violations, unwaived }: Review,
   linted: LintedChange | null,
-): Promise<readonly WayThrough[]> {
+): Promise<readonly UnblockingAdvice[]> {
   if (violations.length > 0) {
     const text = `A consistency violation (${idsOf(violations)}) cannot be waived. Apply the fix that the report names, or split the change into steps that each pass.`;
     return [{ text }];

@@ -19,7 +19,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type Place, yaml } from '../../model/verdict/fix.ts';
 import { owningChart } from '../../patch/writers/values/names.ts';
 import { placeText } from '../../report/text/fix-text.ts';
-import type { WayThrough } from '../result.ts';
+import type { UnblockingAdvice } from '../result.ts';
 
 const opening = 'Fix the change. If you have prepared for it or accept its effect,';
 
@@ -28,7 +28,7 @@ export async function waiverLines(
   entries: readonly IgnoreEntry[],
   objects: readonly KubeObject[],
   { findings, suppressed, servers }: LintResult,
-): Promise<readonly WayThrough[]> {
+): Promise<readonly UnblockingAdvice[]> {
   const named = (name: string | undefined) => objects.find((one) => objectName(one) === name);
   const ofServers = named(servers[0]?.workload) ?? objects.find(isCustomResource) ?? objects[0];
   const holdersOf = ({ id, fix }: LintFinding) => {
@@ -47,10 +47,10 @@ export async function waiverLines(
     const holders = ofRule?.flatMap(holdersOf) ?? [ofServers];
     return holders.flatMap((object) => (object ? { object, entry } : []));
   });
-  const ways: WayThrough[] = [];
+  const ways: UnblockingAdvice[] = [];
   for (const [object, own] of Map.groupBy(placed, (one) => one.object)) {
     const added = own.map(({ entry }) => entry);
-    const spot = await spotFor(object);
+    const spot = await waiverLocationOf(object);
     if (spot === null) {
       ways.push({
         text: `Fix the change. No value of the chart was found that annotates ${objectName(object)}, and accepting the change takes this annotation there: ${ignoreLine(added)}`,
@@ -74,7 +74,7 @@ export async function waiverLines(
   return ways;
 }
 
-interface Spot {
+interface WaiverLocation {
   /** The keys above the line in the user's file. */
   readonly keys: readonly string[];
   /** Where the annotation then is in the object. */
@@ -85,7 +85,7 @@ interface Spot {
 }
 
 /** Null where only a template of somebody else's chart could have the line. */
-async function spotFor(object: KubeObject): Promise<Spot | null> {
+async function waiverLocationOf(object: KubeObject): Promise<WaiverLocation | null> {
   const [own = [], ...ofPods] = annotationPaths(object);
   const inObject = { ...annotationSpot(object), path: own, note: '' };
   const chart = chartOriginOf(object);

@@ -15,7 +15,7 @@ import type { LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 import { dataFlag, shardsOf } from './capacity.ts';
 
-/** A lower CPU limit is reported. docs/reference/measurements.md has the measurement and the margin. */
+/** A lower CPU limit is reported. bench/results.md has the measurement and the margin. */
 export const minSentinelMillicores = 100;
 const advisedMillicores = 5 * minSentinelMillicores;
 
