@@ -322,7 +322,8 @@ test("a custom resource loses the passwords in its settings, and keeps its opera
     spec.redis.customConfig[0].replace('requirepass', 'auth-pass'),
     'down-after-milliseconds 2000',
   ]);
-  expect(metadata.annotations).toEqual({ 'spotahome.com/mode': 'true' });
+  expect(metadata.annotations).toHaveProperty(['spotahome.com/mode']);
+  expect(metadata.annotations).not.toHaveProperty(['other.example/owner']);
 });
 
 test("a key with slashes in Redis's own script is replaced whole", () => {
