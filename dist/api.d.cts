@@ -410,7 +410,7 @@ export type ChangeResult = {
       readonly name: string;
       readonly knows: number;
       readonly there: number;
-      /** Those that lead to no live pod. */
+      /** The entries that match no live pod. */
       readonly astray: ReadonlyArray<string>;
     } | {
       readonly kind: "requests-refused";
@@ -447,7 +447,7 @@ export type ChangeResult = {
       readonly name: string;
       readonly knows: number;
       readonly there: number;
-      /** Those that are none of the live Sentinels. Old versions left it out. */
+      /** The entries that match no live Sentinel. Absent in old reports. */
       readonly astray?: ReadonlyArray<string> | undefined;
     } | {
       readonly kind: "sentinel-unseen";
