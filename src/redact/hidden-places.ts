@@ -147,6 +147,9 @@ function drawnFields(
   return visit(spec, ['spec']);
 }
 
+/** `zremrangebyscore`, `POLY1305`. */
+const commandOrCipher = /^(?:[a-z]+|[A-Z]+\d*)$/;
+
 /** An operator may take a directive or an ACL rule without the words by which `secretsOf` knows it. */
 function shownField(name: string, value: string, known: Known): string {
   if (!/\s/.test(value.trim())) return known.isWords(value) ? value : redactionMark;
@@ -155,7 +158,11 @@ function shownField(name: string, value: string, known: Known): string {
     .replaceAll(/(?<=^|\s)>(?![>&/$=])\S+/g, `>${redactionMark}`)
     .replaceAll(/^([ \t]*auth-pass[ \t]+)[^\s$]\S*$/gm, `$1${redactionMark}`)
     .replaceAll(/[^\s"'=]+/g, (word) =>
-      known.otherRuns(word).some(({ length }) => length >= minLiteralLength) ? redactionMark : word,
+      known
+        .otherRuns(word)
+        .some((run) => run.length >= minLiteralLength && !commandOrCipher.test(run))
+        ? redactionMark
+        : word,
     );
 }
 

@@ -115,7 +115,7 @@ export function migrationFor(input: MigrationInput): Migration | null {
   if (touchesFiles)
     traps.push('The start may put a snapshot into the data folder, in place of your data');
   const overlays = untestedOverlaysOf(input.changes).join(', ');
-  const ofOverlays = `the patch edits a base of ${overlays}, where the same holds: these steps cover only the tested overlay, so keep the patch from each other overlay until that has had its own migration`;
+  const ofOverlays = `the patch edits a base of ${overlays}, where the same may hold: these steps cover only the tested overlay, so keep the patch from each other overlay until that has had its own migration`;
   return {
     workloads: atRisk.map(({ name }) => name),
     reasons: [

@@ -96,7 +96,7 @@ export const checkRoles = step(
 );
 
 const ofFluxCharts =
-  "Flux deploys an edit of a chart's own files only under a new version in Chart.yaml, unless the HelmRelease has reconcileStrategy: Revision. Raise that version with the patch now, and again for the way back. Flux also skips a release that has not changed, so force its reconciliation wherever a step deploys, or a deleted workload will not return.";
+  "If Flux deploys the chart without reconcileStrategy: Revision, an edit of the chart's own files needs a new version in Chart.yaml. Then raise that version with the patch now, and again for the way back. Flux also skips a release that has not changed, so force its reconciliation wherever a step deploys, or a deleted workload will not return.";
 
 export function suspend(isChart: boolean): Step {
   const sentences = [

@@ -34,16 +34,19 @@ export async function layersOf(draft: Draft, folder: string): Promise<Layers> {
   for await (const { file, path } of referencesOf(folder))
     if (file === path) all.push(layerIn(file));
   const own = (path: string) => draft.originalOf(path);
-  const files = all.map(({ file }) => own(file));
   const above = layersAbove(draft, own(folder));
   const namespace = all.map(({ fields }) => fields.namespace).find(Boolean);
   // A lower layer with a namespace of its own may be deployed too, as when staging builds on production.
-  const isOnlyPart = ({ file, fields }: Layer): boolean =>
-    files.includes(file) && (fields.namespace ?? namespace) === namespace;
+  const parts = all
+    .filter(
+      (layer, depth) =>
+        depth === 0 || !namespace || namespacesOf(layer).every((name) => name === namespace),
+    )
+    .map(({ file }) => own(file));
   // What builds on the tested overlay is meant to get its changes.
   const others = (paths: readonly string[]): readonly Layer[] =>
     [...new Set(paths.flatMap((path) => [...layersAbove(draft, own(path))]))].filter(
-      (layer) => !above.has(layer) && !isOnlyPart(layer),
+      (layer) => !above.has(layer) && !parts.includes(layer.file),
     );
   return {
     all,
@@ -57,6 +60,14 @@ export async function layersOf(draft: Draft, folder: string): Promise<Layers> {
         .map(({ file }) => relative(draft.root, dirname(file)) || '.')
         .sort(),
   };
+}
+
+/** Where a layer alone would put its objects. */
+function namespacesOf({ fields, resources }: Layer): readonly unknown[] {
+  if (fields.namespace) return [fields.namespace];
+  return resources
+    .flatMap((file) => documentsOf(plainText(file) ?? '') ?? [])
+    .flatMap((object) => asMap(asMap(object).metadata).namespace ?? []);
 }
 
 /** The kustomizations that a change of a file or a folder reaches. */

@@ -140,6 +140,20 @@ patches:
     expect(changes.map(({ untestedOverlays }) => untestedOverlays)).toEqual([untested]);
   });
 
+  test('so does a lower layer whose objects name another namespace', async () => {
+    const files = {
+      ...inline,
+      'base/store.yaml': inline['base/store.yaml'].replace(
+        '  name: store',
+        '$&\n  namespace: live',
+      ),
+      'prod/kustomization.yaml': overlays['prod/kustomization.yaml'],
+    };
+    expect((await fixed(drafted(files, 'prod').root)).changes).toMatchObject([
+      { untestedOverlays: ['base'] },
+    ]);
+  });
+
   test('a migration names the overlays that its steps do not cover', async () => {
     const store = withArguments(
       `command: [sh, -c, "exec redis-server --dir /data --save '' --appendonly no"]`,

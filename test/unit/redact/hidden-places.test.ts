@@ -214,7 +214,11 @@ test('texts that overlap get one mark', () => {
 test('hides the random fields of a custom resource, and keeps its images and settings', () => {
   const kept = {
     image: `redis@sha256:${'0a'.repeat(32)}`,
-    config: ['maxmemory-policy allkeys-lru'],
+    config: [
+      'maxmemory-policy allkeys-lru',
+      '+zadd +zremrangebyscore',
+      'tls-ciphersuites TLS_CHACHA20_POLY1305_SHA256',
+    ],
     mode: 'ReadWriteOnce',
   };
   const phrases = ['>Zqword ~* +@all', 'auth-pass Zqother', 'backup --key Zq5mRt20yHd7'];
