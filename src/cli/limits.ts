@@ -9,6 +9,7 @@ import type { CheckId } from '../model/verdict/checks.ts';
 export const checkLimits: LimitsById<CheckId> = {
   'topology-formed': [
     "A NetworkPolicy is named as the cause only if it is among your manifests. Policies of other API groups, such as Calico's, are not read.",
+    'A set-up whose readiness probe chooses the master cannot be tested, because its replicas are never ready. The run is inconclusive.',
     'A failover during the start is missed if it ends before the run first reaches the servers.',
     "A run can give up too early on a server that cannot start: it does not expect a Job to rewrite the server's ConfigMap.",
     "Redis 6.2 counts a refusal inside a script, such as `OOM`, as `ERR`. The run sees that refusal only if the app's answers name it.",

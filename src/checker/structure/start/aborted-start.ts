@@ -1,7 +1,7 @@
 /** Why a run ended before its first fault. */
 
 import type { Span } from '../../../model/duration.ts';
-import type { PodState } from '../../../model/kube/pod.ts';
+import { type PodState, workloadOf } from '../../../model/kube/pod.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { livePods } from '../../../topology/state.ts';
 import { failingBaseline } from '../../guards/failing-baseline.ts';
@@ -20,7 +20,13 @@ import { logSymptoms } from './start-symptoms.ts';
 
 /** Null if the set-up did not end the run. */
 export function abortedStart(start: StartPeriod): Finding | null {
-  return refusingService(start) ?? refusingWrites(start) ?? refusingApp(start) ?? timedOut(start);
+  return (
+    refusingService(start) ??
+    refusingWrites(start) ??
+    refusingApp(start) ??
+    readyAsMaster(start) ??
+    timedOut(start)
+  );
 }
 
 function refusingService(start: StartPeriod): Finding | null {
@@ -55,6 +61,26 @@ function refusingApp({ run }: StartPeriod): Finding | null {
     expected: "Redis serves the app's requests before any fault",
     headline: `Redis refused the app's requests with ${error} before any fault`,
   };
+}
+
+/** A readiness probe may choose the master for a Service, and then keeps the replicas unready on purpose. */
+function readyAsMaster({ run, world }: StartPeriod): Finding | null {
+  const wrong = ofKind(run.events, 'broken')[0]?.wrong ?? [];
+  if (wrong.length === 0 || wrong.some(({ kind }) => kind !== 'pod-not-ready')) return null;
+  const { ids, shards, sentinels, masterServices } = run.topology.expect(world);
+  const servers = livePods(world).filter(({ name }) => ids.has(name));
+  const isMaster = ({ name }: PodState): boolean =>
+    shards.some(({ masterId }) => masterId === ids.get(name));
+  const isByDesign =
+    sentinels !== undefined &&
+    Boolean(masterServices?.size) &&
+    crashes(world).length === 0 &&
+    new Set(servers.map(workloadOf)).size === 1 &&
+    servers.every((pod) => pod.ready === isMaster(pod));
+  if (!isByDesign) return null;
+  const text =
+    'only the master is ready, although its replicas are in sync. If the readiness probe chooses the master on purpose, this tool cannot test the set-up, and a rolling update will stall; select the master by a label instead. Otherwise correct the probe';
+  return { ...finding('inconclusive', text), doubt: 'ambiguous' };
 }
 
 /** The run gave up waiting for the set-up. */

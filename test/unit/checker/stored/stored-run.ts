@@ -20,6 +20,7 @@ import { migrateEvents } from '../../../../src/stored/migrate.ts';
  * In `repeated` (seed 3, 60 a second) all processes were stopped for 7 s during the failover, and the run repeated it.
  * In `stale-replicas` (without its history) the same stop put the Sentinels into TILT, after which they found no replica recent enough.
  * `starved-masterauth` is the known-bad masterauth-missing beside eight busy loops; it never got to a load.
+ * Neither did `ready-as-master`, whose readiness probe passes only on the master that the Sentinels chose.
  */
 export type RunName =
   | 'sentinel'
@@ -29,6 +30,7 @@ export type RunName =
   | 'starved-sentinel'
   | 'starved-kind'
   | 'starved-masterauth'
+  | 'ready-as-master'
   | 'clients'
   | 'repeated'
   | 'stale-replicas'

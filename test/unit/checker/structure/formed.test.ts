@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { PodState } from '../../../../src/model/kube/pod.ts';
@@ -6,6 +7,7 @@ import type { Violation } from '../../../../src/model/verdict/violation.ts';
 import { podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
 import { at, runIndexOf } from '../small-index.ts';
+import { storedRun } from '../stored/stored-run.ts';
 import { formedFinding } from '../verdict/weighed-checks.ts';
 
 /** Six pods, ready at 1 s, formed at 3 s; the fault begins at 20 s unless there is none. */
@@ -352,4 +354,19 @@ describe('a failover during the start', () => {
     const { verdict, note } = beforeFault(...events) ?? {};
     expect([verdict, note]).toEqual(['pass', undefined]);
   });
+});
+
+test.each([
+  [true, 'inconclusive'],
+  [false, 'fail'],
+])('unready replicas in sync, beside a master that is ready: %s, give %s', (isReady, verdict) => {
+  const { report, events: stored } = storedRun('ready-as-master');
+  const events = stored.map((event) =>
+    event.kind === 'pod' && event.part === 'redis'
+      ? { ...event, pod: { ...event.pod, ready: event.pod.ready && isReady } }
+      : event,
+  );
+  expect(
+    evaluate({ plan: report.plan, topology: 'sentinel', events, operations: [] }).verdict,
+  ).toBe(verdict);
 });
