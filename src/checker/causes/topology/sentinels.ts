@@ -253,11 +253,11 @@ export const sentinelCauses = [
     checks: ['endpoint-follows-master'],
     evidence: "The master's Service has no endpoint, or one that is not the master",
     explanation:
-      'The Service does not lead to the master: the role label on the pods did not follow the failover',
+      'The Service does not lead to the master: its selector names a fixed pod, or a label that did not follow the failover',
     matches: anySymptom('service-astray'),
     fix: {
       summary:
-        'Check the log of whatever sets the role label, and that its service account may patch every Redis pod',
+        'Select the master by a role label, and not by its pod. If the Service does, check the log of whatever sets that label, and that its service account may patch every Redis pod',
       snippet: shell(
         'kubectl auth can-i patch pod/redis-1 --as system:serviceaccount:NAMESPACE:ACCOUNT',
       ),
