@@ -1,7 +1,8 @@
 /** What edits take away or break, as the files and the running servers show it. */
 
+import { triedClients } from '../../checker/applications/routes.ts';
 import { compareSettings } from '../../expectations/kept-settings.ts';
-import type { Trial } from '../../fix/trial.ts';
+import { failuresOf, type Trial } from '../../fix/trial.ts';
 import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
@@ -25,6 +26,7 @@ import {
 } from '../../source/safeguards.ts';
 import { allObjects } from '../../source/select/left-out.ts';
 import type { Source } from '../../source/source.ts';
+import { readEvents } from '../../stored/stored-evidence.ts';
 import type { Comparison } from '../compare/compare-with-base.ts';
 import type { ChangeFinding } from '../result.ts';
 import type { CureObjection } from './result.ts';
@@ -145,7 +147,33 @@ export function objectionsToRun(before: Trial, after: Trial): readonly CureObjec
     ...(dead && dead.message !== deadServices(before)?.message
       ? [{ name: `warning:${dead.id}`, message: dead.message }]
       : []),
+    ...unjudgedClients(before, after),
   ];
+}
+
+/** A client's lost route is not cured by an address that the run can no longer judge. */
+function unjudgedClients(before: Trial, after: Trial): readonly CureObjection[] {
+  const failed = failuresOf(before).flatMap(({ id, subjects = [] }) =>
+    id === 'routes-kept' ? subjects : [],
+  );
+  if (failed.length === 0) return [];
+  const clients = triedClients(readEvents(after.reportDir)) ?? [];
+  // A hidden password alone says nothing about where the address leads.
+  const isModeAssumed = (name: string): boolean =>
+    clients.some(
+      ({ workload, routes }) =>
+        workload === name && routes.some(({ isMasterAssumed }) => isMasterAssumed),
+    );
+  return (after.report.notJudged ?? [])
+    .filter(
+      ({ check, subject }) =>
+        check === 'routes-kept' && failed.some(({ name }) => name === subject.name),
+    )
+    .filter(({ type, subject }) => type !== 'route-login' || isModeAssumed(subject.name))
+    .map(({ subject: { name }, reason }) => ({
+      name: `unjudged:${name}`,
+      message: `${name} failed in the base, and is not judged with the edits: ${reason}`,
+    }));
 }
 
 /** Whether the edits at most add lines of comment, so that a pass could only be luck. */

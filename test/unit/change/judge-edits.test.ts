@@ -6,6 +6,7 @@ import { judgeEdits } from '../../../src/change/cure/judge-edits.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
+import { client, tried } from '../checker/applications/tried-routes.ts';
 
 /**
  * Goal: `fix --base` objects to each cure by removal before any run, and answers by its runs otherwise.
@@ -55,6 +56,7 @@ async function judge(outcomes = [], { accepted = [], values = {} } = {}) {
     async run(plan) {
       const {
         servers = [],
+        clients = [],
         foundLogin,
         ...given
       } = outcomes[plans.length] ?? expect.unreachable('one run too many');
@@ -68,7 +70,7 @@ async function judge(outcomes = [], { accepted = [], values = {} } = {}) {
       folder.write('report.json', JSON.stringify(report));
       folder.write(
         'events.ndjson',
-        `${JSON.stringify({ kind: 'server-settings', atUs: 1, stage: 'installed', servers })}\n`,
+        `${JSON.stringify({ kind: 'server-settings', atUs: 1, stage: 'installed', servers })}\n${JSON.stringify(tried(clients))}\n`,
       );
       return { report, failure: null, reportDir: folder.path, events: () => [] };
     },
@@ -208,6 +210,23 @@ describe('the answer', () => {
     const { plans } = await judge([red, { ...green, foundLogin }, green]);
     expect(plans[2].faults.toLogin).toEqual({ foundLogin });
   });
+
+  test.each([
+    [{ isMasterAssumed: true }, ['unjudged:Deployment/web'], []],
+    [{ login: 'assumed' }, [], [green]],
+  ])(
+    'a failed client whose new route has %j gets the objections %j',
+    async (route, names, rollout) => {
+      const subject = { kind: 'workload', name: 'Deployment/web' };
+      const lost = findingOf({ id: 'routes-kept', verdict: 'fail', subjects: [subject] });
+      const notJudged = [
+        { type: 'route-login', check: 'routes-kept', subject, reason: '', bound: '', faultIds: [] },
+      ];
+      const checks = [...green.checks, { ...lost, verdict: 'pass' }];
+      const after = { ...green, checks, notJudged, clients: [client([route])] };
+      expect((await judge([{ ...red, checks: [lost] }, after, ...rollout])).names).toEqual(names);
+    },
+  );
 
   const undecided = outcome({}, { verdict: 'inconclusive' });
   const milder = outcome({}, { faults: [{ ...faultOf({}), hold: 'none' }] });
