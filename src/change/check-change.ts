@@ -6,7 +6,7 @@ import type { Plan } from '../model/plan.ts';
 import { refuseSharedCluster } from '../run/jobs/capacity.ts';
 import { hasUpgrade } from '../source/upgrade/upgraded-plan.ts';
 import { writeChangePage } from './change-page.ts';
-import { testForRoutes } from './compare/changed-routes.ts';
+import { testForRoutes, unreadRouteChanges } from './compare/changed-routes.ts';
 import { type Comparison, compareWithBase } from './compare/compare-with-base.ts';
 import { atChangedValue, differencesOf } from './compare/differences.ts';
 import { secondRedis } from './compare/second-redis.ts';
@@ -56,6 +56,8 @@ export async function checkChange(
   const differences = head && base && renderings ? await differencesOf(base, head, renderings) : [];
   const forRoutes =
     head && base && !plan.faults.assertOnly ? testForRoutes(head, base, plan.setup) : null;
+  for (const line of head && base ? unreadRouteChanges(head, base, plan.setup) : [])
+    state.notTested(line);
   const hasNewRoutes = forRoutes !== null;
   const whyRun =
     comparison.whyRun ??

@@ -2,6 +2,7 @@
 
 import {
   bestOf,
+  mayShareData,
   rankOf,
   stateOf,
   type TriedClient,
@@ -52,11 +53,16 @@ export function routeChanges(
     const fallen = client.routes.filter((one) => hasFallen(sameRoute(one, old), one));
     // A client does not start to write to its replicas because one of them was promoted.
     const isCapped = !isFresh && !isUpgraded && fallen.some(({ counts }) => counts);
-    const had = counted(old);
-    const has = counted(client).map((one) => {
-      const former = sameRoute(one, old);
-      return isCapped && former && works(one) && rankOf(former) < rankOf(one) ? former : one;
-    });
+    const others = ofOtherDatabases(client, fallen);
+    const had = counted(old).filter(
+      (route) => !others.some((other) => other === sameRoute(route, client)),
+    );
+    const has = counted(client)
+      .filter((route) => !others.includes(route))
+      .map((one) => {
+        const former = sameRoute(one, old);
+        return isCapped && former && works(one) && rankOf(former) < rankOf(one) ? former : one;
+      });
     const [was, best] = [bestOf(had), bestOf(has.filter((one) => stateOf(one) !== 'unknown'))];
     const change = (result: ClientChange['result'], route = best ?? client.routes[0]) =>
       route ? { workload, result, route, fallen } : ([] as []);
@@ -107,6 +113,21 @@ export function routeChanges(
 
 function counted(client: TriedClient | undefined): readonly TriedRoute[] {
   return client?.routes.filter(({ counts }) => counts) ?? [];
+}
+
+/** The routes that must not excuse the loss of a database. An inherited address may be unused. */
+function ofOtherDatabases(
+  client: TriedClient,
+  fallen: readonly TriedRoute[],
+): readonly TriedRoute[] {
+  const writing = counted(client).filter((route) => stateOf(route) === 'writes');
+  const lost = fallen.find(
+    (route) =>
+      route.counts &&
+      route.key === undefined &&
+      !writing.some((other) => mayShareData(route, other)),
+  );
+  return lost ? writing : [];
 }
 
 /** A password in a repository may be a sample, and an inherited address may be unused. */

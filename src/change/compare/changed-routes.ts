@@ -1,7 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
+import { objectName } from '../../kube/manifest-source.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { mayShareData } from '../../model/application/routes.ts';
+import { asText } from '../../model/json-value.ts';
 import type { SetupPlan } from '../../model/plan.ts';
+import { differences } from '../../patch/side-effects.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
+import { addressesIn, isHostOf } from '../../source/routes/hosts.ts';
 import {
   type Client,
   counterpartOf,
@@ -9,8 +15,12 @@ import {
   type Login,
   mayOnlyWait,
   type Route,
+  type Routing,
 } from '../../source/routes/route.ts';
 import { routingAround } from '../../source/routes/routing.ts';
+import { settingsOf } from '../../source/routes/settings.ts';
+import { hasWord } from '../../source/select/pod-texts.ts';
+import { monitoredNames } from '../../source/server/monitored-services.ts';
 import { serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 
@@ -23,34 +33,84 @@ export function testForRoutes(
   base: Source,
   setup: SetupPlan,
 ): 'install' | 'run' | null {
-  const clientsOf = (source: Source): readonly Client[] => {
-    const { redis } = serverWorkloads(source.objects, setup.selector, [], setup);
-    return routingAround({ ...source, redis, namespace: source.chart?.release.namespace }).clients;
-  };
-  const before = clientsOf(base);
-  const changed = clientsOf(head)
-    .filter(({ routes }) => routes.some(canBeTried))
+  const before = routingIn(base, setup).clients;
+  const changed = routingIn(head, setup)
+    .clients.filter(({ routes }) => routes.some(canBeTried))
     .filter((client) => {
       const old = counterpartOf(client, before);
       return !old || !isDeepStrictEqual(digestOf(client, head), digestOf(old, base));
     });
   if (changed.length === 0) return null;
-  const known = before.flatMap(plainAddresses);
-  const isNew = changed
-    .filter(({ routes }) => !routes.some((one) => one.mode === 'sentinel' && canBeTried(one)))
-    .flatMap(plainAddresses)
-    .some((address) => !known.includes(address));
+  // Another client with the same address proves nothing, because that client may only read.
+  const isNew = changed.some((client) => {
+    const old = counterpartOf(client, before);
+    const known = old ? plainAddresses(old) : [];
+    return plainAddresses(client).some((address) => !known.includes(address));
+  });
   return isNew && serversOf(head.objects).some(({ kind }) => kind === 'sentinel')
     ? 'run'
     : 'install';
+}
+
+/** The changes that may break a client and that no route shows, one line each. */
+export function unreadRouteChanges(
+  head: Source,
+  base: Source,
+  setup: SetupPlan,
+): readonly string[] {
+  const [old, now] = [routingIn(base, setup), routingIn(head, setup)];
+  const mentions = ({ routes }: Client, { index }: Routing, name: string): number =>
+    [...new Set(routes.map(({ container }) => container))]
+      .flatMap((container) => settingsOf(index, container, /./))
+      .filter(({ value }) => hasWord(value ?? '', name)).length;
+  const [wasMonitored, isMonitored] = [
+    monitoredNames(serversOf(base.objects)),
+    monitoredNames(serversOf(head.objects)),
+  ];
+  const ofMasters = now.clients.flatMap((client) => {
+    const former = counterpartOf(client, old.clients);
+    if (!former || client.routes.some(({ masterName }) => masterName)) return [];
+    const hasLostName = wasMonitored.some((name) =>
+      isMonitored.every((next) => mentions(client, now, next) < mentions(former, old, name)),
+    );
+    return isMonitored.length > 0 && hasLostName
+      ? `${client.name} no longer names the Sentinels' master in a setting that did; deploy it, or compare that setting with sentinel monitor`
+      : [];
+  });
+  // Such as the template of an ExternalSecret, whose Secret only production has.
+  const services = old.services.map(({ metadata }) => metadata.name);
+  const addressesOf = (value: unknown) =>
+    addressesIn({
+      kind: 'file',
+      name: '',
+      value: asText(value)?.replaceAll(/\{\{.*?\}\}/g, 'x') ?? null,
+    }).filter(
+      ({ isCertain, hosts }) => isCertain && hosts.some(({ host }) => isHostOf(host, services)),
+    );
+  const ofResources = differences(base, head)
+    .filter(({ object, after }) => isCustomResource(object) && after !== undefined)
+    .filter(({ before, after }) => !isDeepStrictEqual(addressesOf(before), addressesOf(after)))
+    .map(
+      ({ object }) =>
+        `${objectName(object)} changes an address of Redis that no route shows; compare it with the Services`,
+    );
+  return [...new Set([...ofMasters, ...ofResources])];
+}
+
+function routingIn(source: Source, setup: SetupPlan): Routing {
+  const { redis } = serverWorkloads(source.objects, setup.selector, [], setup);
+  return routingAround({ ...source, redis, namespace: source.chart?.release.namespace });
 }
 
 function canBeTried(route: Route): boolean {
   return route.isCertain && !route.unknown && !defectOf(route);
 }
 
+/** The addresses for which the client has no way through the Sentinels. */
 function plainAddresses({ role, routes }: Client): readonly string[] {
+  const bySentinels = routes.filter((route) => route.mode === 'sentinel' && canBeTried(route));
   return routes
+    .filter((route) => !bySentinels.some((other) => mayShareData(route, other)))
     .filter((one) => role === 'app' && one.mode === 'plain' && canBeTried(one) && !mayOnlyWait(one))
     .flatMap(({ addresses }) =>
       addresses.map(({ service, pod, port }) => [service?.metadata.name, pod, port].join()),

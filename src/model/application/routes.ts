@@ -59,6 +59,8 @@ export interface TriedRoute extends RouteTry {
   readonly isPlain: boolean;
   /** The object and key from which `envFrom` brought the address. */
   readonly key?: string;
+  /** Left out when no setting names a database, and by old versions. */
+  readonly namedDatabase?: number;
   readonly timing?: RouteTiming;
 }
 
@@ -102,6 +104,16 @@ export function unjudgedPart({ login, isMasterAssumed, isTlsAssumed }: RouteTry)
       'whether it asks the Sentinels for this master, which its settings do not name',
   ];
   return parts.filter(Boolean).join(', and ') || null;
+}
+
+type WithDatabase = Pick<TriedRoute, 'namedDatabase'>;
+
+/** A route to another database is no substitute for a route. */
+export function mayShareData(
+  { namedDatabase: a }: WithDatabase,
+  { namedDatabase: b }: WithDatabase,
+): boolean {
+  return a === undefined || b === undefined || a === b;
 }
 
 export function rankOf(route: RouteTry): number {

@@ -74,6 +74,7 @@ function planRoute(
     counts: route.isCertain && !mayOnlyWait(route) && !lacksLogin,
     isPlain: route.mode === 'plain' && addresses.every(({ pod }) => pod === null),
     ...(setting.isInherited && { key: `${objectName(object)} ${path.at(-1)}` }),
+    ...(route.namedDatabase !== undefined && { namedDatabase: route.namedDatabase }),
     followMs: Math.max(0, ...addresses.map((one) => followIntervalMs(routing.index, one))),
     tries: unknown
       ? [{ outcome: unknown.mayBeThisRedis ? 'unread' : 'elsewhere', text: unknown.reason }]

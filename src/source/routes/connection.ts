@@ -93,7 +93,10 @@ export function isTurnedOff(setting: Setting, related: readonly Setting[]): bool
   );
 }
 
-type Parts = Pick<Route, 'masterName' | 'login' | 'sentinelLogin' | 'database' | 'tls'>;
+type Parts = Pick<
+  Route,
+  'masterName' | 'login' | 'sentinelLogin' | 'database' | 'namedDatabase' | 'tls'
+>;
 
 /** Frameworks keep the master's name under options of their own, such as a broker's. */
 function onlyMasterName(address: Setting, all: readonly Setting[]): readonly Setting[] {
@@ -111,6 +114,7 @@ export function connectionOf(
   { scheme, userInfo, options }: Readonly<Record<'scheme' | 'userInfo' | 'options', string>>,
   related: readonly Setting[],
   all: readonly Setting[],
+  monitored: readonly string[],
 ): Parts {
   const inline = (name: string, value: string | undefined): Setting[] =>
     value ? [{ ...setting, name, value: scheme === '' ? value : percentDecoded(value) }] : [];
@@ -123,6 +127,16 @@ export function connectionOf(
     ...[...options.matchAll(scheme === '' ? /, ?(\w+)=([^,]*)/g : /[?&](\w+)=([^&#]*)/g)].flatMap(
       ([, name = '', value]) =>
         inline(name.replace(/^(serviceName|redis_sentinel|master)$/i, 'masterName'), value),
+    ),
+    // Whatever the option is called, a value that the Sentinels monitor is the master's name.
+    ...inline(
+      'masterName',
+      monitored.find((name) =>
+        options
+          .split(/[?&]\w+=/)
+          .slice(1)
+          .includes(name),
+      ),
     ),
     ...inline('masterName', /sentinel/.test(scheme) ? inPath : undefined),
     ...inline('db', /^(?:\/[a-z][\w.-]*)?\/(\d+)(?=[/?#]|$)/i.exec(options)?.[1]),
@@ -154,11 +168,13 @@ export function connectionOf(
     return { user: find('user', fits), password: find('password', fits) };
   };
   const tls = find('tls')?.value;
+  const database = Number(find('database')?.value ?? Number.NaN);
   return {
     masterName: find('masterName'),
     login: loginOf(false),
     sentinelLogin: loginOf(true),
-    database: Math.max(0, Number(find('database')?.value) || 0),
+    database: Math.max(0, database || 0),
+    ...(database >= 0 && { namedDatabase: database }),
     tls:
       /^(rediss|valkeys|tls)\b/.test(scheme) ||
       (tls ? /^(true|yes|on|1|tls|rediss)$/i.test(tls) : null),

@@ -1,10 +1,12 @@
 /** Makes a container's routes from its settings. */
+
 import { objectName } from '../../kube/manifest-source.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList } from '../../model/json-value.ts';
 import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { redisWord } from '../select/object-facts.ts';
+import { monitoredNames } from '../server/monitored-services.ts';
 import type { Server } from '../server/server.ts';
 import { exporterPort, redisPort, sentinelPort } from '../server/signs.ts';
 import {
@@ -103,7 +105,13 @@ function routesAt<S extends Server>(
   const { container, setting, written } = found;
   const { scheme } = written;
   const related = relatedTo(setting, settings);
-  const connection = connectionOf(setting, written, related, settings);
+  const connection = connectionOf(
+    setting,
+    written,
+    related,
+    settings,
+    monitoredNames(reading.network.servers),
+  );
   const isForSentinels = /sentinel/.test(scheme) || isOfSentinel(setting);
   const [dataPort, sentinelsPort] = [false, true].map((ofSentinel) =>
     portSettingOf(related, ofSentinel),

@@ -83,6 +83,8 @@ export interface Route<S extends Server = Server> {
   readonly login: Login;
   readonly sentinelLogin: Login;
   readonly database: number;
+  /** Left out when no setting names one, so that the app's code may choose it. */
+  readonly namedDatabase?: number;
   /** Null when no setting says so. */
   readonly tls: boolean | null;
   /** The settings that are named like the address, as `CACHE_PASSWORD` is like `CACHE_HOST`. */

@@ -29,6 +29,7 @@ test.each([
 });
 
 const uncertain = { counts: false };
+const db = (namedDatabase, outcome = 'master') => ({ namedDatabase, outcome });
 const excused = 'route-degraded route-excused';
 
 // biome-ignore format: one case in each line
@@ -36,6 +37,9 @@ test.each<[string, RouteSketch[], RouteSketch[], string, Partial<TriedClient>?]>
   ['a kept route', ['master'], ['master'], 'pass'],
   ['a reader', ['replica'], ['replica'], 'pass'],
   ['a second route that writes', ['master', 'master'], ['replica', 'master'], 'pass route-degraded'],
+  ['a second route to another database', [db(1), db(0)], [db(1, 'replica'), db(0)], 'fail'],
+  ['a second route to the same database', [db(1), db(1)], [db(1, 'replica'), db(1)], 'pass route-degraded'],
+  ['a second route that names no database', [db(1), 'master'], [db(1, 'replica'), 'master'], 'pass route-degraded'],
   ['a second route that only read before', ['master', 'replica'], ['replica', 'master'], 'fail'],
   ['a reader whose replica is promoted', ['replica'], ['master'], 'pass'],
   ['a route that never worked', ['refused'], ['refused'], 'route-broken route-unknown'],

@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest';
+import { testForRoutes, unreadRouteChanges } from '../../../src/change/compare/changed-routes.ts';
+import { routingOfSetup } from '../../../src/source/routes/routing.ts';
+
+const setup = { selector: null };
+
+function workload(kind, name, containers) {
+  const template = { metadata: { labels: { app: name } }, spec: { containers } };
+  return { apiVersion: 'apps/v1', kind, metadata: { name }, spec: { template } };
+}
+
+function app(name, variables, args = []) {
+  const env = Object.entries(variables).map(([key, value]) => ({ name: key, value }));
+  return workload('Deployment', name, [{ name, image: 'web:1', env, args }]);
+}
+
+function source(...leftOut) {
+  const start =
+    'echo "sentinel monitor main kv-0.kv 6379 2" > /tmp/s.conf; exec redis-sentinel /tmp/s.conf';
+  const servers = workload('StatefulSet', 'kv', [
+    { name: 'redis', image: 'redis:8' },
+    { name: 'sentinel', image: 'redis:8', command: ['sh', '-c', start] },
+  ]);
+  const spec = { selector: { app: 'kv' }, ports: [{ port: 6379 }, { port: 26379 }] };
+  return {
+    objects: [servers, { apiVersion: 'v1', kind: 'Service', metadata: { name: 'kv' }, spec }],
+    leftOut,
+    ...setup,
+  };
+}
+
+const bySentinels = { BROKER: 'sentinel://kv:26379/0' };
+
+test.each([
+  [{ REDIS_HOST: 'kv' }, 'run'],
+  [{ ...bySentinels, SESSIONS: 'redis://kv/1' }, 'run'],
+  [{ ...bySentinels, FALLBACK: 'redis://kv/0' }, 'install'],
+])(
+  'a change to %j needs the test %s, although another client has that address',
+  (variables, needed) => {
+    const agent = app('agent', { REDIS_HOST: 'kv' });
+    expect(
+      testForRoutes(
+        source(agent, app('web', variables)),
+        source(agent, app('web', bySentinels)),
+        setup,
+      ),
+    ).toBe(needed);
+  },
+);
+
+const externalSecret = (host) => ({
+  apiVersion: 'external-secrets.io/v1',
+  kind: 'ExternalSecret',
+  metadata: { name: 'web' },
+  spec: { target: { template: { data: { URL: `redis://:{{ .password }}@${host}:6379/0` } } } },
+});
+
+test.each([
+  [
+    "a URL's host",
+    'main',
+    (name) => app('web', { REDIS_URL: `redis://${name}/0`, REDIS_SENTINELS: 'kv:26379' }),
+  ],
+  [
+    'an unknown flag',
+    'main',
+    (name) => app('web', {}, ['--sentinel', 'kv:26379', '--leader', name]),
+  ],
+  ["an ExternalSecret's template", 'kv', externalSecret],
+])('a wrong name in %s is named as untested', (_, right, objectWith) => {
+  const unread = (name) =>
+    unreadRouteChanges(source(objectWith(name)), source(objectWith(right)), setup);
+  expect([unread('other'), unread(right)]).toEqual([[expect.stringContaining('web')], []]);
+});
+
+test.each([
+  ['main', 'sentinel'],
+  ['other', 'plain'],
+])("a URL of the Sentinels' port with the option %s has the mode %s", (value, mode) => {
+  const { clients } = routingOfSetup(
+    source(app('web', { LOCKS: `redis://kv:26379?leader=${value}` })),
+  );
+  expect(clients[0].routes).toMatchObject([{ mode }]);
+});
