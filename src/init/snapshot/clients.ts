@@ -2,7 +2,7 @@
 
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
-import type { Client, Routing } from '../../source/routes/route.ts';
+import type { Client, Route, Routing, Setting } from '../../source/routes/route.ts';
 import { routingAround } from '../../source/routes/routing.ts';
 import { selectingObjects } from '../../source/select/attached-objects.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
@@ -30,17 +30,46 @@ export function routeObjects({ index }: Routing, clients: readonly Client[]): Se
   );
 }
 
+export function followedRoutes({ routes }: Client): readonly Route[] {
+  return routes.filter(({ unknown }) => unknown === null);
+}
+
+/** Whether the snapshot's client has the routes of the input's, apart from the passwords' texts. */
+export function keepsRoutes(original: Client, client: Client): boolean {
+  const [before, after] = [followedRoutes(original), followedRoutes(client)];
+  const keyOf = (route: Route): string =>
+    JSON.stringify([targetOf(route), route.addresses.map(({ defect }) => defect?.kind)]);
+  // A hidden value fails no check.
+  const keepsName = (old: Setting | null, own: Setting | null): boolean =>
+    own?.value === null || old?.value === own?.value;
+  const keepsPassword = (old: Setting | null, own: Setting | null): boolean =>
+    own?.value === null || Boolean(old?.value) === Boolean(own?.value);
+  const keeps = (old: Route, own: Route | undefined): boolean =>
+    own !== undefined &&
+    keyOf(old) === keyOf(own) &&
+    keepsName(old.masterName, own.masterName) &&
+    (['login', 'sentinelLogin'] as const).every(
+      (login) =>
+        keepsName(old[login].user, own[login].user) &&
+        keepsPassword(old[login].password, own[login].password),
+    );
+  return before.length === after.length && before.every((old, at) => keeps(old, after[at]));
+}
+
+function targetOf({ mode, scheme, database, tls, isCertain, addresses }: Route): unknown {
+  return [mode, scheme, database, tls, isCertain, addresses.map(({ host, port }) => [host, port])];
+}
+
 /** Equal for two clients that reach Redis in the same way. */
-export function routesKey({ name, routes }: Client): string {
-  const followed = routes.filter(({ unknown }) => unknown === null);
+export function routesKey(client: Client): string {
+  const followed = followedRoutes(client);
   return JSON.stringify([
-    name,
-    followed.map(({ login, sentinelLogin, masterName, addresses, ...route }) => [
-      [route.mode, route.scheme, route.database, route.tls, route.isCertain],
-      addresses.map(({ host, port }) => [host, port]),
+    client.name,
+    followed.map(targetOf),
+    followed.map(({ login, sentinelLogin, masterName }) =>
       [masterName, login.user, login.password, sentinelLogin.user, sentinelLogin.password].map(
         (setting) => setting?.value,
       ),
-    ]),
+    ),
   ]);
 }

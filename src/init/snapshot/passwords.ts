@@ -30,18 +30,36 @@ const { isWords } = vocabularyOf([]);
 
 type Replace = (text: string, place: TextPlace) => string;
 
-/** @param secrets the Secrets of the input, whose values other objects may repeat */
-export function withPasswordTokens(
-  objects: readonly KubeObject[],
-  secrets: readonly KubeObject[],
-): readonly KubeObject[] {
+/** The numbering of one snapshot's secrets. A password and its digest share a number. */
+export interface Tokens {
+  ofValue(value: string): string;
+  ofDigest(digest: string): string;
+}
+
+export function newTokens(): Tokens {
   const numbers = new Map<string, number>();
   const tokenOf = (digest: string, form: 'VALUE' | 'DIGEST'): string => {
     if (!numbers.has(digest)) numbers.set(digest, numbers.size + 1);
     return `$(SNAPSHOT_${form}_${numbers.get(digest)})`;
   };
+  return {
+    ofValue: (value) => tokenOf(sha256(value), 'VALUE'),
+    ofDigest: (digest) => tokenOf(digest, 'DIGEST'),
+  };
+}
+
+/**
+ * @param secrets the Secrets of the input, whose values other objects may repeat
+ * @param passwords what is known to be a password in those, even if it is a plain word
+ */
+export function withPasswordTokens(
+  objects: readonly KubeObject[],
+  secrets: readonly KubeObject[],
+  passwords: readonly string[] = [],
+  tokens: Tokens = newTokens(),
+): readonly KubeObject[] {
   const replaced = (given: readonly KubeObject[], values: readonly string[]) => {
-    const replacers = replacersOf(given, values, (value) => tokenOf(sha256(value), 'VALUE'));
+    const replacers = replacersOf(given, values, tokens.ofValue);
     return given.map((object) =>
       mapTexts(object, (text, place) =>
         replacers.reduce((rest, replace) => replace(rest, place), text),
@@ -50,8 +68,8 @@ export function withPasswordTokens(
   };
   // The patterns come second, because they may find only a part of a password, or an encoding.
   const spelled = spelledPasswords(objects).map(({ value }) => value);
-  const first = replaced(objects, spelled).map((object) =>
-    mapTexts(object, (text) => text.replaceAll(aclDigest, (digest) => tokenOf(digest, 'DIGEST'))),
+  const first = replaced(objects, [...spelled, ...passwords]).map((object) =>
+    mapTexts(object, (text) => text.replaceAll(aclDigest, tokens.ofDigest)),
   );
   // A Secret may also hold a host or a log level, which Redis's settings have for their own reasons.
   const ofSecrets = secrets

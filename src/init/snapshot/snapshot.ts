@@ -21,11 +21,13 @@ import {
   uncheckedChangesAnnotation,
 } from '../../source/snapshot-remarks.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
-import { routeObjects, routesKey, routingBeside } from './clients.ts';
+import { keepsRoutes, routeObjects, routesKey, routingBeside } from './clients.ts';
 import { declaredObjects, isOwned } from './declared-objects.ts';
 import { withoutHiddenValues } from './hidden-values.ts';
-import { madeUpPassword, withMadeUpPasswords, withPasswordTokens } from './passwords.ts';
+import { madeUpPassword, newTokens, withMadeUpPasswords, withPasswordTokens } from './passwords.ts';
 import { exportersIn, runnableObjects } from './runnable.ts';
+import { valueMaker } from './secret-values.ts';
+import { hasFinalValues, madeUpSecrets, passwordsIn, secretOf, usedSecrets } from './secrets.ts';
 import { textsOf } from './texts.ts';
 
 export interface Snapshot {
@@ -47,11 +49,16 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
   if (whole.kept.length === 0) throw noServer(input, selector);
   const runnable = runnableObjects(withoutOperator(whole.kept));
   const { kept, leftOut } = select([...runnable.objects, ...whole.leftOut]);
-  const routing = routingBeside(kept, leftOut, selector);
+  const secrets = input.filter(({ kind }) => kind === 'Secret');
+  const readable = secrets.filter((secret) => hasFinalValues(secret, kept));
+  const routing = routingBeside(kept, [...leftOut, ...readable], selector);
   const ofRoutes = routeObjects(routing, routing.clients);
   const given = [...kept, ...leftOut.filter((object) => ofRoutes.has(object))];
-  const secrets = input.filter(({ kind }) => kind === 'Secret');
-  const tokenized = withPasswordTokens(given, secrets);
+  const used = usedSecrets(routing, given);
+  const tokens = newTokens();
+  const ofGiven = withPasswordTokens(given, secrets, passwordsIn(used, routing), tokens);
+  const madeUp = madeUpSecrets(used, kept, valueMaker(ofGiven, routing, tokens));
+  const tokenized = [...ofGiven, ...madeUp.objects];
   const replaced = withoutHiddenValues(tokenized).objects.map(withMadeUpPasswords);
   // Each of these lists has the deployed objects first.
   const routingOf = (all: readonly KubeObject[]) =>
@@ -61,9 +68,16 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
   const faithful = tokenized.map(withMadeUpPasswords);
   const real = new Set(routingOf(faithful).clients.map(routesKey));
   const after = routingOf(replaced);
-  const clients = after.clients.filter((client) => real.has(routesKey(client)));
+  const readers = new Set(used.flatMap(({ uses }) => uses.map(({ reader }) => reader)));
+  const clients = after.clients.filter((client) => {
+    const workload = given[replaced.indexOf(client.workload)];
+    const original = routing.clients.find((one) => one.workload === workload);
+    const isChanged = original && readers.has(original.workload) && !keepsRoutes(original, client);
+    return real.has(routesKey(client)) && !isChanged;
+  });
   const ofClients = routeObjects(after, clients);
-  const lost = routing.clients.filter(
+  // A Secret that counts as missing may still show a route.
+  const lost = routingBeside(kept, [...leftOut, ...secrets], selector).clients.filter(
     ({ name, workload }) => !kept.includes(workload) && !clients.some((own) => own.name === name),
   );
 
@@ -75,9 +89,13 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
   const objects = entries.map(({ object }) => object);
   const { redis, sentinels } = serverWorkloads(objects, selector);
   const servers = [...new Set([...redis, ...sentinels])];
-  const made = sharedSecrets(objects, servers, clients);
+  const written = usedSecrets(after, objects).map(({ secret }) => secret);
+  const guessed = sharedSecrets(objects, servers, clients).filter(
+    (secret) => !routing.index.find(secret, 'Secret', secret.metadata.name),
+  );
   const unchecked = [
     ...runnable.mayBeNeeded.map((name) => `no container ${name}`),
+    ...madeUp.unchecked,
     ...faithful
       .slice(0, kept.length)
       .flatMap((object, index) => changeLines(object, replaced[index] ?? object, mayMatter))
@@ -89,12 +107,13 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
   };
   const warning = `warning: a run is inconclusive where it would fail, because the snapshot has ${unchecked}; ${howToCheckChanges}`;
   return {
-    objects: [...made, ...objects].map((object) =>
+    objects: [...written, ...guessed, ...objects].map((object) =>
       object === (servers[0] ?? objects[0]) ? annotated(object, annotations) : object,
     ),
     description: (servers.length > 0 ? servers : kept.slice(0, 1)).map(objectName).join(', '),
     standIns: [
-      ...made.map((secret) => `${objectName(secret)} has the same made-up password`),
+      ...written.map((secret) => `${objectName(secret)} has made-up values`),
+      ...guessed.map((secret) => `${objectName(secret)} has the same made-up password`),
       ...runnable.standIns,
       ...entries.flatMap(({ standIns }) => standIns),
       ...lost.map(
@@ -194,7 +213,11 @@ function sharedSecrets(
 ): readonly KubeObject[] {
   const spelled = [
     ...spelledPasswords(objects, servers).map(({ value }) => value),
-    ...clients.flatMap(({ routes }) => routes).map(({ login }) => login.password?.value),
+    ...clients
+      .flatMap(({ routes }) => routes)
+      .flatMap(({ login: { password } }) =>
+        password?.origin.object.kind === 'Secret' ? [] : password?.value,
+      ),
   ];
   const [password, another] = new Set(spelled.join(' ').match(madeUpPassword));
   if (password === undefined || another !== undefined) return [];
@@ -204,13 +227,10 @@ function sharedSecrets(
     const server = itsUses.find(({ reader }) => servers.includes(reader))?.reader;
     const isPassword = (key: string): boolean => itsUses.some((use) => use.isPassword(key));
     if (server === undefined || keys.length === 0 || !keys.every(isPassword)) return [];
-    const { namespace } = server.metadata;
-    return {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name, ...(namespace && { namespace }) },
-      stringData: Object.fromEntries(keys.map((key) => [key, password])),
-    };
+    return secretOf(
+      { ...server.metadata, name },
+      keys.map((key) => [key, password]),
+    );
   });
 }
 

@@ -212,12 +212,10 @@ test("replaces a comment's password, a command's new name and a key in Redis's o
   expect(text).toMatch(/redis-cli (\S+) rewrite.*rename-command CONFIG \1\\n/);
 });
 
-test("the servers' Secret gets the password that a client spells out, and never keeps its own", () => {
+test("the servers' missing Secret gets the password that a client spells out", () => {
   const variable = 'env: [{name: PW, valueFrom: {secretKeyRef: {name: auth, key: password}}}]';
   const servers = parsed(
-    workload('kv', `image: redis:8.0\nargs: [--requirepass, $(PW)]\n${variable}`) +
-      service('kv') +
-      object('Secret', 'auth', 'stringData: {password: Xk29fLq0Zp}'),
+    workload('kv', `image: redis:8.0\nargs: [--requirepass, $(PW)]\n${variable}`) + service('kv'),
   );
   expect(namesOf(snapshotOf(servers, null).objects)).toEqual(['StatefulSet/kv', 'Service/kv']);
   const { objects } = snapshotOf(
