@@ -117,6 +117,8 @@ function replacersOf(
   // to hide those, but a snapshot has to run.
   const isCode = (value: string): boolean =>
     /^[\s|&;<>"'\\]*$/.test(value) ||
+    /^\$(?:\(\w+\)|\{\w+\})$/.test(value) ||
+    names.some(({ text }) => value === `$${text}`) ||
     [...value.matchAll(/(?<![\w$])\$(\w+)/g)].some(
       ([, name = '']) => assigned.has(name) || /^[A-Z]+(_[A-Z]+)+$/.test(name),
     );

@@ -219,3 +219,16 @@ test("a switch under a password's name leaves the server's switches as they are"
   const web = secret('web', { REDIS_HOST: 'kv', SMTP_AUTH: 'yes' });
   expect(taken(server({ args: [], env }), client(), web).text).toContain(JSON.stringify(env));
 });
+
+test.each(['$(PW)', `\${PW}`, '$PW'])(
+  "an ACL rule still reads the Secret's password by %s",
+  (variable) => {
+    const script = `redis-server --requirepass "${variable}" --user shop on ">${variable}" +@all`;
+    const reader = server({
+      command: ['sh', '-c'],
+      args: [script],
+      env: [keyOf('PW', 'password')],
+    });
+    expect(taken(reader, auth).text).toContain(JSON.stringify(script));
+  },
+);
