@@ -53,9 +53,9 @@ export function isOwned({ metadata }: KubeObject): boolean {
 function withoutState({ status: _, ...object }: KubeObject): KubeObject {
   const { name, namespace, labels, annotations } = object.metadata;
   // An operator reads the annotations under the domain of its API group.
+  const domainOf = (name: string): string | undefined => /[\w-]+\.[\w-]+(?=\/)/.exec(name)?.[0];
   const isForOperator = (key: string): boolean =>
-    isCustomResource(object as KubeObject) &&
-    `.${object.apiVersion}`.includes(`.${key.split('/')[0]}/`);
+    isCustomResource(object as KubeObject) && domainOf(key) === domainOf(String(object.apiVersion));
   const read = Object.entries(asMap(annotations)).filter(
     ([key]) => readAnnotation.test(key) || isForOperator(key),
   );

@@ -82,9 +82,8 @@ function standInFor(
 /** Scripts have `sha256sum` and `TLSv1`, but hardly such a word. */
 const generated = /^(?=.*[a-z])(?=.*[A-Z])(?=.*\d).{8,}$/;
 
-/** A whole word in the alphabet of Base64, also within a URL's query. A path begins with a slash. */
-const encodedWord =
-  /(?<=^|[\s"'=])[A-Za-z\d+%][A-Za-z\d+/%]{11,}(?:={1,2}(?=$|\s)|(?=$|[\s"'&;]))/g;
+/** A whole word in the alphabet of Base64, also as a URL's login or within its query. */
+const encodedWord = /(?<=^|[\s"'=]|:(?!\/\/)|:\/\/)[A-Za-z\d+/%]{12,}={0,2}(?=$|[\s"'&;:@])/g;
 /** A long command's name, or a digest or id that Redis needs in this form. */
 const commandOrId = /^(?:[a-z]+|[A-Z]+|[\da-f]+)$/;
 

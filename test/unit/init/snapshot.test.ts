@@ -306,7 +306,7 @@ test("a custom resource loses the passwords in its settings, and keeps its opera
     kind: 'RedisFailover',
     metadata: {
       name: 'kv',
-      annotations: { 'spotahome.com/mode': 'true', 'other.example/owner': 'shop' },
+      annotations: { 'failovers.spotahome.com/mode': 'true', 'other.example/owner': 'shop' },
     },
     spec: {
       sentinel: { customConfig: ['auth-pass Zq8vLm2Xp9Rt4Kw7', 'down-after-milliseconds 2000'] },
@@ -320,18 +320,22 @@ test("a custom resource loses the passwords in its settings, and keeps its opera
     spec.redis.customConfig[0].replace('requirepass', 'auth-pass'),
     'down-after-milliseconds 2000',
   ]);
-  expect(metadata.annotations).toHaveProperty(['spotahome.com/mode']);
+  expect(metadata.annotations).toHaveProperty(['failovers.spotahome.com/mode']);
   expect(metadata.annotations).not.toHaveProperty(['other.example/owner']);
 });
 
-test("a key with slashes in Redis's own script is replaced whole", () => {
+test.each([
+  ['KEY', 'stand-in'],
+  ['"/KEY=="', '"stand-in"'],
+  ['s3://backup:KEY@store', 's3://backup:stand-in@store'],
+])("a key with slashes in Redis's own script is replaced whole in %s", (form, replaced) => {
   const script = (key) =>
     `copy --from s3 ${key} /data/dump.rdb\nredis-cli zremrangebyscore jobs 0 1\nexec redis-server`;
   const server = (key) =>
     deployed('StatefulSet', 'kv', [
       { name: 'redis', image: 'redis:8.0', command: ['sh', '-c', script(key)] },
     ]);
-  expect(snapshotOf([server('qXbnrZTkwPLMV/K7MD/cHxWfqJJRTDGBNSZP')], null).objects).toMatchObject([
-    server('stand-in'),
-  ]);
+  expect(
+    snapshotOf([server(form.replace('KEY', 'qXbnrZTkwPLMV/K7MD/cHxWfqJJRTDGBNSZP'))], null).objects,
+  ).toMatchObject([server(replaced)]);
 });
