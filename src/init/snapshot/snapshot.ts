@@ -1,6 +1,7 @@
 /** From a rendering or the export of a namespace to objects that are fit to commit. Pure. */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import { declaredSecrets, isUnfilledSecret } from '../../kube/resolved/declared-secrets.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -50,7 +51,10 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
   const runnable = runnableObjects(withoutOperator(whole.kept));
   const { kept, leftOut } = select([...runnable.objects, ...whole.leftOut]);
   const secrets = input.filter(({ kind }) => kind === 'Secret');
-  const readable = secrets.filter((secret) => hasFinalValues(secret, kept));
+  const fillers = declaredSecrets(leftOut);
+  const readable = secrets.filter(
+    (secret) => hasFinalValues(secret, kept) && !isUnfilledSecret(secret, fillers),
+  );
   const routing = routingBeside(kept, [...leftOut, ...readable], selector);
   const ofRoutes = routeObjects(routing, routing.clients);
   const given = [...kept, ...leftOut.filter((object) => ofRoutes.has(object))];

@@ -90,6 +90,19 @@ export function declarationsFor(
   return declared.filter((one) => one.name === name && mayShareNamespace(one.source, reader));
 }
 
+/** Whether a Secret only holds the place of one that an ExternalSecret or the like fills in production. */
+export function isUnfilledSecret(object: KubeObject, declared: readonly DeclaredSecret[]): boolean {
+  const sources =
+    object.kind === 'Secret' ? declarationsFor(declared, object.metadata.name, object) : [];
+  if (sources.length === 0) return false;
+  const texts = [...textsByKey(object)];
+  const given = texts.filter(([, text]) => text !== '');
+  return (
+    (texts.length === 0 || given.length < texts.length) &&
+    given.every(([key]) => sources.some(({ entries }) => entries.has(key)))
+  );
+}
+
 function mayShareNamespace({ metadata: a }: KubeObject, { metadata: b }: KubeObject): boolean {
   return !a.namespace || !b.namespace || a.namespace === b.namespace;
 }

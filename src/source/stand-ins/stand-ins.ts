@@ -4,6 +4,7 @@ import {
   type DeclaredSecret,
   declaredSecrets,
   isEncryptedSecret,
+  isUnfilledSecret,
 } from '../../kube/resolved/declared-secrets.ts';
 import type { HiddenChanges } from '../../model/event/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -25,7 +26,7 @@ import { withoutGrowth, withStorageStandIns } from './storage.ts';
 /** A source's objects with the stand-ins among them. */
 export interface Completed {
   readonly objects: readonly KubeObject[];
-  /** The objects before any stand-in, without encrypted Secrets. */
+  /** The objects before any stand-in, without encrypted or unfilled Secrets. */
   readonly given: readonly KubeObject[];
   /** The declarations of Secrets that are not deployed. */
   readonly declared: readonly DeclaredSecret[];
@@ -62,7 +63,10 @@ export function withStandIns(
   const { setup } = plan;
   const { ofSteps = [], first } = before;
   const volumes = withSecretVolumes(setup, source.objects, ofSteps, source.leftOut);
-  const plain = volumes.objects.filter((object) => !isEncryptedSecret(object));
+  const fillers = declaredSecrets(source.leftOut ?? []);
+  const plain = volumes.objects.filter(
+    (object) => !isEncryptedSecret(object) && !isUnfilledSecret(object, fillers),
+  );
   const earlier = [...ofSteps, ...(first?.objects ?? [])];
   const claims = withClaimStandIns(plain, earlier, first?.classes ?? []);
   const storage = withStorageStandIns(claims.objects.map(withLabelAliases), earlier);

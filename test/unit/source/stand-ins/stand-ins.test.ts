@@ -78,6 +78,22 @@ describe('a Secret from outside', () => {
     expect(valuesOf(complete([login, server, app]))).toEqual({ 'app/pw': 'declared' });
   });
 
+  test.each([
+    [{}, random],
+    [{ password: '' }, random],
+    [{ password: 'for-tests' }, 'for-tests'],
+  ])(
+    'takes the place of a Secret with %j only if that waits to be filled',
+    (stringData, password) => {
+      const own = object('v1', 'Secret', 'login', { stringData });
+      const reader = workload('kv', { envFrom: [{ secretRef: { name: 'login' } }] });
+      const { objects } = complete([own, reader], [external('login', fetching('password'))]);
+      expect(objects.filter(({ kind }) => kind === 'Secret')).toMatchObject([
+        { stringData: { password } },
+      ]);
+    },
+  );
+
   test('never holds the ciphertext of SOPS', () => {
     const stringData = { password: 'ENC[AES256_GCM,data:AAAA,type:str]' };
     const completed = complete([object('v1', 'Secret', 'login', { stringData }), server]);
