@@ -117,7 +117,7 @@ function pullAdvice({ image }: ContainerState, provider: ProviderName, pod?: Pod
   if (isWithdrawn(image) && original === null)
     return '; Bitnami has withdrawn this tag, and kept no copy for Debian 10 and older, so a new node in production cannot pull it either. Move to a maintained image, or name your own copy with --image';
   if (!isUsersCluster)
-    return `; check its name. If it needs a login, pull it on this machine and add --load-image ${image}; or map it to another with --image`;
+    return `; check its name. If it needs a login, pull it on this machine and add --load-image ${image}, which needs imagePullPolicy: IfNotPresent; or map it to another with --image`;
   if (original === null) return general;
   // The pod's other images would fail one by one.
   const pairs = [image, ...(pod?.containers ?? []).map((container) => container.image)]
