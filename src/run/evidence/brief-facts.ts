@@ -71,7 +71,7 @@ export function briefFacts(
       (sum, { kind, replicas }) => sum + (kind === wanted ? (replicas ?? 0) : 0),
       0,
     );
-    return count > 0 ? [quantity(count, noun)] : [];
+    return count > 0 ? [`at least ${quantity(count, noun)}`] : [];
   };
   return withOwnPathsIn({
     places: [...new Map(places.map((one) => [JSON.stringify(one), one])).values()],
