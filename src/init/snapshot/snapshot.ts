@@ -106,7 +106,10 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
       .map((line) => `a stand-in in ${line}`),
   ].join('; ');
   const annotations = {
-    [leftOutContainersAnnotation]: runnable.leftOutContainers.join(', '),
+    [leftOutContainersAnnotation]: [
+      ...runnable.leftOutContainers,
+      ...lost.map(({ name }) => `those of the client ${name}`),
+    ].join(', '),
     [uncheckedChangesAnnotation]: unchecked,
   };
   const warning = `warning: a run is inconclusive where it would fail, because the snapshot has ${unchecked}; ${howToCheckChanges}`;

@@ -101,6 +101,7 @@ test.each([
 ])('names the client as left out if %s cannot be rebuilt', (REDIS_URL) => {
   const { text, secrets } = taken(server(), auth, client(), secret('web', { REDIS_URL }));
   expect(text).toContain('the client Deployment/web is left out');
+  expect(text).toContain('left-out-containers":"those of the client Deployment/web');
   expect(text).not.toContain('private');
   expect(Object.keys(secrets)).toEqual(['auth']);
 });
