@@ -120,7 +120,9 @@ async function runStages(
     ? await withoutOldDefects(context, baseSettings, fresh, linted)
     : fresh.report;
   const isSameRedis = baseSettings && 'why' in from && from.level === 'notice';
-  if (isSameRedis) for (const { id } of report.warnings ?? []) state.warningsOfBase.add(id);
+  // A warning about certain clients may come from their new routes.
+  for (const { id, subjects } of report.warnings ?? [])
+    if (isSameRedis && !(hasNewRoutes && subjects)) state.warningsOfBase.add(id);
   const { reportDir } = context.plan;
   const block = gateRun({ stage: 'fresh-install', reportDir, report }, failure, context);
   if (block) return block;

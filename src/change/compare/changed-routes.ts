@@ -5,9 +5,11 @@ import { isCustomResource } from '../../kube/scope.ts';
 import { mayShareData } from '../../model/application/routes.ts';
 import { asText } from '../../model/json-value.ts';
 import type { SetupPlan } from '../../model/plan.ts';
+import type { YamlPath } from '../../model/yaml/document.ts';
 import { differences } from '../../patch/side-effects.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { addressesIn, isHostOf } from '../../source/routes/hosts.ts';
+import { mentionCount } from '../../source/routes/master-names.ts';
 import {
   type Client,
   counterpartOf,
@@ -18,9 +20,6 @@ import {
   type Routing,
 } from '../../source/routes/route.ts';
 import { routingAround } from '../../source/routes/routing.ts';
-import { settingsOf } from '../../source/routes/settings.ts';
-import { hasWord } from '../../source/select/pod-texts.ts';
-import { monitoredNames } from '../../source/server/monitored-services.ts';
 import { serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 
@@ -60,36 +59,37 @@ export function unreadRouteChanges(
 ): readonly string[] {
   const [old, now] = [routingIn(base, setup), routingIn(head, setup)];
   const mentions = ({ routes }: Client, { index }: Routing, name: string): number =>
-    [...new Set(routes.map(({ container }) => container))]
-      .flatMap((container) => settingsOf(index, container, /./))
-      .filter(({ value }) => hasWord(value ?? '', name)).length;
-  const [wasMonitored, isMonitored] = [
-    monitoredNames(serversOf(base.objects)),
-    monitoredNames(serversOf(head.objects)),
-  ];
+    [...new Set(routes.map(({ container }) => container))].reduce(
+      (sum, container) => sum + mentionCount(index, container, name),
+      0,
+    );
   const ofMasters = now.clients.flatMap((client) => {
     const former = counterpartOf(client, old.clients);
     if (!former || client.routes.some(({ masterName }) => masterName)) return [];
-    const hasLostName = wasMonitored.some((name) =>
-      isMonitored.every((next) => mentions(client, now, next) < mentions(former, old, name)),
+    const hasLostName = old.masterNames.some((name) =>
+      now.masterNames.every((next) => mentions(client, now, next) < mentions(former, old, name)),
     );
-    return isMonitored.length > 0 && hasLostName
+    return now.masterNames.length > 0 && hasLostName
       ? `${client.name} no longer names the Sentinels' master in a setting that did; deploy it, or compare that setting with sentinel monitor`
       : [];
   });
   // Such as the template of an ExternalSecret, whose Secret only production has.
   const services = old.services.map(({ metadata }) => metadata.name);
-  const addressesOf = (value: unknown) =>
+  const addressesOf = (value: unknown, path: YamlPath): readonly string[] =>
     addressesIn({
       kind: 'file',
-      name: '',
+      name: String(path.at(-1)),
       value: asText(value)?.replaceAll(/\{\{.*?\}\}/g, 'x') ?? null,
-    }).filter(
-      ({ isCertain, hosts }) => isCertain && hosts.some(({ host }) => isHostOf(host, services)),
-    );
+    })
+      .filter(
+        ({ isCertain, hosts }) => isCertain && hosts.some(({ host }) => isHostOf(host, services)),
+      )
+      .map((address) => JSON.stringify(address));
   const ofResources = differences(base, head)
     .filter(({ object, after }) => isCustomResource(object) && after !== undefined)
-    .filter(({ before, after }) => !isDeepStrictEqual(addressesOf(before), addressesOf(after)))
+    .filter(({ before, after, path }) =>
+      addressesOf(before, path).some((address) => !addressesOf(after, path).includes(address)),
+    )
     .map(
       ({ object }) =>
         `${objectName(object)} changes an address of Redis that no route shows; compare it with the Services`,

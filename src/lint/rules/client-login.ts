@@ -6,6 +6,7 @@ import { isEncrypted } from '../../kube/resolved/objects.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { wholeReferences } from '../../kube/resolved/references.ts';
 import { asList, asMap } from '../../model/json-value.ts';
+import { monitoredNames } from '../../source/routes/master-names.ts';
 import { mayOnlyWait, otherHeirs, type Setting } from '../../source/routes/route.ts';
 import { placeholder } from '../../source/routes/settings.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
@@ -44,10 +45,6 @@ function isLiteral({ value, origin }: SettingValue): boolean {
   );
 }
 
-/** Each of these directives begins with the name of a monitored master. */
-const ofMaster =
-  /\bsentinel["']?\s+(?:monitor|down-after-milliseconds|failover-timeout|parallel-syncs)\s+["']?([^\s"']+)/gi;
-
 function wrongMasterName({
   reached,
   masterName: asked,
@@ -58,13 +55,7 @@ function wrongMasterName({
   if (!asked || !isLiteral(asked)) return null;
   const text = reached.map(({ workload }) => podTexts(index, workload).configuration).join('\n');
   const isSet = reached.every((one) => wordsOf(one, 'sentinel monitor')[0]);
-  const own = isSet
-    ? reached.flatMap(({ settings }) =>
-        settings.directives.flatMap(({ name, words }) =>
-          name === 'sentinel monitor' ? (words[0] ?? '') : [],
-        ),
-      )
-    : [...text.matchAll(ofMaster)].map(([, name = '']) => name);
+  const own = monitoredNames(index, reached);
   const written = own.filter((name) => /^[a-z][\w.-]*$/.test(name));
   const name = String(asked.value).trim();
   if (written.length === 0 || written.includes(name)) return null;

@@ -8,9 +8,11 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isTurnedOff } from '../../source/routes/connection.ts';
 import { followIntervalMs } from '../../source/routes/follow-interval.ts';
+import { mentionCount } from '../../source/routes/master-names.ts';
 import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
 import { mayOnlyWait } from '../../source/routes/route.ts';
 import { holdsPassword } from '../../source/routes/routing.ts';
+import { redisWord } from '../../source/select/object-facts.ts';
 import { likelyNumber } from '../../source/server/likely.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { Dial, DialLogin } from './dial.ts';
@@ -83,14 +85,14 @@ function planRoute(
 }
 
 function dialOf(
-  { services }: Routing,
+  routing: Routing,
   deployed: Deployed,
   route: Route,
   { host, service, pod, port, proxy, reached, defect }: Address,
 ): Dial | RouteTry {
   // Whether a selector finds pods shows in the Service's endpoints.
   if (defect && defect.kind !== 'selector') return { outcome: 'defect', text: defect.text };
-  if (!service || !services.includes(service) || !(port >= 1 && port <= 65_535))
+  if (!service || !routing.services.includes(service) || !(port >= 1 && port <= 65_535))
     return { outcome: 'elsewhere', text: 'its address is none of this Redis' };
   const absent = [service, proxy].find((one) => one && !deployed.objects.includes(one));
   if (absent) return { outcome: 'unread', text: `the run leaves out ${objectName(absent)}` };
@@ -138,7 +140,7 @@ function dialOf(
   const isRemote =
     (origin.object.metadata.namespace || named) !== named && !asMap(podSpec.dnsConfig).searches;
   const sentinel = {
-    master: route.masterName?.value ?? null,
+    master: route.masterName ? route.masterName.value : spelledMaster(routing, route),
     login: forSentinels.isAssumed ? { ...forSentinels, words: [] } : forSentinels,
   };
   return {
@@ -153,4 +155,18 @@ function dialOf(
     database: route.database,
     tls: deployed.tls ? route.tls : true,
   };
+}
+
+/** The monitored name that any setting of the client has. A name that is also a host's shows nothing. */
+function spelledMaster(
+  { index, services, masterNames }: Routing,
+  { container, mode }: Route,
+): string | null {
+  const isDistinct = (name: string): boolean =>
+    /^[\w.-]+$/.test(name.replace(redisWord, '')) &&
+    !services.some(({ metadata }) => metadata.name === name);
+  if (mode !== 'sentinel') return null;
+  return (
+    masterNames.find((name) => isDistinct(name) && mentionCount(index, container, name) > 0) ?? null
+  );
 }

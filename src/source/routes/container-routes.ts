@@ -6,7 +6,6 @@ import { isCustomResource } from '../../kube/scope.ts';
 import { asList } from '../../model/json-value.ts';
 import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { redisWord } from '../select/object-facts.ts';
-import { monitoredNames } from '../server/monitored-services.ts';
 import type { Server } from '../server/server.ts';
 import { exporterPort, redisPort, sentinelPort } from '../server/signs.ts';
 import {
@@ -32,6 +31,7 @@ export interface Reading<S extends Server> {
   readonly network: Network<S>;
   /** The names of this Redis's Services, also those that only the base has. */
   readonly names: readonly string[];
+  readonly masterNames: readonly string[];
   /** Matches the texts that may hold an address of Redis. */
   readonly mention: RegExp;
   /** Of the release before: its Services of Redis, and the routes of the same workload. */
@@ -105,13 +105,7 @@ function routesAt<S extends Server>(
   const { container, setting, written } = found;
   const { scheme } = written;
   const related = relatedTo(setting, settings);
-  const connection = connectionOf(
-    setting,
-    written,
-    related,
-    settings,
-    monitoredNames(reading.network.servers),
-  );
+  const connection = connectionOf(setting, written, related, settings, reading.masterNames);
   const isForSentinels = /sentinel/.test(scheme) || isOfSentinel(setting);
   const [dataPort, sentinelsPort] = [false, true].map((ofSentinel) =>
     portSettingOf(related, ofSentinel),

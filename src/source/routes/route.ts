@@ -105,6 +105,8 @@ export interface Routing<S extends Server = Server> {
   readonly index: SourceIndex;
   /** The Services that lead to the servers, to their Sentinels or to a proxy for them. */
   readonly services: readonly KubeObject[];
+  /** The masters that the Sentinels monitor, as far as the source shows them. */
+  readonly masterNames: readonly string[];
   /** Sorted by name. Servers and their proxies are no clients. */
   readonly clients: readonly Client<S>[];
 }

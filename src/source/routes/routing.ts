@@ -19,6 +19,7 @@ import { revealedValues } from '../server/texts.ts';
 import { containerRoutes } from './container-routes.ts';
 import { networkOf } from './follow.ts';
 import { mentionOf } from './hosts.ts';
+import { monitoredNames } from './master-names.ts';
 import type { Client, Route, Routing } from './route.ts';
 
 interface Placed extends SplitSource {
@@ -41,12 +42,19 @@ export function routingOf<S extends Server>(
     ...[...network.backends.values()].map(({ proxy }) => proxy),
   ]);
   const baseNetwork = { ...network, services: base?.services ?? [] };
+  const masterNames = [...new Set(monitoredNames(index, source.servers))];
   const clients = index.workloads.flatMap((workload): Client<S>[] => {
     if (source.servers.length === 0 || parts.has(workload) || !hasPods(workload)) return [];
     if ((markedPart(workload) ?? 'other') !== 'other') return [];
     const name = `${workload.kind}/${workload.metadata.name}`;
     const before = base?.clients.find((one) => one.name === name)?.routes ?? [];
-    const reading = { network, names, mention, base: { network: baseNetwork, routes: before } };
+    const reading = {
+      network,
+      names,
+      masterNames,
+      mention,
+      base: { network: baseNetwork, routes: before },
+    };
     const containers = resolvePod(index, workload);
     const routes = containers.flatMap((container) => containerRoutes(reading, container));
     const isOtherRedis = (): boolean =>
@@ -57,7 +65,12 @@ export function routingOf<S extends Server>(
     if (routes.length === 0 || isOtherRedis()) return [];
     return [{ workload, name, role: roleOf(index, workload, containers), routes }];
   });
-  return { index, services, clients: clients.sort((a, b) => compareNames(a.name, b.name)) };
+  return {
+    index,
+    services,
+    masterNames,
+    clients: clients.sort((a, b) => compareNames(a.name, b.name)),
+  };
 }
 
 /** @param source.redis the workloads of the data servers */

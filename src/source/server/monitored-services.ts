@@ -22,10 +22,3 @@ export function serviceHosts({ kind, metadata }: KubeObject): readonly string[] 
   const { name, namespace = 'default' } = metadata;
   return kind === 'Service' ? [name, `${name}.${namespace}`] : [];
 }
-
-/** The masters' names in `sentinel monitor`, as far as the source shows them. */
-export function monitoredNames(servers: readonly Server[]): readonly string[] {
-  return servers
-    .flatMap(({ settings }) => settings.directives)
-    .flatMap(({ name, words: [master] }) => (name === 'sentinel monitor' && master) || []);
-}

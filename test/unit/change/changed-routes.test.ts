@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { testForRoutes, unreadRouteChanges } from '../../../src/change/compare/changed-routes.ts';
+import { planTries } from '../../../src/run/routes/plan-tries.ts';
 import { routingOfSetup } from '../../../src/source/routes/routing.ts';
 
 const setup = { selector: null };
@@ -16,7 +17,7 @@ function app(name, variables, args = []) {
 
 function source(...leftOut) {
   const start =
-    'echo "sentinel monitor main kv-0.kv 6379 2" > /tmp/s.conf; exec redis-sentinel /tmp/s.conf';
+    '[ -f /tmp/s.conf ] || cat > /tmp/s.conf <<EOF\nsentinel monitor main $(hostname -i) 6379 2\nEOF\nexec redis-sentinel /tmp/s.conf';
   const servers = workload('StatefulSet', 'kv', [
     { name: 'redis', image: 'redis:8' },
     { name: 'sentinel', image: 'redis:8', command: ['sh', '-c', start] },
@@ -49,11 +50,11 @@ test.each([
   },
 );
 
-const externalSecret = (host) => ({
+const externalSecret = (data) => ({
   apiVersion: 'external-secrets.io/v1',
   kind: 'ExternalSecret',
   metadata: { name: 'web' },
-  spec: { target: { template: { data: { URL: `redis://:{{ .password }}@${host}:6379/0` } } } },
+  spec: { target: { template: { data } } },
 });
 
 test.each([
@@ -67,7 +68,12 @@ test.each([
     'main',
     (name) => app('web', {}, ['--sentinel', 'kv:26379', '--leader', name]),
   ],
-  ["an ExternalSecret's template", 'kv', externalSecret],
+  [
+    "an ExternalSecret's URL",
+    'kv',
+    (host) => externalSecret({ URL: `redis://:{{ .password }}@${host}:6379/0` }),
+  ],
+  ["an ExternalSecret's host", 'kv', (host) => externalSecret({ REDIS_HOST: host })],
 ])('a wrong name in %s is named as untested', (_, right, objectWith) => {
   const unread = (name) =>
     unreadRouteChanges(source(objectWith(name)), source(objectWith(right)), setup);
@@ -82,4 +88,14 @@ test.each([
     source(app('web', { LOCKS: `redis://kv:26379?leader=${value}` })),
   );
   expect(clients[0].routes).toMatchObject([{ mode }]);
+});
+
+test.each([
+  ['main', 'main'],
+  ['other', null],
+])('a client with %s in an unknown flag asks for the master %s', (name, master) => {
+  const given = source(app('web', {}, ['--sentinel', 'kv:26379', '--leader', name]));
+  const own = { user: null, password: null, sentinelPassword: null, tls: null, madeUp: [] };
+  const [{ routes }] = planTries(routingOfSetup(given), { ...own, ...given });
+  expect(routes[0].tries).toMatchObject([{ sentinel: { master } }]);
 });
