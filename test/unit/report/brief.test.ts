@@ -45,7 +45,7 @@ test.each(['fail', 'inconclusive'])(
       'probes of redis (:41)',
       'Service kv (:17)',
       'shell-swallows-sigterm',
-      'Keep the plan, 2 servers',
+      'Keep the plan, at least 2 servers',
     ])
       expect(brief).toContain(part);
   },

@@ -257,7 +257,7 @@ export const sentinelCauses = [
     matches: anySymptom('service-astray'),
     fix: {
       summary:
-        'Select the master by a role label, and not by its pod. If the Service does, check the log of whatever sets that label, and that its service account may patch every Redis pod',
+        'Select the master by a role label, and not by its pod; if the Service does, check the log of whatever sets that label, and that its service account may patch every Redis pod',
       snippet: shell(
         'kubectl auth can-i patch pod/redis-1 --as system:serviceaccount:NAMESPACE:ACCOUNT',
       ),
