@@ -86,7 +86,7 @@ export function safeguardsOf(own: Inventory): readonly Safeguard[] {
   const candidates = [
     ...own.objects.filter(isWorkload).flatMap((workload) => ofWorkload(workload, own)),
     ...own.servers.flatMap(ofServer),
-    ...own.clients.map(ofClient),
+    ...own.clients.map((client) => ofClient(client, own)),
     ...own.all
       .filter(({ kind }) => /Policy$|^PodDisruptionBudget$/.test(kind))
       .map((policy) => ofPolicy(policy, own)),
@@ -292,7 +292,7 @@ function usesSecret({ containers }: Server): boolean {
   );
 }
 
-function ofClient(client: Client): Safeguard {
+function ofClient(client: Client, own: Inventory): Safeguard {
   const isFollowed = ({ routes }: Client) => routes.some((one) => one.isCertain && !one.unknown);
   return {
     name: `client:${client.workload.metadata.name}`,
@@ -302,7 +302,7 @@ function ofClient(client: Client): Safeguard {
       // Only a Job's name changes by itself. Other clients with equal settings are no substitute.
       const same =
         client.role === 'job'
-          ? counterpartOf(client, clients)
+          ? counterpartOf(client, own.clients, clients)
           : clients.find(({ name }) => name === client.name);
       return (
         same !== undefined && podsOf(same.workload) > 0 && (isFollowed(same) || !isFollowed(client))

@@ -32,17 +32,16 @@ export function testForRoutes(
   base: Source,
   setup: SetupPlan,
 ): 'install' | 'run' | null {
-  const before = routingIn(base, setup).clients;
-  const changed = routingIn(head, setup)
-    .clients.filter(({ routes }) => routes.some(canBeTried))
-    .filter((client) => {
-      const old = counterpartOf(client, before);
-      return !old || !isDeepStrictEqual(digestOf(client, head), digestOf(old, base));
-    });
+  const [before, now] = [routingIn(base, setup).clients, routingIn(head, setup).clients];
+  const changed = now
+    .filter(({ routes }) => routes.some(canBeTried))
+    .map((client) => ({ client, old: counterpartOf(client, now, before) }))
+    .filter(
+      ({ client, old }) => !old || !isDeepStrictEqual(digestOf(client, head), digestOf(old, base)),
+    );
   if (changed.length === 0) return null;
   // Another client with the same address proves nothing, because that client may only read.
-  const isNew = changed.some((client) => {
-    const old = counterpartOf(client, before);
+  const isNew = changed.some(({ client, old }) => {
     const known = old ? plainAddresses(old) : [];
     return plainAddresses(client).some((address) => !known.includes(address));
   });
@@ -64,7 +63,7 @@ export function unreadRouteChanges(
       0,
     );
   const ofMasters = now.clients.flatMap((client) => {
-    const former = counterpartOf(client, old.clients);
+    const former = counterpartOf(client, now.clients, old.clients);
     if (!former || client.routes.some(({ masterName }) => masterName)) return [];
     const hasLostName = old.masterNames.some((name) =>
       now.masterNames.every((next) => mentions(client, now, next) < mentions(former, old, name)),

@@ -144,7 +144,7 @@ export function blockedClients(release: LintedRelease, previous: LintedRelease):
     (one) => isCustomResource(one) && one.kind.endsWith('NetworkPolicy'),
   );
   const problems = blocksOf(clients).flatMap(({ client, route, service, policy, text }) => {
-    const before = routesTo(counterpartOf(client, routingIn(previous).clients), service);
+    const before = routesTo(counterpartOf(client, clients, routingIn(previous).clients), service);
     const isSamePort = (one: Route): boolean => one.addresses[0]?.port === route.addresses[0]?.port;
     if (before.some((one) => isBlocked(one) && isSamePort(one))) return [];
     const wasOpen = before.some((one) => !isBlocked(one));

@@ -132,15 +132,20 @@ export function missingPod({ pod, service, behind }: Address): string | null {
     : null;
 }
 
-/** The same client in another release. The name of a Job often holds a time or a version. */
+/**
+ * The same client in another release. The name of a Job often holds a time or a version.
+ * @param siblings the clients of `client`'s own release; one that kept its name was not renamed
+ */
 export function counterpartOf<S extends Server>(
   client: Client,
+  siblings: readonly Client[],
   others: readonly Client<S>[],
 ): Client<S> | undefined {
   return (
     others.find(({ name }) => name === client.name) ??
     others.find(
-      ({ workload, routes }) =>
+      ({ name, workload, routes }) =>
+        !siblings.some((sibling) => sibling.name === name) &&
         workload.kind === client.workload.kind &&
         routes.some((one) => client.routes.some((own) => isSameSetting(one, own))),
     )

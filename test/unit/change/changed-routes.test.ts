@@ -50,6 +50,13 @@ test.each([
   },
 );
 
+test("a new client with another's container and setting needs a run, and a renamed one does not", () => {
+  const old = app('agent', { REDIS_HOST: 'kv' });
+  const copy = { ...old, metadata: { name: 'worker' } };
+  expect(testForRoutes(source(old, copy), source(old), setup)).toBe('run');
+  expect(testForRoutes(source(copy), source(old), setup)).toBeNull();
+});
+
 const externalSecret = (data) => ({
   apiVersion: 'external-secrets.io/v1',
   kind: 'ExternalSecret',
