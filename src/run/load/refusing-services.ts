@@ -1,6 +1,7 @@
 /** Finds a Service that leads nowhere, as with a wrong targetPort, by connecting to it. */
 
 import { operatorCycleMs } from '../../expectations/green-within.ts';
+import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
 import { isHeadless, portNumber, portsOf } from '../../kube/service-ports.ts';
@@ -10,6 +11,8 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { exporterPorts } from '../../source/parts/exporters.ts';
 import { dataPort, selects, serversIn } from '../../source/parts/redis-service.ts';
 import { servicesOfClients } from '../../source/parts/services/service-clients.ts';
+import type { Client } from '../../source/routes/route.ts';
+import { routingOfSetup } from '../../source/routes/routing.ts';
 import { SetupBroken, type TopologyContext } from '../context.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { redisServers } from '../watch/world.ts';
@@ -47,7 +50,7 @@ export async function awaitOperatorServices(context: TopologyContext): Promise<v
 }
 
 /**
- * The load may take another Service than a deployed workload does, so it would not show this.
+ * The load may take another Service than a client does, so it would not show this.
  * @throws SetupBroken when such a Service refuses connections on every port
  */
 export async function throwIfClientsRefused(context: TopologyContext): Promise<void> {
@@ -62,13 +65,29 @@ export async function throwIfClientsRefused(context: TopologyContext): Promise<v
       ? !named.some((one) => one.workload === workload && hasPods(one.service))
       : hasPods(service),
   );
+  const { clients } = routingOfSetup(setup);
   for (const service of setup.objects.filter((one) => one.kind === 'Service' && !isHeadless(one))) {
     const { name } = service.metadata;
-    const client = needed.find((one) => one.service === name)?.workload;
+    const client =
+      needed.find((one) => one.service === name)?.workload ??
+      clients.find((one) => hasPods(name) && dependsOn(one, service))?.name;
     const ports = clientPorts(service);
     if (client)
       await throwIfRefused(context, { name, ports: ports.map(({ port }) => port), client });
   }
+}
+
+/** Whether all of an app's addresses name this Service of the servers. The app need not be deployed. */
+function dependsOn({ role, workload, routes }: Client, service: KubeObject): boolean {
+  return (
+    role === 'app' &&
+    !ignoreEntries(workload).some(({ id }) => id === 'routes-kept') &&
+    routes.some(({ isCertain }) => isCertain) &&
+    routes.every(
+      ({ unknown, addresses }) =>
+        !unknown && addresses.every((one) => one.service === service && one.behind.length > 0),
+    )
+  );
 }
 
 function clientPorts(service: KubeObject) {

@@ -55,6 +55,7 @@ function asked(
     clock: { sleep: async () => {} },
     setup: {
       objects: [server, { ...front, spec: { ...front.spec, selector } }, client],
+      selector: null,
       redisPorts: new Map([['redis', 6379]]),
       redisService: { name: 'front', port: 6379 },
     },
@@ -100,6 +101,21 @@ test.each([
 ])('a Service is not blamed if %s', async (_, { events, context }) => {
   await throwIfClientsRefused(context);
   expect(events).toEqual([]);
+});
+
+test.each([
+  ['has no other address', [], {}, ['service-refuses']],
+  ['has another address', [{ name: 'REDIS_URL', value: 'redis://kv.example.com' }], {}, []],
+  ['does not use its address', [], { 'redis-k8s-chaos/lint-ignore': 'routes-kept (unused)' }, []],
+])('a refusing Service of a left-out app that %s', async (_, more, annotations, kinds) => {
+  const { context, events } = asked(dead);
+  const env = [{ name: 'REDIS_HOST', value: 'front' }, ...more];
+  const app = workload('Deployment', 'shop', { name: 'shop', image: 'shop:1', env });
+  const leftOut = [{ ...app, metadata: { name: 'shop', annotations } }];
+  const setup = { ...context.setup, objects: [server, front], leftOut };
+  const error = await throwIfClientsRefused({ ...context, setup }).catch((thrown) => thrown);
+  expect(events.map(({ kind }) => kind)).toEqual(kinds);
+  expect(error).toEqual(kinds.length > 0 ? expect.any(SetupBroken) : undefined);
 });
 
 test('a selector that fits no pod is a broken set-up', async () => {
