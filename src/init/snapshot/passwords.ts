@@ -113,11 +113,12 @@ function replacersOf(
   const assigned = new Set(
     textsOf(objects).flatMap(({ lead, text }) => `${lead} ${text}`.match(/\b\w+(?==)/g) ?? []),
   );
-  // In a script, a password's place may have a pipe, a command or a variable. A report can afford
-  // to hide those, but a snapshot has to run.
+  // In a script, a password's place may have a pipe, a command, a wildcard or a variable. A report
+  // can afford to hide those, but a snapshot has to run.
   const isCode = (value: string): boolean =>
     /^[\s|&;<>"'\\]*$/.test(value) ||
     /^\$(?:\(\w+\)|\{\w+\})$/.test(value) ||
+    (value.startsWith('.*') && isWords(value)) ||
     names.some(({ text }) => value === `$${text}`) ||
     [...value.matchAll(/(?<![\w$])\$(\w+)/g)].some(
       ([, name = '']) => assigned.has(name) || /^[A-Z]+(_[A-Z]+)+$/.test(name),
@@ -154,12 +155,17 @@ function byPosition(
 ): Replace {
   const hideAfterName = redactWeak([{ value, after }]);
   const word = escaped(value);
-  const inUrlOrRule = new RegExp(
-    String.raw`(?<=://[^\s:/@]*:)${word}(?=@)|(?<=(?:^|[\s"'])>)${word}(?=$|[\s"'])`,
+  const otherPlaces = new RegExp(
+    [
+      String.raw`(?<=://[^\s:/@]*:)${word}(?=@)`,
+      String.raw`(?<=(?:^|[\s"'])>)${word}(?=$|[\s"'])`,
+      // A script that puts a variable in place of the value must still find the value.
+      String.raw`(?<=[\s"';]s([/|#,@~])(?:\^?[\w-]+ )?)${word}(?=\1(?:[\w-]+ )?["']*\$)`,
+    ].join('|'),
     'g',
   );
   const replaced = (text: string): string =>
-    inPlaceOfHidden(text, hideAfterName, () => tokenOf(value)).replaceAll(inUrlOrRule, () =>
+    inPlaceOfHidden(text, hideAfterName, () => tokenOf(value)).replaceAll(otherPlaces, () =>
       tokenOf(value),
     );
   return (text, { lead, isContent }) => {

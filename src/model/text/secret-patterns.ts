@@ -16,6 +16,8 @@ const prose = String.raw`(?!${proseWord}(?=[\s.,;:]|$))`;
 const notReference = String.raw`(?!["']?(?:\$|<|\{|\[|\||\*{3}|\x60[a-z/]+ [^\x60\n]*\x60)|\\"\$|(?:\\?["'])?%s(?:["'\s]|\\["n]|$)|""|'')`;
 /** `automountServiceAccountToken: false`. */
 const notSwitch = String.raw`(?!(?:true|false|null)\b)`;
+/** Between a name and its value. Of a shell's expansions, only `:-` and `:=` give the name a value. */
+const assigns = String.raw`(?:=|:(?<=\$\{\w{1,80}:)[-=]|:(?!(?<=\$\{\w{1,80}:)[-=?+]))`;
 
 /** A pattern for a name with one letter added, dropped, changed or swapped with the next. */
 function misspelt(name: string): string {
@@ -34,7 +36,7 @@ function misspelt(name: string): string {
 const patterns: readonly RegExp[] = [
   // Directives of redis.conf and sentinel.conf, also as options or in CONFIG SET, plain or as JSON.
   new RegExp(
-    String.raw`(\b(?:requirepass|masterauth|primaryauth|sentinel-pass|tls-key-file-pass|tls-client-key-file-pass)\b["']?(?:[ \t]*[:=,][ \t]*|[ \t]+))${prose}${notReference}${value}`,
+    String.raw`(\b(?:requirepass|masterauth|primaryauth|sentinel-pass|tls-key-file-pass|tls-client-key-file-pass)\b["']?(?:[ \t]*(?:${assigns}|,)[ \t]*|[ \t]+))${prose}${notReference}${value}`,
     'gi',
   ),
   // Redis quotes a config line that it rejects, which may be a misspelt password directive.
@@ -68,7 +70,7 @@ const patterns: readonly RegExp[] = [
   /((?:^|[\s"']))(#[0-9a-f]{64})\b/g,
   // Names that suggest a secret. `--auth secret:NAME/KEY` only says where the password is.
   new RegExp(
-    String.raw`((?<!-auth[ =])\b[\w.-]{0,64}(?:passwor[dt]|passwd|passphrase|secret|credentials?|api[_-]?key|private[_-]?key|access[_-]?token|REDISCLI_AUTH|_PASS|_PWD)["']?[ \t]*[:=][ \t]*)${notSwitch}${notReference}${value}`,
+    String.raw`((?<!-auth[ =])\b[\w.-]{0,64}(?:passwor[dt]|passwd|passphrase|secret|credentials?|api[_-]?key|private[_-]?key|access[_-]?token|REDISCLI_AUTH|_PASS|_PWD)["']?[ \t]*${assigns}[ \t]*)${notSwitch}${notReference}${value}`,
     'gi',
   ),
 ];

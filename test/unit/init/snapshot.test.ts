@@ -174,11 +174,26 @@ test("leaves a script as it is where a password's place has code", () => {
     'CLIPWD="--pass $CLIPWD"',
     'export REDISCLI_AUTH=`cat /auth/password`',
     'check="REDISCLI_AUTH="\\$REDIS_PASSWORD" redis-cli ping"',
+    `: "\${REDIS_PASSWORD:?must be set}" \${MASTERAUTH:?} \${REDIS_PASSWORD:-$OTHER}`,
+    `redis-cli \${REDIS_PASSWORD:+-a "$REDIS_PASSWORD"} ping`,
+    'sed -i "s/^# requirepass .*/requirepass $REDIS_PASSWORD/" /tmp/redis.conf',
     'redis-server | cat',
   ].join('\n');
   const server = { name: 'redis', image: 'redis:8.0', command: ['sh', '-c', script] };
   const given = [deployed('StatefulSet', 'kv', [server])];
   expect(snapshotOf(given, null)).toMatchObject({ objects: given, standIns: [] });
+});
+
+test.each([
+  ['winter24', (word) => `echo \${APP_PASSWORD:-${word}} \${APP_SECRET:${word}}`],
+  ['REDIS_PASSWORD', (word) => `echo "requirepass ${word}" | sed "s/${word}/$REDIS_PASSWORD/"`],
+])('a script keeps its syntax around the password %s', (word, lineWith) => {
+  const setup = (password) => {
+    const command = ['sh', '-c', `${lineWith(password)}\nredis-server`];
+    const env = variables({ REDIS_PASSWORD: '' });
+    return [deployed('StatefulSet', 'kv', [{ name: 'redis', image: 'redis:8.0', command, env }])];
+  };
+  expect(snapshotOf(setup(word), null).objects).toEqual(setup('made-up-password-1'));
 });
 
 test("replaces a Secret's key wherever it is repeated, but not its plain words", () => {
