@@ -2,6 +2,7 @@
 
 import { asList, asMap, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { surePasswordWord } from '../../model/text/password-names.ts';
 import { textsByKey } from './objects.ts';
 
 export interface DeclaredSecret {
@@ -90,17 +91,21 @@ export function declarationsFor(
   return declared.filter((one) => one.name === name && mayShareNamespace(one.source, reader));
 }
 
-/** Whether a Secret only holds the place of one that an ExternalSecret or the like fills in production. */
+const passwordKey = new RegExp(`${surePasswordWord}$`, 'i');
+
+/** Whether a Secret lacks values that an ExternalSecret or the like adds in production. */
 export function isUnfilledSecret(object: KubeObject, declared: readonly DeclaredSecret[]): boolean {
   const sources =
     object.kind === 'Secret' ? declarationsFor(declared, object.metadata.name, object) : [];
   if (sources.length === 0) return false;
-  const texts = [...textsByKey(object)];
-  const given = texts.filter(([, text]) => text !== '');
-  return (
-    (texts.length === 0 || given.length < texts.length) &&
-    given.every(([key]) => sources.some(({ entries }) => entries.has(key)))
-  );
+  const texts = textsByKey(object);
+  const keys = sources.flatMap(({ entries }) => [...entries.keys()]);
+  const isOpen = sources.some((source) => source.isOpen);
+  const isFilledLater = (key: string): boolean =>
+    keys.includes(key) || (isOpen && passwordKey.test(key));
+  // A Secret with test values may leave out the keys that a run does not need.
+  const hasNoValue = (keys.length > 0 ? keys : [...texts.keys()]).every((key) => !texts.get(key));
+  return hasNoValue || [...texts].some(([key, text]) => text === '' && isFilledLater(key));
 }
 
 function mayShareNamespace({ metadata: a }: KubeObject, { metadata: b }: KubeObject): boolean {

@@ -37,6 +37,8 @@ export interface SecretsInput {
   /** What is deployed of the source, without encrypted Secrets. */
   readonly objects: readonly KubeObject[];
   readonly leftOut: readonly KubeObject[];
+  /** The Secrets that production completes. A stand-in keeps the values that they have. */
+  readonly unfilled: readonly KubeObject[];
   /** The workloads of the servers and the Sentinels. */
   readonly servers: readonly KubeObject[];
   /** The objects of the plan's steps. */
@@ -105,7 +107,13 @@ function standInFor(
   sources: readonly DeclaredSecret[],
 ): SecretStandIn | UsageError | null {
   const { setup, servers, previous } = input;
-  const declared = new Map(sources.flatMap(({ entries }) => [...entries]));
+  const own = [...textsByKey(input.unfilled.find(({ metadata }) => metadata.name === name))].filter(
+    ([key, text]) => text !== '' || !sources.some(({ entries }) => entries.has(key)),
+  );
+  const declared = new Map([
+    ...sources.flatMap(({ entries }) => [...entries]),
+    ...own.map(([key, text]) => [key, text || null] as const),
+  ]);
   const isOpen = sources.length === 0 || sources.some((source) => source.isOpen);
   const origin = [...new Set(sources.map(({ called }) => called))].join(' and ');
   const flagged = [setup.auth, setup.sentinelAuth].flatMap((source) =>
@@ -158,6 +166,7 @@ function standInFor(
   );
   const known = new Map([
     ...(before ? textsByKey(before) : []),
+    ...own,
     ...[...declared].flatMap(([key, value]) =>
       value !== null && wanted.includes(key) ? [[key, value] as const] : [],
     ),

@@ -64,8 +64,9 @@ export function withStandIns(
   const { ofSteps = [], first } = before;
   const volumes = withSecretVolumes(setup, source.objects, ofSteps, source.leftOut);
   const fillers = declaredSecrets(source.leftOut ?? []);
+  const unfilled = volumes.objects.filter((object) => isUnfilledSecret(object, fillers));
   const plain = volumes.objects.filter(
-    (object) => !isEncryptedSecret(object) && !isUnfilledSecret(object, fillers),
+    (object) => !isEncryptedSecret(object) && !unfilled.includes(object),
   );
   const earlier = [...ofSteps, ...(first?.objects ?? [])];
   const claims = withClaimStandIns(plain, earlier, first?.classes ?? []);
@@ -84,6 +85,7 @@ export function withStandIns(
     setup,
     objects,
     leftOut,
+    unfilled: unfilled.filter((object) => !isEncryptedSecret(object)),
     servers: [...redis, ...sentinels],
     ofSteps,
     previous: {

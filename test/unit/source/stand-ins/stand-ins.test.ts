@@ -81,7 +81,10 @@ describe('a Secret from outside', () => {
   test.each([
     [{}, random],
     [{ password: '' }, random],
+    [{ password: '', host: 'kv', user: '' }, random],
+    [{ host: 'kv' }, random],
     [{ password: 'for-tests' }, 'for-tests'],
+    [{ password: 'for-tests', user: '' }, 'for-tests'],
   ])(
     'takes the place of a Secret with %j only if that waits to be filled',
     (stringData, password) => {
@@ -89,7 +92,7 @@ describe('a Secret from outside', () => {
       const reader = workload('kv', { envFrom: [{ secretRef: { name: 'login' } }] });
       const { objects } = complete([own, reader], [external('login', fetching('password'))]);
       expect(objects.filter(({ kind }) => kind === 'Secret')).toMatchObject([
-        { stringData: { password } },
+        { stringData: { ...stringData, password } },
       ]);
     },
   );
