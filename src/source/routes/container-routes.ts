@@ -1,5 +1,6 @@
 /** Makes a container's routes from its settings. */
 
+import { parseImageName } from '../../kube/image-name.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
@@ -34,8 +35,14 @@ export interface Reading<S extends Server> {
   readonly masterNames: readonly string[];
   /** Matches the texts that may hold an address of Redis. */
   readonly mention: RegExp;
-  /** Of the release before: its Services of Redis, and the routes of the same workload. */
-  readonly base: { readonly network: Network<S>; readonly routes: readonly Route[] };
+  /** Of the release before. */
+  readonly base: {
+    readonly network: Network<S>;
+    /** The routes of the same workload. */
+    readonly routes: readonly Route[];
+    /** For a new workload: the routes of the removed ones, one of which may have been renamed. */
+    readonly removedRoutes: readonly Route[];
+  };
 }
 
 /** An address with all that is known before its hosts are followed. */
@@ -63,9 +70,8 @@ export function containerRoutes<S extends Server>(
   const settings = settingsOf(network.index, container, mention);
   const routes = settings.flatMap((setting) => {
     const { name, value, within } = setting;
-    const before = base.routes.find(
-      (one) => name !== '' && isSameSetting(one, { container, setting }),
-    );
+    const former = name === '' ? [] : formerRoutes(base, container, setting, settings);
+    const [before] = former;
     const part = partOfName(name);
     if ((part ?? 'address') !== 'address' && part !== 'masterName' && !value?.includes(':'))
       return [];
@@ -85,7 +91,9 @@ export function containerRoutes<S extends Server>(
         const isForRedis =
           isRedisUrl || (isNamed && !/^(true|false|yes|no|null|\d+)$/i.test(value ?? ''));
         if (!isOurs && !isForRedis) return [];
-        return routesAt(reading, { container, setting, written, before }, settings).filter(
+        const same = former.find(({ addresses }) => addresses[0]?.host === written.hosts[0]?.host);
+        const address = { container, setting, written, before: same ?? before };
+        return routesAt(reading, address, settings).filter(
           ({ unknown }) => unknown === null || written.isCertain,
         );
       })
@@ -94,6 +102,29 @@ export function containerRoutes<S extends Server>(
   // Beside an address, a mere word is the name of a driver.
   const addresses = routes.filter(({ isWord }) => !isWord);
   return withSeedsJoined((addresses.length > 0 ? addresses : routes).map(({ route }) => route));
+}
+
+/** The base's routes by this setting. The commands of one script may share a label. */
+function formerRoutes(
+  { routes, removedRoutes }: Reading<Server>['base'],
+  container: Container,
+  setting: Setting,
+  settings: readonly Setting[],
+): readonly Route[] {
+  const programOf = ({ spec }: Container): string => parseImageName(String(spec.image ?? '')).name;
+  const all = [
+    ...routes.filter((one) => isSameSetting(one, { container, setting })),
+    ...removedRoutes.filter(
+      (one) =>
+        one.setting.label === setting.label && programOf(one.container) === programOf(container),
+    ),
+  ];
+  const isKeptBy = ({ setting: { label, value } }: Route, now: Setting): boolean =>
+    now.label === label && now.value === value;
+  const unchanged = all.filter((one) => isKeptBy(one, setting));
+  return unchanged.length > 0
+    ? unchanged
+    : all.filter((one) => !settings.some((other) => isKeptBy(one, other)));
 }
 
 /** A host gives two routes if the Sentinels have a port beside it, and no host of their own. */

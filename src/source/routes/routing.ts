@@ -43,17 +43,25 @@ export function routingOf<S extends Server>(
   ]);
   const baseNetwork = { ...network, services: base?.services ?? [] };
   const masterNames = [...new Set(monitoredNames(index, source.servers))];
+  const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
+  const removed = (base?.clients ?? []).filter(
+    ({ name }) => !index.workloads.some((one) => nameOf(one) === name),
+  );
   const clients = index.workloads.flatMap((workload): Client<S>[] => {
     if (source.servers.length === 0 || parts.has(workload) || !hasPods(workload)) return [];
     if ((markedPart(workload) ?? 'other') !== 'other') return [];
-    const name = `${workload.kind}/${workload.metadata.name}`;
+    const name = nameOf(workload);
+    const isNew = !base?.index.workloads.some((one) => nameOf(one) === name);
+    const removedRoutes = removed.flatMap((one) =>
+      isNew && one.workload.kind === workload.kind ? one.routes : [],
+    );
     const before = base?.clients.find((one) => one.name === name)?.routes ?? [];
     const reading = {
       network,
       names,
       masterNames,
       mention,
-      base: { network: baseNetwork, routes: before },
+      base: { network: baseNetwork, routes: before, removedRoutes },
     };
     const containers = resolvePod(index, workload);
     const routes = containers.flatMap((container) => containerRoutes(reading, container));

@@ -106,3 +106,15 @@ test.each([
   const [{ routes }] = planTries(routingOfSetup(given), { ...own, ...given });
   expect(routes[0].tries).toMatchObject([{ sentinel: { master } }]);
 });
+
+test("a client's blank password is named as untested when its ExternalSecret goes", () => {
+  const stringData = { REDIS_HOST: 'kv', REDIS_PASSWORD: '' };
+  const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'web' }, stringData };
+  const web = workload('Deployment', 'web', [
+    { name: 'web', image: 'web:1', envFrom: [{ secretRef: { name: 'web' } }] },
+  ]);
+  const [filled, blank] = [source(web, secret, externalSecret({})), source(web, secret)];
+  expect(unreadRouteChanges(blank, filled, setup)).toEqual([expect.stringContaining('Secret web')]);
+  expect(unreadRouteChanges(filled, filled, setup)).toEqual([]);
+  expect(unreadRouteChanges(blank, blank, setup)).toEqual([]);
+});

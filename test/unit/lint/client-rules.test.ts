@@ -223,3 +223,35 @@ test('a client without a password gets a warning from the change that leaves it 
   expect(findingsOf(bare, locked, releaseOf(bare, locked))).toEqual([]);
   expect(findingsOf(bare, locked)).toEqual([]);
 });
+
+describe("a client's former route", () => {
+  const release = (name, container) => {
+    const containers = [{ name, image: 'shop:1', ...container }];
+    const app = object('Deployment', name, { spec: template(name, { containers }) });
+    return selectRedis(parseManifests([app, ...redis()].join('\n---\n'), 'all.yaml'));
+  };
+  const compared = (old, { kept, leftOut }) =>
+    lintObjects(kept, { rest: { leftOut }, previous: old.kept, previousRest: old })
+      .findings.filter(isOfClient)
+      .map(({ id, severity }) => `${id} ${severity}`);
+
+  test.each([
+    'redis-cli -h kv role; redis-cli -h $H --rdb /tmp/copy',
+    'redis-cli -h $H role; redis-cli -h kv ping',
+    'copy redis://kv:6379 redis://cache.example.com:6379',
+  ])('is the same address in the unchanged script %s', (script) => {
+    const side = () => release('backup', { command: ['sh', '-c', script] });
+    expect(compared(side(), side())).toEqual([]);
+  });
+
+  test.each([
+    ['shop:2', 'web-redis', ['client-host-unknown error']],
+    ['shop:2', 'kv', []],
+    ['other:1', 'web-redis', ['client-host-unknown warning']],
+  ])('after a rename to the image %s and the host %s gives %j', (image, host, found) => {
+    const old = release('shop', { env: envOf({ REDIS_HOST: 'kv' }) });
+    expect(compared(old, release('web', { image, env: envOf({ REDIS_HOST: host }) }))).toEqual(
+      found,
+    );
+  });
+});
