@@ -75,6 +75,18 @@ function isLiteral(value: string): boolean {
   return !/^($|\$[\w{(]|\{\{|%s\b|\*{6}[\\"']*$)/.test(rest);
 }
 
+/** Starts a line that is no comment. No script has a NUL character. */
+export const sedBreak = '\n\0 ';
+const sedPart = String.raw`((?:\\.|(?!\1)[^\\\n])*)`;
+const substitution = new RegExp(String.raw`(?<=[\s"';]s)([/|#,@~])${sedPart}\1${sedPart}\1`, 'g');
+
+/** Gives each side of sed's substitutions its own line, so that a password ends at the delimiter. */
+export function withSedBreaks(script: string): string {
+  return script.replaceAll(/\bsed\b(?:\\\n|.)*/g, (command) =>
+    command.replaceAll(substitution, ['$1', '$2', '$1', '$3', '$1'].join(sedBreak)),
+  );
+}
+
 /** The secrets that a script, or a container's list of arguments, spells out. */
 export function scriptSecrets(script: ProbeCommand): readonly string[] {
   const joined = typeof script === 'string' ? script.replaceAll(/\\\r?\n/g, ' ') : script;

@@ -3,7 +3,7 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import { valuesByPattern } from '../model/text/secret-patterns.ts';
 import { spelledPasswords } from '../source/server/passwords.ts';
 import { withoutComments } from '../source/server/texts.ts';
-import { scriptSecrets } from './command-secrets.ts';
+import { scriptSecrets, withSedBreaks } from './command-secrets.ts';
 import { loggedValues } from './logged-values.ts';
 import type { WeakPassword } from './weak-passwords.ts';
 
@@ -86,7 +86,7 @@ function secretValues(secret: KubeObject): readonly string[] {
 function inlinePasswords(value: unknown): readonly string[] {
   // The stock redis.conf has prose after `requirepass`. A password in a comment is hidden by its place.
   if (typeof value === 'string') {
-    const text = withoutComments(value);
+    const text = withSedBreaks(withoutComments(value));
     return [...valuesByPattern(text), ...scriptSecrets(text)];
   }
   if (Array.isArray(value)) return [...value.flatMap(inlinePasswords), ...optionValues(value)];

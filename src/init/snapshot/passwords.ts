@@ -8,6 +8,7 @@ import { textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redactionMark } from '../../model/text/hidden-values.ts';
 import { escaped, valuesByPattern } from '../../model/text/secret-patterns.ts';
+import { sedBreak, withSedBreaks } from '../../redact/command-secrets.ts';
 import { encodingsOf, escapesPattern } from '../../redact/secret-encodings.ts';
 import { secretsOf } from '../../redact/secrets.ts';
 import { redactWeak } from '../../redact/weak-passwords.ts';
@@ -66,9 +67,10 @@ export function withPasswordTokens(
       ),
     );
   };
+  const split = objects.map((object) => mapTexts(object, withSedBreaks));
   // The patterns come second, because they may find only a part of a password, or an encoding.
-  const spelled = spelledPasswords(objects).map(({ value }) => value);
-  const first = replaced(objects, [...spelled, ...passwords]).map((object) =>
+  const spelled = spelledPasswords(split).map(({ value }) => value);
+  const first = replaced(split, [...spelled, ...passwords]).map((object) =>
     mapTexts(object, (text) => text.replaceAll(aclDigest, tokens.ofDigest)),
   );
   // A Secret may also hold a host or a log level, which Redis's settings have for their own reasons.
@@ -81,7 +83,9 @@ export function withPasswordTokens(
       ? [...(lead + withoutComments(text)).matchAll(renamedCommand)].map(([, name = '']) => name)
       : valuesByPattern(`${lead}${text}`),
   );
-  return replaced(first, [...anywhere, ...asWords, ...byPlace]);
+  return replaced(first, [...anywhere, ...asWords, ...byPlace]).map((object) =>
+    mapTexts(object, (text) => text.replaceAll(sedBreak, '')),
+  );
 }
 
 export function withMadeUpPasswords(object: KubeObject): KubeObject {
@@ -116,9 +120,8 @@ function replacersOf(
   // In a script, a password's place may have a pipe, a command, a wildcard or a variable. A report
   // can afford to hide those, but a snapshot has to run.
   const isCode = (value: string): boolean =>
-    /^[\s|&;<>"'\\]*$/.test(value) ||
+    /^(?:\\\w|[\s|&;<>"'\\.*+?^$()[\]])*$/.test(value) ||
     /^\$(?:\(\w+\)|\{\w+\})$/.test(value) ||
-    (value.startsWith('.*') && isWords(value)) ||
     names.some(({ text }) => value === `$${text}`) ||
     [...value.matchAll(/(?<![\w$])\$(\w+)/g)].some(
       ([, name = '']) => assigned.has(name) || /^[A-Z]+(_[A-Z]+)+$/.test(name),
@@ -160,7 +163,7 @@ function byPosition(
       String.raw`(?<=://[^\s:/@]*:)${word}(?=@)`,
       String.raw`(?<=(?:^|[\s"'])>)${word}(?=$|[\s"'])`,
       // A script that puts a variable in place of the value must still find the value.
-      String.raw`(?<=[\s"';]s([/|#,@~])(?:\^?[\w-]+ )?)${word}(?=\1(?:[\w-]+ )?["']*\$)`,
+      String.raw`(?<=${sedBreak}\^?)${word}(?=${sedBreak}.${sedBreak}.*\$)`,
     ].join('|'),
     'g',
   );

@@ -21,6 +21,7 @@ test.each([
   'curl -s \\\n  -u backup:plum-otter "$URL"',
   'curl -H "Authorization: Bearer plum-otter" "$URL"',
   'wget --password plum-otter "$URL"',
+  'sed -i "s/^# requirepass .*/requirepass plum-otter/" redis.conf',
   '# curl -u backup:plum-otter "$URL"',
   'curl -u backup:admin "$URL"',
 ])('the secret in %j is not shown', (script) => {
