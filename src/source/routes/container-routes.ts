@@ -111,7 +111,8 @@ function formerRoutes(
   setting: Setting,
   settings: readonly Setting[],
 ): readonly Route[] {
-  const programOf = ({ spec }: Container): string => parseImageName(String(spec.image ?? '')).name;
+  const programOf = ({ spec }: Container): string =>
+    JSON.stringify([parseImageName(String(spec.image ?? '')).name, spec.command, spec.args]);
   const all = [
     ...routes.filter((one) => isSameSetting(one, { container, setting })),
     ...removedRoutes.filter(

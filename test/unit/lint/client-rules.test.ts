@@ -245,12 +245,13 @@ describe("a client's former route", () => {
   });
 
   test.each([
-    ['shop:2', 'web-redis', ['client-host-unknown error']],
-    ['shop:2', 'kv', []],
-    ['other:1', 'web-redis', ['client-host-unknown warning']],
-  ])('after a rename to the image %s and the host %s gives %j', (image, host, found) => {
+    [{ image: 'shop:2' }, 'web-redis', ['client-host-unknown error']],
+    [{ image: 'shop:2' }, 'kv', []],
+    [{ args: ['work'] }, 'web-redis', ['client-host-unknown warning']],
+    [{ image: 'other:1' }, 'web-redis', ['client-host-unknown warning']],
+  ])('after a rename with %j and the host %s gives %j', (program, host, found) => {
     const old = release('shop', { env: envOf({ REDIS_HOST: 'kv' }) });
-    expect(compared(old, release('web', { image, env: envOf({ REDIS_HOST: host }) }))).toEqual(
+    expect(compared(old, release('web', { ...program, env: envOf({ REDIS_HOST: host }) }))).toEqual(
       found,
     );
   });
