@@ -2,7 +2,11 @@
 
 import { objectName } from '../../kube/manifest-source.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
-import { declaredSecrets, isEncryptedSecret } from '../../kube/resolved/declared-secrets.ts';
+import {
+  declaredSecrets,
+  isEncryptedSecret,
+  isUnfilledSecret,
+} from '../../kube/resolved/declared-secrets.ts';
 import { indexOf, textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { variableTest } from '../../source/render/unread-fields.ts';
@@ -28,6 +32,23 @@ export function hasFinalValues(secret: KubeObject, deployed: readonly KubeObject
     ) &&
     !declaredSecrets(deployed).some((declared) => declared.name === name) &&
     makersOf(indexOf(deployed), secret, { kind: 'Secret', name }).length === 0
+  );
+}
+
+/** Whether production adds a value that the deployed objects need. Any other Secret may show a route. */
+export function needsStandIn(
+  secret: KubeObject,
+  deployed: readonly KubeObject[],
+  leftOut: readonly KubeObject[],
+): boolean {
+  if (!isUnfilledSecret(secret, declaredSecrets(leftOut))) return false;
+  const texts = textsByKey(secret);
+  const uses = deployed
+    .flatMap((reader) => secretUses(deployed, reader))
+    .filter(({ name }) => name === secret.metadata.name);
+  return (
+    [...texts.values()].every((text) => text === '') ||
+    uses.some(({ isWhole, keys }) => isWhole || keys.some((key) => !texts.get(key)))
   );
 }
 

@@ -1,7 +1,6 @@
 /** From a rendering or the export of a namespace to objects that are fit to commit. Pure. */
 
 import { objectName } from '../../kube/manifest-source.ts';
-import { declaredSecrets, isUnfilledSecret } from '../../kube/resolved/declared-secrets.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -28,7 +27,14 @@ import { withoutHiddenValues } from './hidden-values.ts';
 import { madeUpPassword, newTokens, withMadeUpPasswords, withPasswordTokens } from './passwords.ts';
 import { exportersIn, runnableObjects } from './runnable.ts';
 import { valueMaker } from './secret-values.ts';
-import { hasFinalValues, madeUpSecrets, passwordsIn, secretOf, usedSecrets } from './secrets.ts';
+import {
+  hasFinalValues,
+  madeUpSecrets,
+  needsStandIn,
+  passwordsIn,
+  secretOf,
+  usedSecrets,
+} from './secrets.ts';
 import { textsOf } from './texts.ts';
 
 export interface Snapshot {
@@ -51,9 +57,8 @@ export function snapshotOf(input: readonly KubeObject[], selector: string | null
   const runnable = runnableObjects(withoutOperator(whole.kept));
   const { kept, leftOut } = select([...runnable.objects, ...whole.leftOut]);
   const secrets = input.filter(({ kind }) => kind === 'Secret');
-  const fillers = declaredSecrets(leftOut);
   const readable = secrets.filter(
-    (secret) => hasFinalValues(secret, kept) && !isUnfilledSecret(secret, fillers),
+    (secret) => hasFinalValues(secret, kept) && !needsStandIn(secret, kept, leftOut),
   );
   const routing = routingBeside(kept, [...leftOut, ...readable], selector);
   const ofRoutes = routeObjects(routing, routing.clients);

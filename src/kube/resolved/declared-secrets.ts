@@ -15,6 +15,8 @@ export interface DeclaredSecret {
   readonly entries: ReadonlyMap<string, string | null>;
   /** Whether it may have more keys, which only the secret store knows. */
   readonly isOpen: boolean;
+  /** Whether its only other keys are those of the Secret into which it is merged. */
+  readonly isOnlyMerged?: boolean;
   /** The source's SecretStores and ClusterSecretStores that it could refer to. */
   readonly stores: readonly KubeObject[];
 }
@@ -100,7 +102,7 @@ export function isUnfilledSecret(object: KubeObject, declared: readonly Declared
   if (sources.length === 0) return false;
   const texts = textsByKey(object);
   const keys = sources.flatMap(({ entries }) => [...entries.keys()]);
-  const isOpen = sources.some((source) => source.isOpen);
+  const isOpen = sources.some((source) => source.isOpen && !source.isOnlyMerged);
   const isFilledLater = (key: string): boolean =>
     keys.includes(key) || (isOpen && passwordKey.test(key));
   // A Secret with test values may leave out the keys that a run does not need.
@@ -192,13 +194,13 @@ function externalSecret(name: string, spec: JsonMap): Declaration {
     template.mergePolicy === 'Merge' || (rendered.length === 0 && !hasOtherTemplates);
   // The older kubernetes-external-secrets calls the key `name`.
   const fetched = asList(spec.data).map((one) => String(asMap(one).secretKey ?? asMap(one).name));
+  const hasUnknownKeys = hasOtherTemplates || (keepsFetched && asList(spec.dataFrom).length > 0);
+  const isOnlyMerged = target.creationPolicy === 'Merge' && !hasUnknownKeys;
   return {
     name: String(target.name || name),
     entries: new Map([...(keepsFetched ? unknownValues(fetched) : []), ...rendered]),
-    isOpen:
-      hasOtherTemplates ||
-      target.creationPolicy === 'Merge' ||
-      (keepsFetched && asList(spec.dataFrom).length > 0),
+    isOpen: hasUnknownKeys || isOnlyMerged,
+    isOnlyMerged,
   };
 }
 

@@ -26,7 +26,7 @@ import { hasWord, podTexts } from '../select/pod-texts.ts';
 import { makersOf } from '../select/supporting-workloads.ts';
 import type { StandInPassword } from './password.ts';
 import { passwordTemplate } from './secret-templates.ts';
-import { type SecretUse, secretUses } from './secret-uses.ts';
+import { namesPassword, type SecretUse, secretUses } from './secret-uses.ts';
 
 export interface SecretStandIn extends Exclude<StandIn, { kind: 'claim' }> {
   readonly secret: KubeObject;
@@ -107,14 +107,16 @@ function standInFor(
   sources: readonly DeclaredSecret[],
 ): SecretStandIn | UsageError | null {
   const { setup, servers, previous } = input;
-  const own = [...textsByKey(input.unfilled.find(({ metadata }) => metadata.name === name))].filter(
-    ([key, text]) => text !== '' || !sources.some(({ entries }) => entries.has(key)),
-  );
+  const unfilled = input.unfilled.find(({ metadata }) => metadata.name === name);
+  const isOpen =
+    sources.length === 0 || sources.some((one) => one.isOpen && !(unfilled && one.isOnlyMerged));
+  const mayBeBlank = (key: string): boolean =>
+    !sources.some(({ entries }) => entries.has(key)) && (isOpen || !namesPassword(key));
+  const own = [...textsByKey(unfilled)].filter(([key, text]) => text !== '' || mayBeBlank(key));
   const declared = new Map([
     ...sources.flatMap(({ entries }) => [...entries]),
     ...own.map(([key, text]) => [key, text || null] as const),
   ]);
-  const isOpen = sources.length === 0 || sources.some((source) => source.isOpen);
   const origin = [...new Set(sources.map(({ called }) => called))].join(' and ');
   const flagged = [setup.auth, setup.sentinelAuth].flatMap((source) =>
     source?.kind === 'secret' && source.name === name && (isOpen || declared.has(source.key))

@@ -187,6 +187,12 @@ test("leaves a script as it is where a password's place has code", () => {
 test.each([
   ['winter24', (word) => `echo \${APP_PASSWORD:-${word}} \${APP_SECRET:${word}}`],
   ['REDIS_PASSWORD', (word) => `echo "requirepass ${word}" | sed "s/${word}/$REDIS_PASSWORD/"`],
+  ['winter24', (word) => `sed -i "s/^# requirepass .*/requirepass ${word}/" /tmp/a.conf`],
+  [
+    'foobared',
+    (word) =>
+      `# requirepass ${word}\nsed -e 's|a|b|' -e "s/# requirepass ${word}/requirepass $REDIS_PASSWORD/"`,
+  ],
 ])('a script keeps its syntax around the password %s', (word, lineWith) => {
   const setup = (password) => {
     const command = ['sh', '-c', `${lineWith(password)}\nredis-server`];
@@ -353,4 +359,22 @@ test.each([
   expect(
     snapshotOf([server(form.replace('KEY', 'qXbnrZTkwPLMV/K7MD/cHxWfqJJRTDGBNSZP'))], null).objects,
   ).toMatchObject([server(replaced)]);
+});
+
+test("keeps a client's route in a Secret whose other key an ExternalSecret fills", () => {
+  const metadata = { name: 'web' };
+  const stringData = { REDIS_URL: 'redis://kv:6379/0', PAYMENT_KEY: '' };
+  const spec = { data: [{ secretKey: 'PAYMENT_KEY' }] };
+  const given = [
+    deployed('StatefulSet', 'kv', [{ name: 'redis', image: 'redis:8.0' }]),
+    ...parsed(service('kv')),
+    deployed('Deployment', 'web', [
+      { name: 'app', image: 'node:24', envFrom: [{ secretRef: metadata }] },
+    ]),
+    { apiVersion: 'v1', kind: 'Secret', metadata, stringData },
+    { apiVersion: 'external-secrets.io/v1', kind: 'ExternalSecret', metadata, spec },
+  ];
+  expect(namesOf(snapshotOf(given, null).objects)).toEqual(
+    expect.arrayContaining(['Secret/web', 'Deployment/web']),
+  );
 });

@@ -97,6 +97,17 @@ describe('a Secret from outside', () => {
     },
   );
 
+  test('is refused for a key that neither a Secret nor what is merged into it has', () => {
+    const own = object('v1', 'Secret', 'login', { stringData: { host: 'kv' } });
+    const merged = (key) =>
+      external('login', { ...fetching(key), target: { creationPolicy: 'Merge' } });
+    expect(() => complete([own, server], [merged('other')])).toThrow('with only other, host');
+    expect(valuesOf(complete([own, server], [merged('password')]))).toEqual({
+      'login/host': 'kv',
+      'login/password': random,
+    });
+  });
+
   test('never holds the ciphertext of SOPS', () => {
     const stringData = { password: 'ENC[AES256_GCM,data:AAAA,type:str]' };
     const completed = complete([object('v1', 'Secret', 'login', { stringData }), server]);
