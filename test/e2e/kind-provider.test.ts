@@ -535,6 +535,8 @@ describe.skipIf(lab.missing !== null)('kind cluster that is not finished', () =>
         signal,
       );
       for (const text of texts) {
+        // `endpoint` gives up waiting for a ready pod after 15 s.
+        await untilPods(provider, text, 'ready', ([pod]) => pod?.ready === true, signal);
         const { host, port } = await provider.endpoint(text, signal);
         expect(host).toBe('127.0.0.1');
         expect(await (await fetch(`http://${host}:${port}/`)).text()).toBe(text);
