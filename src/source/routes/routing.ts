@@ -43,18 +43,11 @@ export function routingOf<S extends Server>(
   ]);
   const baseNetwork = { ...network, services: base?.services ?? [] };
   const masterNames = [...new Set(monitoredNames(index, source.servers))];
-  const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
-  const removed = (base?.clients ?? []).filter(
-    ({ name }) => !index.workloads.some((one) => nameOf(one) === name),
-  );
   const clients = index.workloads.flatMap((workload): Client<S>[] => {
     if (source.servers.length === 0 || parts.has(workload) || !hasPods(workload)) return [];
     if ((markedPart(workload) ?? 'other') !== 'other') return [];
-    const name = nameOf(workload);
-    const isNew = !base?.index.workloads.some((one) => nameOf(one) === name);
-    const removedRoutes = removed.flatMap((one) =>
-      isNew && one.workload.kind === workload.kind ? one.routes : [],
-    );
+    const name = `${workload.kind}/${workload.metadata.name}`;
+    const removedRoutes = base ? routesBeforeRename(index, base, workload) : [];
     const before = base?.clients.find((one) => one.name === name)?.routes ?? [];
     const reading = {
       network,
@@ -79,6 +72,21 @@ export function routingOf<S extends Server>(
     masterNames,
     clients: clients.sort((a, b) => compareNames(a.name, b.name)),
   };
+}
+
+/** The routes of the removed clients that a new workload may have been. A split is no rename. */
+function routesBeforeRename(
+  index: SourceIndex,
+  base: Routing,
+  workload: KubeObject,
+): readonly Route[] {
+  const lacks = ({ workloads }: SourceIndex, { kind, metadata }: KubeObject): boolean =>
+    kind === workload.kind &&
+    !workloads.some((one) => one.kind === kind && one.metadata.name === metadata.name);
+  if (!lacks(base.index, workload)) return [];
+  const removed = base.index.workloads.filter((one) => lacks(index, one));
+  if (index.workloads.filter((one) => lacks(base.index, one)).length > removed.length) return [];
+  return base.clients.flatMap((client) => (removed.includes(client.workload) ? client.routes : []));
 }
 
 /** @param source.redis the workloads of the data servers */

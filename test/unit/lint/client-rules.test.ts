@@ -255,4 +255,14 @@ describe("a client's former route", () => {
       found,
     );
   });
+
+  test('is none after a split into two workloads', () => {
+    const [old, web, worker] = [
+      ['shop', 'kv'],
+      ['web', 'kv'],
+      ['worker', 'queue-redis'],
+    ].map(([name, host]) => release(name, { env: envOf({ REDIS_HOST: host }) }));
+    const split = { kept: web.kept, leftOut: [...web.leftOut, ...worker.leftOut] };
+    expect(compared(old, split)).toEqual(['client-host-unknown warning']);
+  });
 });
