@@ -72,7 +72,8 @@ interface Job {
 
 /** Fewer requests than by default: several runs share the machine, and prove as much. */
 const rate = '40';
-const runTimeoutMs = 420_000;
+/** An undecided `long-outage` has three attempts of over two minutes each. */
+const runTimeoutMs = 600_000;
 /** A broken set-up that never recovers shows it as well after a third of the usual deadline. */
 const soon = ['--green-within', '20s'] as const;
 /** How long a victim stays away is no part of what most of them show; a plain delete keeps none away. */
