@@ -167,7 +167,7 @@ function declarationIn(object: KubeObject): Declaration | null {
   if (isEncryptedSecret(object)) return encryptedSecret(object);
   switch (object.kind) {
     case 'ExternalSecret':
-      return externalSecret(name, spec);
+      return asMap(spec.target).creationPolicy === 'None' ? null : externalSecret(name, spec);
     case 'SealedSecret': {
       const sealed = unknownValues(Object.keys(asMap(spec.encryptedData)));
       const entries = new Map([...sealed, ...templated(asMap(spec.template).data)]);

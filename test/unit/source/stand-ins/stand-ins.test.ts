@@ -108,6 +108,17 @@ describe('a Secret from outside', () => {
     });
   });
 
+  test('does not fill a blank Secret whose ExternalSecret writes nothing', () => {
+    const blank = object('v1', 'Secret', 'login', { stringData: { password: '' } });
+    const standIns = (creationPolicy) =>
+      complete(
+        [blank, server],
+        [external('login', { ...fetching('password'), target: { creationPolicy } })],
+      )?.secrets ?? [];
+    expect(standIns('Merge')).toHaveLength(1);
+    expect(standIns('None')).toEqual([]);
+  });
+
   test('never holds the ciphertext of SOPS', () => {
     const stringData = { password: 'ENC[AES256_GCM,data:AAAA,type:str]' };
     const completed = complete([object('v1', 'Secret', 'login', { stringData }), server]);
