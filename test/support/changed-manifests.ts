@@ -4,13 +4,17 @@ import { type ActionStep, openActionStep, type StepOptions } from './action-step
 import { root } from './tool-program.ts';
 
 /** The manifests before and after a pull request. */
-export type ChangedManifests = Readonly<Record<'base' | 'head', string>>;
+export interface ChangedManifests {
+  readonly base: string;
+  readonly head: string;
+  readonly outageBudget?: string;
+}
 
-const plan = `apiVersion: redis-k8s-chaos/v1
+const planWith = (outageBudget: string) => `apiVersion: redis-k8s-chaos/v1
 setup: {manifests: redis.yaml, onlyRedis: true}
 workload: {rate: 60}
 faults: {failovers: 1}
-assert: {outageBudget: 15s}
+assert: {outageBudget: ${outageBudget}}
 `;
 
 export function changeOf(fixture: string, from: string, to: string): ChangedManifests {
@@ -27,7 +31,7 @@ export const fixThatNeverArrives = changeOf(
 
 /** The Action with `base` on embedded, with both checkouts in place. */
 export function openChangeStep(
-  { base, head }: ChangedManifests,
+  { base, head, outageBudget = '15s' }: ChangedManifests,
   programs: Omit<StepOptions, 'inputs'>,
 ): ActionStep {
   const inputs = {
@@ -40,7 +44,7 @@ export function openChangeStep(
   const step = openActionStep({ ...programs, inputs });
   for (const [folder, manifests] of Object.entries({ '.': head, base })) {
     mkdirSync(join(step.dir, folder), { recursive: true });
-    writeFileSync(join(step.dir, folder, 'plan.yaml'), plan);
+    writeFileSync(join(step.dir, folder, 'plan.yaml'), planWith(outageBudget));
     writeFileSync(join(step.dir, folder, 'redis.yaml'), manifests);
   }
   return step;

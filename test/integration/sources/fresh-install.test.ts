@@ -15,7 +15,11 @@ const example = readFileSync(join(root, 'examples/sentinel.yaml'), 'utf8').repla
   'redis:8',
   'redis:7.0',
 );
-const moreReplicas = changeOf('service-of-one-server.yaml', 'replicas: 1', 'replicas: 3');
+const moreReplicas = {
+  ...changeOf('service-of-one-server.yaml', 'replicas: 1', 'replicas: 3'),
+  // Nothing promotes a replica, so the outage includes the whole hold.
+  outageBudget: '60s',
+};
 const programs = { main: toolProgram('action'), post: toolProgram('post') };
 const options = { tags: 'nightly' } as const;
 
