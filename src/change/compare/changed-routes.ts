@@ -2,10 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
 import { declarationsFor, declaredSecrets } from '../../kube/resolved/declared-secrets.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { mayShareData } from '../../model/application/routes.ts';
 import { asText } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { differences } from '../../patch/side-effects.ts';
@@ -100,14 +100,17 @@ export function unreadRouteChanges(
 
 /** A blank key counts as filled on the way to the cluster, so its route logs in with the run's password. */
 function unfilledPasswords(old: Routing, now: Routing): readonly string[] {
-  const isFilled = ({ index }: Routing, secret: KubeObject): boolean =>
-    declarationsFor(declaredSecrets(index.objects), secret.metadata.name, secret).length > 0;
+  const isFilled = ({ index }: Routing, { object, path }: Origin): boolean =>
+    declarationsFor(declaredSecrets(index.objects), object.metadata.name, object).some(
+      ({ entries, isOpen, isOnlyMerged }) =>
+        entries.has(String(path.at(-1))) || (isOpen && !isOnlyMerged),
+    );
   return now.clients
     .flatMap(({ routes }) => routes)
-    .flatMap(({ login: { password } }) => (password?.value === null ? password.origin.object : []))
-    .filter((one) => one.kind === 'Secret' && isFilled(old, one) && !isFilled(now, one))
+    .flatMap(({ login: { password } }) => (password?.value === null ? password.origin : []))
+    .filter((one) => one.object.kind === 'Secret' && isFilled(old, one) && !isFilled(now, one))
     .map(
-      (secret) =>
+      ({ object: secret }) =>
         `${objectName(secret)} lacks a client's password, and no object fills it any more; check that your deployment does`,
     );
 }

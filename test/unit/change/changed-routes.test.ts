@@ -107,13 +107,17 @@ test.each([
   expect(routes[0].tries).toMatchObject([{ sentinel: { master } }]);
 });
 
-test("a client's blank password is named as untested when its ExternalSecret goes", () => {
+test("a client's blank password is named as untested when no ExternalSecret fills it any more", () => {
   const stringData = { REDIS_HOST: 'kv', REDIS_PASSWORD: '' };
   const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'web' }, stringData };
   const web = workload('Deployment', 'web', [
     { name: 'web', image: 'web:1', envFrom: [{ secretRef: { name: 'web' } }] },
   ]);
-  const [filled, blank] = [source(web, secret, externalSecret({})), source(web, secret)];
+  const filling = (key) => source(web, secret, externalSecret({ [key]: '{{ .value }}' }));
+  const [filled, blank] = [filling('REDIS_PASSWORD'), source(web, secret)];
+  expect(unreadRouteChanges(filling('API_KEY'), filled, setup)).toEqual([
+    expect.stringContaining('Secret web lacks'),
+  ]);
   expect(unreadRouteChanges(blank, filled, setup)).toEqual([expect.stringContaining('Secret web')]);
   expect(unreadRouteChanges(filled, filled, setup)).toEqual([]);
   expect(unreadRouteChanges(blank, blank, setup)).toEqual([]);
