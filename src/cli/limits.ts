@@ -167,7 +167,7 @@ export const ruleLimits: LimitsById<string> = {
     'Lint only warns when an unknown controller may now supply the Secret. Check that yourself.',
   ],
   'client-host-unknown': [
-    'A host that the manifests lack may exist elsewhere, so a misspelt Service is an error only in the change that brings it.',
+    'A host that the manifests lack may exist elsewhere, so a misspelt Service is an error only where a change puts it in place of a working address. A new client gets a warning.',
   ],
   'client-port-wrong': [
     'Lint [reads variables, flags and mounted files](reference/routes.md#what-is-read). It misses an address inside an image or a secret store, and the Services that an operator creates. Run your app to test those.',

@@ -1,6 +1,6 @@
 /** Whether a client may use another setting in place of a broken address, which is then no error. */
 import { revealedText } from '../kube/resolved/value.ts';
-import { hasEmptyHost } from '../source/routes/hosts.ts';
+import { hasEmptyHost, loopbackHost } from '../source/routes/hosts.ts';
 import {
   type Address,
   type Client,
@@ -14,7 +14,7 @@ import { sentinelPort } from '../source/server/signs.ts';
  * How an address is broken, which decides how much another setting has to show.
  * - `wrong`: nothing shows that the client ever used it.
  * - `removed`: it worked in the base, and Redis no longer offers it.
- * - `emptied`: a change took its host, as charts do with an address that is no longer in use.
+ * - `emptied`: a change took its host or reset it to localhost, as charts do with an unused address.
  */
 type Breakage = 'wrong' | 'removed' | 'emptied';
 
@@ -76,11 +76,20 @@ function reachesSentinels({ mode, isCertain, masterName, addresses }: Route): bo
   );
 }
 
+/** Whether a route names the client's own pod, in which no other container could answer. */
+export function leadsToItself({ unknown, addresses }: Route): boolean {
+  return (
+    unknown?.mayBeThisRedis === false && addresses.every(({ host }) => loopbackHost.test(host))
+  );
+}
+
 /** A route to another Redis counts only if the change brought it. */
-function mayLeadToRedis({ isCertain, setting, unknown, before }: Route): boolean {
+function mayLeadToRedis(route: Route): boolean {
+  const { isCertain, setting, unknown, before } = route;
   return (
     isCertain &&
     !hasEmptyHost(setting) &&
+    !leadsToItself(route) &&
     (unknown?.mayBeThisRedis !== false || before?.setting.value !== setting.value)
   );
 }

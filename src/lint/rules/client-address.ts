@@ -14,7 +14,7 @@ import { settingValue } from '../../source/server/server.ts';
 import { redisPort, sentinelPort } from '../../source/server/signs.ts';
 import { plainValueOf } from '../../source/server/texts.ts';
 import type { ClientProblem, ClientRule, Target } from '../clients.ts';
-import { mayBeReplaced } from '../replaced-address.ts';
+import { leadsToItself, mayBeReplaced } from '../replaced-address.ts';
 import { isDefault } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 
@@ -41,11 +41,12 @@ function portOf(server: Subject): number {
 
 function unknownHost(target: Target): ClientProblem | null {
   const { host, pod, service, setting, defect } = target;
-  if (hasEmptyHost(setting)) {
+  const isEmpty = hasEmptyHost(setting);
+  if (isEmpty || (target.before?.unknown === null && leadsToItself(target))) {
     return problemOf(
       target,
       target.isCertain && !mayBeReplaced(target, 'emptied'),
-      'led to this Redis, and now has an empty host',
+      `led to this Redis, and now ${isEmpty ? 'has an empty host' : 'names its own pod, which has no other container'}`,
     );
   }
   if (target.unknown && target.before?.unknown === null) {

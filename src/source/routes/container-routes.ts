@@ -22,6 +22,7 @@ import {
   addressesIn,
   hasEmptyHost,
   isHostOf,
+  loopbackHost,
   type WrittenAddress,
   type WrittenHost,
 } from './hosts.ts';
@@ -289,8 +290,8 @@ function unknownOf<S extends Server>(
   const mayHaveSidecar = [...asList(pod.containers), ...asList(pod.initContainers)].length > 1;
   if (/[^a-z\d.-]/.test(host) || Number.isNaN(port))
     return unknown('its address has a placeholder', true);
-  if (/^(localhost|127\.[\d.]+)$/.test(host))
-    return unknown('its host is local to the pod', mayHaveSidecar);
+  if (loopbackHost.test(host))
+    return unknown('its host is local to the pod', mayHaveSidecar || pod.hostNetwork === true);
   if (!service) return unknown('its host is no Service of this Redis', network.hasOperator);
   return serviceLabels(service) === null || network.hasOperator
     ? unknown(`the manifests do not show where ${objectName(service)} leads`, true)

@@ -167,3 +167,5 @@ export function scriptNamesHost(script: string, name: string): boolean {
 function hasHost(setting: Parameters<typeof addressesIn>[0], names: readonly string[]): boolean {
   return addressesIn(setting).some(({ hosts }) => hosts.some((one) => isHostOf(one.host, names)));
 }
+
+export const loopbackHost = /^(localhost|127\.[\d.]+)$/;

@@ -222,7 +222,6 @@ test.each([
 
 test.each([
   { value: 'redis://cache.example.com', mayBeThisRedis: false },
-  { value: 'redis://127.0.0.1:6379', mayBeThisRedis: false },
   { value: 'sessions.<NAMESPACE>:6379', mayBeThisRedis: true },
   { value: `redis://\${HOST}`, mayBeThisRedis: true },
 ])('a move to $value is unknown, and no error', ({ value, mayBeThisRedis }) => {
@@ -381,6 +380,8 @@ test("the Sentinels' password does not count as that of the servers", () => {
 test.each([
   { env: { BROKER: '' }, severity: 'error' },
   { env: { BROKER: 'redis://:sesame@:6379/2?timeout=5' }, severity: 'error' },
+  { env: { BROKER: 'redis://localhost:6379' }, severity: 'error' },
+  { env: { BROKER: 'redis://127.0.0.1:6379', QUEUE: url }, severity: 'warning' },
   { env: { BROKER: '', USE_QUEUE: 'false' }, severity: 'warning' },
   { env: { BROKER: '', QUEUE: url }, severity: 'warning' },
   { env: { BROKER: 'redis://sessions:%!d(float64=6379)' }, severity: 'warning' },
@@ -388,6 +389,15 @@ test.each([
   expect(changeOf(sourceOf(spellings['a URL']), sourceOf({ env }))).toEqual([
     `${severity} client-host-unknown`,
   ]);
+});
+
+test.each([
+  { hostNetwork: true },
+  { initContainers: [{ name: 'proxy', image: 'tunnel:1', restartPolicy: 'Always' }] },
+])('an address that becomes localhost only warns in a pod with %j', (fields) => {
+  const head = structuredClone(sourceOf({ env: { BROKER: 'redis://localhost:6379' } }));
+  Object.assign(head.leftOut.find(({ kind }) => kind === 'Deployment').spec.template.spec, fields);
+  expect(changeOf(sourceOf(spellings['a URL']), head)).toEqual(['warning client-host-unknown']);
 });
 
 describe("a change to a Sentinel's client", () => {
