@@ -168,10 +168,7 @@ export function connectionOf(
     return { user: find('user', fits), password: find('password', fits) };
   };
   const tls = find('tls')?.value;
-  // A URL without a path means database 0. Beside a mere host, the app's code may choose another.
-  const isWithoutPath = /^(redis|valkey)s?$/.test(scheme) && /^\/?(\?|$)/.test(options);
-  const { value } = find('database') ?? { value: isWithoutPath ? '0' : null };
-  const database = Number(value ?? Number.NaN);
+  const database = Number(find('database')?.value ?? Number.NaN);
   return {
     masterName: find('masterName'),
     login: loginOf(false),

@@ -429,14 +429,3 @@ describe("a change to a Sentinel's client", () => {
     expect(routes.map(({ name }) => name)).toEqual(['variable REDIS_HOST']);
   });
 });
-
-test.each([
-  [{ REDIS_URL: 'redis://sessions:6379' }, 0],
-  [{ REDIS_URL: 'redis://sessions:6379/?timeout=2' }, 0],
-  [{ REDIS_URL: 'redis://sessions:6379?db=3' }, 3],
-  [{ REDIS_URL: 'redis://sessions:6379', REDIS_DB: '3' }, 3],
-  [{ REDIS_URL: 'redis://sessions:6379/$(TENANT)' }, undefined],
-  [{ REDIS_HOST: 'sessions' }, undefined],
-])('%j names the database %s', (env, database) => {
-  expect(routesOf({ env }).map(({ namedDatabase }) => namedDatabase)).toEqual([database]);
-});
