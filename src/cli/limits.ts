@@ -184,6 +184,7 @@ export const ruleLimits: LimitsById<string> = {
   'service-removed': [knownClients],
   'policy-blocks-client': [
     knownClients,
+    'A new Job, or a workload that only inherits the address, may not use Redis and gets a warning. Set `--fail-on warning` to block those too.',
     "Lint checks a NetworkPolicy's `namespaceSelector` only for `kubernetes.io/metadata.name`, and only if the workload names its namespace. It assumes that other namespace labels and any `ipBlock` match your app. Any egress rule for UDP to another namespace counts as access to DNS. Review such changes by hand.",
   ],
   'password-changed-on-one-side': [

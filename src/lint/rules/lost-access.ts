@@ -59,7 +59,7 @@ export function removedServices(release: LintedRelease, previous: LintedRelease)
       ),
     );
     if (!kept) found.push(...unrestartedClients(old, now, before));
-    const hadClients = before.clients.some((client) => routesTo(client, old).length > 0);
+    const hadClients = before.clients.some(({ routes }) => routesTo(routes, old).length > 0);
     return kept || isHeadless(old) || hadClients || found.length > 0
       ? found
       : problemAt(server.workload, false, `clients outside these manifests may use ${gone}`);
@@ -96,8 +96,8 @@ function unrestartedClients(old: KubeObject, now: Routing, before: Routing): Rel
     });
 }
 
-function routesTo(client: Client | undefined, { metadata }: KubeObject): readonly Route[] {
-  return (client?.routes ?? []).filter(({ addresses }) =>
+function routesTo(routes: readonly Route[], { metadata }: KubeObject): readonly Route[] {
+  return routes.filter(({ addresses }) =>
     addresses.some(({ service }) => service?.metadata.name === metadata.name),
   );
 }
@@ -144,7 +144,11 @@ export function blockedClients(release: LintedRelease, previous: LintedRelease):
     (one) => isCustomResource(one) && one.kind.endsWith('NetworkPolicy'),
   );
   const problems = blocksOf(clients).flatMap(({ client, route, service, policy, text }) => {
-    const before = routesTo(counterpartOf(client, clients, routingIn(previous).clients), service);
+    const oldClients = routingIn(previous).clients;
+    // A rename often changes the container's name too, and then only the route knows its past.
+    const former =
+      counterpartOf(client, clients, oldClients)?.routes ?? (route.before ? [route.before] : []);
+    const before = routesTo(former, service);
     const isSamePort = (one: Route): boolean => one.addresses[0]?.port === route.addresses[0]?.port;
     if (before.some((one) => isBlocked(one) && isSamePort(one))) return [];
     const wasOpen = before.some((one) => !isBlocked(one));

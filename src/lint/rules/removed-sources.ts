@@ -30,6 +30,7 @@ interface Declaration {
   readonly entries: ReadonlyMap<string, unknown>;
   /** Whether the declared object may have further keys. */
   readonly isOpen: boolean;
+  readonly isOnlyMerged?: boolean;
 }
 
 export function removedSources(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
@@ -42,7 +43,10 @@ export function removedSources(release: LintedRelease, previous: LintedRelease):
   );
   const messageOf = (use: Use): string | null => {
     const [declared, old] = [declarationsOf(now, use), declarationsOf(before, use)];
-    if (declared.length > 0) return lostKey(use, declared, old);
+    // A merge needs the Secret, so it does not replace one that the release removes.
+    const wasPlain = old[0]?.source.kind === 'Secret';
+    if (declared.some(({ isOnlyMerged }) => !(isOnlyMerged && wasPlain)))
+      return lostKey(use, declared, old);
     if (old[0] && now.named(use.reader, use.kind, use.name).length > 0) {
       return `it reads ${called(use)}, which is now a hook that is deleted once it has succeeded`;
     }

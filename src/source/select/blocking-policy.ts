@@ -7,6 +7,7 @@ import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { expressionsOf, matchesSelector, satisfies } from '../../model/kube/label-selector.ts';
 import { groupOf, podLabelsOf } from './object-facts.ts';
+import { maySelect } from './pod-selectors.ts';
 
 interface Connection {
   readonly from: KubeObject;
@@ -88,15 +89,6 @@ function directionsOf({ spec }: KubeObject): readonly unknown[] {
 /** An empty list of peers or ports allows all. */
 function allows(list: unknown, matches: (entry: JsonMap) => boolean): boolean {
   return asList(list).length === 0 || asList(list).map(asMap).some(matches);
-}
-
-/** Controllers add these labels, so no pod template shows them. */
-const addedLabel = /"((statefulset|apps|batch)\.kubernetes\.io\/|job-name")/;
-
-function maySelect(selector: unknown, workload: KubeObject): boolean {
-  return (
-    addedLabel.test(JSON.stringify(selector)) || matchesSelector(selector, podLabelsOf(workload))
-  );
 }
 
 /** The API server sets this label on every namespace. Only the cluster knows the others. */

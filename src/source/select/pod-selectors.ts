@@ -13,7 +13,7 @@ import { podLabelsOf } from './object-facts.ts';
 const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 /** Kubernetes adds these labels to a workload's pods. */
 const builtInLabel =
-  /^(apps\.kubernetes\.io\/pod-index|controller-revision-hash|pod-template-hash|(batch\.kubernetes\.io\/)?job-name)$/;
+  /^(apps\.kubernetes\.io\/pod-index|controller-revision-hash|pod-template-hash|batch\.kubernetes\.io\/.+|job-name)$/;
 const roleWord = /role|master|primary|leader|replica|slave/i;
 
 /** A Service's selector as a label selector; null when it selects no pods. */
@@ -58,6 +58,13 @@ export function selectedExactlyBy(
   const wanted = requirementsOf(selector);
   return index.workloads.filter(
     (workload) => index.areNear(owner, workload) && wanted.every((one) => isMet(one, workload)),
+  );
+}
+
+/** Whether a selector may select a workload's pods, with the labels that controllers add. */
+export function maySelect(selector: unknown, workload: KubeObject): boolean {
+  return requirementsOf(selector).every(
+    (one) => isMet(one, workload) || satisfies(one, podLabelsOf(workload)[one.key]),
   );
 }
 

@@ -45,6 +45,7 @@ describe('secret-or-configmap-removed', () => {
   const whole = server.replace(/env: .*/, 'envFrom: [{secretRef: {name: login}}]');
   const noConfig = store.slice(store.indexOf('---') + 4);
   const vault = externalSecret.replace('ExternalSecret', 'VaultStaticSecret');
+  const merging = externalSecret.replace('spec: {', '$&target: {creationPolicy: Merge}, ');
   const newKey = (text: string) => text.replace('password', 'pw');
   const hook = (policy: string) =>
     secret('password: a').replace(
@@ -71,6 +72,9 @@ describe('secret-or-configmap-removed', () => {
     ['a Secret of the app alone', [store, web(), secret('password: a')], [store, web()], []],
     ['a hook that is deleted', plain, [server, hook('HookSucceeded')], ['error']],
     ['a hook that stays', plain, [server, hook('BeforeHookCreation')], []],
+    ['the Secret of a merge', [...plain, merging], [server, merging], ['error']],
+    ['a new merge', plain, [...plain, merging], []],
+    ['a merge into a Secret from elsewhere', [server, merging], [server, merging], []],
     ['a removed Secret', plain, [server], ['error']],
     ['a renamed ExternalSecret', external, [server, renamed(externalSecret)], ['error']],
     ['a renamed reference', external, [renamed(server), externalSecret], ['error']],
@@ -259,6 +263,17 @@ describe('policy-blocks-client', () => {
     ['a second policy that allows it', open, under(from('shop'), from('web')), []],
     ['an address range', open, under('ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8}}]}]'), []],
     ['a client that was blocked', under(from('a')), under(from('b')), []],
+  ])('%s', check('policy-blocks-client'));
+
+  const withJob = (name: string, allowed: string, app = 'web') => [
+    ...under(from(app), from(allowed).replace('app', 'job-name')),
+    `{apiVersion: batch/v1, kind: Job, metadata: {name: ${name}}, spec: {template: {spec: {containers: [{name: ${name}, image: 'web:1', env: [{name: REDIS_URL, value: 'redis://store:6379'}]}]}}}}`,
+  ];
+  test.each<Case>([
+    ['a renamed Job', withJob('a', 'a'), withJob('b', 'a'), ['error']],
+    ['a Job that is renamed in the policy too', withJob('a', 'a'), withJob('b', 'b'), []],
+    ['a renamed Job that was blocked', withJob('a', 'c'), withJob('b', 'c'), []],
+    ["an app beside a Job's rule", withJob('a', 'a'), withJob('a', 'a', 'shop'), ['error']],
   ])('%s', check('policy-blocks-client'));
 
   const label = 'kubernetes.io/metadata.name';
