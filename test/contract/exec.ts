@@ -91,7 +91,22 @@ export function execContract(bench: Workbench): void {
     await bench.says('logged', 'one\ntwo\nthree\n');
   });
 
-  test('logs of the previous instance are kept when a container restarts', async () => {
+  test('logs of a container that never started are empty', async () => {
+    const labels = bench.owns('unlogged');
+    const init = shell(idle, { name: 'first' });
+    await bench.apply(
+      barePod('unlogged', labels, { initContainers: [init], containers: [shell(idle)] }),
+    );
+    await bench.pod('unlogged', 'pending', (_, status) => status.phase === 'Pending');
+    expect(await bench.logs('unlogged')).toBe('');
+  });
+}
+
+/** A kubelet that starts many containers at once may discard a previous instance with its log. */
+export function restartedLogContract(bench: Workbench): void {
+  const alone = { concurrent: false };
+
+  test('logs of the previous instance are kept when a container restarts', alone, async () => {
     const labels = bench.owns('relogged');
     const script = `[ -f /scratch/was ] && { echo second; ${idle}; }; echo first; until [ -f /scratch/was ]; do sleep 0.1; done; exit 1`;
     await bench.apply(
@@ -120,57 +135,53 @@ export function execContract(bench: Workbench): void {
     await bench.says('relogged', 'second\n');
   });
 
-  test('a log is read on from a position: each whole line once, also across a restart', async () => {
-    const labels = bench.owns('followed');
-    const after = (file: string) => `until [ -f /scratch/${file} ]; do sleep 0.1; done`;
-    const script = `[ -f /scratch/exit ] && { echo again; ${idle}; }; echo same; echo same; ${after('exit')}; echo same; printf torn; exit 1`;
-    await bench.apply(
-      barePod('followed', labels, {
-        volumes: [{ name: 'scratch', emptyDir: {} }],
-        containers: [shell(script, { volumeMounts: [{ name: 'scratch', mountPath: '/scratch' }] })],
-      }),
-    );
-    const running = (restarts: number) =>
-      bench.pod('followed', `running after ${restarts} restarts`, (_, status) => {
-        const container = containerOf(status);
-        return container?.restartCount === restarts && container.ready;
-      });
-    const pod = { name: 'followed', uid: (await running(0)).metadata.uid ?? '' };
-    const seen: string[] = [];
-    let position: LogPosition | null = null;
-    const readOn = async (restarts: number, uid = pod.uid) => {
-      const options = { after: position, restarts };
-      const read = await bench.provider.readLog({ ...pod, uid }, 'main', options, bench.signal);
-      if (read.missed) seen.push('missed');
-      for (const part of read.parts)
-        seen.push(...part.lines.map((line) => `${part.restarts} ${line}`));
-      position = read.position;
-      // A runtime may end the last line of a container that has ended.
-      return seen.filter((line) => line !== '0 torn');
-    };
+  test(
+    'a log is read on from a position: each whole line once, also across a restart',
+    alone,
+    async () => {
+      const labels = bench.owns('followed');
+      const after = (file: string) => `until [ -f /scratch/${file} ]; do sleep 0.1; done`;
+      const script = `[ -f /scratch/exit ] && { echo again; ${idle}; }; echo same; echo same; ${after('exit')}; echo same; printf torn; exit 1`;
+      await bench.apply(
+        barePod('followed', labels, {
+          volumes: [{ name: 'scratch', emptyDir: {} }],
+          containers: [
+            shell(script, { volumeMounts: [{ name: 'scratch', mountPath: '/scratch' }] }),
+          ],
+        }),
+      );
+      const running = (restarts: number) =>
+        bench.pod('followed', `running after ${restarts} restarts`, (_, status) => {
+          const container = containerOf(status);
+          return container?.restartCount === restarts && container.ready;
+        });
+      const pod = { name: 'followed', uid: (await running(0)).metadata.uid ?? '' };
+      const seen: string[] = [];
+      let position: LogPosition | null = null;
+      const readOn = async (restarts: number, uid = pod.uid) => {
+        const options = { after: position, restarts };
+        const read = await bench.provider.readLog({ ...pod, uid }, 'main', options, bench.signal);
+        if (read.missed) seen.push('missed');
+        for (const part of read.parts)
+          seen.push(...part.lines.map((line) => `${part.restarts} ${line}`));
+        position = read.position;
+        // A runtime may end the last line of a container that has ended.
+        return seen.filter((line) => line !== '0 torn');
+      };
 
-    await bench.says('followed', 'same\nsame\n');
-    await expect(readOn(0, 'another')).rejects.toThrow('uid');
-    expect(await readOn(0)).toEqual(['0 same', '0 same']);
-    expect(await readOn(0)).toEqual(['0 same', '0 same']);
+      await bench.says('followed', 'same\nsame\n');
+      await expect(readOn(0, 'another')).rejects.toThrow('uid');
+      expect(await readOn(0)).toEqual(['0 same', '0 same']);
+      expect(await readOn(0)).toEqual(['0 same', '0 same']);
 
-    // The container may end before the command has answered.
-    await bench.provider
-      .exec('followed', 'main', ['touch', '/scratch/exit'], { timeoutMs: 10_000 }, bench.signal)
-      .catch(() => {});
-    await running(1);
-    await bench.says('followed', 'again\n');
-    expect(await readOn(1)).toEqual(['0 same', '0 same', '0 same', '1 again']);
-    expect(await readOn(1)).toHaveLength(4);
-  });
-
-  test('logs of a container that never started are empty', async () => {
-    const labels = bench.owns('unlogged');
-    const init = shell(idle, { name: 'first' });
-    await bench.apply(
-      barePod('unlogged', labels, { initContainers: [init], containers: [shell(idle)] }),
-    );
-    await bench.pod('unlogged', 'pending', (_, status) => status.phase === 'Pending');
-    expect(await bench.logs('unlogged')).toBe('');
-  });
+      // The container may end before the command has answered.
+      await bench.provider
+        .exec('followed', 'main', ['touch', '/scratch/exit'], { timeoutMs: 10_000 }, bench.signal)
+        .catch(() => {});
+      await running(1);
+      await bench.says('followed', 'again\n');
+      expect(await readOn(1)).toEqual(['0 same', '0 same', '0 same', '1 again']);
+      expect(await readOn(1)).toHaveLength(4);
+    },
+  );
 }
