@@ -1,10 +1,13 @@
 /** Rules about where a client connects, and what it expects there. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
+import { podTemplatePath } from '../../kube/pod-template.ts';
 import { keepsRunning } from '../../kube/resolved/containers.ts';
+import type { Container } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { isHeadless, podPortOf, portNumber, portsOf } from '../../kube/service-ports.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { didYouMean } from '../../model/text/suggestion.ts';
 import { selects } from '../../source/parts/redis-service.ts';
 import { clusterDomain, hasEmptyHost } from '../../source/routes/hosts.ts';
@@ -39,10 +42,25 @@ function portOf(server: Subject): number {
   return Number(settingValue(server, 'port', String(usual)) ?? usual);
 }
 
+/** A new annotation may inject a proxy into the pod, and a new command may start one. */
+function isMovedToItself(target: Target): boolean {
+  const { before, container } = target;
+  const startOf = ({ spec, origin }: Container): readonly unknown[] => [
+    spec.command,
+    spec.args,
+    valueAt(origin.object, [...(podTemplatePath(origin.object) ?? []), 'metadata', 'annotations']),
+  ];
+  return (
+    before?.unknown === null &&
+    leadsToItself(target) &&
+    isDeepStrictEqual(startOf(container), startOf(before.container))
+  );
+}
+
 function unknownHost(target: Target): ClientProblem | null {
   const { host, pod, service, setting, defect } = target;
   const isEmpty = hasEmptyHost(setting);
-  if (isEmpty || (target.before?.unknown === null && leadsToItself(target))) {
+  if (isEmpty || isMovedToItself(target)) {
     return problemOf(
       target,
       target.isCertain && !mayBeReplaced(target, 'emptied'),

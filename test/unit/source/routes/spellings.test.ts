@@ -400,6 +400,15 @@ test.each([
   expect(changeOf(sourceOf(spellings['a URL']), head)).toEqual(['warning client-host-unknown']);
 });
 
+test('an address that becomes localhost only warns if the change may bring a proxy', () => {
+  const env = { BROKER: 'redis://localhost:6379' };
+  const injected = structuredClone(sourceOf({ env }));
+  const { metadata } = injected.leftOut.find(({ kind }) => kind === 'Deployment').spec.template;
+  metadata.annotations = { 'mesh.example.com/inject': 'true' };
+  for (const head of [injected, sourceOf({ env, args: ['with-tunnel'] })])
+    expect(changeOf(sourceOf(spellings['a URL']), head)).toEqual(['warning client-host-unknown']);
+});
+
 describe("a change to a Sentinel's client", () => {
   const env = { REDIS_SENTINELS: 'any:26379', REDIS_PASSWORD: 'sesame' };
 
