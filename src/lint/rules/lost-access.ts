@@ -59,7 +59,7 @@ export function removedServices(release: LintedRelease, previous: LintedRelease)
       ),
     );
     if (!kept) found.push(...unrestartedClients(old, now, before));
-    const hadClients = before.clients.some(({ routes }) => routesTo(routes, old).length > 0);
+    const hadClients = before.clients.some((client) => routesTo(client, old).length > 0);
     return kept || isHeadless(old) || hadClients || found.length > 0
       ? found
       : problemAt(server.workload, false, `clients outside these manifests may use ${gone}`);
@@ -96,8 +96,8 @@ function unrestartedClients(old: KubeObject, now: Routing, before: Routing): Rel
     });
 }
 
-function routesTo(routes: readonly Route[], { metadata }: KubeObject): readonly Route[] {
-  return routes.filter(({ addresses }) =>
+function routesTo(client: Client | undefined, { metadata }: KubeObject): readonly Route[] {
+  return (client?.routes ?? []).filter(({ addresses }) =>
     addresses.some(({ service }) => service?.metadata.name === metadata.name),
   );
 }
@@ -145,9 +145,10 @@ export function blockedClients(release: LintedRelease, previous: LintedRelease):
   );
   const problems = blocksOf(clients).flatMap(({ client, route, service, policy, text }) => {
     const oldClients = routingIn(previous).clients;
-    // A rename often changes the container's name too, and then only the route knows its past.
+    // A route knows a renamed client by its program, which tells two Jobs of one image apart.
     const former =
-      counterpartOf(client, clients, oldClients)?.routes ?? (route.before ? [route.before] : []);
+      oldClients.find(({ workload }) => workload === route.before?.container.origin.object) ??
+      counterpartOf(client, clients, oldClients);
     const before = routesTo(former, service);
     const isSamePort = (one: Route): boolean => one.addresses[0]?.port === route.addresses[0]?.port;
     if (before.some((one) => isBlocked(one) && isSamePort(one))) return [];

@@ -269,7 +269,16 @@ describe('policy-blocks-client', () => {
     ...under(from(app), from(allowed).replace('app', 'job-name')),
     `{apiVersion: batch/v1, kind: Job, metadata: {name: ${name}}, spec: {template: {spec: {containers: [{name: ${name}, image: 'web:1', env: [{name: REDIS_URL, value: 'redis://store:6379'}]}]}}}}`,
   ];
+  const twoJobs = (version: number) => [
+    ...withJob('a', 'warm-1').slice(0, -1),
+    ...['migrate', 'warm'].map((task) =>
+      withJob(`${task}-${version}`, '')
+        .at(-1)
+        .replace(/containers: \[\{name: [\w-]+/, `containers: [{name: app, args: [${task}]`),
+    ),
+  ];
   test.each<Case>([
+    ['a renamed Job beside one that was blocked', twoJobs(1), twoJobs(2), ['error']],
     ['a renamed Job', withJob('a', 'a'), withJob('b', 'a'), ['error']],
     ['a Job that is renamed in the policy too', withJob('a', 'a'), withJob('b', 'b'), []],
     ['a renamed Job that was blocked', withJob('a', 'c'), withJob('b', 'c'), []],
