@@ -53,37 +53,6 @@ export function containerContract(bench: Workbench): void {
     expect(metadata.name).toBe('input');
   });
 
-  test('a restarted container keeps the pod, its address and its emptyDir, not its own files', async () => {
-    const labels = bench.owns('restarted');
-    await bench.apply(
-      barePod('restarted', labels, {
-        volumes: [{ name: 'scratch', emptyDir: {} }],
-        containers: [
-          shell(`echo run >> /scratch/runs; ${idle}`, {
-            volumeMounts: [{ name: 'scratch', mountPath: '/scratch' }],
-          }),
-        ],
-      }),
-    );
-    const before = await bench.ready('restarted');
-    await bench.sh('restarted', 'echo x > /own');
-    await bench.sh('restarted', '(sleep 0.2; kill 1) >/dev/null 2>&1 &');
-    const after = await bench.pod(
-      'restarted',
-      'restarted and ready',
-      (_, status) => containerOf(status)?.restartCount === 1 && isReady(status),
-    );
-    expect(after.metadata.uid).toBe(before.metadata.uid);
-    expect(statusOf(after).podIP).toBe(statusOf(before).podIP);
-    expect(containerOf(statusOf(after))?.lastState.terminated).toMatchObject({
-      exitCode: 0,
-      reason: 'Completed',
-    });
-    expect(await bench.sh('restarted', 'cat /scratch/runs; ls /own 2>/dev/null || true')).toBe(
-      'run\nrun',
-    );
-  });
-
   test('a crashing container backs off, and says with what it ended', async () => {
     const labels = bench.owns('crashing');
     await bench.apply(

@@ -140,37 +140,6 @@ export function sidecarContract(bench: Workbench): void {
     expect(await bench.sh('sideorder-0', 'cat /data/seen')).toBe('main\nsidecar');
   });
 
-  test('shareProcessNamespace: containers see and signal each other, and only one restarts', async () => {
-    const labels = bench.owns('shared');
-    const redis = { name: 'redis', image: 'redis:8.0', args: ['--save', ''] };
-    await bench.apply(
-      barePod('shared', labels, {
-        shareProcessNamespace: true,
-        containers: [shell(idle), redis],
-      }),
-    );
-    await bench.ready('shared');
-    const find = 'grep -l "^redis-server" /proc/[0-9]*/comm 2>/dev/null | cut -d/ -f3';
-    let pid = '';
-    await bench.until('the server among its processes', async () => {
-      pid = await bench.sh('shared', `${find} || true`);
-      return /^\d+$/.test(pid) || `"${pid}"`;
-    });
-    expect(Number(pid)).toBeGreaterThan(1);
-    expect(await bench.sh('shared', 'cat /proc/1/comm')).not.toBe('redis-server');
-    await bench.sh('shared', `kill -9 ${pid}`);
-    // The kubelet's first status of the new container can lack the end of the old one.
-    let exitCode: number | undefined;
-    const pod = await bench.pod('shared', 'with a restarted server and its exit', (_, status) => {
-      const server = status.containerStatuses?.find(({ name }) => name === 'redis');
-      exitCode ??= (server?.state.terminated ?? server?.lastState.terminated)?.exitCode;
-      const isRestarted = server?.restartCount === 1 && server.state.running !== undefined;
-      return isRestarted && exitCode !== undefined;
-    });
-    expect(exitCode).toBe(137);
-    expect(containerOf(statusOf(pod))?.restartCount).toBe(0);
-  });
-
   test('a failing init container is tried again, or fails the pod under restartPolicy Never', async () => {
     const labels = bench.owns('badinit');
     const failing = [shell('exit 4', { name: 'init' })];

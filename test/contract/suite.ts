@@ -7,10 +7,11 @@ import { controllerContract } from './controllers.ts';
 import { deletionContract } from './deletion.ts';
 import { disturbanceContract } from './disturbances.ts';
 import { evictionContract } from './eviction.ts';
-import { execContract, restartedLogContract } from './exec.ts';
+import { execContract } from './exec.ts';
 import { indexedJobContract } from './indexed-jobs.ts';
 import { nameContract } from './names.ts';
 import { networkContract } from './network.ts';
+import { restartContract } from './restarts.ts';
 import { roleLabelContract } from './role-labels.ts';
 import { rolloutContract } from './rollouts.ts';
 import { serviceAccountContract } from './service-accounts.ts';
@@ -49,6 +50,6 @@ export function providerContract(name: string, open: () => Promise<Provider>): v
     apiReadingContract(bench);
     nameContract(bench);
     rolloutContract(bench);
-    restartedLogContract(bench);
+    restartContract(bench);
   });
 }
