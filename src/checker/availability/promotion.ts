@@ -312,7 +312,11 @@ function naturalResult(
     return { verdict: 'pass', observed };
   }
   if (promotedUs === null) {
-    return { verdict: 'pass', observed: `nothing was promoted, the master came back${away}` };
+    // A shard that is left without a master fails the checks of the topology.
+    const shard = masteredShard(target);
+    const isServed = shard !== null && run.topology.served(fault.after, shard);
+    const back = isServed ? ', the master came back' : '';
+    return { verdict: 'pass', observed: `nothing was promoted${back}${away}` };
   }
   if (goneUs !== null && isHandedOver(moments)) {
     const observed = `a replica was promoted ${whenText((promotedUs - goneUs) / 1000, ending(fault))}`;

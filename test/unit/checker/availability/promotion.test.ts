@@ -173,14 +173,14 @@ describe('a natural delete', () => {
     expect(finding).toMatchObject({
       verdict: 'pass',
       expected: 'a promotion only if the pod was away for long enough',
-      observed: 'nothing was promoted, the master came back; the pod was away for 4.5s',
+      observed: 'nothing was promoted; the pod was away for 4.5s',
     });
     expect(judged({}, stopped, [back(20_000)])?.observed).not.toContain('away');
     expect(judged({}, stopped, [back(100_000)])?.observed).toContain('away for 1m20s');
     expect(judged({}, stopped, [back(100_001)])?.observed).not.toContain('away');
-    expect(judged({}, {}, [back(24_500)])?.observed).toBe(
-      'nothing was promoted, the master came back',
-    );
+  });
+  test('does not say that the master came back if no master serves the shard afterwards', () => {
+    expect(judged({}, {}, [back(24_500)])?.observed).toBe('nothing was promoted');
   });
   test('a pod with a full disk was not away', () => {
     expect(judged({ name: 'disk-full', injectedUs: 10e6, releasedUs: 20e6 }, {})).toMatchObject({
