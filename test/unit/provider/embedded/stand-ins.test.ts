@@ -159,7 +159,7 @@ printf '[%s]' "$@"
 `;
   writeFileSync(join(folder, 'cli'), program, { mode: 0o755 });
   const help = '  -h <hostname>  Host\n  -a <password>  Password\n  --raw  Raw\n';
-  const script = localCli(folder, 'cli', help, youngerCommands(standIn('valkey:9.0')));
+  const script = localCli(folder, 'cli', help, standIn('valkey:9.0'));
   const run = (...args: string[]) => {
     writeFileSync(join(folder, failurePipe), '');
     const { stdout, status } = spawnSync('sh', ['-c', script, 'cli', ...args], {
@@ -187,6 +187,20 @@ printf '[%s]' "$@"
   test('keeps the arguments, the output and the exit code', () => {
     expect(run('-h', 'a b', '', '*')).toMatchObject({ stdout: '[-h][a b][][*]', status: 0 });
     expect(run('-t', '2').status).toBe(1);
+  });
+
+  test.each([
+    ['valkey:9.1', { VALKEYCLI_AUTH: 'new one' }, 'new one,new one'],
+    ['valkey', { VALKEYCLI_AUTH: 'new', REDISCLI_AUTH: 'old' }, 'new,new'],
+    ['valkey:9.1', { REDISCLI_AUTH: 'old' }, 'old,'],
+    ['valkey:8.1', { VALKEYCLI_AUTH: 'new' }, ','],
+    ['redis:8.0', { VALKEYCLI_AUTH: 'new', REDISCLI_AUTH: 'old' }, 'old,'],
+  ])('for %s with %j, gets only the password that the image would read', (image, env, seen) => {
+    const printer = '#!/bin/sh\nprintf %s "$REDISCLI_AUTH,$VALKEYCLI_AUTH"\n';
+    writeFileSync(join(folder, 'printer'), printer, { mode: 0o755 });
+    const wrapper = localCli(folder, 'printer', help, standIn(image));
+    const { stdout } = spawnSync('/bin/sh', ['-c', wrapper, 'cli', 'ping'], { env });
+    expect(String(stdout)).toBe(seen);
   });
 
   test('reports no command that the named version lacks too', () => {

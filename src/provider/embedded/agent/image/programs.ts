@@ -8,13 +8,7 @@ import { type Entrypoint, entrypoints, onlyProgram } from './entrypoints.ts';
 import type { Match } from './image-match.ts';
 import { muslPrograms } from './musl.ts';
 import { startedInPlace } from './package-root.ts';
-import {
-  hasStricterSentinel,
-  isAnotherVersion,
-  lacksModules,
-  type StandIn,
-  youngerCommands,
-} from './refusals.ts';
+import { hasStricterSentinel, isAnotherVersion, lacksModules, type StandIn } from './refusals.ts';
 import { localCli, localServer, redisExporter, sentinelTrial, stepDown } from './stand-ins.ts';
 import { findProgram } from './tools.ts';
 import { type YoungerOptions, youngerOptions } from './younger-options.ts';
@@ -224,8 +218,7 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
           ? { file: server }
           : { file: server, script: `#!/bin/sh\nexec /usr/local/bin/redis-${tool} "$@"\n` };
     if (!cli) continue;
-    const watched =
-      help && localCli('/usr/local/libexec/image', `${name}-cli`, help, youngerCommands(standIn));
+    const watched = help && localCli('/usr/local/libexec/image', `${name}-cli`, help, standIn);
     files[`${name}-cli`] = { file: cli, ...(watched && { script: watched }) };
   }
   if (hasStricterSentinel(standIn)) {

@@ -1,6 +1,7 @@
 import { bitnamiModuleDirective } from '../../../../expectations/image-modules.ts';
 import { failurePipe } from './busybox.ts';
 import type { Match } from './image-match.ts';
+import { type StandIn, youngerCommands } from './refusals.ts';
 import { knows, type YoungerOptions } from './younger-options.ts';
 
 /** Wrappers that let a local program take the place of one in a public image. */
@@ -95,14 +96,9 @@ fi
  * or the local server does not know is reported to the node. The program then runs as it would have.
  * @param folder holds the program under `name`, and the failure pipe
  * @param help the program's `--help`, which says which flags take a value
- * @param commands beginnings of commands to report, in which `*` stands for any text
  */
-export function localCli(
-  folder: string,
-  name: string,
-  help: string,
-  commands: readonly string[],
-): string {
+export function localCli(folder: string, name: string, help: string, standIn: StandIn): string {
+  const commands = youngerCommands(standIn);
   const program = `${folder}/${name}`;
   const flags = [...help.matchAll(/^ {2}(-[\w-]+)( <)?/gm)];
   const listed = (withValue: boolean) =>
@@ -132,8 +128,17 @@ inspect() {
 ${commands.map((command) => `    ${anyCase(`${command} *`)}) ${report(`command ${command}`)} ;;\n`).join('')}  esac
 }
 inspect "$@"
+${passwordVariable(standIn)}
 exec ${program} "$@"
 `;
+}
+
+/** Every client reads REDISCLI_AUTH. Only that of Valkey 9 and later prefers VALKEYCLI_AUTH. */
+function passwordVariable({ named, chosen }: StandIn): string {
+  if (chosen) return '';
+  return knows(named, { valkey: '9.0' })
+    ? `[ -z "\${VALKEYCLI_AUTH+set}" ] || export REDISCLI_AUTH="$VALKEYCLI_AUTH"`
+    : 'unset VALKEYCLI_AUTH';
 }
 
 /**
