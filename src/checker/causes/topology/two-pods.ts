@@ -69,6 +69,25 @@ function unsyncedMasters({ before, events = [] }: CauseContext): readonly Unsync
   return found;
 }
 
+/** A promoted replica that nobody had pointed to the master of the failover before. */
+function promotedFromFormerMaster({ before, events = [] }: CauseContext): string | undefined {
+  if (!before || before.sentinels.size === 0) return undefined;
+  const masterHosts = new Map<string, string | null>();
+  const leftBehind = new Set<string>();
+  const views = ofKind(events, 'view').map(({ view }) => view);
+  for (const { pod, server } of [...before.views.values(), ...views]) {
+    if (!server) continue;
+    const { runId, replication } = server;
+    const followed = masterHosts.get(runId);
+    masterHosts.set(runId, replication.masterHost);
+    if (followed && replication.role === 'master') {
+      if (leftBehind.has(runId)) return pod;
+      for (const [id, host] of masterHosts) if (host === followed) leftBehind.add(id);
+    } else if (followed !== replication.masterHost) leftBehind.delete(runId);
+  }
+  return undefined;
+}
+
 /** The master's pod, which may be terminating, as during a handover. */
 function runningMaster({ views }: WorldState): string | undefined {
   return [...views.values()].find(({ server }) => server?.replication.role === 'master')?.pod;
@@ -201,6 +220,23 @@ export const twoPodCauses = [
       servers.some(({ probes }) => probes.readinessWaitsForSync || probes.readinessNeedsMaster)
         ? waitInHook
         : null,
+  },
+  {
+    id: 'replica-of-former-master-promoted',
+    checks: [...writeChecks, 'data-kept'],
+    evidence:
+      'Data is missing, and a second failover promoted a replica that still followed the master from before the first',
+    explanation:
+      'A replica took over that had never been pointed to the last master, so all writes to that master are lost',
+    matches: (symptoms, context) => {
+      const pod = promotedFromFormerMaster(context);
+      return pod !== undefined && isOfLostData(symptoms, context) && `That was ${pod}`;
+    },
+    fix: {
+      summary:
+        'Let a rollout wait between two pods until every replica follows the new master, for example with minReadySeconds',
+      at: inWorkload,
+    },
   },
   {
     id: 'failover-waits-for-lost-replica',

@@ -84,6 +84,18 @@ describe('handover-to-unsynced-replica', () => {
   });
 });
 
+describe('replica-of-former-master-promoted', () => {
+  const [first, second] = [1, 2].map((index) => seen(serverView(index, null)));
+  test.each([
+    ['the replica still followed the first master', [first, second], true],
+    ['the replica followed the second master', [first, seen(serverView(2, 1)), second], false],
+    ['there was one failover', [second], false],
+  ])('%s', (_, events, applies) => {
+    const cause = causeOf(lostWrite, after(...events));
+    expect(cause === 'replica-of-former-master-promoted').toBe(applies);
+  });
+});
+
 describe('failover-waits-for-lost-replica', () => {
   const outage = failed('outage-within-budget');
   function leading(...ofReplicas: readonly string[][]): Partial<CauseContext> {
