@@ -1,0 +1,80 @@
+# The table of docs/reference/charts.md, on kind with the published charts and images.
+name: charts
+on:
+  schedule:
+    - cron: '41 3 * * 6'
+  workflow_dispatch:
+    inputs:
+      arguments:
+        description: More arguments of the command, such as "-- --only partition"
+        default: ''
+permissions: {}
+concurrency:
+  group: charts
+  cancel-in-progress: false
+jobs:
+  suite:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 130
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        plan:
+          - bitnami-redis-sentinel
+          - bitnami-valkey-sentinel
+          - cloudpirates-redis-cluster
+          - cloudpirates-redis-sentinel
+          - cloudpirates-valkey-sentinel
+          - dandydeveloper-redis-ha
+          - freshworks-operator-sentinel
+          - groundhog2k-redis-sentinel
+          - helmforge-redis-cluster
+          - helmforge-redis-sentinel
+          - helmforge-valkey-sentinel
+          - valkey-io-operator-cluster
+          - valkey-io-valkey-replicas
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - name: Run the suite; a chart that fails is a result, and does not fail the job
+        env:
+          PLAN: ${{ matrix.plan }}
+          ARGUMENTS: ${{ inputs.arguments || '--' }}
+        run: |
+          read -ra arguments <<< "$ARGUMENTS"
+          npm run measure -- charts "$PLAN" "${arguments[@]}" --provider kind
+      - if: always()
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: ${{ matrix.plan }}
+          path: reports/charts/${{ matrix.plan }}
+          if-no-files-found: ignore
+          overwrite: true
+          retention-days: 1
+  table:
+    needs: suite
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: '*-*'
+          path: reports/charts
+      - run: >-
+          node dist/cli.cjs compare reports/charts/* --side-by-side --markdown
+          --report-dir reports/table >> "$GITHUB_STEP_SUMMARY"
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: table
+          path: reports
+          overwrite: true
+          retention-days: 14

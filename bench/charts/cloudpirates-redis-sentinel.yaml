@@ -1,0 +1,12 @@
+# CloudPirates' redis chart with Sentinels, and its Service for the master.
+apiVersion: redis-k8s-chaos/v1
+provider: {nodes: 4}
+setup:
+  chart: oci://registry-1.docker.io/cloudpirates/redis
+  chartVersion: 0.34.18
+  set:
+    - architecture=replication
+    - sentinel.enabled=true
+    - sentinel.masterService.enabled=true
+faults: {claims: [one-pod, all]}
+workload: {rate: 60, clients: [none]}

@@ -1,0 +1,90 @@
+/**
+ * `npm run measure -- charts [NAME…] [--keep DIR] [--copies DIR] [--cli FILE] [-- FLAGS]` runs the suite of
+ * each named plan in bench/charts/, or of all, and prints the table of every suite in the `--keep` folder.
+ * A later call adds repeats. FLAGS go to each suite, and `--only` among them replaces the six rows.
+ * `--copies` has a local chart under each plan's name, which is used in place of the published one.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { parse } from 'yaml';
+import { ownCli } from '../../bench/beside-release.ts';
+import { openWorkspace } from '../../test/support/run-tool.ts';
+
+const planDir = join(import.meta.dirname, '../../bench/charts');
+const rows = 'plain-delete,process-kill,rolling-restart,partition,node-stop,all-delete';
+const suiteDeadlineMs = 2 * 3_600_000;
+
+interface PinnedChart {
+  chart?: string;
+  repo?: string;
+  chartVersion?: string;
+  releaseName?: string;
+}
+
+export function chartPlans(): string[] {
+  return readdirSync(planDir)
+    .filter((file) => file.endsWith('.yaml'))
+    .map((file) => basename(file, '.yaml'));
+}
+
+/** The plan's text with a local copy as its chart. The copy must have the pinned version. */
+export function planWithCopy(planText: string, copyDir: string): string {
+  const plan = parse(planText) as { setup: PinnedChart & { steps?: PinnedChart[] } };
+  const pinned = plan.setup.steps?.[0] ?? plan.setup;
+  const { name, version } = parse(readFileSync(join(copyDir, 'Chart.yaml'), 'utf8'));
+  if (version !== pinned.chartVersion)
+    throw new Error(`${copyDir} has version ${version}, but the plan pins ${pinned.chartVersion}`);
+  pinned.chart = copyDir;
+  pinned.releaseName = name;
+  delete pinned.repo;
+  delete pinned.chartVersion;
+  return JSON.stringify(plan);
+}
+
+/** @returns 1 if a suite ended without a verdict of pass or fail. A chart that fails is a result. */
+export function measureCharts(args: string[]): number {
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  const flags = args.slice(end + 1);
+  const { values, positionals } = parseArgs({
+    args: args.slice(0, end),
+    allowPositionals: true,
+    options: {
+      keep: { type: 'string', default: 'reports/charts' },
+      copies: { type: 'string' },
+      cli: { type: 'string', default: ownCli },
+    },
+  });
+  const plans = chartPlans();
+  const unknown = positionals.find((name) => !plans.includes(name));
+  if (unknown) {
+    console.error(`measure: no plan ${unknown}; name any of: ${plans.join(', ')}`);
+    return 64;
+  }
+  const tool = (...words: string[]): number | null =>
+    spawnSync(process.execPath, [values.cli, ...words], {
+      stdio: 'inherit',
+      timeout: suiteDeadlineMs,
+    }).status;
+
+  using workspace = openWorkspace();
+  const exitCodes = (positionals.length > 0 ? positionals : plans).map((name) => {
+    let plan = join(planDir, `${name}.yaml`);
+    if (values.copies) {
+      const text = planWithCopy(readFileSync(plan, 'utf8'), resolve(values.copies, name));
+      plan = join(workspace.dir, `${name}.json`);
+      writeFileSync(plan, text);
+    }
+    const repeatsDir = join(values.keep, name);
+    mkdirSync(repeatsDir, { recursive: true });
+    const reportDir = join(repeatsDir, String(readdirSync(repeatsDir).length + 1));
+    const only = flags.includes('--only') ? [] : ['--only', rows];
+    return tool('suite', plan, ...only, ...flags, '--report-dir', reportDir);
+  });
+
+  const measured = plans.map((name) => join(values.keep, name)).filter((dir) => existsSync(dir));
+  const page = ['--report-dir', join(values.keep, 'table')];
+  const tableExitCode = tool('compare', ...measured, '--side-by-side', ...page);
+  return tableExitCode === 0 && exitCodes.every((code) => code === 0 || code === 1) ? 0 : 1;
+}
