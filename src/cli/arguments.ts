@@ -68,6 +68,8 @@ export type Invocation =
       readonly thresholdPercent: number;
       readonly markdown: boolean;
       readonly sideBySide: boolean;
+      readonly folders: readonly string[];
+      readonly reportDir: string | null;
     } & Output)
   | ({
       readonly command: 'merge';
@@ -303,6 +305,10 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
     case 'check':
       return { command, reportDir: first, failOn, ...output };
     case 'compare':
+      if (operands.length !== 2 && !switchOf(flags, 'side-by-side'))
+        throw new UsageError(
+          'compare needs HEAD, and only one; --side-by-side takes any number of suites',
+        );
       return {
         command,
         base: first,
@@ -310,6 +316,8 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         thresholdPercent: thresholdOf(flags),
         markdown: switchOf(flags, 'markdown'),
         sideBySide: switchOf(flags, 'side-by-side'),
+        folders: operands,
+        reportDir: flags.has('report-dir') ? onceOf(flags, 'report-dir', '') : null,
         ...output,
       };
     case 'merge':

@@ -91,7 +91,7 @@ const verbose = own('verbose', 'print every step, check and table before the res
 const markdown = own('markdown', 'print the result as Markdown, for a comment on a pull request');
 const sideBySide = own(
   'side-by-side',
-  'put two set-ups next to each other, without a regression verdict',
+  'put two runs, or the suites of any number of set-ups, next to each other, without a regression verdict',
 );
 const mergedDir: FlagSpec = {
   name: 'report-dir',
@@ -292,8 +292,19 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   compare: {
     summary:
       'compare a report or suite with another one, or with a folder of several; exit with 1 on a regression',
-    operands: [operand('BASE'), operand('HEAD')],
-    flags: [threshold, sideBySide, markdown, json, quiet],
+    operands: [operand('BASE'), { name: 'HEAD…', optional: true, choices: null, repeated: true }],
+    flags: [
+      threshold,
+      sideBySide,
+      {
+        ...mergedDir,
+        description: 'folder for the page of suites side by side',
+        defaultText: null,
+      },
+      markdown,
+      json,
+      quiet,
+    ],
   },
   merge: {
     summary:

@@ -1,3 +1,4 @@
+import { UsageError } from '../model/errors.ts';
 import { printable, printableJson } from '../model/text/printable.ts';
 import { exitCodes, type Verdict } from '../model/verdict/verdict.ts';
 import { worst } from '../report/compare/compare.ts';
@@ -8,12 +9,19 @@ import {
   sideBySideText,
 } from '../report/compare/comparison-text.ts';
 import { escapedCell } from '../report/markdown.ts';
+import type { Matrix } from '../report/suite/matrix.ts';
+import { matrixMarkdown, matrixText } from '../report/suite/matrix-table.ts';
+import { resultColumns } from '../report/text/terminal-lines.ts';
 import { type Compared, compareSetups, type Folders } from '../stored/compare-folders.ts';
-import { compareSuites, involvesSuite } from '../stored/compare-suites.ts';
+import { compareSuites, involvesSuite, type SuiteComparison } from '../stored/compare-suites.ts';
+import { holdsOnlySuites, matrixOfFolders, writeMatrix } from '../stored/matrix-folders.ts';
 
 interface Invocation extends Folders {
   readonly markdown: boolean;
   readonly json: boolean;
+  /** All operands, of which `base` and `head` are the first two. */
+  readonly folders?: readonly string[];
+  readonly reportDir?: string | null;
 }
 
 /**
@@ -25,8 +33,12 @@ interface Invocation extends Folders {
  * question.
  */
 export function compareCommand(invocation: Invocation): number {
+  const { base, head, folders = [base, head], sideBySide, json, markdown } = invocation;
+  if (sideBySide && (folders.length !== 2 || folders.every(holdsOnlySuites)))
+    return tabulateSuites(invocation, folders);
+  if (invocation.reportDir)
+    throw new UsageError('--report-dir: compare writes a page only for suites with --side-by-side');
   if (involvesSuite(invocation)) return compareRows(invocation);
-  const { json, markdown } = invocation;
   const compared = compareSetups(invocation);
   process.stdout.write(
     json ? printableJson(jsonOf(compared)) : printable(formatComparison(compared, markdown)),
@@ -36,7 +48,8 @@ export function compareCommand(invocation: Invocation): number {
 
 function compareRows(invocation: Invocation): number {
   const { json, markdown } = invocation;
-  const { rows, notCompared } = compareSuites(invocation);
+  const compared = compareSuites(invocation);
+  const { rows, notCompared } = compared;
   const title = (text: string) => (markdown ? `## ${text}\n` : `${text}:`);
   const notes = notCompared.map(({ id, why }) =>
     markdown ? `- ${id}: ${escapedCell(why)}\n` : `  ${id}: ${why}\n`,
@@ -45,14 +58,46 @@ function compareRows(invocation: Invocation): number {
     ...rows.map((row) => `${title(row.id)}\n${formatComparison(row, markdown)}`),
     ...(notes.length > 0 ? [`${title('Not compared')}\n${notes.join('')}`] : []),
   ];
-  const result = {
+  process.stdout.write(json ? printableJson(rowsJson(compared)) : printable(texts.join('\n')));
+  return exitCodeOf(rows, verdictsOf(notCompared));
+}
+
+function tabulateSuites(invocation: Invocation, folders: readonly string[]): number {
+  const { json, markdown, reportDir } = invocation;
+  const matrix = matrixOfFolders(folders);
+  const pair = folders.length === 2 ? pairOf(invocation) : null;
+  if (reportDir) writeMatrix(matrix, folders, reportDir);
+  const page = reportDir ? `\nreport: ${reportDir}/report.html, summary.md\n` : '';
+  const text = markdown
+    ? matrixMarkdown(matrix)
+    : matrixText(matrix, process.stdout.columns || resultColumns) + page;
+  process.stdout.write(
+    json ? printableJson({ ...(pair && rowsJson(pair)), ...matrix }) : printable(text),
+  );
+  if (pair) return exitCodeOf(pair.rows, verdictsOf(pair.notCompared));
+  const outcomesOf = ({ cells }: Matrix['setups'][number]): readonly Verdict[] =>
+    cells.flat().length === 0 ? ['inconclusive'] : cells.flat().map(({ outcome }) => outcome);
+  return exitCodeOf([], matrix.setups.flatMap(outcomesOf));
+}
+
+/** Two suites that can be paired row by row keep the JSON and the exit code of that comparison. */
+function pairOf(folders: Folders): SuiteComparison | null {
+  try {
+    return compareSuites(folders);
+  } catch (error) {
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+}
+
+const verdictsOf = (rows: SuiteComparison['notCompared']) => rows.map(({ verdict }) => verdict);
+
+function rowsJson({ rows, notCompared }: SuiteComparison): object {
+  return {
     regressed: rows.some(({ comparison }) => comparison?.regressed),
     rows: rows.map((row) => ({ id: row.id, ...jsonOf(row) })),
     notCompared,
   };
-  process.stdout.write(json ? printableJson(result) : printable(texts.join('\n')));
-  const others = notCompared.map(({ verdict }) => verdict);
-  return exitCodeOf(rows, others);
 }
 
 function jsonOf({ comparison, sides }: Compared): object {

@@ -17,6 +17,17 @@ export function loadPathOf(report: Report): LoadPath {
   };
 }
 
+/** The Service of a load that knew only that address; null if it asked Sentinels or a cluster. */
+export function plainServiceOf(report: Report): string | null {
+  const [{ topology, redisService }, { load, setup }] = [report.environment, report.plan];
+  const hasOneAddress =
+    load.through !== undefined ||
+    setup.topology === 'sentinel-proxy' ||
+    redisService?.overSentinels;
+  const isPlain = topology.startsWith('sentinel') ? hasOneAddress : !topology.startsWith('cluster');
+  return isPlain ? loadPathOf(report).service : null;
+}
+
 /** How the paths of two runs differ or may differ; null when their times can be compared. */
 export function pathChange(before: LoadPath, now: LoadPath): string | null {
   if (before.service === now.service) return null;

@@ -45,7 +45,8 @@ const notMeasured = 'not measured';
 
 export const hasRun = ({ outcome }: SuiteRow) => outcome in verdictMarks;
 export const isExcused = (row: SuiteRow) => hasRun(row) && !isDeciding(row);
-export const hasLoss = ({ figures }: SuiteRow) => Boolean(figures?.lost || figures?.otherKeysLost);
+export const hasLoss = ({ figures }: Pick<SuiteRow, 'figures'>) =>
+  Boolean(figures?.lost || figures?.otherKeysLost);
 
 export function outcomeText(row: SuiteRow): string {
   return `${outcomeNames[row.outcome]}${isExcused(row) ? ' (not claimed)' : ''}`;

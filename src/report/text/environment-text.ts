@@ -4,11 +4,9 @@ import { plural } from './plural.ts';
 
 /** `cluster on kind, Redis 7.4.1, Kubernetes v1.33.1`, without what the run never found out. */
 export function environmentText(report: Report): string {
-  const { topology, provider, redis, kubernetes, redisService } = report.environment;
-  const known = (value: string) => value !== 'unknown';
+  const { kubernetes, redisService } = report.environment;
   return [
-    [topology, provider].filter(known).join(' on '),
-    known(redis) ? `Redis ${redis}`.replaceAll(/(Redis )?valkey/g, 'Valkey') : '',
+    serversText(report),
     known(kubernetes) ? `Kubernetes ${kubernetes}` : '',
     redisService ? `load through Service ${redisService.name}` : '',
     dataText(report),
@@ -16,6 +14,14 @@ export function environmentText(report: Report): string {
   ]
     .filter((part) => part !== '')
     .join(', ');
+}
+
+const known = (value: string) => value !== 'unknown';
+
+/** `cluster on kind, Redis 7.4.1`. */
+export function serversText({ environment: { topology, provider, redis } }: Report): string {
+  const version = known(redis) ? `Redis ${redis}`.replaceAll(/(Redis )?valkey/g, 'Valkey') : '';
+  return [[topology, provider].filter(known).join(' on '), version].filter(Boolean).join(', ');
 }
 
 function generatorsText({ operations: { generators } }: Report): string {

@@ -165,7 +165,7 @@ function samplesOf(report: Report, figures: readonly Figure[]): readonly Sample[
   ];
 }
 
-function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' | 'conditions'> {
+export function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' | 'conditions'> {
   const { environment, plan, clients } = report;
   const { setup, faults, load, provider } = plan;
   const [conditions, settings] = [conditionsOf(report), settingsOf(report)];
