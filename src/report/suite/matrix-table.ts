@@ -9,7 +9,7 @@ import { distinct, type Matrix, type MatrixRun } from './matrix.ts';
 import { hasLoss } from './suite-table.ts';
 
 export const matrixLegend =
-  'A range spans the runs of a cell. The outage is the longest time without a write; "via" names a plain Service, and "held" means that the run itself kept the fault in force. Times mostly reflect timeouts, and rank nothing. An empty cell did not run.';
+  'A range spans the runs of a cell. "Lost" counts acknowledged writes. The outage is the longest time without a write; "via" names a plain Service, and "held" means that the run itself kept the fault in force. Times mostly reflect timeouts, and rank nothing. An empty cell did not run.';
 
 /** The words of a cell that has runs. */
 export interface CellText {

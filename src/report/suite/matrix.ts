@@ -158,7 +158,9 @@ function caveatsOf(cells: readonly (readonly FolderResult[])[]): readonly string
     return distinct([
       ...(unlike.length > 0 ? [`the repeats differ in ${unlike.join(', ')}`] : []),
       ...(reports.some(isStarved) ? ['the host was starved of CPU, so times may be too long'] : []),
-      ...reports.flatMap(({ environment }) => standInsOf(environment)),
+      ...reports
+        .flatMap(({ environment }) => standInsOf(environment))
+        .map((line) => line.replaceAll(/@sha256:\w+/g, '')),
     ]).map((text) => ({ text, id: cell[0]?.row.id }));
   });
   const ran = cells.filter((cell) => cell.length > 0).length;
