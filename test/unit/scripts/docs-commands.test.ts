@@ -17,6 +17,7 @@ import { parseArguments } from '../../../src/cli/arguments.ts';
 import { explainText } from '../../../src/cli/explain-command.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 import { toolProgram } from '../../support/tool-program.ts';
+import { unpackReleased } from '../cli/released-fixture.ts';
 
 /**
  * Goal: no command of README and docs/ is one that does not work. Method: each is taken out of the text. A cheap
@@ -89,6 +90,8 @@ beforeAll(() => {
     mkdirSync(join(dir, folder), { recursive: true });
     cpSync(join(dir, 'report'), join(dir, folder), { recursive: true });
   }
+  for (const folder of ['suites/a', 'suites/b'])
+    unpackReleased('107f281d-suite', join(dir, folder));
   expect(whole).toContain('"verdict": "pass"');
 }, 120_000);
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
@@ -161,7 +164,7 @@ describe('every command of README and docs/', () => {
 
   test.each(own.filter((command) => ofReports.has(words(command)[0] ?? '')))('%s', (command) => {
     const args = words(command).flatMap((word) =>
-      word === 'reports/*' ? ['reports/a', 'reports/b'] : [word],
+      word.endsWith('/*') ? ['a', 'b'].map((name) => word.replace('*', name)) : [word],
     );
     const { status, stderr } = cli(...args);
     expect(status, stderr).toBe(0);
