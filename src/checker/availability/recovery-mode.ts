@@ -4,7 +4,7 @@ import type { WorldState } from '../../topology/state.ts';
 import { ownerText, successorOf } from '../../topology/successor.ts';
 import type { Shard } from '../../topology/topology.ts';
 import type { DataEffects } from '../load-analysis.ts';
-import type { IndexedFault, RunIndex } from '../run-index.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import type { Recovery } from '../structure/convergence.ts';
 import type { Moments } from './timeline.ts';
 
@@ -52,12 +52,26 @@ export function modeOf(
   const outageLasts = silentAtTheEnd || (moments.lastAckUs !== null && moments.firstAckUs === null);
   const served = shard === null || topology.served(fault.after, shard);
   if (outageLasts || !served) return 'unrecovered';
-  if (tookCanaries || (shard !== null && effects.wasWiped(fault, shard))) return 'wiped';
+  const isEmpty =
+    shard !== null && effects.wasWiped(fault, shard) && !keptDataSet(run, fault, shard);
+  if (tookCanaries || isEmpty) return 'wiped';
   // A split, or a shard without its replica, is not just another arrangement: it is broken, and
   // another check fails.
   const whole = recovery.parts.at(-1)?.violations.length === 0;
   if (whole && isDrifted(fault, topology.shards(fault.after))) return 'drifted';
   return moments.promotedUs === null && !isReplaced(run, fault, target) ? 'restarted' : 'promoted';
+}
+
+/** A snapshot from before the load lacks all of the load's writes, and still has the data set. */
+function keptDataSet({ events }: RunIndex, fault: IndexedFault, shard: string): boolean {
+  return ofKind(events, 'data-verified').some(
+    (one) =>
+      one.faultId === fault.id &&
+      one.shard === shard &&
+      one.master &&
+      one.error === null &&
+      one.missing < one.keys,
+  );
 }
 
 /**

@@ -6,6 +6,7 @@ import { effectsOf } from '../../../../src/checker/counter/analysis.ts';
 import { type IndexedFault, worldAt } from '../../../../src/checker/run-index.ts';
 import type { Recovery } from '../../../../src/checker/structure/convergence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
+import { masteredShard } from '../../../../src/model/fault.ts';
 import type { PodState } from '../../../../src/model/kube/pod.ts';
 import { expectationOf, shardsOf } from '../../../../src/topology/cluster/expectation.ts';
 import { standaloneTopology } from '../../../../src/topology/replication/replication.ts';
@@ -97,6 +98,29 @@ describe('the mode of a recovery', () => {
 
   const ledger = (entries: readonly string[]): RunEvent =>
     at(0, { kind: 'ledger', key: 'hits', owner: 'x', offset: 0, entries, last: true });
+  test.each([
+    [0, 'restarted'],
+    [100, 'wiped'],
+  ])(
+    'with all writes gone and %i of 100 older keys missing, the mode is %s',
+    (missing, expected) => {
+      const verified = at(0, {
+        kind: 'data-verified',
+        faultId: indexedFault({}).id,
+        shard: masteredShard(victim),
+        pod: victim.pod,
+        master: true,
+        recovered: true,
+        keys: 100,
+        missing,
+        changed: 0,
+        stale: [],
+        error: null,
+      });
+      expect(mode({}, {}, [ledger(['o20']), verified], { acked: [5, 6, 20] })).toBe(expected);
+    },
+  );
+
   test('wiped when all that was acknowledged before is gone, not a tail', () => {
     const acked = [5, 6, 20];
     expect(mode({}, {}, [ledger(['o20'])], { acked })).toBe('wiped');
