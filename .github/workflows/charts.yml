@@ -23,14 +23,13 @@ jobs:
       matrix:
         plan:
           - bitnami-redis-sentinel
-          - bitnami-valkey-sentinel
+          - bitnami-redis-service
           - cloudpirates-redis-cluster
           - cloudpirates-redis-sentinel
           - cloudpirates-valkey-sentinel
           - dandydeveloper-redis-ha
           - freshworks-operator-sentinel
           - groundhog2k-redis-sentinel
-          - helmforge-redis-cluster
           - helmforge-redis-sentinel
           - helmforge-valkey-sentinel
           - valkey-io-operator-cluster

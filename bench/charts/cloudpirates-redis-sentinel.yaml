@@ -1,4 +1,4 @@
-# CloudPirates' redis chart with Sentinels, and its Service for the master.
+# CloudPirates' redis chart with Sentinels.
 apiVersion: redis-k8s-chaos/v1
 provider: {nodes: 4}
 setup:
@@ -7,6 +7,5 @@ setup:
   set:
     - architecture=replication
     - sentinel.enabled=true
-    - sentinel.masterService.enabled=true
 faults: {claims: [one-pod, all]}
 workload: {rate: 60, clients: [none]}

@@ -1,6 +1,6 @@
 # DandyDeveloper's redis-ha chart, which always has Sentinels, and its HAProxy for the master.
 apiVersion: redis-k8s-chaos/v1
-provider: {nodes: 4}
+provider: {nodes: 5} # a fourth worker has room for the new HAProxy pod of a rollout
 setup:
   chart: redis-ha
   repo: https://dandydeveloper.github.io/charts

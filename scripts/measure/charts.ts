@@ -79,6 +79,8 @@ export function measureCharts(args: string[]): number {
     const repeatsDir = join(values.keep, name);
     mkdirSync(repeatsDir, { recursive: true });
     const reportDir = join(repeatsDir, String(readdirSync(repeatsDir).length + 1));
+    // Taken at once, because another call may measure the same plan beside this one.
+    mkdirSync(reportDir);
     const only = flags.includes('--only') ? [] : ['--only', rows];
     return tool('suite', plan, ...only, ...flags, '--report-dir', reportDir);
   });
