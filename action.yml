@@ -23,7 +23,7 @@ inputs:
     description: 'deploy only Redis and what it depends on, and leave out the rest of the application (default: false)'
     required: false
   base:
-    description: 'folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base'
+    description: 'HEAD^1 for the base of a pull request, or a folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base'
     required: false
   suite:
     description: 'run the standard faults, each on a new deployment, and report one table'
@@ -322,6 +322,9 @@ inputs:
   keep:
     description: 'when to keep the set-up afterwards: always, on-failure, never (default: never)'
     required: false
+  find-base:
+    description: 'only set the output base-commit, for a checkout of the base that needs submodules or LFS files'
+    required: false
   baseline:
     description: 'report folder, or a folder of several, to compare this run with; the step fails if it got worse'
     required: false
@@ -338,6 +341,9 @@ inputs:
     required: false
   trend:
     description: 'only show the trend of the reports in these folders, one per line, and deploy nothing'
+    required: false
+  history-token:
+    description: 'with trend, a token with actions: read; the step adds the suites in those folders to the artifact redis-chaos-history of earlier nights, and shows the trend of all'
     required: false
   fail-on-inconclusive:
     description: 'fail the step when there was not enough evidence for a verdict'
@@ -366,6 +372,12 @@ outputs:
     description: 'with base: false when Redis is unchanged and nothing ran, otherwise true'
   upgrade-verdict:
     description: 'with base: the verdict of the upgrade, or skipped'
+  base-commit:
+    description: 'with find-base: the commit that the pull request was merged into'
+  history-dir:
+    description: 'with history-token: the folder to upload as the new history; blank after an error'
+  history-days:
+    description: 'with history-token: the retention-days for that upload'
 # end of the generated part
 runs:
   using: node24

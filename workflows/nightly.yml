@@ -53,61 +53,27 @@ jobs:
     permissions:
       actions: read # the history is an artifact of the previous run
     steps:
-      - name: Find the history
-        id: previous
-        # An error ends the job here, so that one night never replaces the history. A fork's
-        # pull request can upload an artifact of the same name, so those are skipped.
-        env:
-          GH_TOKEN: ${{ github.token }}
-        run: |
-          gh api "repos/$GITHUB_REPOSITORY/actions/artifacts?name=redis-chaos-history&per_page=100" > artifacts.json
-          jq -r --arg branch "$GITHUB_REF_NAME" '
-            [.artifacts[] | select(.expired | not) | select(.workflow_run
-              | .head_branch == $branch and .head_repository_id == .repository_id)]
-            | "run-id=\(max_by(.created_at).workflow_run.id // "")"' artifacts.json >> "$GITHUB_OUTPUT"
-      - if: steps.previous.outputs.run-id != ''
-        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
-        with:
-          name: redis-chaos-history
-          path: history
-          run-id: ${{ steps.previous.outputs.run-id }}
-          github-token: ${{ github.token }}
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: redis-chaos-nightly-*
           path: tonight
-      - name: Add tonight's reports, and keep 180 days
-        id: history
-        run: |
-          mkdir -p history tonight
-          find tonight -name suite.json -print0 | while IFS= read -r -d '' suite; do
-            folder=$PWD/history/$(jq -r '"\(.suite.startedAt[:10])/\(.suite.id)"' "$suite")
-            mkdir -p "$folder"
-            (cd "$(dirname "$suite")" && find . -maxdepth 2 \( -name suite.json -o -name report.json \) -exec cp --parents -t "$folder" {} +)
-          done
-          find history -mindepth 1 -maxdepth 1 | sort | head -n -180 | xargs -r rm -r
-          echo "days=$(find history -mindepth 1 -maxdepth 1 | wc -l)" >> "$GITHUB_OUTPUT"
-      - if: steps.history.outputs.days != '0'
+      - id: trend
+        uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
+        with:
+          trend: tonight
+          history-token: ${{ github.token }}
+      - if: ${{ !cancelled() && steps.trend.outputs.history-dir != '' }}
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: redis-chaos-history
-          path: history
+          path: ${{ steps.trend.outputs.history-dir }}
+          retention-days: ${{ steps.trend.outputs.history-days }}
           overwrite: true
-      - id: trend
-        if: steps.history.outputs.days != '0'
-        uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
-        with:
-          trend: history
-      - id: page
-        if: ${{ !cancelled() && steps.trend.outputs.summary-file != '' }}
+      - if: ${{ !cancelled() && steps.trend.outputs.summary-file != '' }}
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: report.html # what overwrite looks for, when the job is run again
           path: ${{ steps.trend.outputs.report-dir }}/report.html
           archive: false
+          retention-days: 7
           overwrite: true
-      - name: Link the page
-        if: ${{ !cancelled() && steps.page.outputs.artifact-url != '' }}
-        env:
-          PAGE: ${{ steps.page.outputs.artifact-url }}
-        run: echo "[The trend, with its charts]($PAGE)" >> "$GITHUB_STEP_SUMMARY"

@@ -20,19 +20,6 @@ jobs:
         with:
           fetch-depth: 2
           persist-credentials: false
-      # The event's base.sha can be older than the commit that the pull request was merged into.
-      - name: Check out the first parent of the merge commit
-        if: github.event_name == 'pull_request'
-        env:
-          HEAD_SHA: ${{ github.event.pull_request.head.sha }}
-          # LFS files stay pointers, as in the checkout above: Git has no token to download them.
-          GIT_LFS_SKIP_SMUDGE: '1'
-        run: |
-          if ! git rev-parse -q --verify HEAD^2 || [ "$(git rev-parse HEAD)" = "$HEAD_SHA" ]; then
-            echo "::error::HEAD must be the pull request merged into its base, with fetch-depth 2. For act, run: git switch --detach BASE && git merge --no-ff BRANCH"
-            exit 1
-          fi
-          git worktree add --force --detach .redis-chaos-base HEAD^1
       # A merge queue can add several commits at once, so its base is the branch.
       - if: github.event_name == 'merge_group'
         uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
@@ -44,8 +31,9 @@ jobs:
         uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
         with:
           manifests: deploy/redis
-          base: .redis-chaos-base
+          base: ${{ github.event_name == 'merge_group' && '.redis-chaos-base' || 'HEAD^1' }}
       - if: always()
+        continue-on-error: true # a full artifact storage must not block the merge
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: redis-chaos-report

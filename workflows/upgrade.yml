@@ -22,18 +22,15 @@ jobs:
         with:
           fetch-depth: 2
           persist-credentials: false
-      # The event's base.sha can be older than the commit that the pull request was merged into.
-      - name: Check out the first parent of the merge commit
-        env:
-          HEAD_SHA: ${{ github.event.pull_request.head.sha }}
-          # LFS files stay pointers, as in the checkout above: Git has no token to download them.
-          GIT_LFS_SKIP_SMUDGE: '1'
-        run: |
-          if ! git rev-parse -q --verify HEAD^2 || [ "$(git rev-parse HEAD)" = "$HEAD_SHA" ]; then
-            echo "::error::HEAD must be the pull request merged into its base, with fetch-depth 2. For act, run: git switch --detach BASE && git merge --no-ff BRANCH"
-            exit 1
-          fi
-          git worktree add --force --detach .redis-chaos-base HEAD^1
+      - id: parent
+        uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
+        with:
+          find-base: true
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          ref: ${{ steps.parent.outputs.base-commit }}
+          path: .redis-chaos-base
+          persist-credentials: false
       - id: chaos
         uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
         with:
@@ -41,6 +38,7 @@ jobs:
           manifests: .redis-chaos-base/deploy/redis
           to-manifests: deploy/redis
       - if: always()
+        continue-on-error: true
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: redis-upgrade-report

@@ -75,7 +75,7 @@ function write(ending: Ending): void {
   if (comment === null) return;
   try {
     // Without a report of this step, the report folder is the user's or that of another step.
-    comment.inTemp ??= newTempFile();
+    comment.inTemp ??= join(newTempFolder('comment'), commentFile);
     const file = comment.inReport ?? comment.inTemp;
     writeFileSync(file, stepComment(comment.parts, ending));
     setOutputs({ 'comment-file': file });
@@ -84,10 +84,11 @@ function write(ending: Ending): void {
   }
 }
 
-function newTempFile(): string {
+/** A folder that later steps can read, and that the runner removes after the job. */
+export function newTempFolder(purpose: string): string {
   const temp = process.env.RUNNER_TEMP || tmpdir();
   mkdirSync(temp, { recursive: true });
-  return join(mkdtempSync(join(temp, 'redis-k8s-chaos-comment-')), commentFile);
+  return mkdtempSync(join(temp, `redis-k8s-chaos-${purpose}-`));
 }
 
 const worstFirst: readonly Part['verdict'][] = ['error', 'fail', 'inconclusive', 'pass', null];

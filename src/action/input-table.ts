@@ -88,7 +88,11 @@ export const actionInputs: readonly ActionInput[] = [
   ...planInputs,
   own(
     'base',
-    'folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base',
+    'HEAD^1 for the base of a pull request, or a folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base',
+  ),
+  own(
+    'find-base',
+    'only set the output base-commit, for a checkout of the base that needs submodules or LFS files',
   ),
   own(
     'baseline',
@@ -123,6 +127,10 @@ export const actionInputs: readonly ActionInput[] = [
   own(
     'trend',
     'only show the trend of the reports in these folders, one per line, and deploy nothing',
+  ),
+  own(
+    'history-token',
+    'with trend, a token with actions: read; the step adds the suites in those folders to the artifact redis-chaos-history of earlier nights, and shows the trend of all',
   ),
   own(
     'fail-on-inconclusive',

@@ -11,8 +11,9 @@ import { actionInputs } from './input-table.ts';
 /** The inputs of the Action, parsed. */
 export interface ActionInputs {
   readonly planPath: string | null;
-  /** A checkout of the branch that a pull request is to be merged into. */
+  /** A checkout of the branch that a pull request is to be merged into, or `HEAD^1`. */
   readonly base: string | null;
+  readonly findBase: boolean;
   /** With a base: how many runs may go side by side. */
   readonly jobs?: number | null;
   /** A report folder, or a folder of several, to compare this run with. */
@@ -61,7 +62,13 @@ export function readInputs(): ActionInputs {
   if (trend.length > 0 && ignored !== null) {
     throw new UsageError(`input ${ignored}: trend only reads reports; give the run its own step`);
   }
+  if (trend.length === 0 && given('history-token') !== null)
+    throw new UsageError('input history-token: it needs trend; give no token to a run');
+  const findBase = switchInput('find-base', given('find-base'), false);
+  if (findBase && (ignored !== null || trend.length > 0))
+    throw new UsageError(`input ${ignored ?? 'trend'}: give find-base its own step`);
   return {
+    findBase,
     trend: trend.length > 0 ? trend : null,
     verifyFix,
     suite: suiteInputs(isSuite, given, options),

@@ -12,6 +12,7 @@ import { defaultProvider } from './input-table.ts';
 import { readInputs } from './inputs.ts';
 import { lintStep } from './lint-step.ts';
 import { setOutputs } from './outputs.ts';
+import { baseCommit, withBaseFolder } from './pull-request-base.ts';
 import { runStep } from './run-step.ts';
 import { logAnnotation } from './step-log.ts';
 import { addToSummary } from './summary.ts';
@@ -46,11 +47,15 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
 
 async function chosenStep(signal: AbortSignal): Promise<'success' | 'failure'> {
   const inputs = readInputs();
-  if (inputs.trend) return trendStep(inputs.trend, inputs);
+  if (inputs.findBase) {
+    setOutputs({ 'base-commit': await baseCommit('input find-base', signal) });
+    return 'success';
+  }
+  if (inputs.trend) return trendStep(inputs.trend, inputs, signal);
   if (inputs.lint) return lintStep(inputs, signal);
   const plan = await planFrom(inputs.planPath, inputs.source, defaultProvider);
   if (inputs.base === null) return runStep(allowingPrograms(plan), inputs, signal);
-  return changeStep(inputs.base, plan, inputs, signal);
+  return withBaseFolder(inputs.base, signal, (base) => changeStep(base, plan, inputs, signal));
 }
 
 /** Indented, because the text could close a fence. */

@@ -22,6 +22,10 @@ export const actionOutputs = {
     "absolute path of the step's result as a pull request's comment: report-dir/comment.md, or a temporary file when the step wrote no report",
   changed: 'with base: false when Redis is unchanged and nothing ran, otherwise true',
   'upgrade-verdict': 'with base: the verdict of the upgrade, or skipped',
+  'base-commit': 'with find-base: the commit that the pull request was merged into',
+  'history-dir':
+    'with history-token: the folder to upload as the new history; blank after an error',
+  'history-days': 'with history-token: the retention-days for that upload',
 } as const;
 
 type ActionOutputs = Readonly<Record<keyof typeof actionOutputs, string>>;
@@ -39,7 +43,10 @@ export function reportOutputs(
   report: Report,
   reportDir: string,
   summaryFile: string,
-): Omit<ActionOutputs, 'comment-file' | 'changed' | 'upgrade-verdict'> {
+): Omit<
+  ActionOutputs,
+  'comment-file' | 'changed' | 'upgrade-verdict' | `${'base' | 'history'}-${string}`
+> {
   return {
     verdict: report.verdict,
     seed: String(report.run.seed),

@@ -6,26 +6,33 @@ import { usualNightGapMs } from '../report/trend/series.ts';
 import { trendText } from '../report/trend/trend-table.ts';
 import { headline, latestText } from '../report/trend/trend-words.ts';
 import { trendOfFolders, writeTrend } from '../stored/trend-folders.ts';
-import { commentReport, commentVerdict } from './comment.ts';
+import { commentReport, commentVerdict, newTempFolder } from './comment.ts';
+import { suitesBelow, writeHistory } from './history.ts';
+import { fetchHistory } from './history-artifact.ts';
 import type { ActionInputs } from './inputs.ts';
 import { setOutputs } from './outputs.ts';
 import { logAnnotation, logText } from './step-log.ts';
-import { publishSummary } from './summary.ts';
+import { addToSummary, publishSummary } from './summary.ts';
 
 /** The Action with `trend`: it reads stored reports and deploys nothing. */
 export async function trendStep(
   folders: readonly string[],
   { failOn, failOnInconclusive }: ActionInputs,
+  signal: AbortSignal,
 ): Promise<'success' | 'failure'> {
   const reportDir = core.getInput('report-dir') || 'trend';
   setOutputs({ 'report-dir': resolve(reportDir) });
   const options = { thresholdPercent: usualThresholdPercent, nightGapMs: usualNightGapMs };
-  const trend = trendOfFolders(folders, { ...options, reportDir });
+  const history = await historyWith(folders, signal);
+  const trend = trendOfFolders(history ? [history.dir] : folders, { ...options, reportDir });
+  // Only a history that can be read is carried forward.
+  if (history) setOutputs({ 'history-dir': history.dir, 'history-days': String(history.days) });
   writeTrend(trend, reportDir);
   const summaryFile = join(resolve(reportDir), 'summary.md');
   setOutputs({ verdict: trend.verdict, 'summary-file': summaryFile });
   logText(trendText(trend, reportDir));
   await publishSummary(summaryFile);
+  if (history) await addToSummary("The trend's charts are in this run's artifact `report.html`.");
   await commentReport('Trend', trend.verdict, resolve(reportDir));
   if (exitCodeFor(trend, failOn) === 0) return 'success';
   const isTolerated = trend.verdict === 'inconclusive' && !failOnInconclusive;
@@ -36,4 +43,17 @@ export async function trendStep(
   if (trend.verdict === 'pass') commentVerdict('fail', why);
   logAnnotation(isTolerated ? 'warning' : 'error', why, { title: 'redis-k8s-chaos: trend' });
   return isTolerated ? 'success' : 'failure';
+}
+
+/** Null without `history-token`. */
+async function historyWith(tonight: readonly string[], signal: AbortSignal) {
+  const token = core.getInput('history-token');
+  if (token === '') return null;
+  delete process.env['INPUT_HISTORY-TOKEN']; // a child process would inherit it
+  const suites = suitesBelow(tonight);
+  const { files, days } = await fetchHistory(token, signal);
+  if (Object.keys(files).length === 0) logText('this branch has no history, so it starts tonight');
+  const dir = newTempFolder('history');
+  writeHistory(dir, files, suites);
+  return { dir, days };
 }

@@ -73,6 +73,7 @@ export async function initWrittenPlan(
     needsSubmodules,
     needsHelmfile: sources.some((one) => needsHelmfile(root, one)),
     renders: render !== undefined,
+    reportDir: values.reportDir,
   };
   const texts = workflowTexts(root, action, [plan]);
   signal.throwIfAborted();
@@ -88,7 +89,7 @@ export async function initWrittenPlan(
     written: Object.keys(texts),
     next: [
       tryStep(path, checked.needsKind !== null),
-      ...workflowSteps([plan], isDefaultAction ? action : null),
+      ...workflowSteps(Object.keys(texts), [plan], isDefaultAction ? action : null),
     ],
     otherWays: [],
   };

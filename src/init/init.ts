@@ -155,7 +155,11 @@ export async function init(
     plans,
     ...leftOut,
     written: Object.keys(texts),
-    next: [...new Set(advice), ...nextSteps(files, options.action === null ? action : null)],
+    next: [
+      ...new Set(advice),
+      ...nextSteps(files),
+      ...workflowSteps(Object.keys(texts), files, options.action === null ? action : null),
+    ],
     otherWays: isUnfinished ? otherWays : [],
     ...(isUnfinished && { agentPrompt: agentPrompt() }),
   };
@@ -247,8 +251,7 @@ function uniqueNames(names: readonly string[]): string[] {
   return [...taken];
 }
 
-/** @param defaultAction the reference in the workflow, unless the user gave it */
-function nextSteps(plans: readonly PlanFile[], defaultAction: string | null): string[] {
+function nextSteps(plans: readonly PlanFile[]): string[] {
   const example = plans.find(({ plan }) => plan.status === 'accepted') ?? plans[0];
   if (example === undefined) return [];
   // A run may start helmfile without the flag.
@@ -265,6 +268,5 @@ function nextSteps(plans: readonly PlanFile[], defaultAction: string | null): st
     `Find known mistakes: redis-k8s-chaos lint ${toRead(example)}`,
     tryStep(example.path, example.plan.needsKind),
     `Get a verified cure for what fails: redis-k8s-chaos fix ${toRead(example)} --only cure${example.plan.needsKind ? ' --provider kind' : ''}`,
-    ...workflowSteps(plans, defaultAction),
   ];
 }

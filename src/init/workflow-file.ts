@@ -21,10 +21,11 @@ export interface WorkflowPlan {
   readonly needsSubmodules?: boolean;
   /** Whether a command of its own prints its manifests. */
   readonly renders?: boolean;
+  readonly reportDir?: string | undefined;
 }
 
 /** The index of the Action among the example's steps. The upload follows it. */
-const actionStep = 3;
+const actionStep = 2;
 const matrixJob = 'plan';
 /** GitHub refuses a larger matrix. */
 const maxPlans = 256;
@@ -57,14 +58,14 @@ export function workflowText(action: string, plans: readonly WorkflowPlan[]): st
   const base = document.getIn([...step, 'with', 'base']);
   const isSeveral = plans.length > 1;
   const plan = isSeveral ? expression('matrix.plan') : plans[0]?.path;
-  document.setIn([...step, 'with'], { plan, base });
-  const steps = document.getIn(step.slice(0, -1)) as YAMLSeq;
-  if (plans.some(({ needsSubmodules }) => needsSubmodules)) fetchSubmodules(steps);
+  document.setIn([...step, 'with'], document.createNode({ plan, base }));
+  const steps = document.getIn(step.slice(0, -1)) as YAMLSeq<YAMLMap>;
   if (plans.some(({ renders }) => renders)) markInstallation(steps, actionStep);
   if (isSeveral) makeMatrix(document, plans);
   if (plans.some(({ needsHelmfile }) => needsHelmfile)) {
     steps.items.splice(actionStep, 0, document.createNode(installHelmfile));
   }
+  if (plans.some(({ needsSubmodules }) => needsSubmodules)) fetchSubmodules(document, steps);
   document.commentBefore = [
     ' A pull request that changes Redis is linted, and has to survive the loss of a master and the',
     ` upgrade from the base branch. Any other passes without a run. Require the check ${requiredCheck}.`,
@@ -120,22 +121,19 @@ function matrixOf(plans: readonly WorkflowPlan[]) {
 }
 
 /** A worktree has no submodules and no token to fetch them, so actions/checkout makes every base. */
-function fetchSubmodules(steps: YAMLSeq): void {
-  const [head, parent, base] = steps.items as [YAMLMap, YAMLMap, YAMLMap];
-  const printParent = 'echo "sha=$(git rev-parse HEAD^1)" >> "$GITHUB_OUTPUT"';
-  parent.set('name', 'Find the first parent of the merge commit');
-  parent.set(
-    'run',
-    String(parent.get('run')).replace(/git worktree .*/, () => printParent),
-  );
-  parent.set('id', 'parent');
-  parent.deleteIn(['env', 'GIT_LFS_SKIP_SMUDGE']);
+function fetchSubmodules(document: Document, steps: YAMLSeq<YAMLMap>): void {
+  const [head, base] = steps.items as [YAMLMap, YAMLMap];
+  const chaos = steps.items.at(-2) as YAMLMap;
+  const [uses, ofPullRequest] = [chaos.get('uses'), "github.event_name == 'pull_request'"];
+  const parent = { id: 'parent', if: ofPullRequest, uses, with: { 'find-base': true } };
+  steps.items.splice(1, 0, document.createNode(parent));
   base.delete('if');
   base.setIn(
     ['with', 'ref'],
-    expression('steps.parent.outputs.sha || github.event.merge_group.base_ref'),
+    expression('steps.parent.outputs.base-commit || github.event.merge_group.base_ref'),
   );
   for (const checkout of [head, base]) checkout.setIn(['with', 'submodules'], 'recursive');
+  chaos.setIn(['with', 'base'], base.getIn(['with', 'path']));
 }
 
 function makeMatrix(document: Document, plans: readonly WorkflowPlan[]): void {

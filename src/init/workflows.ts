@@ -1,6 +1,6 @@
 /** The workflows for plans, and what the user does next with them. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { isReleaseFile } from '../model/release-file.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import { findReleases } from '../source/gitops/find-releases.ts';
@@ -31,8 +31,12 @@ export function workflowTexts(
   };
 }
 
-/** @param defaultAction the reference in the workflow, unless the user gave it */
+/**
+ * @param written the paths that `init` wrote
+ * @param defaultAction the reference in the workflow, unless the user gave it
+ */
 export function workflowSteps(
+  written: readonly string[],
   plans: readonly WorkflowPlan[],
   defaultAction: string | null,
 ): string[] {
@@ -52,6 +56,10 @@ export function workflowSteps(
           'The workflows fetch the submodules. If one is private, give each checkout a token that can read it.',
         ]
       : []),
+    ...(written.includes(nightlyPath)
+      ? []
+      : [`${nightlyPath} exists and was left as it is. Check that it runs each plan above.`]),
+    `Add ${posix.join(plans[0]?.reportDir ?? 'report', '/')} to .gitignore, because each run writes that folder.`,
     'Commit these files and open a pull request.',
     `To block pull requests that fail, require the check ${requiredCheck} in the branch's rules.`,
   ];

@@ -109,14 +109,17 @@ async function expectedSum(
   return expected;
 }
 
-async function fetchWhole(
+/** @param credentials headers that no redirect takes to another origin */
+export async function fetchWhole(
   from: string,
   dispatcher: EnvHttpProxyAgent,
   signal: AbortSignal,
+  credentials?: Readonly<Record<string, string>>,
 ): Promise<Buffer> {
   let url = from;
   for (let hop = 0; hop <= redirects; hop++) {
-    const answer = await request(url, { dispatcher, signal });
+    const headers = (new URL(url).origin === new URL(from).origin && credentials) || {};
+    const answer = await request(url, { dispatcher, signal, headers });
     const body = Buffer.from(await answer.body.arrayBuffer()); // a short body is an error of undici's
     const { location } = answer.headers;
     if (answer.statusCode >= 300 && answer.statusCode < 400 && typeof location === 'string') {
@@ -125,7 +128,7 @@ async function fetchWhole(
     }
     if (answer.statusCode === 200) return body;
     throw new InfrastructureError(
-      `cannot download ${from}: HTTP ${answer.statusCode}${answer.statusCode === 404 ? '; is there such a version?' : ''}`,
+      `cannot download ${from}: HTTP ${answer.statusCode}${answer.statusCode === 404 && !credentials ? '; is there such a version?' : ''}`,
     );
   }
   throw new InfrastructureError(`cannot download ${from}: more than ${redirects} redirects`);

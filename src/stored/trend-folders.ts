@@ -99,7 +99,7 @@ function incomplete(path: string, lack: string): UsageError {
   return new UsageError(`${path} is not a complete report: ${lack}; restore it or leave it out`);
 }
 
-function readJson(path: string): unknown {
+export function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
   } catch (cause) {

@@ -82,5 +82,8 @@ test('every released input and output is still there', () => {
     'comment-file',
     'changed',
     'upgrade-verdict',
+    'base-commit',
+    'history-dir',
+    'history-days',
   ]);
 });

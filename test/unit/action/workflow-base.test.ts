@@ -1,17 +1,26 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
+import { mainStep } from '../../../src/action/main-step.ts';
+import { withBaseFolder } from '../../../src/action/pull-request-base.ts';
+import { redis } from './pull-request.ts';
+import { type FakeRunner, openRunner } from './runner.ts';
 
-/** A pull request of two commits, merged into a base branch that has moved on. */
-const history = `git init -q -b main origin; cd origin
+const root = join(import.meta.dirname, '../../..');
+const { signal } = new AbortController();
+const plan = '.github/redis-chaos.yaml';
+
+/** Pull requests of two commits, merged into a base branch that has since changed Redis. */
+const history = `git init -q -b main .
 git config user.name test; git config user.email test@example.invalid
-commit() { git commit -q --allow-empty -m "$1"; }
-echo '*.png filter=lfs' > .gitattributes; echo pointer > logo.png; git add .
+commit() { git add .; git commit -q --allow-empty -m "$1"; }
+echo '*.png filter=lfs' > .gitattributes; echo pointer > logo.png
+mkdir -p .github/workflows; echo 'plan: ${plan}' > .github/workflows/redis-chaos.yml
+echo 'setup: {manifests: redis.yaml}' > ${plan}
 commit old; git switch -qc feature; commit one; commit two
-git switch -q main; commit tip
+git switch -q main; sed -i 's/^  name: redis$/  name: cache/' redis.yaml; commit tip
 git switch -qc merged; git merge -q --no-ff -m merged feature
 git switch -qc updated feature; git merge -q --no-ff -m updated main`;
 
@@ -19,34 +28,98 @@ git switch -qc updated feature; git merge -q --no-ff -m updated main`;
 const lfsFilter = `git config filter.lfs.required true; git config filter.lfs.clean cat
 git config filter.lfs.smudge '[ "$GIT_LFS_SKIP_SMUDGE" = 1 ] && cat'`;
 
+let runner: FakeRunner;
+const sh = (script: string, cwd = '.', env = {}) =>
+  execFileSync('sh', ['-ec', script], {
+    cwd,
+    env: { ...env, PATH: process.env.PATH },
+    encoding: 'utf8',
+  }).trim();
+const commitOf = (ref: string) => sh(`git rev-parse ${ref}`, join(runner.dir, 'origin'));
+
+beforeEach(() => {
+  runner = openRunner();
+  process.chdir(runner.dir);
+  mkdirSync('origin');
+  writeFileSync('origin/redis.yaml', redis);
+  sh(history, 'origin');
+});
+afterEach(() => {
+  process.chdir(root);
+  runner[Symbol.dispose]();
+});
+
+/** @param head the branch of the event's pull request */
+function checkOut(ref: string, head: string | null, depth = 2): void {
+  const event = head === null ? {} : { pull_request: { head: { sha: commitOf(head) } } };
+  writeFileSync('event.json', JSON.stringify(event));
+  vi.stubEnv('GITHUB_EVENT_PATH', join(runner.dir, 'event.json'));
+  sh(`git clone -q --depth ${depth} -b ${ref} "file://$PWD/origin" shop; cd shop\n${lfsFilter}`);
+  process.chdir('shop');
+}
+
+test('HEAD^1 is the first parent of the merge commit, without LFS downloads, and leaves nothing', async () => {
+  checkOut('merged', 'feature');
+  const folder = await withBaseFolder('HEAD^1', signal, async (base) => {
+    expect(sh('git log -1 --format=%s; cat logo.png', base)).toBe('tip\npointer');
+    return base;
+  });
+  expect(existsSync(folder)).toBe(false);
+  expect(sh('git worktree list; git status --short').split('\n')).toHaveLength(1);
+});
+
+test("a change of the base branch is not taken for the pull request's", async () => {
+  checkOut('merged', 'feature');
+  runner.with({ plan, base: 'HEAD^1' });
+  expect(await mainStep(signal)).toBe('success');
+  expect(runner.values('GITHUB_OUTPUT')).toMatchObject({ verdict: 'pass', changed: 'false' });
+});
+
+test('find-base only names that commit', async () => {
+  checkOut('merged', 'feature');
+  runner.with({ 'find-base': 'true' });
+  expect(await mainStep(signal)).toBe('success');
+  expect(runner.values('GITHUB_OUTPUT')['base-commit']).toBe(commitOf('main'));
+  runner.with({ plan });
+  expect(await mainStep(signal)).toBe('failure');
+  expect(runner.log()).toContain('input plan: give find-base its own step');
+});
+
 test.each([
-  ['pull-request', 'redis-chaos'],
-  ['upgrade', 'upgrade'],
-])(
-  '%s.yml takes the first parent of the merge commit, and of no other, without LFS downloads',
-  (name, job) => {
-    const file = join(import.meta.dirname, '..', '..', '..', 'workflows', `${name}.yml`);
-    const [checkout, { run, env }] = parse(readFileSync(file, 'utf8')).jobs[job].steps;
-    const cwd = mkdtempSync(join(tmpdir(), 'rkc-base-'));
-    onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-    const sh = (script: string) =>
-      spawnSync('sh', ['-ec', script], {
-        cwd,
-        env: { ...env, PATH: process.env.PATH },
-        encoding: 'utf8',
-      });
-    const baseOf = (ref: string, head: string) =>
-      sh(`HEAD_SHA=$(git -C origin rev-parse ${head})
-git clone -q --depth ${checkout.with['fetch-depth']} -b ${ref} "file://$PWD/origin" ${ref}; cd ${ref}
-${lfsFilter}
-${run}
-git -C .redis-chaos-base log -1 --format=base=%s`);
-    sh(history);
-    expect(baseOf('merged', 'feature').stdout).toContain('base=tip');
-    // A self-hosted runner cleans the checkout, and Git still remembers the worktree.
-    expect(sh(`cd merged; git clean -ffdx\n${run}`).status).toBe(0);
-    const refused = { status: 1, stdout: expect.stringContaining('::error::HEAD must be') };
-    expect(baseOf('feature', 'main')).toMatchObject(refused);
-    expect(baseOf('updated', 'updated')).toMatchObject(refused);
-  },
-);
+  ["the pull request's head", 'feature', 'feature', 2, 'HEAD is not the merge'],
+  ['a head that merged the base branch', 'updated', 'updated', 2, 'HEAD is not the merge'],
+  ['the merge of another commit', 'merged', 'feature~', 2, 'HEAD is not the merge'],
+  ['a checkout without parents', 'merged', 'feature', 1, 'fetch-depth: 2'],
+  ['an event without a pull request', 'merged', null, 2, 'this event has no pull request'],
+])('%s is refused', async (_, ref, head, depth, message) => {
+  checkOut(ref, head, depth);
+  await expect(withBaseFolder('HEAD^1', signal, async () => {})).rejects.toThrow(message);
+  runner.with({ 'find-base': 'true' });
+  expect(await mainStep(signal)).toBe('failure');
+  expect(runner.log()).toContain(message);
+  expect(runner.values('GITHUB_OUTPUT')).not.toHaveProperty('base-commit');
+});
+
+test('HEAD^1 is refused only once the head has a submodule checked out', async () => {
+  checkOut('merged', 'feature');
+  writeFileSync('.gitmodules', '[submodule "a"]\n\tpath = shared\n');
+  const open = () => withBaseFolder('HEAD^1', signal, async () => 'opened');
+  expect(await open()).toBe('opened');
+  sh('git init -q shared');
+  await expect(open()).rejects.toThrow('would lack the submodule shared');
+});
+
+test("release 1.4.0's workflow still compares with the folder that it makes", async () => {
+  const file = 'test/fixtures/released-workflows/c087de49/redis-chaos.yml';
+  const [, { run, env }, , chaos] = parse(readFileSync(join(root, file), 'utf8')).jobs[
+    'redis-chaos'
+  ].steps;
+  checkOut('merged', null);
+  sh(run, '.', { ...env, HEAD_SHA: commitOf('feature') });
+  runner.with(chaos.with);
+  expect(await mainStep(signal)).toBe('success');
+  expect(runner.values('GITHUB_OUTPUT').changed).toBe('false');
+  writeFileSync(join(chaos.with.base, 'redis.yaml'), redis);
+  expect(await mainStep(signal)).toBe('failure');
+  expect(runner.summary()).toContain('claims-left-behind');
+});

@@ -24,6 +24,7 @@ const files = folders.flatMap((folder) =>
 const examples = ['pull-request', 'nightly', 'version-matrix', 'bring-your-own', 'upgrade'];
 
 interface Step {
+  readonly name?: string;
   readonly uses?: string;
   readonly id?: string;
   readonly run?: string;
@@ -119,7 +120,7 @@ function unknownInputs(step: Step): string[] {
 }
 
 function unknownOutputs(text: string): string[] {
-  return [...text.matchAll(/steps\.(?:chaos|trend)\.outputs\.([\w-]+)/g)]
+  return [...text.matchAll(/steps\.(?:chaos|trend|parent)\.outputs\.([\w-]+)/g)]
     .map(([, name = '']) => name)
     .filter((name) => !Object.hasOwn(actionOutputs, name))
     .map((name) => `no such output: ${name}`);
@@ -130,6 +131,15 @@ const read = (file: string) => readFileSync(join(root, file), 'utf8');
 test.each(files)('%s is right', (file) => {
   expect(complaints(file, read(file))).toEqual([]);
 });
+
+test.each(['redis-chaos.yml', 'redis-chaos-nightly.yml'])(
+  "release 1.4.0's %s uses only inputs and outputs that still exist",
+  (name) => {
+    const text = read(`test/fixtures/released-workflows/c087de49/${name}`);
+    const others = complaints('workflows/nightly.yml', text).filter((one) => !/pinned/.test(one));
+    expect(others).toEqual([]);
+  },
+);
 
 describe('the check', () => {
   const [file = ''] = files;
@@ -308,6 +318,39 @@ describe('the workflow that init writes', () => {
     expect(on).toEqual({ pull_request: null, merge_group: null });
     expect(jobs[requiredCheck].if).toBe(count === 1 ? undefined : 'always()');
   });
+
+  test.each([1, 2])(
+    'for %i plans runs only installations and the gate, and shares no token',
+    (count) => {
+      const some = plans
+        .slice(0, count)
+        .map((plan) => ({ ...plan, needsHelmfile: true, needsSubmodules: true, renders: true }));
+      const [check, nightly] = [workflowText('./', some), nightlyText(action, some)];
+      expect(complaints('written.yml', check)).toEqual([]);
+      const scripts = (text: string) =>
+        Object.values((parse(text) as Workflow).jobs)
+          .flatMap(({ steps }) => steps)
+          .flatMap(({ run, name }) => (run ? name : []));
+      expect(scripts(check)).toEqual(['Install helmfile', 'Every plan passed'].slice(0, count));
+      expect(scripts(nightly)).toEqual(['Install helmfile']);
+      const { suite, trend } = parse(nightly).jobs;
+      expect(check + JSON.stringify(suite)).not.toMatch(/token/i);
+      expect(trend.permissions).toEqual({ actions: 'read' });
+      expect(parse(check).jobs[count === 1 ? requiredCheck : 'plan'].steps).toMatchObject([
+        { with: { 'fetch-depth': 2, submodules: 'recursive' } },
+        { id: 'parent', uses: './', with: { 'find-base': true } },
+        {
+          with: {
+            ref: expect.stringContaining('parent.outputs.base-commit'),
+            path: '.redis-chaos-base',
+          },
+        },
+        { name: 'Install helmfile' },
+        { id: 'chaos', with: { base: '.redis-chaos-base' } },
+        { if: 'always()', 'continue-on-error': true },
+      ]);
+    },
+  );
 
   test('runs each plan, and its gate fails unless all passed', () => {
     const { jobs } = parse(workflowText(action, plans));

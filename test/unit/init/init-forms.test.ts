@@ -69,9 +69,10 @@ test.each([
     [`${folder}/a.yaml`]: store,
   });
   for (const path of [root, join(root, 'shared')]) execFileSync('git', ['init', '-q', path]);
-  const [head, parent, base] = (await written()).jobs['redis-chaos'].steps;
+  const { steps } = (await written()).jobs['redis-chaos'];
+  const [head, base, chaos] = [steps[0], steps.at(-3), steps.at(-2)];
   expect([head.with.submodules, base.with.submodules]).toEqual([submodules, submodules]);
-  expect(parent.run.includes('git worktree')).toBe(submodules === undefined);
+  expect(chaos.with.base === base.with.path).toBe(submodules !== undefined);
 });
 
 test('names a submodule that is not checked out', async () => {

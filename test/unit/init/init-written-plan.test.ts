@@ -31,6 +31,12 @@ test('writes the two workflows for a plan, and leaves the plan as it is', async 
   expect(read('ci/plan.yaml')).toBe(plain);
 });
 
+test("names the plan's own report folder for .gitignore", async () => {
+  const { stdout } = await init(`${plain}\nreportDir: ./out/chaos`);
+  expect(stdout).toContain('Add out/chaos/ to .gitignore');
+  expect(stdout).not.toContain('left as it is');
+});
+
 test('never overwrites a workflow', async () => {
   const refused = await init(plain, { [workflowPath]: 'mine' });
   expect(refused.stderr).toContain('never overwritten');

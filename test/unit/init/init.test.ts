@@ -30,7 +30,7 @@ test('writes a plan and a workflow for the one folder with Redis', async () => {
   expect(found).toBe('manifests k8s/redis (StatefulSet store)');
   expect(setup).toEqual({ manifests: ['k8s/redis'], onlyRedis: true });
   expect(status).toBe('accepted');
-  expect(jobs[requiredCheck].steps[3]).toMatchObject({
+  expect(jobs[requiredCheck].steps[2]).toMatchObject({
     id: 'chaos',
     uses: `${toolRepository}@v${toolVersion}`,
     with: { plan: planPath },
@@ -129,7 +129,7 @@ test('lists several set-ups with their flags, and takes the one that is named', 
   expect(message).toContain('--chart chart');
   expect(await written('--chart', './chart/', '-f', 'prod.yaml', '--action', './')).toMatchObject({
     setup: { chart: 'chart', values: ['prod.yaml'] },
-    jobs: { [requiredCheck]: { steps: [{}, {}, {}, { uses: './' }, {}] } },
+    jobs: { [requiredCheck]: { steps: [{}, {}, { uses: './' }, {}] } },
   });
 });
 
@@ -170,7 +170,10 @@ test('leaves out ignored files, packages and report folders, and needs the root'
 
 test('keeps a nightly that exists, and writes the rest', async () => {
   const { run, read } = repository({ 'k8s/redis.yaml': redis, [nightlyPath]: 'mine' });
-  expect((await run()).written).toEqual([planPath, workflowPath]);
+  const { written, next } = await run();
+  expect(written).toEqual([planPath, workflowPath]);
+  expect(next).toContainEqual(expect.stringContaining(`${nightlyPath} exists and was left`));
+  expect(next).toContainEqual(expect.stringContaining('Add report/ to .gitignore'));
   expect(read(nightlyPath)).toBe('mine');
 });
 
@@ -198,7 +201,7 @@ test.each([
   const { setup, status, jobs } = await repository({ [`${name}/redis.yaml`]: redis }).written();
   expect(setup).toEqual({ manifests: [name], onlyRedis: true });
   expect(status).toBe('accepted');
-  expect(jobs[requiredCheck].steps[3].with.plan).toBe(planPath);
+  expect(jobs[requiredCheck].steps[2].with.plan).toBe(planPath);
 });
 
 test('a name is never read as a flag or as two paths', async () => {
