@@ -211,6 +211,6 @@ describe('a copy', () => {
   });
 
   test.each([[['a']], [['a', 'b']]])('has at most 25 MB for each of the plans %j', (plans) => {
-    expect(kept(4, plans, randomBytes(8_000_000))).toEqual([2, 3, 4].map(dayOf));
+    expect(kept(2, plans, randomBytes(13_000_000))).toEqual([dayOf(2)]);
   });
 });

@@ -1,15 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { mainStep } from '../../../src/action/main-step.ts';
 import { withBaseFolder } from '../../../src/action/pull-request-base.ts';
-import { redis } from './pull-request.ts';
 import { type FakeRunner, openRunner } from './runner.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const { signal } = new AbortController();
+const shop = join(root, 'examples/guide/shop');
 const plan = '.github/redis-chaos.yaml';
 
 /** Pull requests of two commits, merged into a base branch that has since changed Redis. */
@@ -18,9 +18,9 @@ git config user.name test; git config user.email test@example.invalid
 commit() { git add .; git commit -q --allow-empty -m "$1"; }
 echo '*.png filter=lfs' > .gitattributes; echo pointer > logo.png
 mkdir -p .github/workflows; echo 'plan: ${plan}' > .github/workflows/redis-chaos.yml
-echo 'setup: {manifests: redis.yaml}' > ${plan}
+echo 'setup: {manifests: deploy, onlyRedis: true}' > ${plan}
 commit old; git switch -qc feature; commit one; commit two
-git switch -q main; sed -i 's/^  name: redis$/  name: cache/' redis.yaml; commit tip
+git switch -q main; sed -i '/kind: StatefulSet/,+2s/name: redis/name: cache/' deploy/redis.yaml; commit tip
 git switch -qc merged; git merge -q --no-ff -m merged feature
 git switch -qc updated feature; git merge -q --no-ff -m updated main`;
 
@@ -34,14 +34,14 @@ const sh = (script: string, cwd = '.', env = {}) =>
     cwd,
     env: { ...env, PATH: process.env.PATH },
     encoding: 'utf8',
+    stdio: 'pipe',
   }).trim();
 const commitOf = (ref: string) => sh(`git rev-parse ${ref}`, join(runner.dir, 'origin'));
 
 beforeEach(() => {
   runner = openRunner();
   process.chdir(runner.dir);
-  mkdirSync('origin');
-  writeFileSync('origin/redis.yaml', redis);
+  cpSync(shop, 'origin', { recursive: true });
   sh(history, 'origin');
 });
 afterEach(() => {
@@ -119,7 +119,7 @@ test("release 1.4.0's workflow still compares with the folder that it makes", as
   runner.with(chaos.with);
   expect(await mainStep(signal)).toBe('success');
   expect(runner.values('GITHUB_OUTPUT').changed).toBe('false');
-  writeFileSync(join(chaos.with.base, 'redis.yaml'), redis);
+  cpSync(shop, chaos.with.base, { recursive: true });
   expect(await mainStep(signal)).toBe('failure');
   expect(runner.summary()).toContain('claims-left-behind');
 });
