@@ -2,9 +2,12 @@ import { join, resolve } from 'node:path';
 import * as core from '@actions/core';
 import { exitCodeFor } from '../model/verdict/verdict.ts';
 import { usualThresholdPercent } from '../report/compare/previous-run.ts';
+import { withinLimit } from '../report/markdown.ts';
+import { matrixMarkdown } from '../report/suite/matrix-table.ts';
 import { usualNightGapMs } from '../report/trend/series.ts';
 import { trendText } from '../report/trend/trend-table.ts';
 import { headline, latestText } from '../report/trend/trend-words.ts';
+import { matrixOfFolders } from '../stored/matrix-folders.ts';
 import { trendOfFolders, writeTrend } from '../stored/trend-folders.ts';
 import { commentReport, commentVerdict, newTempFolder } from './comment.ts';
 import { suitesBelow, writeHistory } from './history.ts';
@@ -32,7 +35,7 @@ export async function trendStep(
   setOutputs({ verdict: trend.verdict, 'summary-file': summaryFile });
   logText(trendText(trend, reportDir));
   await publishSummary(summaryFile);
-  if (history) await addToSummary("The trend's charts are in this run's artifact `report.html`.");
+  if (history) await addToSummary(nightMarkdown(history.suites));
   await commentReport('Trend', trend.verdict, resolve(reportDir));
   if (exitCodeFor(trend, failOn) === 0) return 'success';
   const isTolerated = trend.verdict === 'inconclusive' && !failOnInconclusive;
@@ -55,5 +58,19 @@ async function historyWith(tonight: readonly string[], signal: AbortSignal) {
   if (Object.keys(files).length === 0) logText('this branch has no history, so it starts tonight');
   const dir = newTempFolder('history');
   writeHistory(dir, files, suites);
-  return { dir, days };
+  return { dir, days, suites };
+}
+
+/** What follows the trend in the summary, whose 1 MiB leaves room for 100 KB. */
+function nightMarkdown(suites: readonly string[]): string {
+  const charts = "The trend's charts are in this run's artifact `report.html`.";
+  if (suites.length === 1) return charts;
+  const matrix = matrixOfFolders(suites);
+  // actions/download-artifact names each folder after its artifact.
+  const setups = matrix.setups.map((one) => ({
+    ...one,
+    name: one.name.replace(/^redis-chaos-nightly-/, ''),
+  }));
+  const text = `${charts}\n\n## Tonight's plans\n\n${matrixMarkdown({ ...matrix, setups })}`;
+  return withinLimit(text, "each suite's own job", 100_000);
 }

@@ -20,7 +20,7 @@ const workflow = workflowText('./', [{ name: 'redis', path: plan }]);
 const files = {
   [workflowPath]: workflow,
   [plan]:
-    'provider: {name: embedded}\nsetup: {manifests: deploy, onlyRedis: true}\nload: {rate: 30}\n',
+    'provider: {name: embedded}\nsetup: {manifests: deploy, onlyRedis: true}\nworkload: {rate: 30}\n',
   'refusing/action.yml': 'runs: {using: node24, main: main.cjs}\n',
   'refusing/main.cjs': "console.log('the storage is full'); process.exitCode = 1;\n",
 };

@@ -17,6 +17,7 @@ import { writeHistory } from '../../../src/action/history.ts';
 import { fetchHistory } from '../../../src/action/history-artifact.ts';
 import { mainStep } from '../../../src/action/main-step.ts';
 import type { Verdict } from '../../../src/model/verdict/verdict.ts';
+import { unpackReleased } from '../cli/released-fixture.ts';
 import { nightReport } from '../report/trend/nights.ts';
 import { dayMs, openArtifactApi, token, zipOf } from './artifact-api.ts';
 import { type FakeRunner, openRunner } from './runner.ts';
@@ -127,6 +128,16 @@ test('the first night starts a history, and says so', async () => {
   runSuite(1);
   expect(await trendJob()).toEqual({ outcome: 'success', days: '45', nights: ['2026-01-01'] });
   expect(runner.log()).toContain('this branch has no history');
+  expect(runner.summary()).not.toContain("Tonight's plans");
+});
+
+test('several plans get one table, with a row for each', async () => {
+  goTo(1);
+  unpackReleased('107f281d-suite', 'tonight/redis-chaos-nightly-ha');
+  unpackReleased('5193963e-suite', 'tonight/redis-chaos-nightly-small');
+  expect(await trendJob()).toMatchObject({ days: '45' });
+  const [, table] = runner.summary().split("## Tonight's plans");
+  expect(table).toMatch(/set-up \| held-delete.*\n.*\n\| ha \| .*0 of 1 failed.*\n\| small \| /);
 });
 
 describe('after a first night', () => {
