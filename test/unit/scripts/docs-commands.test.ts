@@ -66,6 +66,14 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   ],
   'act push -P ubuntu-latest=-self-hosted': ['test/e2e/action-copy.ts', "'push'"],
   'act push -P ubuntu-latest=catthehacker/ubuntu:act-latest': ['test/e2e/action-copy.ts', "'push'"],
+  'git switch --detach main && git merge --no-ff BRANCH': [
+    'test/e2e/act-check.test.ts',
+    "'--no-ff'",
+  ],
+  'act pull_request --eventpath event.json -P ubuntu-latest=-self-hosted': [
+    'test/e2e/act-check.test.ts',
+    "'pull_request'",
+  ],
   'git init': ['test/support/tutorial.ts', "'git init'"],
 };
 
