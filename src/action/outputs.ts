@@ -17,7 +17,7 @@ export const actionOutputs = {
     "ms from the container's exit to the promotion, the longest of all faults; negative if a handover came before the exit, blank when nothing was promoted",
   'outage-ms':
     'longest time without an acknowledged write at the LoadBalancer, ms; blank without load',
-  'summary-file': "absolute path of the run's summary, report-dir/summary.md",
+  'summary-file': 'absolute path of the summary, report-dir/summary.md',
   'comment-file':
     "absolute path of the step's result as a pull request's comment: report-dir/comment.md, or a temporary file when the step wrote no report",
   changed: 'with base: false when Redis is unchanged and nothing ran, otherwise true',

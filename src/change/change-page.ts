@@ -1,13 +1,32 @@
 /** Leaves the whole check's answer in its report folder. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { UsageError } from '../model/errors.ts';
-import { overviewFile } from '../report/html/overview-page.ts';
-import { escapedCell } from '../report/markdown.ts';
+import { commentFile } from '../report/comment.ts';
+import { answerCards } from '../report/html/answer-cards.ts';
+import { causes } from '../report/html/first-screen.ts';
+import { html, type Markup, nothing } from '../report/html/markup.ts';
+import { box, type Overview, overviewFile } from '../report/html/overview-page.ts';
+import { cardTable } from '../report/html/table.ts';
+import { commentBytes, withinLimit } from '../report/markdown.ts';
+import { assumptionTexts } from '../report/text/assumptions.ts';
 import { writeOverview } from '../stored/overview.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
-import type { ChangeResult } from './result.ts';
-import { changeOverview } from './result-text.ts';
+import type { ChangeResult, Difference } from './result.ts';
+import {
+  badgeOf,
+  changeMarkdown,
+  distinctDifferences,
+  figuresOf,
+  itemsOf,
+  reservations,
+  routineNotes,
+  shownVerdict,
+  stageNames,
+  withoutInputs,
+} from './result-text.ts';
+
+const maxRows = 30;
 
 /** @returns the page's path; null if the check leaves no report */
 export function writeChangePage(
@@ -26,12 +45,51 @@ export function writeChangePage(
       throw error;
     }
   }
-  const overview = changeOverview(result);
-  writeOverview(reportDir, overview);
-  const summary = join(reportDir, 'summary.md');
-  if (result.blocks && result.runs[0]?.report.verdict === 'pass' && existsSync(summary)) {
-    const banner = `> **The change is blocked:** ${escapedCell(result.reason)}. This file covers only the fresh install, and ${overviewFile} has the whole check.`;
-    writeFileSync(summary, `${banner}\n\n${readFileSync(summary, 'utf8')}`);
-  }
+  const stored = withoutInputs(result);
+  writeOverview(reportDir, changeOverview(stored, reportDir));
+  const write = (name: string, text: string) => writeFileSync(join(reportDir, name), text);
+  write('summary.md', withinLimit(changeMarkdown(stored, 'summary'), overviewFile));
+  write(commentFile, withinLimit(changeMarkdown(stored, 'comment'), 'the report', commentBytes));
   return page;
+}
+
+function changeOverview(result: ChangeResult, reportDir: string): Overview {
+  const { blocking, warnings, ofBase } = itemsOf(result);
+  const ways = result.waysThrough.map(({ text, snippet }) => ({
+    message: text,
+    code: snippet?.text,
+  }));
+  const body = [
+    box('Why', 'fail', blocking),
+    ...result.runs
+      .filter(({ report }) => report.verdict !== 'pass')
+      .map((run) => causes(run.report, `${relative(reportDir, run.reportDir) || '.'}/`)),
+    box('How to proceed', 'plain', ways),
+    box('Warnings', 'inconclusive', warnings),
+    box('Assumed', 'plain', assumptionTexts(result.assumes)),
+    differenceTable(result.differences),
+    ...result.runs.map(
+      (run) => html`<h2>${stageNames[run.stage]}</h2>${answerCards(figuresOf(run))}`,
+    ),
+    box('Also in the base', 'plain', ofBase),
+  ];
+  return {
+    verdict: shownVerdict(result),
+    badge: badgeOf(result),
+    isQualified: reservations(result) !== '',
+    reason: result.reason,
+    body: () => body,
+    notes: routineNotes(result),
+  };
+}
+
+export function differenceTable(differences: readonly Difference[]): Markup {
+  const rows = distinctDifferences(differences).map(({ field, before, after, where, place }) => {
+    const value = (text: string | null) =>
+      text === null ? html`<td class="dim">(none)</td>` : html`<td><code>${text}</code></td>`;
+    return html`<tr><th scope="row">${field || place.object}</th>${value(before)}${value(after)}<td>${field || place.file ? where : null}</td></tr>`;
+  });
+  if (rows.length === 0) return nothing;
+  const more = rows.length > maxRows ? html`<p>and ${rows.length - maxRows} more</p>` : nothing;
+  return html`<h2>What changed</h2>${cardTable(null, ['What', 'Before', 'After', 'Where'], rows.slice(0, maxRows))}${more}`;
 }

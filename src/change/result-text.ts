@@ -9,29 +9,29 @@ import { answers, answersMarkdown, answerText } from '../report/answers/answers.
 import { lossOfPass } from '../report/answers/losses.ts';
 import { briefFile, briefPurpose, hasBrief } from '../report/brief.ts';
 import { caveatsOfRuns, firstFailure } from '../report/comment.ts';
-import type { Overview } from '../report/html/overview-page.ts';
 import { escapedCell as cell, folded, joinBlocks } from '../report/markdown.ts';
 import { caveats } from '../report/result-text.ts';
 import { evidenceBlocks } from '../report/summary-markdown.ts';
 import { assumptionLines } from '../report/text/assumptions.ts';
 import { shortCauseLines } from '../report/text/cause-lines.ts';
 import { placeText, snippetMarkdown } from '../report/text/fix-text.ts';
+import { plural } from '../report/text/plural.ts';
 import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
 import { warningLink } from '../report/text/warning-text.ts';
-import { lossMark, markedTitle } from '../report/verdict-marks.ts';
+import { capitalised, lossMark, markedTitle } from '../report/verdict-marks.ts';
 import type { ChangeResult, ChangeRun, Difference, UnblockingAdvice } from './result.ts';
 
 const maxFields = 8;
 const maxObjects = 4;
-const stageNames = { 'fresh-install': 'Fresh install', upgrade: 'Upgrade from the base' };
+export const stageNames = { 'fresh-install': 'Fresh install', upgrade: 'Upgrade from the base' };
 
-/** A finding of lint or of the routes, or a run's warning. */
+/** A finding of lint or of the routes, a run's warning, or a note, which has no link. */
 interface Item {
-  readonly kind: 'lint rule' | 'warning' | 'cause';
   readonly id: string;
+  readonly link?: string;
   readonly message: string;
   readonly fix?: Fix | undefined;
-  readonly group: 'blocking' | 'warnings' | 'ofBase';
+  readonly group: 'blocking' | 'warnings' | 'notices' | 'ofBase';
 }
 
 /** No heading says "Pass" of a change that is blocked. */
@@ -40,7 +40,9 @@ export function shownVerdict({ verdict, blocks }: ChangeResult): Verdict {
 }
 
 /** What a reader of only the first line must know about a pass. */
-function reservations({ blocks, isCompared, runs, notes }: ChangeResult): string {
+export function reservations(result: ChangeResult): string {
+  const { blocks, isCompared, runs, notes } = result;
+  const warnings = itemsOf(result).warnings.length;
   const all = [
     runs.map(({ report }) => lossOfPass(report)).findLast(Boolean),
     notes.some(({ isWaiver }) => isWaiver) && 'with a waiver',
@@ -48,34 +50,73 @@ function reservations({ blocks, isCompared, runs, notes }: ChangeResult): string
     isCompared
       ? notes.some(({ isGap }) => isGap) && 'partly untested'
       : 'not compared with the base',
+    warnings > 0 && plural(warnings, 'warning'),
   ];
   return blocks ? '' : all.flatMap((text) => (text ? `, ${text}` : [])).join('');
 }
 
-function itemsOf({ lint, routes, runs, warningsOfBase }: ChangeResult) {
+/** For a file or a comment, in which a CI system masks no secret. */
+export function withoutInputs(result: ChangeResult): ChangeResult {
+  const text = 'the log says why';
+  return {
+    ...result,
+    notes: result.notes.map((one) => (one.quotesInput ? { ...one, text } : one)),
+  };
+}
+
+/** The notices, and what the runs left out or made up. */
+export function routineNotes(result: ChangeResult): readonly string[] {
+  const ofRuns = result.runs.flatMap(({ report }) => caveats(report));
+  return [
+    ...itemsOf(result).notices.map(({ id, message }) => `${id}: ${message}`),
+    // A failure adds advice to a line that the other run has too.
+    ...ofRuns.filter((one, at) => !ofRuns.slice(at + 1).some((next) => next.startsWith(one))),
+  ];
+}
+
+export function itemsOf({ lint, routes, runs, notes, warningsOfBase }: ChangeResult) {
   const items = (lint?.findings ?? []).map((finding): Item => {
     const { id, message, blocks, isInBase } = finding;
     // That snippet is the suppression, which the way through gives in its right place.
     const { snippet: _, ...bare } = finding.fix;
     const group = blocks ? 'blocking' : isInBase ? 'ofBase' : 'warnings';
     return {
-      kind: 'lint rule',
       id,
+      link: manualLink('lint rule', id),
       message,
       fix: isOfRelease(finding) ? bare : finding.fix,
       group,
     };
   });
   if (routes) {
-    const { id, cause, observed: message, fix } = routes;
-    items.push({ kind: 'cause', id: cause?.id ?? id, message, fix, group: 'blocking' });
+    const { cause, observed: message, fix } = routes;
+    const { id } = cause ?? routes;
+    items.push({ id, link: manualLink('cause', id), message, fix, group: 'blocking' });
   }
   for (const warning of runs.flatMap(({ report }) => report.warnings ?? [])) {
     const group = warningsOfBase.includes(warning.id) ? 'ofBase' : 'warnings';
     if (!items.some(({ id }) => id === warning.id))
-      items.push({ ...warning, kind: 'warning', group });
+      items.push({ ...warning, link: warningLink(warning.id), group });
   }
-  return { blocking: [], warnings: [], ofBase: [], ...Object.groupBy(items, ({ group }) => group) };
+  const ofNotes = notes.map(
+    ({ level, title: id, text: message }): Item => ({ id, message, group: `${level}s` }),
+  );
+  const groups = Object.groupBy([...ofNotes, ...items], ({ group }) => group);
+  return { blocking: [], warnings: [], notices: [], ofBase: [], ...groups };
+}
+
+/** Each difference once, with its places as text, because a chart repeats a label on every object. */
+export function distinctDifferences(differences: readonly Difference[]) {
+  const same = Map.groupBy(differences, ({ field, before, after, place }) =>
+    JSON.stringify([field || place.object, before, after]),
+  );
+  return [...same.values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    // The template of a downloaded chart is no place to edit.
+    const place = first.place.template ? { object: first.place.object } : first.place;
+    const more = others.length > 0 ? ` and ${others.length} more` : '';
+    return { ...first, where: placeText(place) + more };
+  });
 }
 
 export function differenceTexts(differences: readonly Difference[]): readonly string[] {
@@ -87,18 +128,11 @@ export function differenceTexts(differences: readonly Difference[]): readonly st
     );
     return some.length === 0 ? [] : [`${verb} ${names.join(', ')}`];
   };
-  const fields = differences.filter(({ field }) => field !== '');
-  // A chart repeats a label on every object.
-  const same = Map.groupBy(
-    fields,
-    ({ field, before, after }) => `${field}: ${before ?? '(none)'} → ${after ?? '(none)'}`,
+  const fields = distinctDifferences(differences.filter(({ field }) => field !== ''));
+  const texts = fields.map(
+    ({ field, before, after, where }) =>
+      `${field}: ${before ?? '(none)'} → ${after ?? '(none)'}, at ${where}`,
   );
-  const texts = [...same].map(([text, [first, ...others]]) => {
-    const more = others.length > 0 ? ` and ${others.length} more` : '';
-    // The template of a downloaded chart is no place to edit.
-    const place = first?.place.template ? { object: first.place.object } : first?.place;
-    return `${text}, at ${place ? placeText(place) : ''}${more}`;
-  });
   return [...whole('removes', 'after'), ...whole('adds', 'before'), ...firstOf(texts, maxFields)];
 }
 
@@ -106,7 +140,7 @@ function firstOf(texts: readonly string[], max: number): readonly string[] {
   return texts.length > max ? [...texts.slice(0, max), `and ${texts.length - max} more`] : texts;
 }
 
-function figuresOf({ report }: ChangeRun) {
+export function figuresOf({ report }: ChangeRun) {
   return answers(report, null)
     .filter(({ topic }) => topic !== 'verdict' || report.notJudged)
     .filter(({ topic }) => topic !== 'assumed');
@@ -120,10 +154,11 @@ function idsOf(items: readonly Item[]): string {
   return [...new Set(items.map(({ id }) => id))].join(', ');
 }
 
-function itemMarkdown({ kind, id, message, fix }: Item): string {
+function itemMarkdown({ id, link, message, fix, group }: Item): string {
+  if (!link) return `- ${group === 'warnings' ? '⚠️ ' : ''}**${capitalised(id)}:** ${cell(message)}`;
   const where = fix?.place ? ` At ${cell(placeText(fix.place))}.` : '';
   return [
-    `- [\`${id}\`](${kind === 'warning' ? warningLink(id) : manualLink(kind, id)}): ${cell(message)}`,
+    `- [\`${id}\`](${link}): ${cell(message)}`,
     ...(fix ? [`  - **Fix:** ${cell(fix.summary)}.${where}`] : []),
     ...(fix?.snippet ? snippetMarkdown(fix.snippet).map((line) => `    ${line}`) : []),
     // A text that is too long is cut between two blocks.
@@ -148,20 +183,16 @@ export function waysMarkdown(ways: readonly UnblockingAdvice[]): string {
 
 /** @param baseline the comparison with one, as Markdown */
 export function changeMarkdown(
-  result: ChangeResult,
+  given: ChangeResult,
   form: 'summary' | 'comment',
   baseline = '',
 ): string {
-  const { runs, lint, notes } = result;
-  const { blocking, warnings, ofBase } = itemsOf(result);
+  const result = form === 'comment' ? withoutInputs(given) : given;
+  const { runs, lint } = result;
+  const { blocking, warnings, notices, ofBase } = itemsOf(result);
   const [verdict, reserved] = [shownVerdict(result), reservations(result)];
   const title = verdict === 'pass' && reserved ? `${lossMark} Pass` : markedTitle(verdict);
   const bullets = (texts: readonly string[]) => texts.map((text) => `- ${cell(text)}`);
-  const ofNotes = notes.map(({ level, title, text, quotesInput }) => {
-    const shown = quotesInput && form === 'comment' ? "the job's log says why" : cell(text);
-    const label = title.replace(/./, (letter) => letter.toUpperCase());
-    return `- ${level === 'warning' ? '⚠️ ' : ''}**${label}:** ${shown}`;
-  });
   const details = runs.map(({ report }) => evidenceBlocks(report, form === 'summary'));
   const blocks = [
     `## ${title}${reserved}: ${cell(result.reason)}`,
@@ -172,12 +203,12 @@ export function changeMarkdown(
     ...runs.flatMap(briefPath).map((path) => `${cell(path)} ${briefPurpose}`),
     waysMarkdown(result.waysThrough),
     baseline,
-    section('Warnings and notes', [
-      ...ofNotes,
-      ...warnings.map(itemMarkdown),
+    section('Warnings', warnings.map(itemMarkdown)),
+    ...runs.map((run) => section(stageNames[run.stage], [answersMarkdown(figuresOf(run))])),
+    section('Notes', [
+      ...notices.map(itemMarkdown),
       ...caveatsOfRuns(runs.map(({ report }) => report)),
     ]),
-    ...runs.map((run) => section(stageNames[run.stage], [answersMarkdown(figuresOf(run))])),
     folded(`Also in the base: ${idsOf(ofBase)}`, ofBase.map(itemMarkdown)),
     folded('What lint read', lint && result.changed ? bullets(totalLines(lint)) : []),
     ...runs.map(({ stage }, at) => {
@@ -192,32 +223,19 @@ export function changeMarkdown(
 export function changeLines(result: ChangeResult, verbose = false): readonly Line[] {
   return [
     ...labelled(`${badgeOf(result)}: `, result.reason, {
-      tone: verdictTones[shownVerdict(result)],
+      tone: reservations(result) ? 'open' : verdictTones[shownVerdict(result)],
     }),
     ...detailLines(result, verbose),
     ...(result.page ? ['', `page: ${result.page}`] : []),
   ];
 }
 
-export function changeOverview(result: ChangeResult): Overview {
-  const notes = result.notes.map((note) =>
-    note.quotesInput ? { ...note, text: 'the log says why' } : note,
-  );
-  return {
-    verdict: shownVerdict(result),
-    badge: badgeOf(result),
-    isQualified: reservations(result) !== '',
-    reason: result.reason,
-    lines: detailLines({ ...result, notes }, false),
-  };
-}
-
-function badgeOf(result: ChangeResult): string {
+export function badgeOf(result: ChangeResult): string {
   return shownVerdict(result).toUpperCase() + reservations(result);
 }
 
 function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
-  const { runs, notes, lint } = result;
+  const { runs, lint } = result;
   const { blocking, warnings, ofBase } = itemsOf(result);
   const code = (text = ''): string[] => (text ? text.split('\n').map((one) => `    ${one}`) : []);
   const itemLines = ({ id, message, fix, group }: Item): Line[] => [
@@ -229,7 +247,6 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
   const part = (mark: string, lines: readonly Line[]): Line[] =>
     lines.length === 0 ? [] : ['', { mark, tone: 'heading', rest: '' }, ...lines];
   const indented = (texts: readonly string[]) => texts.flatMap((text) => labelled('  ', text));
-  const ofRuns = runs.flatMap(({ report }) => caveats(report));
   const failed = runs.filter(({ report }) => report.verdict !== 'pass');
   return [
     ...indented(assumptionLines(result.assumes)),
@@ -245,21 +262,16 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
         ...code(snippet?.text),
       ]),
     ),
-    ...part('Warnings and notes', [
-      ...indented(notes.map(({ title, text }) => `${title}: ${text}`)),
-      ...warnings.flatMap(itemLines),
-      // A failure adds advice to a line that the other run has too.
-      ...indented(
-        ofRuns.filter((one, at) => !ofRuns.slice(at + 1).some((next) => next.startsWith(one))),
-      ),
-    ]),
+    ...part('Warnings', warnings.flatMap(itemLines)),
     ...part(
       'Also in the base',
       verbose ? ofBase.flatMap(itemLines) : indented([idsOf(ofBase)].filter(Boolean)),
     ),
     ...part(
       'Lint',
-      lint && result.changed ? indented(totalLines(lint).slice(verbose ? 0 : -1)) : [],
+      lint && result.changed && (verbose || result.blocks || runs.length === 0)
+        ? indented(totalLines(lint).slice(verbose ? 0 : -1))
+        : [],
     ),
     ...runs.flatMap((run) =>
       part(stageNames[run.stage], [
@@ -268,5 +280,6 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
         ...briefPath(run).map((path) => `  brief:  ${path}`),
       ]),
     ),
+    ...part('Notes', indented(routineNotes(result))),
   ];
 }

@@ -1,9 +1,7 @@
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { checkAgainstRef } from '../change/against-ref.ts';
 import { judgeEdits } from '../change/cure/judge-edits.ts';
 import { cureLines } from '../change/cure/text.ts';
-import { changeLines, changeMarkdown, shownVerdict } from '../change/result-text.ts';
+import { changeLines, shownVerdict } from '../change/result-text.ts';
 import { runnerWith } from '../change/runner.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { allowingPrograms } from '../model/release-file.ts';
@@ -11,8 +9,6 @@ import { printableJson } from '../model/text/printable.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { stateDir } from '../platform/state-dir.ts';
-import { commentFile } from '../report/comment.ts';
-import { commentBytes, withinLimit } from '../report/markdown.ts';
 import { printLines } from './print-summary.ts';
 import { progressOf, type RunOutput } from './run-command.ts';
 
@@ -60,11 +56,6 @@ export async function changeCommand(
     (await import('../action/lint-step.ts')).annotateFindings(result.lint?.findings ?? []);
   if (invocation.json) process.stdout.write(printableJson(result));
   else printLines(changeLines(result, invocation.verbose));
-  const [first] = result.runs;
-  if (first) {
-    const comment = withinLimit(changeMarkdown(result, 'comment'), 'the report', commentBytes);
-    await writeFile(join(first.reportDir, commentFile), comment);
-  }
   return exitCodes[shownVerdict(result)];
 }
 

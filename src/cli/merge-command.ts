@@ -4,7 +4,7 @@ import { printableJson } from '../model/text/printable.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import { answerLabels, answerText } from '../report/answers/answers.ts';
-import { verdictText } from '../report/answers/losses.ts';
+import { reservationOf, verdictText } from '../report/answers/losses.ts';
 import { commentFile } from '../report/comment.ts';
 import { type MergedReport, mergeReports } from '../report/merge/merge.ts';
 import { mergeParts, type PartResult } from '../report/merge/merge-parts.ts';
@@ -14,7 +14,12 @@ import { mergedPage } from '../report/merge/merged-page.ts';
 import { suiteLines } from '../report/suite/suite-table.ts';
 import { notJudgedText } from '../report/text/not-judged-text.ts';
 import { failoverLines } from '../report/text/statistics-lines.ts';
-import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
+import {
+  inReadingOrder,
+  type Line,
+  labelled,
+  verdictTones,
+} from '../report/text/terminal-lines.ts';
 import { shortWarningLines, warningLines } from '../report/text/warning-text.ts';
 import { partsBelow, writeMergedSuite } from '../stored/part-folders.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
@@ -94,15 +99,17 @@ const maxReasons = { short: 5, verbose: 20 };
 function mergedLines(merged: MergedReport, reportDir: string, verbose: boolean): Line[] {
   const { verdict, reasons, statistics, warnings, runs, appOutage } = merged;
   const notJudged = notJudgedText(runs.flatMap((run) => run.notJudged ?? []));
-  const loss = lossOfPasses(merged);
+  const reserved = reservationOf(merged, lossOfPasses(merged));
   const shown = reasons.slice(0, verbose ? maxReasons.verbose : maxReasons.short);
   const more = reasons.length - shown.length;
-  return [
+  const context = [
     ...(verbose ? warningLines : shortWarningLines)(warnings),
     ...(warnings.length > 0 ? [''] : []),
+  ];
+  const answer: Line[] = [
     {
-      mark: verdictText(verdict.toUpperCase(), loss),
-      tone: loss === null ? verdictTones[verdict] : 'open',
+      mark: verdictText(verdict.toUpperCase(), reserved),
+      tone: reserved === null ? verdictTones[verdict] : 'open',
       rest: `  ${countsText(merged)}`,
     },
     ...shown.flatMap((reason) => (verbose ? [`  ${reason}`] : labelled('  - ', reason))),
@@ -111,6 +118,9 @@ function mergedLines(merged: MergedReport, reportDir: string, verbose: boolean):
     ...(statistics ? failoverLines(statistics).flatMap((line) => labelled('  ', line)) : []),
     ...(appOutage ? labelled(`  ${answerLabels.app}: `, answerText(appOutage)) : []),
     '',
+  ];
+  return [
+    ...inReadingOrder(verdict, answer, context),
     `report: ${reportDir}/report.html, merged.json, summary.md`,
   ];
 }

@@ -15,7 +15,6 @@ import { disposableQuestions, newClaimQuestions } from './questions.ts';
 import type { FixResult } from './result.ts';
 import { restartNotes, reviewComparisons, strategyNotes } from './rollout-notes.ts';
 import type { FixContext } from './runs.ts';
-import { fixOverview } from './text.ts';
 import { reviewWithObjection } from './trial.ts';
 import { generatedNotes, whyBaseStays, writeChanges } from './user-files.ts';
 import type { Verification } from './verify.ts';
@@ -122,10 +121,10 @@ async function fixDraft(
     },
   });
   context.signal.throwIfAborted();
-  const result = withOwnPathsIn(write ? writeIfAllowed(concluded, draft) : concluded);
+  const ended = withOwnPathsIn(write ? writeIfAllowed(concluded, draft) : concluded);
+  const result = lintOnly ? ended : { ...ended, page: join(reportDir, 'index.html') };
   folder.write('fix.json', `${JSON.stringify(result, null, 2)}\n`);
-  if (!lintOnly)
-    (await import('../stored/overview.ts')).writeOverview(reportDir, fixOverview(result));
+  if (!lintOnly) (await import('./page.ts')).writeFixPage(reportDir, result);
   return result;
 }
 

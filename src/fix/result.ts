@@ -126,4 +126,6 @@ export interface FixResult {
   readonly left: readonly LeftFinding[];
   readonly runs: readonly FixRun[];
   readonly notes: readonly string[];
+  /** The path of index.html, which `--lint-only` does not write. */
+  readonly page?: string;
 }

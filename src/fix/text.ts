@@ -3,11 +3,15 @@
 import { relative, resolve } from 'node:path';
 import { shellWord } from '../model/text/shell-word.ts';
 import { answerLabels } from '../report/answers/answers.ts';
-import type { Overview } from '../report/html/overview-page.ts';
 import { assumptionLines } from '../report/text/assumptions.ts';
 import { fixLines, placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
-import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
+import {
+  inReadingOrder,
+  type Line,
+  labelled,
+  verdictTones,
+} from '../report/text/terminal-lines.ts';
 import type { FixChange, FixPatch, FixResult, FixRun, LeftFinding } from './result.ts';
 
 export function fixResultLines(result: FixResult): readonly Line[] {
@@ -19,7 +23,7 @@ export function fixResultLines(result: FixResult): readonly Line[] {
   const costs = (cure?.costs ?? []).flatMap((cost) => labelled('  cost: ', cost, { tone: 'open' }));
   const isUnasked = ({ id, severity, whyLeft }: LeftFinding): boolean =>
     only !== null && !only.includes(id) && severity !== 'error' && whyLeft === undefined;
-  return [
+  const context = [
     ...section('Answer this first', questions.flatMap(questionLines)),
     ...section('Cure', [...changesOf(true), ...costs]),
     ...section(cure || !only ? 'Hardening' : 'Changes', changesOf(false)),
@@ -38,22 +42,43 @@ export function fixResultLines(result: FixResult): readonly Line[] {
     ),
     ...section('Runs', runLines(runs)),
     ...notes.flatMap((note) => labelled('note: ', note)),
-    ...labelled(`${verdict.toUpperCase()}: `, headline(result), { tone: verdictTones[verdict] }),
+  ];
+  const tone = isQualified(result) ? 'open' : verdictTones[verdict];
+  const answer = [
+    ...labelled(`${verdict.toUpperCase()}: `, headline(result), { tone }),
     ...reasons.flatMap((reason) => labelled('  - ', reason)),
     ...assumptionLines(result.assumes).flatMap((line) => labelled('  - ', line)),
     ...(verdict === 'fail' && patch && left.some(isUnasked)
       ? ['  - a change that --only leaves out may be needed too; run fix without that flag']
       : []),
+    ...(verdict === 'pass' && context.length > 0 ? [''] : []),
+  ];
+  return [
+    ...inReadingOrder(verdict, answer, context),
     ...cureLines(result),
     ...(patch ? patchLines(patch) : []),
+    ...(result.page ? [`page: ${result.page}`] : []),
   ];
+}
+
+/** Whether the headline has a reservation about a pass. */
+export function isQualified({ verdict, patch, migrations, left }: FixResult): boolean {
+  return verdict === 'pass' && (patch?.isVerified === false || migrations.length + left.length > 0);
 }
 
 function section(title: string, lines: readonly Line[]): readonly Line[] {
   return lines.length === 0 ? [] : [{ mark: title, tone: 'heading', rest: '' }, ...lines, ''];
 }
 
-function headline({ verdict, runs, patch, cure, changes, migrations, left }: FixResult): string {
+export function headline({
+  verdict,
+  runs,
+  patch,
+  cure,
+  changes,
+  migrations,
+  left,
+}: FixResult): string {
   const errors = left.filter(({ severity }) => severity === 'error').length;
   const counts = [
     ...(errors > 0 ? [plural(errors, 'error')] : []),
@@ -100,23 +125,25 @@ const proofTexts = {
   nothing: 'nothing shows that this change helps',
 } as const;
 
-function changeLines(change: FixChange, index: number): readonly Line[] {
-  const { title, workload, findings, places, sideEffects, provedBy, settings } = change;
-  const field = (label: string, texts: readonly string[]): Line[] =>
-    [...new Set(texts)].flatMap((text) => labelled(`     ${label}:`.padEnd(12), text));
+/** Why a change was made, where, and what shows that it helps. */
+export function changeFields(change: FixChange): readonly (readonly [string, string])[] {
+  const { findings, places, sideEffects, provedBy, settings } = change;
   const evidence = settings.map(
     (one) =>
       `${one.name} is ${one.state === 'confirmed' ? 'in force' : one.state}: ${one.evidence}`,
   );
+  return Object.entries({
+    why: findings.map(({ id, message }) => `${message} (${id})`),
+    at: places.map(placeText),
+    also: sideEffects,
+    proof: [[proofTexts[provedBy], ...evidence].join('; ')],
+  }).flatMap(([label, texts]) => [...new Set(texts)].map((text) => [label, text] as const));
+}
+
+function changeLines(change: FixChange, index: number): readonly Line[] {
   return [
-    ...labelled(`${index + 1}. `.padStart(5), `${workload}: ${title}`),
-    ...field(
-      'why',
-      findings.map(({ id, message }) => `${message} (${id})`),
-    ),
-    ...field('at', places.map(placeText)),
-    ...field('also', sideEffects),
-    ...field('proof', [[proofTexts[provedBy], ...evidence].join('; ')]),
+    ...labelled(`${index + 1}. `.padStart(5), `${change.workload}: ${change.title}`),
+    ...changeFields(change).flatMap(([label, text]) => labelled(`     ${label}:`.padEnd(12), text)),
   ];
 }
 
@@ -167,16 +194,4 @@ function patchLines({
     `patch: ${path}`,
     `apply: git ${words.map(shellWord).join(' ')}`,
   ];
-}
-
-export function fixOverview(result: FixResult): Overview {
-  const { verdict, patch, migrations } = result;
-  const isQualified = patch?.isVerified === false || migrations.length > 0;
-  return {
-    verdict,
-    badge: verdict.toUpperCase(),
-    isQualified,
-    reason: headline(result),
-    lines: fixResultLines(result),
-  };
 }

@@ -1,6 +1,6 @@
 import { type Report, standInsOf } from '../model/report.ts';
 import type { Finding } from '../model/verdict/finding.ts';
-import { answers, answersMarkdown } from './answers/answers.ts';
+import { answersMarkdown, keyAnswers } from './answers/answers.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { escapedCell as cell, commentBytes, folded, joinBlocks, withinLimit } from './markdown.ts';
@@ -29,7 +29,7 @@ const maxLinesOfKind = 3;
 /** comment.md of a run: the verdict, the figures and the first failure, with the rest folded. */
 export function runComment(report: Report, lastTime: Comparison | null = null): string {
   // The heading has the verdict, but not what it leaves out.
-  const figures = answers(report, lastTime).filter(
+  const figures = keyAnswers(report, lastTime).filter(
     ({ topic }) => topic !== 'verdict' || report.notJudged,
   );
   return commentOf(

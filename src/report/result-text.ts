@@ -2,9 +2,8 @@ import { clientLabel } from '../model/client/label.ts';
 import { historyFile } from '../model/operation.ts';
 import { type ClientResult, type Report, standInsOf } from '../model/report.ts';
 import { shellWord } from '../model/text/shell-word.ts';
-import { answers, answerText } from './answers/answers.ts';
+import { answerText, keyAnswers } from './answers/answers.ts';
 import { headline } from './answers/headline.ts';
-import { lossOfPass } from './answers/losses.ts';
 import { briefFile, hasBrief } from './brief.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
@@ -13,7 +12,7 @@ import { faultCell } from './tables/client-table.ts';
 import { routeTable } from './tables/route-table.ts';
 import { sectionLines } from './tables/section-lines.ts';
 import { workloadsNote } from './tables/workload-table.ts';
-import { badgeText } from './text/badge.ts';
+import { badgeText, reservationOfRun } from './text/badge.ts';
 import { shortCauseLines } from './text/cause-lines.ts';
 import { environmentText } from './text/environment-text.ts';
 import { patchOutlook, patchTitle } from './text/fix-text.ts';
@@ -27,6 +26,7 @@ import {
 import { failoverLines } from './text/statistics-lines.ts';
 import { stopModeLines } from './text/stop-mode-lines.ts';
 import {
+  inReadingOrder,
   type Line,
   labelled,
   type MarkedLine,
@@ -51,10 +51,7 @@ export function reportFiles({ plan, verdict }: Report): readonly string[] {
   ];
 }
 
-/**
- * The result of a run on one screen. Caveats and warnings come first, so that no number of them
- * pushes the verdict and its fix out of sight. `files` are those that the folder has.
- */
+/** The result of a run on one screen. `files` are those that the folder has. */
 export function resultLines(
   report: Report,
   reportDir: string,
@@ -62,18 +59,23 @@ export function resultLines(
   files = reportFiles(report),
 ): readonly Line[] {
   const { mark, tone, rest } = verdictLine(report);
-  return [
-    '',
-    ...labelled('', environmentText(report)),
-    ...caveats(report).flatMap((text) => labelled('NOTE  ', text, { tone: 'dim' })),
-    ...shortWarningLines(report.warnings),
-    ...(report.routes ? ['', ...sectionLines(routeTable(report.routes))] : []),
-    '',
+  const answer = [
     ...labelled(`${mark}  `, rest.trimStart(), { tone }),
     ...shortCauseLines(report),
     '',
     ...figureLines(report, lastTime),
     '',
+  ];
+  const context = [
+    ...shortWarningLines(report.warnings),
+    ...caveats(report).flatMap((text) => labelled('NOTE  ', text, { tone: 'dim' })),
+    ...labelled('', environmentText(report)),
+    ...routeLines(report),
+    '',
+  ];
+  return [
+    '',
+    ...inReadingOrder(report.verdict, answer, context),
     ...patchLines(report, reportDir),
     ...(files.includes(briefFile)
       ? [`brief:  ${reportDir}/${briefFile}, for whoever writes the patch`]
@@ -82,6 +84,18 @@ export function resultLines(
     `detail: redis-k8s-chaos check ${shellWord(reportDir)} --verbose`,
     ...replayLines(report, reportDir, files),
   ];
+}
+
+/** A pass shows only the routes that are broken or have changed. */
+function routeLines({ verdict, routes = [] }: Report): readonly Line[] {
+  const shown = routes.filter(
+    ({ before, after }) =>
+      verdict !== 'pass' || before === 'broken' || (after ?? before) !== before,
+  );
+  const table = routeTable(shown);
+  return shown.length === 0
+    ? []
+    : ['', `${table.title}, before and after the faults:`, ...sectionLines(table)];
 }
 
 /**
@@ -108,10 +122,9 @@ export function resultText(...args: Parameters<typeof resultLines>): string {
 
 export function verdictLine(report: Report): MarkedLine {
   const { verdict } = report;
-  const loss = lossOfPass(report);
   return {
     mark: badgeText(report),
-    tone: loss === null ? verdictTones[verdict] : 'open',
+    tone: reservationOfRun(report) === null ? verdictTones[verdict] : 'open',
     rest: `  ${headline(report)}`,
   };
 }
@@ -150,7 +163,7 @@ export function caveats(report: Report): readonly string[] {
 function figureLines(report: Report, lastTime: Comparison | null): Line[] {
   const { clients = [], statistics, beside } = report;
   const rows = [
-    ...answers(report, lastTime).map((one) => ({ label: one.label, text: answerText(one) })),
+    ...keyAnswers(report, lastTime).map((one) => ({ label: one.label, text: answerText(one) })),
     ...(statistics
       ? [{ label: 'Faults', text: failoverLines(statistics, report.checks).join('; ') }]
       : []),

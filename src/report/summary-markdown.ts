@@ -6,9 +6,8 @@ import type { Report } from '../model/report.ts';
 import { manualLink } from '../model/text/manual-link.ts';
 import type { Diagnostic, Finding } from '../model/verdict/finding.ts';
 import type { Fix } from '../model/verdict/fix.ts';
-import { answers, answersMarkdown } from './answers/answers.ts';
+import { answersMarkdown, keyAnswers } from './answers/answers.ts';
 import { headline } from './answers/headline.ts';
-import { lossOfPass } from './answers/losses.ts';
 import { requestCounts } from './answers/tally.ts';
 import { attemptLines, attemptsTitle } from './attempts.ts';
 import { briefFile, briefPurpose, hasBrief } from './brief.ts';
@@ -24,7 +23,7 @@ import { doseHeads, doseRows } from './tables/dose-rows.ts';
 import { sectionMarkdown } from './tables/section-markdown.ts';
 import { markdownTable } from './tables/tables.ts';
 import { signedText, sinceText, timelineRows } from './tables/timeline-rows.ts';
-import { repeatSuffix } from './text/badge.ts';
+import { repeatSuffix, reservationOfRun } from './text/badge.ts';
 import { diagnosticsMarkdown, withDiagnostics } from './text/diagnostics-text.ts';
 import { environmentText } from './text/environment-text.ts';
 import { faultName, modeName, outcomeName, shownPrediction } from './text/fault-text.ts';
@@ -57,7 +56,7 @@ export function summaryMarkdown(
   const parts = [
     summaryHeading(report),
     ...chartDefaults(report).lines.map((line) => `> ${cell(line)}`),
-    answersMarkdown(answers(report, lastTime)),
+    answersMarkdown(keyAnswers(report, lastTime)),
     detailsMarkdown(report, [...faultCharts(report), rates === null ? '' : rateChart(rates)]),
   ];
   return withinLimit(`${joinBlocks(parts)}\n`, 'report.json');
@@ -130,10 +129,12 @@ export function causeMarkdown({ text, checks, diagnostics, fix }: ShownCause): r
 }
 
 export function summaryHeading(report: Report): string {
-  const loss = lossOfPass(report);
+  const reserved = reservationOfRun(report);
   const repeat = repeatSuffix(report);
   const title =
-    loss === null ? markedTitle(report.verdict) + repeat : `${lossMark} Pass${repeat}, ${loss}`;
+    reserved === null
+      ? markedTitle(report.verdict) + repeat
+      : `${lossMark} Pass${repeat}, ${reserved}`;
   return `## ${title}: ${cell(headline(report))}`;
 }
 

@@ -8,7 +8,7 @@ export const verdictMarks: Readonly<Record<Verdict, string>> = {
   error: '💥',
 };
 
-/** Replaces the symbol of a pass in which data was lost. */
+/** Replaces the symbol of a pass with a reservation, such as a loss or a warning. */
 export const lossMark = '⚠️';
 
 /** `✅ pass`, for a table's cell. */
@@ -18,5 +18,7 @@ export function markedVerdict(verdict: Verdict): string {
 
 /** `✅ Pass`, for a heading. */
 export function markedTitle(verdict: Verdict): string {
-  return `${verdictMarks[verdict]} ${verdict.charAt(0).toUpperCase()}${verdict.slice(1)}`;
+  return `${verdictMarks[verdict]} ${capitalised(verdict)}`;
 }
+
+export const capitalised = (text: string) => text.replace(/./, (letter) => letter.toUpperCase());

@@ -32,6 +32,7 @@ export interface Findings {
   readonly aboutOldData: readonly CureObjection[];
   readonly runs: CureRun[];
   readonly notes: string[];
+  readonly warnings: string[];
   failures: readonly CureFailure[];
   faults: CureResult['faults'];
 }
@@ -59,7 +60,7 @@ export async function runEdits(
   if (!neverStarted(before)) found.objections.push(...found.aboutOldData);
   else
     for (const { name, message } of found.aboutOldData)
-      found.notes.push(
+      found.warnings.push(
         `warning ${name}, only for data from before the base, whose servers never start: ${message}`,
       );
   const refused = objected(found);
@@ -102,7 +103,7 @@ export async function runEdits(
   found.objections.push(...objectionsToRun(before, after));
   for (const { id, message } of after.report.warnings ?? []) {
     if (!before.report.warnings?.some((old) => old.id === id))
-      found.notes.push(`warning ${id}: ${message}`);
+      found.warnings.push(`warning ${id}: ${message}`);
   }
   const { objections: gaps = [] } = await withSameFaults(
     before,
@@ -194,7 +195,7 @@ async function rollOut(
   }
   const warnings = run?.report.warnings ?? [];
   for (const { id, message } of warnings)
-    found.notes.push(`warning ${id} of the rollout: ${message}`);
+    found.warnings.push(`warning ${id} of the rollout: ${message}`);
   if (warnings.some(({ id }) => id === 'base-loses-data'))
     return onInstall(`the data ends with the old pod; ${needsMigration}`);
   const excused = run?.report.checks.find(

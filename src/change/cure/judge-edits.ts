@@ -8,6 +8,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
 import { emptySource } from '../../plan/plan-source.ts';
 import { isOutside } from '../../platform/files.ts';
+import { overviewFile } from '../../report/html/overview-page.ts';
 import { planFrom, readPlan } from '../../source/plan-from.ts';
 import { openKeepingFailedRun } from '../../stored/failed-run.ts';
 import { writeOverview } from '../../stored/overview.ts';
@@ -76,6 +77,7 @@ export function judgeEdits(
       runs: [],
       failures: [],
       faults: null,
+      warnings: [],
       notes: ofBase
         ? []
         : [
@@ -103,7 +105,16 @@ export function judgeEdits(
     );
     for (const { title, text, quotesInput } of state.notes)
       if (quotesInput) runner.say(`${title}: ${text}`);
-    const said = [...found.notes, ...objections.map(({ message }) => message)];
+    const said = [...found.warnings, ...objections.map(({ message }) => message)];
+    const warnings = [
+      ...found.warnings,
+      ...linted.result.findings
+        .filter(
+          ({ isInBase, message }) => !isInBase && !said.some((text) => text.endsWith(message)),
+        )
+        .map(({ id, severity, message }) => `new lint ${severity} ${id}: ${message}`),
+      ...state.notes.filter(({ level }) => level === 'warning').map(storedText),
+    ];
     const result: CureResult = {
       brief: null,
       ...outcome,
@@ -119,13 +130,11 @@ export function judgeEdits(
         ...given.accepted
           .filter((name) => !objections.some((one) => one.name === name))
           .map((name) => `there was no objection ${name} to accept`),
-        ...linted.result.findings
-          .filter(
-            ({ isInBase, message }) => !isInBase && !said.some((text) => text.endsWith(message)),
-          )
-          .map(({ id, severity, message }) => `new lint ${severity} ${id}: ${message}`),
-        ...state.notes.map(storedText),
+        ...warnings,
+        ...state.notes.filter(({ level }) => level === 'notice').map(storedText),
       ],
+      warnings,
+      ...(folder && { page: join(plan.reportDir, overviewFile) }),
     };
     for (const [name, text] of cureFiles(result)) folder?.write(name, text);
     if (folder) writeOverview(plan.reportDir, cureOverview(result));

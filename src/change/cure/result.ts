@@ -19,8 +19,12 @@ export interface CureResult {
   readonly differences: readonly Difference[];
   readonly runs: readonly CureRun[];
   readonly notes: readonly string[];
+  /** The notes that warn of something. */
+  readonly warnings: readonly string[];
   /** The path of the brief of the run that decided against the edits. */
   readonly brief: string | null;
+  /** The path of index.html, if the answer left a report. */
+  readonly page?: string;
 }
 
 /** Something that the edits take away or break, which only a person can accept. */

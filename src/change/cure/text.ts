@@ -1,11 +1,14 @@
 /** The judgement of edits for people and agents. */
 
-import type { Overview } from '../../report/html/overview-page.ts';
+import { basename, dirname } from 'node:path';
+import { causes } from '../../report/html/first-screen.ts';
+import { beforeAndAfter, box, type Overview } from '../../report/html/overview-page.ts';
 import { escapedCell as cell, joinBlocks } from '../../report/markdown.ts';
 import { assumptionLines } from '../../report/text/assumptions.ts';
 import { placeText } from '../../report/text/fix-text.ts';
 import { plural } from '../../report/text/plural.ts';
 import { type Line, labelled, verdictTones } from '../../report/text/terminal-lines.ts';
+import { differenceTable } from '../change-page.ts';
 import { differenceTexts } from '../result-text.ts';
 import type { CureFailure, CureResult } from './result.ts';
 
@@ -26,24 +29,30 @@ const states: Readonly<Record<CureFailure['state'], string>> = {
 const unproven =
   "These runs cannot tell a cure from a sleep or a lucky race, and they tried only this plan's faults. Read the diff before you merge it.";
 
-function titleOf({ answer, verdict, objections }: CureResult): string {
+function titleOf({ answer, verdict, objections, warnings }: CureResult): string {
   const title =
     answer === 'cured-on-install' && verdict === 'fail'
       ? 'CURED on a fresh install, but the ROLLOUT FAILS'
       : answers[answer];
   const accepted = objections.filter(({ isAccepted }) => isAccepted).length;
-  return title + (accepted > 0 ? ` (with ${plural(accepted, 'accepted objection')})` : '');
+  const reserved = [
+    ...(accepted > 0 ? [plural(accepted, 'accepted objection')] : []),
+    ...(verdict === 'pass' && warnings.length > 0 ? [plural(warnings.length, 'warning')] : []),
+  ];
+  return title + (reserved.length > 0 ? ` (with ${reserved.join(' and ')})` : '');
 }
 
-function partsOf(result: CureResult): readonly { title: string; lines: readonly string[] }[] {
-  const { objections, failures, faults, runs, notes, answer } = result;
+/** The lists of the result, by their titles. */
+function listsOf(result: CureResult) {
+  const { objections, failures, faults, runs, notes, warnings, answer } = result;
   const count = faults ? `, ${faults.passed} of ${plural(faults.injected, 'fault')} passed` : '';
-  return Object.entries({
+  return {
     'The plan': assumptionLines(result.assumes),
     Objections: objections.map(
       ({ name, message, place, isAccepted }) =>
         `${name}${isAccepted ? ' (accepted)' : ''}: ${message}${place?.file ? `, at ${placeText(place)}` : ''}`,
     ),
+    Warnings: warnings,
     Failures: failures.map(
       ({ check, cause, message, state }) =>
         `${states[state]}: ${check} (${cause ?? 'cause unknown'}): ${message}`,
@@ -53,33 +62,61 @@ function partsOf(result: CureResult): readonly { title: string; lines: readonly 
       ({ name, verdict, isReused, reportDir }) =>
         `${name}: ${verdict}${name === 'after' ? count : ''}${isReused ? ', reused' : ''} (${reportDir})`,
     ),
-    Notes: notes,
+    Notes: notes.filter((note) => !warnings.includes(note)),
     'Not proven': answer === 'cured' || answer === 'cured-on-install' ? [unproven] : [],
     'Read next': result.brief === null ? [] : [result.brief],
-  }).flatMap(([title, lines]) => (lines.length > 0 ? { title, lines } : []));
+  };
+}
+
+function partsOf(result: CureResult): readonly { title: string; lines: readonly string[] }[] {
+  return Object.entries(listsOf(result)).flatMap(([title, lines]) =>
+    lines.length > 0 ? { title, lines } : [],
+  );
 }
 
 export function cureLines(result: CureResult): readonly Line[] {
+  const [mark, { verdict, page }] = [titleOf(result), result];
   return [
-    { mark: titleOf(result), tone: verdictTones[result.verdict], rest: '' },
+    {
+      mark,
+      tone: verdict === 'pass' && mark !== answers.cured ? 'open' : verdictTones[verdict],
+      rest: '',
+    },
     ...labelled('  ', result.reason),
-    ...cureOverview(result).lines,
+    ...partsOf(result).flatMap(({ title, lines }): Line[] => [
+      '',
+      { mark: title, tone: 'heading', rest: '' },
+      ...lines.flatMap((line) => labelled('  - ', line)),
+    ]),
+    ...(page ? ['', `page: ${page}`] : []),
   ];
 }
 
 export function cureOverview(result: CureResult): Overview {
   const { verdict, reason } = result;
-  const badge = titleOf(result);
+  const [badge, lists] = [titleOf(result), listsOf(result)];
   return {
     verdict,
     badge,
     isQualified: badge !== answers.cured,
     reason,
-    lines: partsOf(result).flatMap(({ title, lines }): Line[] => [
-      '',
-      { mark: title, tone: 'heading', rest: '' },
-      ...lines.flatMap((line) => labelled('  - ', line)),
-    ]),
+    body: (runs) => [
+      box(
+        'Objections',
+        result.objections.every((one) => one.isAccepted) ? 'inconclusive' : 'fail',
+        lists.Objections,
+      ),
+      // The brief is that of the run that decided against the edits.
+      ...runs
+        .filter(({ folder }) => result.brief !== null && basename(dirname(result.brief)) === folder)
+        .map(({ folder, report }) => causes(report, `${folder}/`)),
+      box('Warnings', 'inconclusive', lists.Warnings),
+      box('The plan', 'plain', lists['The plan']),
+      beforeAndAfter(runs, 'after'),
+      differenceTable(result.differences),
+      box('Failures', 'plain', lists.Failures),
+    ],
+    notes: [...lists['Not proven'], ...lists.Notes],
   };
 }
 

@@ -93,6 +93,13 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
   ];
 }
 
+/** The answers of a first screen. Nobody asked for the comparison, so a pass shows only a bad one. */
+export function keyAnswers(report: Report, lastTime: Comparison | null): readonly Answer[] {
+  return answers(report, lastTime).filter(
+    ({ topic, tone }) => topic !== 'trend' || tone === 'bad' || report.verdict !== 'pass',
+  );
+}
+
 /** An answer in one line. A total, as in `45 lost of 1,262`, continues the answer without a colon. */
 export function answerText({ answer, more }: Pick<Answer, 'answer' | 'more'>): string {
   if (answer === '') return more;

@@ -1,5 +1,6 @@
 import type { Report } from '../../model/report.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
+import type { Verdict } from '../../model/verdict/verdict.ts';
 import { lostWrites } from '../compare/figures.ts';
 import { plural } from '../text/plural.ts';
 import { lostTally, type Tally } from './tally.ts';
@@ -33,7 +34,16 @@ export function lossOfPass(report: Report): string | null {
   return [data, allowedJobLoss(report)].filter((loss) => loss !== null).join(', ') || null;
 }
 
+/** What a headline says beside a pass: `84 writes lost, 2 warnings`. Null if there is nothing to say. */
+export function reservationOf(
+  { verdict, warnings = [] }: { readonly verdict: Verdict; readonly warnings?: readonly unknown[] },
+  loss: string | null,
+): string | null {
+  if (verdict !== 'pass' || warnings.length === 0) return loss;
+  return `${loss === null ? '' : `${loss}, `}${plural(warnings.length, 'warning')}`;
+}
+
 /** `PASS`, `FAIL` or `PASS, 84 writes lost`. */
-export function verdictText(verdict: string, loss: string | null): string {
-  return loss === null ? verdict : `${verdict}, ${loss}`;
+export function verdictText(verdict: string, reservation: string | null): string {
+  return reservation === null ? verdict : `${verdict}, ${reservation}`;
 }

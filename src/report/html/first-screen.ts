@@ -3,16 +3,15 @@ import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import { manualLink } from '../../model/text/manual-link.ts';
-import { answers } from '../answers/answers.ts';
+import { keyAnswers } from '../answers/answers.ts';
 import { headline } from '../answers/headline.ts';
-import { lossOfPass } from '../answers/losses.ts';
 import { briefFile, briefPurpose, hasBrief } from '../brief.ts';
 import { causesOf } from '../causes.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { setupName } from '../compare/side-by-side.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { pastedText } from '../summary-text.ts';
-import { badgeText } from '../text/badge.ts';
+import { badgeText, reservationOfRun } from '../text/badge.ts';
 import { diagnosticBoxes, withDiagnostics } from '../text/diagnostics-text.ts';
 import { environmentText } from '../text/environment-text.ts';
 import { faultName, outcomeName, shownPrediction } from '../text/fault-text.ts';
@@ -50,12 +49,11 @@ export function firstScreen(
   links: Markup = nothing,
 ): Markup {
   const { verdict, run } = report;
-  const loss = lossOfPass(report);
   return html`<header>
-<h1><span class="verdict ${loss === null ? verdict : 'lossy'}">${badgeText(report)}</span> ${headline(report)}</h1>
+<h1><span class="verdict ${reservationOfRun(report) === null ? verdict : 'lossy'}">${badgeText(report)}</span> ${headline(report)}</h1>
 <p class="dim setup">Run of <b>${setupName(report)}</b>, <span>${wallClockText(run.startedAt)}</span></p>${links}
 ${causes(report)}
-${answerCards(answers(report, lastTime))}
+${answerCards(keyAnswers(report, lastTime))}
 ${warningList(report.warnings)}
 ${noteSections(report)
   .filter((one) => one.limitsFigures)
@@ -73,14 +71,17 @@ export function runNotes(report: Report, lastTime: Comparison | null, drawn: Dra
 </section>`;
 }
 
-function causes(report: Report): Markup {
+/** @param folder for another page than the run's own: the way to the run's folder, with its slash */
+export function causes(report: Report, folder?: string): Markup {
   const reasons = withDiagnostics(withFixes(causesOf(report)));
   if (reasons.length === 0) return nothing;
   const all = reasons.filter(({ leftover }) => !leftover);
   // The reader has to remove leftovers, so they are never folded away.
   const left = reasons.flatMap(({ leftover, text }) => (leftover ? html`<li>${text}</li>` : []));
   const firstFix = all.find(({ fix }) => fix)?.fix;
-  const linkTo = linksToChecks(report.checks);
+  const linkTo = folder
+    ? () => `${folder}report.html#${report.verdict === 'fail' ? 'failed-' : ''}checks`
+    : linksToChecks(report.checks);
   const lines = all.slice(0, maxCauses).map(({ text, checks, diagnostics, fix }, place) => {
     const firsts = [...Map.groupBy(checks, ({ id }) => id).values()].flatMap(
       ([first]) => first ?? [],
@@ -110,7 +111,7 @@ function causes(report: Report): Markup {
       : nothing;
   const patch = report.patch ? patchBox(report.patch) : nothing;
   const brief = hasBrief(report)
-    ? html`<p class="dim"><a href="${briefFile}">${briefFile}</a> ${briefPurpose}</p>`
+    ? html`<p class="dim"><a href="${folder ?? ''}${briefFile}">${briefFile}</a> ${briefPurpose}</p>`
     : nothing;
   const title = report.verdict === 'pass' ? 'Notes' : 'Why';
   return html`<div class="why ${report.verdict}"><h2>${title}</h2><ul class="plain">${lines.slice(0, fewCauses)}${left}</ul>${others}${patch}${brief}</div>`;

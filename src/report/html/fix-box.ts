@@ -20,10 +20,14 @@ const diffTones: Readonly<Record<string, string>> = { '+': 'pass', '-': 'fail' }
 /** fix.patch: what to expect of it, and its diff. */
 export function patchBox(patch: PatchReport): Markup {
   const sentence = html`<p><b>${patchTitle(patch)}:</b> <code>${patch.file}</code> in the report folder, for <code>git apply</code> in the repository's root. ${patchOutlook(patch)}</p>`;
+  if (!patch.diff) return sentence;
+  return html`${sentence}<details class="fix"><summary>Diff of ${patch.files.join(', ')}</summary>${diffBlock(patch)}</details>`;
+}
+
+export function diffBlock(patch: Pick<PatchReport, 'diff' | 'file'>): Markup {
   const lines = diffLines(patch).map((line) => {
     const tone = /^(\+\+\+|---) "?[ab]\/|^@@/.test(line) ? 'dim' : diffTones[line.charAt(0)];
     return tone ? html`<span class="${tone}">${line}</span>\n` : html`${line}\n`;
   });
-  if (lines.length === 0) return sentence;
-  return html`${sentence}<details class="fix"><summary>Diff of ${patch.files.join(', ')}</summary><pre>${lines}</pre></details>`;
+  return html`<pre>${lines}</pre>`;
 }

@@ -1,10 +1,15 @@
 /** index.html: the one answer of a command that makes several runs. */
 import type { Report } from '../../model/report.ts';
+import type { Fix } from '../../model/verdict/fix.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
+import { answerLabels, answers } from '../answers/answers.ts';
 import { headline } from '../answers/headline.ts';
-import { badgeText } from '../text/badge.ts';
-import { type Line, laidOut } from '../text/terminal-lines.ts';
-import { documentOf } from './document.ts';
+import { setupName } from '../compare/side-by-side.ts';
+import { badgeText, reservationOfRun } from '../text/badge.ts';
+import { capitalised } from '../verdict-marks.ts';
+import { answerCards } from './answer-cards.ts';
+import { documentOf, wallClockText } from './document.ts';
+import { fixBox } from './fix-box.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { cardTable } from './table.ts';
 
@@ -17,8 +22,9 @@ export interface Overview {
   /** A pass with a reservation is not shown in green. */
   readonly isQualified: boolean;
   readonly reason: string;
-  /** The rest of the result, as the terminal has it. */
-  readonly lines: readonly Line[];
+  /** What stands between the headline and the runs. */
+  readonly body: (runs: readonly LinkedRun[]) => readonly Markup[];
+  readonly notes: readonly string[];
 }
 
 export interface LinkedRun {
@@ -27,20 +33,84 @@ export interface LinkedRun {
   readonly report: Report;
 }
 
-const styles = '.line{white-space:pre-wrap;overflow-wrap:anywhere;margin:.3rem 0}';
+/** An entry of a box. */
+export interface Item {
+  readonly id?: string;
+  /** The manual's entry for the id. */
+  readonly link?: string;
+  readonly message: string;
+  readonly details?: readonly string[];
+  readonly code?: string | undefined;
+  readonly fix?: Fix | undefined;
+}
+
+const styles =
+  '.why{margin-top:.9rem}.why>h2{font-size:1rem;margin:0}.why ul ul{font-size:.95rem}@media(min-width:701px){.runs :is(tbody th,td:nth-child(2)){white-space:nowrap}}';
 
 export function overviewPage(overview: Overview, runs: readonly LinkedRun[]): string {
-  const { verdict, badge, isQualified, reason, lines } = overview;
-  const rows = runs.map(
-    (run) =>
-      html`<tr><th scope="row">${linkTo(run, '')}</th><td class="${run.report.verdict}">${badgeText(run.report)}</td><td>${headline(run.report)}</td></tr>`,
-  );
+  const { verdict, badge, isQualified, reason, body, notes } = overview;
+  const last = runs.at(-1)?.report;
+  const heads = [
+    'Run',
+    'Its own result',
+    'What happened',
+    answerLabels.outage,
+    answerLabels.losses,
+  ];
   const main = html`<header>
-<h1><span class="verdict ${verdict === 'pass' && isQualified ? 'lossy' : verdict}">${badge}</span> ${reason.replace(/./, (letter) => letter.toUpperCase())}</h1>
+<h1><span class="verdict ${verdict === 'pass' && isQualified ? 'lossy' : verdict}">${badge}</span> ${capitalised(reason)}</h1>
+${last ? html`<p class="dim setup">Runs of <b>${setupName(last)}</b>, <span>${wallClockText(last.run.startedAt)}</span></p>` : nothing}
 </header>
-${rows.length > 0 ? cardTable(null, ['Run', 'Its own result', 'What happened'], rows) : nothing}
-${laidOut(lines, 'unwrapped', 0).map(lineMarkup)}`;
+${body(runs)}
+${last ? html`<h2>Runs</h2><div class="runs">${cardTable(null, heads, runs.map(runRow))}</div>` : nothing}
+${notes.length > 0 ? html`<h2>Notes</h2>${list(notes.map(capitalised))}` : nothing}`;
   return documentOf(`${badge}: ${reason}`, main, styles);
+}
+
+function runRow(run: LinkedRun): Markup {
+  const { report } = run;
+  const figures = answers(report, null)
+    .filter(({ topic }) => topic === 'outage' || topic === 'losses')
+    .map(({ answer }) => html`<td>${answer}</td>`);
+  return html`<tr><th scope="row">${linkTo(run, '')}</th><td class="${reservationOfRun(report) ? 'lossy' : report.verdict}">${badgeText(report)}</td><td>${headline(report)}</td>${figures}</tr>`;
+}
+
+function list(texts: readonly string[]): Markup {
+  return html`<ul class="plain">${texts.map((text) => html`<li>${text}</li>`)}</ul>`;
+}
+
+/** A titled list with a bar in the colour of `tone`. Only a failure's snippets are unfolded. */
+export function box(
+  title: string,
+  tone: Verdict | 'plain',
+  items: readonly (Item | string)[],
+): Markup {
+  const entries = items.map((item) => {
+    const { id, link, message, details, code, fix }: Item =
+      typeof item === 'string' ? { message: capitalised(item) } : item;
+    const name = link
+      ? html`<a class="cause" href="${link}">${id ?? ''}</a>`
+      : html`<b>${id ?? ''}</b>`;
+    return html`<li>${id ? html`${name}: ` : nothing}${message}${details?.length ? list(details) : nothing}${code ? html`<pre>${code}</pre>` : nothing}${fixBox(fix, tone === 'fail' ? 'open' : 'folded')}</li>`;
+  });
+  if (entries.length === 0) return nothing;
+  return html`<div class="why ${tone}"><h2>${title}</h2><ul class="plain">${entries}</ul></div>`;
+}
+
+/** The figures of the run `before` beside those of a later run; nothing if either is missing. */
+export function beforeAndAfter(runs: readonly LinkedRun[], later: string | undefined): Markup {
+  const [before, after] = ['before', later].map((name) =>
+    runs.find(({ folder }) => folder === name),
+  );
+  if (!before || !after) return nothing;
+  const old = answers(before.report, null);
+  const cards = answers(after.report, null)
+    .filter(({ topic }) => topic !== 'assumed')
+    .map((one) => {
+      const was = one.topic !== 'target' && old.find(({ topic }) => topic === one.topic);
+      return was ? { ...one, answer: `${was.answer} → ${one.answer}` } : one;
+    });
+  return html`<h2>A fresh install, before and after <span class="dim">${linkTo(before, '')} → ${linkTo(after, '')}</span></h2>${answerCards(cards)}`;
 }
 
 /** Stands above a run's own verdict, which may differ from that of the whole. */
@@ -57,10 +127,4 @@ export function overviewBanner(
 
 function linkTo({ folder }: LinkedRun, up: string): Markup {
   return html`<a href="${up}${encodeURIComponent(folder)}/report.html">${folder === '.' ? 'fresh install' : folder}</a>`;
-}
-
-function lineMarkup(line: ReturnType<typeof laidOut>[number]): Markup {
-  if (typeof line !== 'string' && line.tone === 'heading') return html`<h2>${line.mark}</h2>`;
-  const text = typeof line === 'string' ? line : line.mark + line.rest;
-  return text === '' ? nothing : html`<div class="line">${text.replace(/^ {2}/, '')}</div>`;
 }

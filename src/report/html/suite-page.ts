@@ -8,10 +8,10 @@ import {
   hasRun,
   heads,
   isExcused,
-  lossText,
   notJudgedRemarks,
   outcomeText,
   remarks,
+  reservationOfSuite,
 } from '../suite/suite-table.ts';
 import { documentOf, wallClockText } from './document.ts';
 import { html, type Markup, nothing } from './markup.ts';
@@ -35,8 +35,8 @@ const lostWrites = ({ figures }: SuiteRow): number => figures?.lost ?? 0;
 /** A suite's report.html. Each row links to the page of its run. */
 export function suitePage(report: SuiteReport): string {
   const { verdict, rows, setup, suite } = report;
-  const loss = lossText(report);
-  const badge = verdictText(verdict.toUpperCase(), loss);
+  const reserved = reservationOfSuite(report);
+  const badge = verdictText(verdict.toUpperCase(), reserved);
   const worst = rows.find((row) => row.outcome === verdict && !isExcused(row));
   const why = [
     ...(worst && verdict !== 'pass'
@@ -45,7 +45,7 @@ export function suitePage(report: SuiteReport): string {
     ...[...remarks(report), ...notJudgedRemarks(report)].map((reason) => html`<li>${reason}</li>`),
   ];
   const main = html`<header>
-<h1><span class="verdict ${loss === null ? verdict : 'lossy'}">${badge}</span> ${countsText(report)}</h1>
+<h1><span class="verdict ${reserved === null ? verdict : 'lossy'}">${badge}</span> ${countsText(report)}</h1>
 <p class="dim setup">Suite${setup ? html` of <b>${setup}</b>` : nothing}, ${wallClockText(suite.startedAt)}</p>
 ${why.length > 0 ? html`<div class="why ${verdict}"><ul class="plain">${why}</ul></div>` : nothing}
 </header>

@@ -1,6 +1,6 @@
 import type { Report } from '../../model/report.ts';
 import { answersMarkdown } from '../answers/answers.ts';
-import { verdictText } from '../answers/losses.ts';
+import { reservationOf, verdictText } from '../answers/losses.ts';
 import { rtoText } from '../answers/rto.ts';
 import { tallyText } from '../answers/tally.ts';
 import { overviewComment } from '../comment.ts';
@@ -39,9 +39,9 @@ export function mergedMarkdown(merged: MergedReport): string {
     run.id,
   ]);
   const why = shownReasons(reasons).map((reason) => listed(escapedCell(reason)));
-  const loss = lossOfPasses(merged);
+  const reserved = reservationOf(merged, lossOfPasses(merged));
   const parts = [
-    `## ${loss === null ? verdictMarks[verdict] : lossMark} ${verdictText(countsText(merged), loss)}`,
+    `## ${reserved === null ? verdictMarks[verdict] : lossMark} ${verdictText(countsText(merged), reserved)}`,
     answersMarkdown(mergedAnswers(merged)),
     why.length > 0 ? ['### Why', '', ...why].join('\n') : '',
     warningsMarkdown(merged.warnings),

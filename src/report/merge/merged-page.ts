@@ -1,4 +1,4 @@
-import { verdictText } from '../answers/losses.ts';
+import { reservationOf, verdictText } from '../answers/losses.ts';
 import { rtoText } from '../answers/rto.ts';
 import { answerCards } from '../html/answer-cards.ts';
 import { documentOf } from '../html/document.ts';
@@ -28,10 +28,10 @@ export function mergedPage(merged: MergedReport): string {
   );
   const stages = (statistics === null ? [] : detailLines(statistics)).map(item);
   const why = shownReasons(reasons).map(item);
-  const loss = lossOfPasses(merged);
-  const badge = verdictText(verdict.toUpperCase(), loss);
+  const reserved = reservationOf(merged, lossOfPasses(merged));
+  const badge = verdictText(verdict.toUpperCase(), reserved);
   const main = html`<header>
-<h1><span class="verdict ${loss === null ? verdict : 'lossy'}">${badge}</span> ${countsText(merged)}</h1>
+<h1><span class="verdict ${reserved === null ? verdict : 'lossy'}">${badge}</span> ${countsText(merged)}</h1>
 ${why.length > 0 ? html`<div class="why ${verdict}"><h2>Why</h2><ul class="plain">${why}</ul></div>` : nothing}
 ${answerCards(mergedAnswers(merged))}
 ${warningList(merged.warnings)}

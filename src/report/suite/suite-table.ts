@@ -11,14 +11,20 @@ import {
 import { partText, type SuiteHead } from '../../model/suite-part.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
 import { answerLabels } from '../answers/answers.ts';
-import { lostWritesText, verdictText } from '../answers/losses.ts';
+import { lostWritesText, reservationOf, verdictText } from '../answers/losses.ts';
 import { rtoText } from '../answers/rto.ts';
 import { tallyText } from '../answers/tally.ts';
 import { escapedCell, withinLimit } from '../markdown.ts';
 import { markdownTable, terminalTable } from '../tables/tables.ts';
 import { assumptionLines } from '../text/assumptions.ts';
 import { notJudgedText } from '../text/not-judged-text.ts';
-import { type Line, labelled, plainText, verdictTones } from '../text/terminal-lines.ts';
+import {
+  inReadingOrder,
+  type Line,
+  labelled,
+  plainText,
+  verdictTones,
+} from '../text/terminal-lines.ts';
 import { shortWarningLines, warningLines, warningsMarkdown } from '../text/warning-text.ts';
 import { lossMark, verdictMarks } from '../verdict-marks.ts';
 import { isDeciding } from './suite.ts';
@@ -87,8 +93,12 @@ export function countsText({ rows, suite }: SuiteReport): string {
   return `${suite.interrupted ? 'Interrupted: ' : ''}${counts.join(', ')}${down.length > 0 ? `; never recovered from ${down.join(', ')}` : ''}`;
 }
 
+export function reservationOfSuite(report: SuiteReport): string | null {
+  return reservationOf(report, lossText(report));
+}
+
 /** What a passed suite lost, and where: `170 writes lost in partition`. Null for any other suite. */
-export function lossText({ verdict, rows }: SuiteReport): string | null {
+function lossText({ verdict, rows }: SuiteReport): string | null {
   const lossy = rows.filter(hasLoss);
   if (verdict !== 'pass' || lossy.length === 0) return null;
   const count = lossy.reduce((sum, { figures }) => sum + (figures?.lost ?? 0), 0);
@@ -178,10 +188,7 @@ export function rowResult(row: SuiteRow): {
   return { text: parts.join('; '), tone: isBad ? 'bad' : isGood ? 'good' : 'open' };
 }
 
-/**
- * For a terminal. The verdict comes last, with the rows that decided it. What the table does not
- * say about the other rows stands above it.
- */
+/** For a terminal. The verdict has the rows that decided it, and notes explain the other rows. */
 export function suiteLines(
   report: SuiteReport,
   reportDir: string,
@@ -199,27 +206,32 @@ export function suiteLines(
     );
   const note = (label: string, text: string, maxLines = Infinity): Line[] =>
     verbose ? [label + text] : labelled(label, text, { maxLines });
-  const loss = lossText(report);
+  const reserved = reservationOfSuite(report);
   const folder = deciding.find((row) => row.report !== null)?.report;
-  return [
-    '',
-    ...contextLines(report).flatMap((text) => note('', text)),
-    ...detailsOf(others).flatMap((text) => note('NOTE  ', text, 2)),
-    ...(verbose ? warningLines : shortWarningLines)(warnings),
-    '',
+  const table = [
     { wide: terminalTable(heads, cells), narrow: terminalTable(shortHeads, cells) },
     '',
+  ];
+  const answer = [
     ...labelled(
-      `${verdictText(verdict.toUpperCase(), loss)}${loss === null ? '  ' : '; rows: '}`,
+      `${verdictText(verdict.toUpperCase(), reserved)}${reserved === null ? '  ' : '; rows: '}`,
       countsText(report),
-      {
-        tone: loss === null ? verdictTones[verdict] : 'open',
-      },
+      { tone: reserved === null ? verdictTones[verdict] : 'open' },
     ),
     ...remarks(report).map((text) => `  - ${text}`),
     ...detailsOf(deciding).flatMap((text, at) => note('  - ', text, at === 0 ? Infinity : 2)),
     ...notJudgedRemarks(report).flatMap((text) => note('  - ', text)),
     '',
+  ];
+  const context = [
+    ...contextLines(report).flatMap((text) => note('', text)),
+    ...detailsOf(others).flatMap((text) => note('NOTE  ', text, 2)),
+    ...(verbose ? warningLines : shortWarningLines)(warnings),
+    '',
+  ];
+  return [
+    '',
+    ...inReadingOrder(verdict, answer, inReadingOrder(verdict, table, context)),
     `report: ${reportDir}/report.html, suite.json, summary.md`,
     ...(folder ? [`detail: redis-k8s-chaos check ${shellWord(`${reportDir}/${folder}`)}`] : []),
   ];
@@ -242,11 +254,11 @@ export function suiteMarkdown(report: SuiteReport): string {
     const detail = escapedCell(row.detail);
     return [row.id, `${markOf(row)}${outcomeText(row)}`, ...figureCells(row), detail];
   });
-  const loss = lossText(report);
+  const reserved = reservationOfSuite(report);
   const parts = [
-    loss === null
+    reserved === null
       ? `## ${verdictMarks[report.verdict]} ${countsText(report)}`
-      : `## ${lossMark} Pass, ${loss}: ${countsText(report)}`,
+      : `## ${lossMark} Pass, ${reserved}: ${countsText(report)}`,
     ...[...remarks(report), ...notJudgedRemarks(report)].map(escapedCell),
     markdownTable([...heads, 'Details'], rows).join('\n'),
     ...contextLines(report).map(escapedCell),

@@ -124,7 +124,10 @@ function migrationSentences({ migrations = [], procedure }: PatchReport): string
 const maxDiffLines = { terminal: 60, page: 300 };
 
 /** The patch's lines for reading: without git's header, CRs and the end of a long diff. */
-export function diffLines({ diff, file }: PatchReport, maxLines = maxDiffLines.page): string[] {
+export function diffLines(
+  { diff, file }: Pick<PatchReport, 'diff' | 'file'>,
+  maxLines = maxDiffLines.page,
+): string[] {
   if (diff === undefined) return [];
   const lines = diff
     .split(/\r?\n/)
