@@ -7,6 +7,7 @@ import { answerCards } from '../report/html/answer-cards.ts';
 import { causes } from '../report/html/first-screen.ts';
 import { html, type Markup, nothing } from '../report/html/markup.ts';
 import { box, type Overview, overviewFile } from '../report/html/overview-page.ts';
+import { foldedSection } from '../report/html/section.ts';
 import { cardTable } from '../report/html/table.ts';
 import { commentBytes, withinLimit } from '../report/markdown.ts';
 import { assumptionTexts } from '../report/text/assumptions.ts';
@@ -71,7 +72,9 @@ function changeOverview(result: ChangeResult, reportDir: string): Overview {
     ...result.runs.map(
       (run) => html`<h2>${stageNames[run.stage]}</h2>${answerCards(figuresOf(run))}`,
     ),
-    box('Also in the base', 'plain', ofBase),
+    ...(ofBase.length > 0
+      ? [foldedSection('base', 'Also in the base', box('Warnings', 'plain', ofBase))]
+      : []),
   ];
   return {
     verdict: shownVerdict(result),
@@ -86,7 +89,7 @@ function changeOverview(result: ChangeResult, reportDir: string): Overview {
 export function differenceTable(differences: readonly Difference[]): Markup {
   const rows = distinctDifferences(differences).map(({ field, before, after, where, place }) => {
     const value = (text: string | null) =>
-      text === null ? html`<td class="dim">(none)</td>` : html`<td><code>${text}</code></td>`;
+      text === null ? html`<td>(none)</td>` : html`<td><code>${text}</code></td>`;
     return html`<tr><th scope="row">${field || place.object}</th>${value(before)}${value(after)}<td>${field || place.file ? where : null}</td></tr>`;
   });
   if (rows.length === 0) return nothing;

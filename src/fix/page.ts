@@ -21,12 +21,12 @@ export function writeFixPage(reportDir: string, result: FixResult): void {
       .map((change) => ({
         id: change.workload,
         message: change.title,
-        details: changeFields(change).map((field) => field.join(': ')),
+        details: changeFields(change),
       }));
   const left = (isError: boolean): readonly Item[] =>
     result.left
       .filter(({ severity }) => (severity === 'error') === isError)
-      .map((one) => ({ ...one, details: one.whyLeft ? [`not patched: ${one.whyLeft}`] : [] }));
+      .map((one) => ({ ...one, details: one.whyLeft ? [['not patched', one.whyLeft]] : [] }));
   const migration = procedure && [
     ...result.migrations.map(({ reason }) => reason),
     { id: basename(procedure.path), link: basename(procedure.path), message: procedure.summary },

@@ -41,7 +41,7 @@ describe.skipIf(missing !== null)('act', () => {
 
   function expectGreen({ exitCode, output }: Ended): void {
     expect(output).toMatch(
-      /PASS( after a repeat)?(, \d+ writes? lost)? {2}Master (redis-cluster-\d deleted|deleted (twice|3 times))/,
+      /PASS( after a repeat)?(, \d+ writes? lost)?(, \d+ warnings?)? {2}Master (redis-cluster-\d deleted|deleted (twice|3 times))/,
     );
     expect(output).toMatch(/## (✅|⚠️) Pass/); // summary.md, at the path that the output names
     const outputs = JSON.parse(/outputs: (\{.*\})/.exec(output)?.[1] ?? '{}') as unknown;

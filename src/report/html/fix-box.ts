@@ -3,12 +3,16 @@ import { diffLines, noSnippet, patchOutlook, patchTitle, placeText } from '../te
 import { html, type Markup, nothing } from './markup.ts';
 
 /** A fix below its cause or warning. A folded snippet leaves room on the first screen. */
-export function fixBox(fix: Fix | undefined, snippetShown: 'open' | 'folded'): Markup {
+export function fixBox(
+  fix: Fix | undefined,
+  snippetShown: 'open' | 'folded',
+  absent = noSnippet,
+): Markup {
   if (!fix) return nothing;
   const { summary, place, snippet } = fix;
   const where = place ? html` At <code>${placeText(place)}</code>.` : nothing;
   const sentence = html`<b>Fix:</b> ${summary}.${where}`;
-  if (!snippet) return html`<div class="fix">${sentence} ${noSnippet}</div>`;
+  if (!snippet) return html`<div class="fix">${sentence} ${absent}</div>`;
   const block = html`<pre>${snippet.text}</pre>`;
   return snippetShown === 'open'
     ? html`<div class="fix">${sentence}${block}</div>`

@@ -4,7 +4,6 @@ import type { Fix } from '../../model/verdict/fix.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { answerLabels, answers } from '../answers/answers.ts';
 import { headline } from '../answers/headline.ts';
-import { setupName } from '../compare/side-by-side.ts';
 import { badgeText, reservationOfRun } from '../text/badge.ts';
 import { capitalised } from '../verdict-marks.ts';
 import { answerCards } from './answer-cards.ts';
@@ -39,13 +38,13 @@ export interface Item {
   /** The manual's entry for the id. */
   readonly link?: string;
   readonly message: string;
-  readonly details?: readonly string[];
+  readonly details?: readonly (readonly [label: string, text: string])[];
   readonly code?: string | undefined;
   readonly fix?: Fix | undefined;
 }
 
 const styles =
-  '.why{margin-top:.9rem}.why>h2{font-size:1rem;margin:0}.why ul ul{font-size:.95rem}@media(min-width:701px){.runs :is(tbody th,td:nth-child(2)){white-space:nowrap}}';
+  '.why{margin-top:.9rem}.why>h2{font-size:1rem;margin:0}.why .fix{margin:.2rem 0}@media(min-width:701px){.runs :is(tbody th,td:nth-child(2)){white-space:nowrap}}';
 
 export function overviewPage(overview: Overview, runs: readonly LinkedRun[]): string {
   const { verdict, badge, isQualified, reason, body, notes } = overview;
@@ -59,11 +58,11 @@ export function overviewPage(overview: Overview, runs: readonly LinkedRun[]): st
   ];
   const main = html`<header>
 <h1><span class="verdict ${verdict === 'pass' && isQualified ? 'lossy' : verdict}">${badge}</span> ${capitalised(reason)}</h1>
-${last ? html`<p class="dim setup">Runs of <b>${setupName(last)}</b>, <span>${wallClockText(last.run.startedAt)}</span></p>` : nothing}
+${last ? html`<p class="dim setup">Last run ${wallClockText(last.run.startedAt)}</p>` : nothing}
 </header>
 ${body(runs)}
 ${last ? html`<h2>Runs</h2><div class="runs">${cardTable(null, heads, runs.map(runRow))}</div>` : nothing}
-${notes.length > 0 ? html`<h2>Notes</h2>${list(notes.map(capitalised))}` : nothing}`;
+${notes.length > 0 ? html`<h2>Notes</h2><ul class="plain">${notes.map((note) => html`<li>${note}</li>`)}</ul>` : nothing}`;
   return documentOf(`${badge}: ${reason}`, main, styles);
 }
 
@@ -75,10 +74,6 @@ function runRow(run: LinkedRun): Markup {
   return html`<tr><th scope="row">${linkTo(run, '')}</th><td class="${reservationOfRun(report) ? 'lossy' : report.verdict}">${badgeText(report)}</td><td>${headline(report)}</td>${figures}</tr>`;
 }
 
-function list(texts: readonly string[]): Markup {
-  return html`<ul class="plain">${texts.map((text) => html`<li>${text}</li>`)}</ul>`;
-}
-
 /** A titled list with a bar in the colour of `tone`. Only a failure's snippets are unfolded. */
 export function box(
   title: string,
@@ -86,12 +81,18 @@ export function box(
   items: readonly (Item | string)[],
 ): Markup {
   const entries = items.map((item) => {
-    const { id, link, message, details, code, fix }: Item =
-      typeof item === 'string' ? { message: capitalised(item) } : item;
+    const {
+      id,
+      link,
+      message,
+      details = [],
+      code,
+      fix,
+    }: Item = typeof item === 'string' ? { message: item } : item;
     const name = link
       ? html`<a class="cause" href="${link}">${id ?? ''}</a>`
       : html`<b>${id ?? ''}</b>`;
-    return html`<li>${id ? html`${name}: ` : nothing}${message}${details?.length ? list(details) : nothing}${code ? html`<pre>${code}</pre>` : nothing}${fixBox(fix, tone === 'fail' ? 'open' : 'folded')}</li>`;
+    return html`<li>${id ? html`${name}: ` : nothing}${message}${details.map(([label, text]) => html`<div class="fix"><b>${capitalised(label)}:</b> ${text}</div>`)}${code ? html`<pre>${code}</pre>` : nothing}${fixBox(fix, tone === 'fail' ? 'open' : 'folded', '')}</li>`;
   });
   if (entries.length === 0) return nothing;
   return html`<div class="why ${tone}"><h2>${title}</h2><ul class="plain">${entries}</ul></div>`;
@@ -115,13 +116,13 @@ export function beforeAndAfter(runs: readonly LinkedRun[], later: string | undef
 
 /** Stands above a run's own verdict, which may differ from that of the whole. */
 export function overviewBanner(
-  { verdict, badge, reason }: Overview,
+  { verdict, badge, isQualified, reason }: Overview,
   own: LinkedRun,
   runs: readonly LinkedRun[],
 ): string {
   const up = own.folder === '.' ? '' : '../';
   const others = runs.filter((run) => run !== own).map((run) => html` · ${linkTo(run, up)}`);
-  return html`<p class="why ${verdict}">This page shows one run. The whole result is <b class="${verdict}">${badge}</b>: ${reason}.<br><a href="${up}${overviewFile}">The whole result</a>${others}</p>`
+  return html`<p class="why ${verdict}">This page shows one run. The whole result is <b class="${isQualified && verdict === 'pass' ? 'lossy' : verdict}">${badge}</b>: ${reason}.<br><a href="${up}${overviewFile}">The whole result</a>${others}</p>`
     .markup;
 }
 

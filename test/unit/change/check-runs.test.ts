@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { checkAgainstRef } from '../../../src/change/against-ref.ts';
+import { writeChangePage } from '../../../src/change/change-page.ts';
+import { changeLines } from '../../../src/change/result-text.ts';
 import { reviewUpgrade } from '../../../src/change/steps/waivers.ts';
 import { freshInstall } from '../../../src/checker/structure/fresh-install.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
@@ -200,11 +202,12 @@ describe('the page', () => {
   test('of a change that its upgrade blocks is red, and the green run says so', async () => {
     await check({ upgrade: [outcome({ ...unapplied, observed: '<b>hz</b>' })] });
     expect(read('report/index.html')).toMatch(
-      /<title>FAIL.*"upgrade\/report.html".*What changed.*&lt;b&gt;hz/s,
+      /<title>FAIL.*Why.*&lt;b&gt;hz.*"upgrade\/brief.md".*What changed.*<code>20<.*class="answers".*"upgrade\/report.html"/s,
     );
     expect(read('report/report.html')).toMatch(/FAIL.*href="index.html"/);
     expect(read('report/upgrade/report.html')).toContain('href="../index.html"');
-    expect(read('report/summary.md')).toMatch(/^> \*\*The change is blocked/);
+    for (const file of ['summary.md', 'comment.md'])
+      expect(read(`report/${file}`)).toMatch(/^## ❌ Fail: .*### Fresh install.*### Upgrade from/s);
     expect(JSON.parse(read('report/report.json')).verdict).toBe('pass');
   });
 
@@ -214,7 +217,42 @@ describe('the page', () => {
     edit('1Gi', '2Gi');
     await check({});
     expect(read('report/index.html')).toMatch(/<title>FAIL.*immutable-field-changed/s);
+    expect(read('report/summary.md')).toMatch(/^## ❌ Fail: .*immutable-field-changed/s);
     expect(existsSync('report/report.html')).toBe(false);
+  });
+
+  test('of a pass has a warning of the upgrade in its headline, as have all other forms', async () => {
+    const warnings = [{ id: 'server-keeps-old-values', message: '<i>old', evidence: [] }];
+    const result = await check({ upgrade: [{ ...outcome(), warnings }] });
+    expect(result).toMatchObject({ verdict: 'pass', blocks: false });
+    expect(read('report/index.html')).toMatch(
+      /"verdict lossy">PASS, 1 warning<.*&lt;i&gt;old.*What changed/s,
+    );
+    expect(read('report/report.html')).toContain('<b class="lossy">PASS, 1 warning</b>');
+    for (const file of ['summary.md', 'comment.md'])
+      expect(read(`report/${file}`)).toMatch(/^## ⚠️ Pass, 1 warning: /);
+    expect(changeLines(result)[0]).toMatchObject({ label: 'PASS, 1 warning: ', tone: 'open' });
+    expect(changeLines(result).at(-1)).toBe('page: report/index.html');
+  });
+
+  test("of a pass is plain beside notices and the base's warnings", async () => {
+    const warnings = [{ id: 'stale-reads', message: 'old', evidence: [] }];
+    const result = await check({ 'fresh-install': [{ ...outcome(), warnings }] });
+    const notes = [{ level: 'notice', title: 'watched file', text: 'a changes' }];
+    const [headline] = changeLines({ ...result, notes, warningsOfBase: ['stale-reads'] });
+    expect(headline).toMatchObject({ label: 'PASS: ', tone: 'good' });
+  });
+
+  test('has no changed password, and no note that quotes an input', async () => {
+    edit('--dir', '--requirepass, new-Zq81xK7p, --dir');
+    const result = await check({});
+    expect(read('report/index.html')).toMatch(/What changed.*requirepass/s);
+    const note = { level: 'warning', title: 'skipped', text: 'in-Zq81xK7p', quotesInput: true };
+    writeChangePage('report', { ...result, notes: [note] }, true);
+    for (const file of ['index.html', 'summary.md', 'comment.md']) {
+      expect(read(`report/${file}`)).toContain('the log says why');
+      expect(read(`report/${file}`)).not.toContain('Zq81xK7p');
+    }
   });
 });
 

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { judgeEdits } from '../../../src/change/cure/judge-edits.ts';
+import { cureLines } from '../../../src/change/cure/text.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { objectsOf } from '../../../src/source/source.ts';
 import { digestEvidence } from '../../../src/stored/evidence-files.ts';
@@ -82,6 +83,7 @@ async function judge(outcomes = [], { accepted = [], values = {} } = {}) {
       );
       report.evidence = digestEvidence(folder.path, report);
       folder.write('report.json', JSON.stringify(report));
+      folder.write('report.html', '<main>');
       if (report.verdict === 'fail' && kind === 'control') {
         const inputs = inputsOf(plan, await objectsOf(plan, { namespace: 'default' }, {}));
         saveFailedRun(resolve('../state'), folder.path, { inputs, reported: [] });
@@ -228,6 +230,27 @@ describe('the answer', () => {
     expect(new Set(result.plans.map(({ seed }) => seed)).size).toBe(1);
     expect(summary()).toMatch(
       /1 of 1 fault passed.*cannot tell a cure from a sleep or a lucky race/s,
+    );
+  });
+
+  test('a new warning is in the headline, and the page has the figures of both sides', async () => {
+    const warnings = [{ id: 'stale-reads', message: '<i>old', evidence: [] }];
+    const result = await judge([red, { ...green, warnings }, green]);
+    expect(result).toMatchObject({
+      answer: 'cured',
+      notes: expect.arrayContaining(result.warnings),
+    });
+    expect(summary()).toMatch(/^## CURED \(with 1 warning\)/);
+    expect(cureLines(result).at(-1)).toBe('page: report/index.html');
+    expect(readFileSync(result.page, 'utf8')).toMatch(
+      /"verdict lossy">CURED \(with 1 warning.*&lt;i&gt;old.*Failed → Passed.*What changed.*"upgrade\/report.html"/s,
+    );
+  });
+
+  test('the page of edits that still fail has the cause, and leads to their brief', async () => {
+    const { page } = await judge([red, red]);
+    expect(readFileSync(page, 'utf8')).toMatch(
+      /NOT CURED.*master-restarted-empty.*"after\/brief.md"/s,
     );
   });
 

@@ -18,13 +18,16 @@ import { type FixOptions, fix } from '../../../src/api.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { writeIfAllowed } from '../../../src/fix/fix.ts';
 import { readInput } from '../../../src/fix/input.ts';
+import { writeFixPage } from '../../../src/fix/page.ts';
 import { Patching } from '../../../src/fix/patching.ts';
 import { fixResultLines } from '../../../src/fix/text.ts';
 import { writeChanges } from '../../../src/fix/user-files.ts';
 import { openDraft } from '../../../src/patch/draft.ts';
 import { draftFolderPrefix, withOwnPaths } from '../../../src/patch/draft-paths.ts';
 import { plainText } from '../../../src/report/text/terminal-lines.ts';
+import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { writeServer } from '../../support/fixable-server.ts';
+import { reportOf } from '../action/report.ts';
 
 function emptyFolder(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'rkc-fix-')));
@@ -62,11 +65,43 @@ test('--lint-only writes an unverified patch, and none once that is applied', as
   expect(readdirSync(join(root, 'report'))).not.toContain('fix.patch');
 });
 
+test('the page has the figures of both runs, and the diff as text without a password', async () => {
+  const { root, lintOnly } = repository(
+    'requirepass Zq81xK7p',
+    '# <i>',
+    'appendfsync no',
+    'appendonly yes',
+  );
+  const dir = join(root, 'report');
+  const runs = [
+    ['before', 'fail'],
+    ['round-1', 'pass'],
+  ].map(([name, verdict]) => ({ name, verdict }));
+  const result = { ...(await lintOnly()), runs };
+  for (const { name, verdict } of runs) {
+    const folder = openReportFolder(join(dir, name));
+    folder.write('report.json', JSON.stringify(reportOf({ verdict })));
+    folder.write('report.html', '<main>');
+  }
+  writeFixPage(dir, result);
+  const page = readFileSync(join(dir, 'index.html'), 'utf8');
+  expect(page).toMatch(
+    /Failed → Passed.*href="fix.patch".*&lt;i&gt;.*"fail">- +appendfsync no.*"round-1\/report.html"/s,
+  );
+  expect(page).not.toContain('Zq81xK7p');
+  expect(result.page).toBeUndefined();
+  expect(fixResultLines({ ...result, runs: [], page: 'r/index.html' }).at(-1)).toBe(
+    'page: r/index.html',
+  );
+});
+
 test('the cure comes first and then its migration, and a cache gets no persistence', async () => {
   const { lintOnly } = repository('save ""');
   const result = await lintOnly();
   expect(result.migrations).toHaveLength(1);
-  expect(plainText(fixResultLines(result))).toMatch(/^Cure.*Needs a migration.*migration\.md/s);
+  expect(plainText(fixResultLines(result))).toMatch(
+    /^PASS.*\nCure.*Needs a migration.*migration\.md/s,
+  );
   expect((await lintOnly({ loss: 'any' })).patch).toBeNull();
 });
 

@@ -3,6 +3,7 @@ import { runAnnotations } from '../../../src/action/annotations.ts';
 import type { Report } from '../../../src/model/report.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { writesLost } from '../../../src/report/answers/rpo-answer.ts';
+import { runComment } from '../../../src/report/comment.ts';
 import { firstScreen } from '../../../src/report/html/first-screen.ts';
 import { mergeReports } from '../../../src/report/merge/merge.ts';
 import { mergedMarkdown } from '../../../src/report/merge/merged-markdown.ts';
@@ -34,6 +35,20 @@ test('a pass that lost writes says so in every headline, as a warning', () => {
   expect(runAnnotations(report)).toMatchObject([
     { level: 'warning', title: 'redis-k8s-chaos: pass, 1,170 writes lost' },
   ]);
+});
+
+test('a pass with a warning says so in every headline, and one with a note does not', () => {
+  const report = { ...passed(0), warnings: [{ id: 'stale-reads', message: 'old', evidence: [] }] };
+  const merged = mergeReports([report]);
+  expect(headline(report)).toMatchObject({ mark: 'PASS, 1 warning', tone: 'open' });
+  for (const markdown of [summaryMarkdown(report), runComment(report)])
+    expect(markdown).toMatch(/^## ⚠️ Pass, 1 warning: /);
+  expect(mergedMarkdown(merged)).toMatch(/^## ⚠️ 1 run: 1 pass, 1 warning\n/);
+  for (const markup of [page(report), mergedPage(merged)])
+    expect(markup).toContain('<span class="verdict lossy">PASS, 1 warning</span>');
+  expect(headline({ ...report, verdict: 'fail' })).toMatchObject({ mark: 'FAIL' });
+  const noted = { ...passed(0, { id: 'no-ghosts', note: 'a relapse' }), leftOut: 'two failovers' };
+  expect(headline(noted)).toMatchObject({ mark: 'PASS', tone: 'good' });
 });
 
 test('a pass that lost nothing stays a plain pass, and a failure stays a failure', () => {

@@ -34,8 +34,25 @@ test('a pass keeps every warning, loss, stand-in and gap, in lines of at most 12
   ];
   for (const part of [...kept, ...warnings.map(({ id }) => `WARN  ${id}:`)])
     expect(text).toContain(part);
-  expect(text.lastIndexOf('WARN')).toBeLessThan(text.indexOf('PASS'));
+  expect(text).toMatch(/^\nPASS, 84 writes lost, 8 warnings .*\(RPO\).*WARN.*NOTE/s);
   expect(text.split('\n').filter((line) => line.length > 120)).toEqual([]);
+});
+
+test('a failure has its warnings first, so that its fix stays on the screen', () => {
+  const warnings = [{ id: 'a', message: 'risk', evidence: [] }];
+  expect(resultText(reportOf({ verdict: 'fail', warnings }), 'r')).toMatch(/WARN.*^FAIL {2}/ms);
+});
+
+test('a pass shows only the routes with a problem, under a title and below the verdict', () => {
+  const route = (workload, before, after) => ({ workload, setting: 'URL', before, after });
+  const fine = [route('web', 'writes', 'writes'), route('exporter', 'reads', 'reads')];
+  const text = (verdict, ...more) =>
+    resultText(reportOf({ verdict, routes: [...fine, ...more] }), 'r');
+  expect(text('pass')).not.toMatch(/routes|web|exporter/);
+  const shown = text('pass', route('job', 'writes', 'reads'), route('cron', 'broken', 'broken'));
+  expect(shown).toMatch(/PASS.*Your clients' routes.*job.*cron/s);
+  expect(shown).not.toMatch(/web|exporter/);
+  expect(text('fail')).toMatch(/Your clients' routes.*web.*FAIL/s);
 });
 
 test('a cause with a fix comes before failures without one, and the patch does not repeat it', () => {

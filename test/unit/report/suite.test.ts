@@ -170,6 +170,16 @@ describe('the table', () => {
     );
   });
 
+  test('a pass with a warning says so in its headline, which comes first', () => {
+    const warnings = [{ id: 'stale-reads', message: 'old', evidence: [] }];
+    const warned = suiteOf([ran('a', { warnings }), ran('b', { warnings })]);
+    expect(suiteText(warned, 'out')).toMatch(/^\nPASS, 1 warning; rows: 2 passed.*Outcome.*WARN/s);
+    expect(suiteMarkdown(warned)).toMatch(/^## ⚠️ Pass, 1 warning: 2 passed/);
+    expect(suitePage(warned)).toContain('<span class="verdict lossy">PASS, 1 warning</span>');
+    const failed = suiteOf([ran('a', { ...lossy, warnings })]);
+    expect(suiteText(failed, 'out')).toMatch(/WARN.*Outcome.*^FAIL {2}/ms);
+  });
+
   test('a pass that lost writes says so in its headline, in a warning colour', () => {
     const lost = (count: number) => ({ operations: { ...operations, lost: count } });
     const allowed = suiteOf([ran('a', lost(80)), ran('b'), ran('c', lost(90))]);

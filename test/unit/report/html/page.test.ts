@@ -104,7 +104,9 @@ describe('report.html', () => {
     expect(pageOf({}, undefined, 100)).toMatch(
       /Slower than the previous run<\/dt><dd><b>Yes<\/b>[^<]*previously 100ms/,
     );
-    expect(pageOf({}, undefined, 7000)).toContain('Slower than the previous run</dt><dd><b>No</b>');
+    // A pass that is no slower has the comparison only further down.
+    expect(pageOf({}, undefined, 7000)).not.toContain('Slower than the previous run</dt>');
+    expect(pageOf({}, undefined, 7000)).toContain('Compared with the previous run');
   });
 
   test('says in colour and in words what is bad, what is good and what is open', () => {
