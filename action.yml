@@ -359,7 +359,7 @@ outputs:
   outage-ms:
     description: 'longest time without an acknowledged write at the LoadBalancer, ms; blank without load'
   summary-file:
-    description: 'absolute path of the run''s summary, report-dir/summary.md'
+    description: 'absolute path of the summary, report-dir/summary.md'
   comment-file:
     description: 'absolute path of the step''s result as a pull request''s comment: report-dir/comment.md, or a temporary file when the step wrote no report'
   changed:

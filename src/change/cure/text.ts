@@ -62,7 +62,7 @@ function listsOf(result: CureResult) {
       ({ name, verdict, isReused, reportDir }) =>
         `${name}: ${verdict}${name === 'after' ? count : ''}${isReused ? ', reused' : ''} (${reportDir})`,
     ),
-    Notes: notes.filter((note) => !warnings.includes(note)),
+    Notes: notes.filter((one) => !warnings.includes(one)),
     'Not proven': answer === 'cured' || answer === 'cured-on-install' ? [unproven] : [],
     'Read next': result.brief === null ? [] : [result.brief],
   };

@@ -43,7 +43,8 @@ test.each<[string, Files]>([
 test('a change to Redis is linted, failed over and upgraded from the base', async () => {
   const own = `${plan}faults: {failovers: 2}\nworkload: {rate: 60}\n`;
   const { runs, faults, outputs, log } = await pullRequest({ ...shop, 'plan.yaml': own }, related);
-  expect(log).toMatch(/^ +0 warnings in 1 Redis workload$/m);
+  // A pass has no row for a lint without findings.
+  expect(log).not.toContain('0 warnings');
   expect(faults).toEqual(both);
   expect(runs[1]).toMatchObject({
     setup: { manifests: `${base}/deploy`, onlyRedis: true },

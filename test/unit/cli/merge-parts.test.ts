@@ -98,7 +98,7 @@ test.each<readonly [Outcomes, string]>([
 });
 
 test('a part with only unclaimed rows passes when they ran, and says that it is a part', () => {
-  expect(suiteText(partOf(1), 'r')).toMatch(/This is part 1 of 3.*^PASS/ms);
+  expect(suiteText(partOf(1), 'r')).toMatch(/^PASS.*This is part 1 of 3/ms);
   expect(partOf(1, { outcomes: { 'all-delete': 'skipped' } }).verdict).toBe('inconclusive');
 });
 

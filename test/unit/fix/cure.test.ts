@@ -54,7 +54,7 @@ describe('the cure', () => {
     expect(added(cure)).not.toContain('everysec');
     execFileSync('git', ['-C', patch.root, 'apply', cure.path]);
     expect(plainText(fixResultLines(result))).toMatch(
-      /^Cure\n.*\n {2}cost: kv gets 1Gi of claims.*\nHardening\n.*has not run alone/s,
+      /^PASS.*\nCure\n.*\n {2}cost: kv gets 1Gi of claims.*\nHardening\n.*has not run alone/s,
     );
   });
 
