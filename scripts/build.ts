@@ -10,7 +10,7 @@ import { licenceNotices } from './licence-notices.ts';
 /**
  * Builds dist/: `pod.cjs` and `ioredis.cjs`, which run inside the cluster, and `index.cjs` with its
  * stubs, which the Action and the command run and the API exports.
- * Bundles are minified whole and hold no path of this machine.
+ * Bundles are minified, but keep their names and have short lines. They hold no path of this machine.
  * A bundle that contains packages has their licence notices beside it, in BUNDLE.LICENSES.txt.
  */
 
@@ -34,7 +34,10 @@ const common: BuildOptions = {
   platform: 'node',
   conditions: ['bundle'], // of the imports in package.json
   format: 'cjs',
-  minify: true,
+  // For an error that nobody catches, Node prints the line of source and the names in the stack.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 160,
   charset: 'utf8',
   legalComments: 'none',
   logLevel: 'warning',
@@ -59,6 +62,7 @@ async function buildIoredis(outDir: string): Promise<void> {
     stdin: { contents: "module.exports = require('ioredis');", resolveDir: root },
     outfile: join(outDir, 'ioredis.cjs'),
     target: 'node20',
+    minifyIdentifiers: true, // the bundle goes into a ConfigMap
     keepNames: true, // the app reports an error by the name of its class
     external: ['supports-color'], // optional for `debug`, and only here by chance
   });

@@ -10,4 +10,6 @@ const provider =
 const elsewhere = args.some((arg) => arg.startsWith('--provider')) && provider !== 'embedded';
 if (!elsewhere && !args.includes('--help') && !args.includes('-h')) ensurePackages();
 ensureNodeModules();
+// This shows the shipped set-up, even in a clone that has a plan.
+process.env.REDIS_K8S_CHAOS_NPM_START = 'true';
 runOnNode24([join(root, 'src', 'cli.ts'), 'run', ...args]);

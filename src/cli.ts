@@ -18,13 +18,11 @@ async function main(argv: readonly string[]): Promise<number> {
   if (argv[0] === jobArgument && process.send) {
     return (await import('./cli/serve-as-job.ts')).serveAsJob(abort.signal);
   }
-  const invocation = parseArguments(argv);
-  const usesPlan = !['fix', 'init'].includes(invocation.command) && !('live' in invocation);
-  if ('planPath' in invocation && invocation.planPath === null && usesPlan) {
-    const { unusedPlansNote } = await import('./init/plan/plan-file.ts');
-    const note = unusedPlansNote('.', invocation.command, invocation.flags.values);
-    if (note !== null) process.stderr.write(printable(`${note}\n`));
-  }
+  const given = parseArguments(argv);
+  const invocation =
+    'planPath' in given && given.command !== 'init' && !('live' in given)
+      ? await (await import('./cli/find-plan.ts')).findPlan(argv, given, abort.signal)
+      : given;
   if ('baseRef' in invocation) {
     const { changeCommand, cureCommand } = await import('./cli/change-command.ts');
     return invocation.command === 'fix'

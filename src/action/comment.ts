@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describeError } from '../model/errors.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import { readTextOrNull } from '../platform/files.ts';
@@ -52,6 +52,12 @@ export async function commentReport(
 export function commentIn(reportDir: string): void {
   if (comment !== null) comment.inReport ??= join(reportDir, commentFile);
   write('error');
+}
+
+/** The comment's temporary folder, or blank without one; null once this step has written a report. */
+export function folderOfLoneComment(): string | null {
+  if (comment?.inReport) return null;
+  return comment?.inTemp ? dirname(comment.inTemp) : '';
 }
 
 /** Adds a verdict that no report has. */

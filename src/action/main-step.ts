@@ -5,13 +5,14 @@ import { allowingPrograms } from '../model/release-file.ts';
 import { escapeControls } from '../model/text/printable.ts';
 import { isInterrupted } from '../run/run.ts';
 import { planFrom } from '../source/plan-from.ts';
+import { usingReportFolder } from '../stored/folder-claim.ts';
 import { annotateUsageError } from './annotations.ts';
 import { changeStep, showWayAfterRefusal } from './change-step.ts';
-import { beginComment, endComment } from './comment.ts';
+import { beginComment, endComment, folderOfLoneComment } from './comment.ts';
 import { defaultProvider } from './input-table.ts';
 import { readInputs } from './inputs.ts';
 import { lintStep } from './lint-step.ts';
-import { setOutputs } from './outputs.ts';
+import { avoidEarlierReport, setOutputs } from './outputs.ts';
 import { runStep } from './run-step.ts';
 import { logAnnotation } from './step-log.ts';
 import { addToSummary } from './summary.ts';
@@ -29,6 +30,8 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
   } catch (error) {
     setOutputs({ verdict: 'error' });
     if (error instanceof UsageError) {
+      const folder = folderOfLoneComment();
+      if (folder !== null) avoidEarlierReport(folder);
       annotateUsageError(error);
       await addToSummary(`### redis-k8s-chaos: not run\n\n${codeBlock(error.message)}\n`);
       if (core.getInput('base')) await showWayAfterRefusal();
@@ -49,8 +52,9 @@ async function chosenStep(signal: AbortSignal): Promise<'success' | 'failure'> {
   if (inputs.trend) return trendStep(inputs.trend, inputs);
   if (inputs.lint) return lintStep(inputs, signal);
   const plan = await planFrom(inputs.planPath, inputs.source, defaultProvider);
-  if (inputs.base === null) return runStep(allowingPrograms(plan), inputs, signal);
-  return changeStep(inputs.base, plan, inputs, signal);
+  const { base } = inputs;
+  if (base === null) return runStep(allowingPrograms(plan), inputs, signal);
+  return usingReportFolder(plan.reportDir, () => changeStep(base, plan, inputs, signal));
 }
 
 /** Indented, because the text could close a fence. */

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import * as core from '@actions/core';
 import type { FaultRecord } from '../model/fault.ts';
 import { silentFromMs } from '../model/fault.ts';
@@ -52,9 +53,17 @@ export function reportOutputs(
   };
 }
 
+let namedReportDir = '';
+
 /** Setting an output twice overwrites it. */
 export function setOutputs(outputs: Partial<ActionOutputs>): void {
+  namedReportDir = outputs['report-dir'] ?? namedReportDir;
   for (const [name, value] of Object.entries(outputs)) core.setOutput(name, value);
+}
+
+/** For a step that wrote no report: whatever the report folder holds is not this step's. */
+export function avoidEarlierReport(otherFolder: string): void {
+  if (existsSync(namedReportDir)) setOutputs({ 'report-dir': otherFolder });
 }
 
 /** Null when losses were not or could not be counted: such a run must not read like one that lost nothing. */

@@ -6,6 +6,7 @@ import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import { pathKind } from '../platform/files.ts';
 import { planFrom } from '../source/plan-from.ts';
+import { usingReportFolder } from '../stored/folder-claim.ts';
 import { inBase, requireBase } from './base/base-checkout.ts';
 import { resolveBaseDependencies } from './base/base-dependencies.ts';
 import { isRevision, openGitBase } from './base/git-base.ts';
@@ -68,5 +69,7 @@ export async function withBase<Result>(
     defaultProvider: 'auto',
     failOnInconclusive: true,
   };
-  return await work(request, plan, checkout?.commit ?? null);
+  return await usingReportFolder(plan.reportDir, () =>
+    work(request, plan, checkout?.commit ?? null),
+  );
 }

@@ -264,7 +264,7 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
     ...runs.flatMap((run) =>
       part(stageNames[run.stage], [
         ...indented(figuresOf(run).map((one) => `${one.label}: ${answerText(one)}`)),
-        `  report: ${run.reportDir}`,
+        `  report: ${run.reportDir}/report.html`,
         ...briefPath(run).map((path) => `  brief:  ${path}`),
       ]),
     ),

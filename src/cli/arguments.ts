@@ -96,10 +96,14 @@ export type Invocation =
 /**
  * Parses the arguments after the program's name. Where they start with a flag, the command is
  * `run`.
+ * @param rewrite changes the text of a flag before it is read
  * @throws UsageError (exit 64) for an unknown command or flag (naming the closest known one), a
  * missing, invalid or repeated value, and too many or too few operands.
  */
-export function parseArguments(argv: readonly string[]): Invocation {
+export function parseArguments(
+  argv: readonly string[],
+  rewrite = (_flag: string, text: string) => text,
+): Invocation {
   const [first] = argv;
   if (first === undefined) return { command: 'help', about: null };
   if (first === '--version' || first === '-V') return { command: 'version' };
@@ -109,7 +113,11 @@ export function parseArguments(argv: readonly string[]): Invocation {
   if (beforeSeparator(words).some((word) => word === '--help' || word === '-h')) {
     return { command: 'help', about: command, all: beforeSeparator(words).includes('--all') };
   }
-  return invocation(command, splitWords(command, commands[command], words));
+  const { operands, flags } = splitWords(command, commands[command], words);
+  const texts = [...flags].map(
+    ([flag, all]) => [flag, all.map((one) => rewrite(flag, one))] as const,
+  );
+  return invocation(command, { operands, flags: new Map(texts) });
 }
 
 interface Words {

@@ -109,6 +109,12 @@ export const shortHelps: Readonly<Partial<Record<CommandName, ShortHelp>>> = {
   },
 };
 
+/** These commands list every flag, with the common ones first. */
+const firstFlags: Readonly<Partial<Record<CommandName, readonly string[]>>> = {
+  init: ['--manifests', '--chart', '--values', '--all', '--action'],
+  lint: [...sourceFlags, '--fail-on', '--base', '--live', '--json', '--quiet'],
+};
+
 /** The topics of the plan's flags, in the order of the help. Any other flag is general. */
 const topics: readonly (readonly [string, object])[] = [
   ['Where it runs', providerFields],
@@ -131,18 +137,23 @@ export function helpText(command: CommandName | null, options: HelpOptions = {})
   return command === null ? programHelp() : commandHelp(command, commands[command], options);
 }
 
+const dailyCommands: readonly CommandName[] = ['init', 'lint', 'run', 'fix', 'suite'];
+
 function programHelp(): string {
-  const rows = commandNames.map((name): [string, string] => [
-    usage(name, commands[name]),
-    commands[name].summary,
-  ]);
+  const rows = (names: readonly CommandName[]) =>
+    table(names.map((name) => [usage(name, commands[name]), commands[name].summary]));
   return [
     'redis-k8s-chaos: does my Redis on Kubernetes survive losing its master, and does anybody',
     'lose a write?',
     '',
     'Usage: redis-k8s-chaos COMMAND [FLAGS]',
     '',
-    ...table(rows),
+    ...rows(dailyCommands),
+    '',
+    "On a terminal, PLAN.yaml defaults to the repository's only plan.",
+    '',
+    'Other commands:',
+    ...rows(commandNames.filter((name) => !dailyCommands.includes(name))),
     '',
     'Flags of a command: redis-k8s-chaos help COMMAND. Version: --version.',
     '',
@@ -164,7 +175,7 @@ function commandHelp(name: CommandName, spec: CommandSpec, options: HelpOptions)
   const planSections = all ? everyPlanFlag : commonPlanFlags;
   const sections: readonly Section[] = shortHelp
     ? planSections(name, spec, shortHelp)
-    : [['Flags', table(spec.flags.map((flag) => flagRow(flag)))]];
+    : flagSections(spec, firstFlags[name] ?? []);
   const wholeList = spec.flags.some(takesFault) ? 'Every flag and fault' : 'Every flag';
   return [
     `Usage: redis-k8s-chaos ${usage(name, spec)}${flags}`,
@@ -180,12 +191,26 @@ function commandHelp(name: CommandName, spec: CommandSpec, options: HelpOptions)
   ].join('\n');
 }
 
+function flagSections(spec: CommandSpec, common: readonly string[]): Section[] {
+  const first = flagsNamed(spec, common);
+  const rows = (flags: readonly FlagSpec[]) => table(flags.map((flag) => flagRow(flag)));
+  const others = rows(spec.flags.filter((flag) => !first.includes(flag)));
+  return [
+    ['Common flags', rows(first)],
+    [first.length > 0 ? 'Other flags' : 'Flags', others],
+  ];
+}
+
+function flagsNamed(spec: CommandSpec, labels: readonly string[]): FlagSpec[] {
+  return labels.flatMap((label) => spec.flags.filter(({ name }) => `--${name}` === label));
+}
+
 function commonPlanFlags(
   name: CommandName,
   spec: CommandSpec,
   { examples, commonFlags }: ShortHelp,
 ): Section[] {
-  const flags = commonFlags.flatMap((flag) => spec.flags.filter((one) => `--${one.name}` === flag));
+  const flags = flagsNamed(spec, commonFlags);
   const someFaults = 'such as process-kill, partition, rolling-restart or node-stop';
   return [
     exampleSection(name, examples.slice(0, shortHelpExamples)),
@@ -194,12 +219,12 @@ function commonPlanFlags(
 }
 
 function everyPlanFlag(name: CommandName, spec: CommandSpec, { examples }: ShortHelp): Section[] {
-  const flagSections = [...topics.map(([title]) => title), generalTopic].map((title): Section => {
+  const ofTopics = [...topics.map(([title]) => title), generalTopic].map((title): Section => {
     const flags = spec.flags.filter((flag) => topicOf(flag) === title);
     return [title, table(flags.map((flag) => flagRow(flag)))];
   });
   const faults = spec.flags.some(takesFault) ? table(faultTable) : [];
-  return [exampleSection(name, examples), ...flagSections, ['Faults', faults]];
+  return [exampleSection(name, examples), ...ofTopics, ['Faults', faults]];
 }
 
 function exampleSection(name: CommandName, shown: readonly Example[]): Section {

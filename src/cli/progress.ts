@@ -13,7 +13,7 @@ interface ProgressOptions {
 }
 
 interface DisplayOptions extends ProgressOptions {
-  /** The time column, on the same clock as the findings; blank outside a run. */
+  /** The time column, on the clock of the first run's findings; blank before that run. */
   readonly timeText: () => string;
   /** Whether a phase gets a line of its own. */
   readonly isListed: (name?: PhaseName) => boolean;
@@ -42,7 +42,7 @@ export function openProgress(options: ProgressOptions): Progress {
     begin() {
       // The run that verifies a fix begins inside the last phase of the first one.
       shown.end();
-      zeroMs = elapsedMs();
+      zeroMs ??= elapsedMs();
     },
     phase: (label, name) => shown.phase(oneLine(label), name),
     say(text, tone) {
@@ -52,10 +52,7 @@ export function openProgress(options: ProgressOptions): Progress {
     status: (text) => shown.status(oneLine(text)),
     waiting: ({ what, timeoutMs }) => shown.waiting?.({ what: oneLine(what), timeoutMs }),
     pulse: (text) => shown.pulse?.(oneLine(text)),
-    end() {
-      shown.end();
-      zeroMs = null;
-    },
+    end: () => shown.end(),
   };
 }
 

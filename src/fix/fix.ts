@@ -7,6 +7,7 @@ import { withOwnPaths, withOwnPathsIn } from '../patch/draft-paths.ts';
 import { migrationEntries, migrationFile, migrationMarkdown } from '../patch/migration/text.ts';
 import type { Draft } from '../patch/ports.ts';
 import { redactError } from '../redact/redact.ts';
+import { usingReportFolder } from '../stored/folder-claim.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
 import { conclude } from './conclude.ts';
 import { type FixInput, type FixRequest, readInput } from './input.ts';
@@ -31,7 +32,9 @@ export function fix(request: FixRequest, context: FixContext): Promise<FixResult
     const input = await readInput(request, context.signal);
     const draft = await openDraft(input.plan, input.source.where, context.signal);
     try {
-      return await fixDraft(request, input, draft, context);
+      return await usingReportFolder(input.plan.reportDir, () =>
+        fixDraft(request, input, draft, context),
+      );
     } finally {
       draft.remove();
     }

@@ -77,6 +77,9 @@ export async function jobsFor(plan: Plan, signal: AbortSignal): Promise<number> 
   }
 }
 
+/** The progress says what a round tries. Its folder and its row keep the name. */
+const titleOf = (name: string) => name.replace(/^round-/, 'patch ');
+
 export function runsOn(
   runner: Runner,
   folder: string,
@@ -92,14 +95,17 @@ export function runsOn(
   function start(head: RunHead, plan: Plan, beside?: Partial<Task>): Promise<Ended> {
     const { name, purpose, freshInstall } = head;
     const own = { ...plan, reportDir: join(folder, name) };
-    const task = { name, plan: own, freshInstall, writesPatch: false };
+    const title = titleOf(name);
+    const task = { name, title, plan: own, freshInstall, writesPatch: false };
     return runner.inTurn(
       () => beside === undefined,
       async (run) => {
         started++;
         // An upgrade follows each round.
         const expected = Math.max(3, started + Number(name === lastRound));
-        progress.say(`fix: ${name} (run ${started} of about ${expected}): ${purpose}`);
+        progress.say(
+          `fix: ${title} (run ${started} of about ${expected}, in ${own.reportDir}): ${purpose}`,
+        );
         return { task, result: await run({ ...task, ...beside }) };
       },
     );
@@ -108,7 +114,7 @@ export function runsOn(
   async function decide({ task, result }: Ended): Promise<TaskResult> {
     if (!needsSecondRun(result)) return result;
     const { ranAgain, ...decided } = await runAgainAlone(runner, task, result, () => {
-      if (!signal.aborted) progress.say(`fix: ${task.name} again, alone`);
+      if (!signal.aborted) progress.say(`fix: ${task.title} again, alone`);
       return !signal.aborted;
     });
     if (ranAgain) notes.push(ranAgainText(task.name, ranAgain));
@@ -119,7 +125,7 @@ export function runsOn(
     const { report, reported } = await decide(ended);
     const { name, plan } = ended.task;
     signal.throwIfAborted();
-    progress.say(`fix: ${name}: ${report.verdict}`);
+    progress.say(`fix: ${titleOf(name)}: ${report.verdict}`);
     const { reportDir } = plan;
     const trial = { name, reportDir, report, reported, servers: installedServers(reportDir) };
     trials.push(trial);

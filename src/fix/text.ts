@@ -86,7 +86,10 @@ function migrationLines({ migrations, procedure }: FixResult): readonly Line[] {
 }
 
 function cureLines({ cure, patch }: FixResult): readonly Line[] {
-  if (cure === null || cure.diff === patch?.diff || patch?.isWritten) return [];
+  if (cure === null) return [];
+  if (cure.diff === patch?.diff)
+    return [`cure:  ${cure.path} is the same as the patch, which has no hardening`];
+  if (patch?.isWritten) return [];
   const migration = cure.needsMigration ? ', and writes the migration that it needs' : '';
   return labelled(
     'cure:  ',
@@ -110,14 +113,23 @@ function changeLines(change: FixChange, index: number): readonly Line[] {
   );
   return [
     ...labelled(`${index + 1}. `.padStart(5), `${workload}: ${title}`),
-    ...field(
-      'why',
-      findings.map(({ id, message }) => `${message} (${id})`),
-    ),
+    ...field('why', whyTexts(findings)),
     ...field('at', places.map(placeText)),
     ...field('also', sideEffects),
     ...field('proof', [[proofTexts[provedBy], ...evidence].join('; ')]),
   ];
+}
+
+/** Lint and a run have their own ids for one mistake, which is told once. */
+function whyTexts(findings: FixChange['findings']): readonly string[] {
+  const causes = findings.filter(({ source }) => source === 'cause');
+  const [rule, other] = findings.filter(({ source }) => source === 'lint');
+  const isOne = causes.length > 0 && rule !== undefined && other === undefined;
+  return findings.flatMap((one) => {
+    if (isOne && causes.includes(one)) return [];
+    const ofRun = [...new Set(causes.map(({ id }) => id))].join(', ');
+    return `${one.message} (${one.id}${isOne && one === rule ? `; the run saw it as ${ofRun}` : ''})`;
+  });
 }
 
 function leftLines({ id, severity, message, whyLeft, fix }: LeftFinding): readonly Line[] {
@@ -143,7 +155,7 @@ function runLines(runs: readonly FixRun[]): readonly Line[] {
       .trimEnd(),
   );
   const narrow = runs.flatMap(({ name, verdict, rto, rpo, reportDir }) => [
-    `  ${name}: ${verdict}; RTO: ${rto}; RPO: ${rpo}`,
+    `  ${name}: ${verdict}; write outage: ${rto}; writes lost: ${rpo}`,
     `    ${reportDir}`,
   ]);
   return [{ wide, narrow }];

@@ -96,7 +96,10 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       proposalsAt.set(object, byKey.set(key, proposals));
       if (proposal) proposals.push(proposal);
       if (isReported) continue;
-      const place = { ...placeOf(object, path, line), ...locate?.(origin) };
+      // A command as a whole is at its key, where a run and `fix` name it too.
+      const isCommand = path === server.container.argv[0]?.origin.path && !line;
+      const at = isCommand ? placeOf(object, path.slice(0, -1)) : placeOf(object, path, line);
+      const place = { ...at, ...locate?.(origin) };
       const finding = {
         id,
         severity,

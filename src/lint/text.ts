@@ -72,8 +72,7 @@ function uncheckedText(servers: LintResult['servers']): string {
 /** The result as text. `brief` gives each finding one line, and `folds` leaves out long snippets. */
 export function lintText(result: LintResult, brief = false, folds = false): string {
   const findings = result.findings.flatMap((finding) => {
-    const object = inNamespace(finding.fix.place.object, finding.namespace);
-    const head = `${placeText({ ...finding.fix.place, object })}: ${finding.id} (${finding.severity})`;
+    const head = `${whereText(finding)}: ${finding.id} (${finding.severity})`;
     if (brief) return `${head}: ${finding.message}`;
     return [
       head,
@@ -81,5 +80,13 @@ export function lintText(result: LintResult, brief = false, folds = false): stri
       '',
     ];
   });
-  return `${[...findings, ...totalLines(result)].join('\n')}\n`;
+  // The later findings may have pushed an error off the screen.
+  const errors = result.findings
+    .filter(({ severity }) => severity === 'error' && !brief && result.findings.length > 1)
+    .map((finding) => `error: ${finding.id} at ${whereText(finding)}`);
+  return `${[...findings, ...totalLines(result).toSpliced(-1, 0, ...errors)].join('\n')}\n`;
+}
+
+function whereText({ fix: { place }, namespace }: LintFinding): string {
+  return placeText({ ...place, object: inNamespace(place.object, namespace) });
 }

@@ -1,10 +1,10 @@
-import { defaultFault, faultClasses, faultNames } from '../model/fault.ts';
+import { defaultFault, faultClasses } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
 import { targetForms } from '../model/target.ts';
 import { choice, duration, flag, integer, listOf, paths, positive, text } from './codec/codec.ts';
 import { chartReference, chartValues, chartVersion, imagePair } from './codec/setup.ts';
 import { setupSteps } from './codec/setup-steps.ts';
-import { type StepValues, steps } from './codec/steps.ts';
+import { faultName, type StepValues, steps } from './codec/steps.ts';
 import { target } from './codec/target.ts';
 import { field } from './field.ts';
 
@@ -25,7 +25,7 @@ export const faultFields = {
     path: 'faults.name',
     flag: 'fault',
     placeholder: 'NAME',
-    codec: choice(faultNames),
+    codec: faultName,
     defaultText: defaultFault,
     description: `the fault to inject (${defaultFault}: the master of the key hits)`,
     // A plan file that spelled the default out would accept the loss of an existing set-up's data.
@@ -91,7 +91,7 @@ export const faultFields = {
     path: 'faults.beside',
     flag: 'beside',
     placeholder: 'FAULT',
-    codec: choice(faultNames),
+    codec: faultName,
     defaultText: null,
     description:
       'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown)',

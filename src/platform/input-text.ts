@@ -1,9 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import { createReadStream } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { describeError, UsageError } from '../model/errors.ts';
 import { inputLimits, mebibytes } from '../model/input-limits.ts';
+import { didYouMean } from '../model/text/suggestion.ts';
 
 /** The path that stands for standard input. */
 export const standardInput = '-';
@@ -79,10 +81,20 @@ export async function readInputText(
     return decodeText(await readLimited(signal ? addAbortSignal(signal, stream) : stream));
   } catch (cause) {
     signal?.throwIfAborted();
-    throw new UsageError(`cannot read ${what} ${inputLabel(path)}: ${describeError(cause)}`, {
-      cause,
-    });
+    const failure = `cannot read ${what} ${inputLabel(path)}`;
+    if ((cause as NodeJS.ErrnoException).code === 'ENOENT')
+      throw new UsageError(`${failure}: there is no such file${await similarFile(path)}`);
+    throw new UsageError(`${failure}: ${describeError(cause)}`, { cause });
   }
+}
+
+async function similarFile(path: string): Promise<string> {
+  const name = basename(path);
+  return didYouMean(
+    name,
+    await readdir(dirname(path)).catch(() => []),
+    path.slice(0, -name.length),
+  );
 }
 
 /** The text of a YAML file that Helm or kustomize reads too. They report one that is unreadable. */

@@ -39,7 +39,7 @@ function readBoth(): { readonly zeroUs: number; readonly errorUs: number } {
   };
 }
 
-function kernelId(): string | null {
+export function kernelId(): string | null {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim() || null;
   } catch {

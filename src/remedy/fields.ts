@@ -9,12 +9,13 @@ export interface Field extends Pick<FieldGoal, 'path' | 'value' | 'isAlsoMet'> {
   readonly kind?: 'entry';
 }
 
-/** A value as kubectl reads it, with each list of scalars on one line. */
+/** A value as kubectl reads it, with each list of words on one line, and a script as a block. */
 export function yamlLines(value: unknown): readonly string[] {
   const document = new Document(value, { version: '1.1', aliasDuplicateObjects: false });
   visit(document, {
     Seq(_, list) {
-      list.flow = list !== document.contents && list.items.every(isScalar);
+      const isWord = (item: unknown) => isScalar(item) && !String(item.value).includes('\n');
+      list.flow = list !== document.contents && list.items.every(isWord);
     },
   });
   const options = { lineWidth: 0, directives: false, flowCollectionPadding: false };

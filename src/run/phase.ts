@@ -27,6 +27,11 @@ const labels: Readonly<Record<PhaseName, string>> = {
   dispose: 'cleaning up',
 };
 
+/** `f2.3` as `fault 2, attempt 3`. */
+function faultTitle(id: string): string {
+  return id.replace(/^f(?=\d)/, 'fault ').replace('.', ', attempt ');
+}
+
 /** Runs one step of the scenario and records its beginning and its end, even when it fails. */
 export async function phase<T>(
   context: Pick<RunContext, 'recorder' | 'progress'>,
@@ -35,7 +40,7 @@ export async function phase<T>(
   faultId?: string,
 ): Promise<T> {
   const of = faultId === undefined ? {} : { faultId };
-  const label = faultId === undefined ? labels[name] : `${faultId}: ${labels[name]}`;
+  const label = faultId === undefined ? labels[name] : `${faultTitle(faultId)}: ${labels[name]}`;
   context.progress.phase(label, name);
   context.recorder.record({ kind: 'phase', name, edge: 'begin', ...of });
   try {

@@ -2,6 +2,7 @@ import { InterruptedError } from '../model/errors.ts';
 import { withSafeProbeNames } from '../redact/probe-secrets.ts';
 import { releaseRemarks } from '../source/helm/render-plan-chart.ts';
 import { selectionRemarks } from '../source/select/plan-selection.ts';
+import { usingReportFolder } from '../stored/folder-claim.ts';
 import { checkReportFolder } from '../stored/report-folder.ts';
 import { checkStart } from './check-plan.ts';
 import { hidingSecretsOf, openRecords } from './evidence/records.ts';
@@ -14,11 +15,15 @@ import { cleanUpRun } from './stages/4-clean-up.ts';
 import { reportRun } from './stages/5-report.ts';
 
 /**
- * Takes a plan through the five stages: prepare, execute, judge, clean up and report. Usage errors
- * are thrown before anything is touched. Whatever happens later is in the report, and everything
- * that was started is ended.
+ * Takes a plan through the five stages: prepare, execute, judge, clean up and report. A usage error
+ * is thrown, and leaves the report folder as it was. Whatever else happens is in the report, and
+ * everything that was started is ended.
  */
-export async function runPlan(options: RunOptions): Promise<RunResult> {
+export function runPlan(options: RunOptions): Promise<RunResult> {
+  return usingReportFolder(options.plan.reportDir, () => runStages(options));
+}
+
+async function runStages(options: RunOptions): Promise<RunResult> {
   checkReportFolder(options.plan.reportDir);
   const given = await prepareRun(options);
   const plan = withSafeProbeNames(given.plan, hidingSecretsOf(given.plan, given.setup));

@@ -16,7 +16,8 @@ import { allObjects } from '../source/select/left-out.ts';
 import type { Source } from '../source/source.ts';
 import { chooseProvider } from '../source/target/choose-provider.ts';
 import { changedEvidence, sha256OfValue } from './evidence-files.ts';
-import { openReportFolder, type ReportFolder } from './report-folder.ts';
+import { claimFolder } from './folder-claim.ts';
+import { checkReportFolder, openReportFolder, type ReportFolder } from './report-folder.ts';
 import { readStoredReport } from './stored-reports.ts';
 
 /** The name and folder of the run of the unpatched files. */
@@ -92,6 +93,8 @@ function recordOf(stateDir: string, reportDir: string): RunRecord | null {
 export function openKeepingFailedRun(stateDir: string, reportDir: string): ReportFolder {
   const record = recordOf(stateDir, reportDir);
   if (record) {
+    checkReportFolder(reportDir);
+    claimFolder(resolve(reportDir));
     const before = join(reportDir, baseRun);
     // The hidden marker stays.
     const names = fs.readdirSync(reportDir).filter((name) => name !== baseRun && name[0] !== '.');

@@ -11,9 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { UsageError, WriteError } from '../model/errors.ts';
-
-/** Marks a folder as ours, so that a later run may overwrite it. */
-const marker = '.redis-k8s-chaos';
+import { claimFolder, earlierFolder, marker, refuseUsedFolder } from './folder-claim.ts';
 
 /**
  * Keeps space free for the report itself, in case the evidence fills the disk; the page alone may
@@ -37,7 +35,7 @@ export interface ReportFolder {
 
 /**
  * Checks whether a report may be written to this folder; touches nothing.
- * @throws UsageError when the folder holds files that are not ours, or is not writable
+ * @throws UsageError when the folder holds files that are not ours, is in use, or is not writable
  */
 export function checkReportFolder(path: string): void {
   const full = resolve(path);
@@ -51,6 +49,7 @@ export function checkReportFolder(path: string): void {
         `--report-dir ${path} holds files that are not a report of ours (${names.slice(0, 3).join(', ')}); name an empty or a new folder`,
       );
     }
+    if (names.length > 0) refuseUsedFolder(path);
   }
   let parent = full;
   while (!existsSync(parent)) parent = dirname(parent);
@@ -77,8 +76,9 @@ export function openReportFolder(
   checkReportFolder(path);
   const full = resolve(path);
   try {
-    mkdirSync(full, { recursive: true });
-    for (const name of readdirSync(full).filter((one) => !kept.includes(one)))
+    claimFolder(full);
+    const staying = [...kept, marker, earlierFolder];
+    for (const name of readdirSync(full).filter((one) => !staying.includes(one)))
       rmSync(join(full, name), { recursive: true, force: true });
   } catch (cause) {
     if (isNoRoom(cause)) throw new WriteError(full, cause);
@@ -102,7 +102,6 @@ export function openReportFolder(
       throw error;
     }
   };
-  write(marker, 'A report of redis-k8s-chaos. The next run may overwrite it.\n');
   // Random bytes, because a compressing file system would reserve no space for zeros.
   write(reserve, randomBytes(reserveBytes));
   return { path: full, write, useReserve: () => rmSync(join(full, reserve), { force: true }) };

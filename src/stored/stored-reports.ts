@@ -5,6 +5,7 @@ import type { Report } from '../model/report.ts';
 import { firstViolation } from '../model/schema/nodes.ts';
 import { comparedParts } from '../model/schema/report.ts';
 import { toolVersion } from '../platform/tool-version.ts';
+import { earlierFolder } from './folder-claim.ts';
 import { judgeAgain } from './judge-stored.ts';
 import { isOfEarlierRelease, migrateReport } from './migrate.ts';
 import { historyPath } from './stored-evidence.ts';
@@ -86,7 +87,7 @@ function search(folder: string, files: readonly string[], depth: number): string
   if (files.some((file) => existsSync(join(folder, file)))) return [folder];
   if (depth >= maxDepth) return [];
   return readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
+    .filter((entry) => entry.isDirectory() && entry.name !== earlierFolder)
     .map(({ name }) => name)
     .sort()
     .flatMap((name) => search(join(folder, name), files, depth + 1));

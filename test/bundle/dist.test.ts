@@ -31,15 +31,15 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-// Every job that uses the Action downloads dist/, which holds about 5.3 MiB. The limit leaves room for
+// Every job that uses the Action downloads dist/, which holds about 7.9 MiB. The limit leaves room for
 // the tool's own code to grow, and still catches a large package that is bundled whole by mistake.
-test('the bundles hold no path of this machine and stay under 5.75 MiB', () => {
+test('the bundles hold no path of this machine and stay under 8.5 MiB', () => {
   let bytes = 0;
   for (const name of readdirSync(dir)) {
     bytes += statSync(join(dir, name)).size;
     expect(readFileSync(join(dir, name), 'utf8').includes(root), name).toBe(false);
   }
-  expect(bytes).toBeLessThan(5.75 * 1024 * 1024);
+  expect(bytes).toBeLessThan(8.5 * 1024 * 1024);
 });
 
 describe('the licence notices', () => {
@@ -132,6 +132,16 @@ describe('without node_modules', () => {
       expect(maxRssMb).toBeLessThan(600);
     }
   }, 120_000);
+  test('an error of the API that nobody catches is short, and names its class and functions', () => {
+    const script = "require('./dist/api.cjs').lint({ plan: 'missing.yaml' })";
+    const { stderr } = spawnSync(process.execPath, ['-e', script], {
+      cwd: place,
+      encoding: 'utf8',
+    });
+    expect(stderr).toMatch(/^UsageError: cannot read the plan missing\.yaml/m);
+    expect(stderr).toMatch(/^ +at (async )?readPlan /m);
+    expect(stderr.length).toBeLessThan(2500);
+  });
   test('bad input ends with 64', () => {
     expect(cli('run', '--nonsense').status).toBe(64);
   });

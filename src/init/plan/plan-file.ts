@@ -19,11 +19,16 @@ export function namedPlanPath(name: string): string {
 export const snapshotPlanPath = namedPlanPath('snapshot');
 export const snapshotPath = `${plansFolder}/snapshot/manifests.yaml`;
 
+/** The plans that `root` has where `init` writes them. */
+export function plansIn(root: string): string[] {
+  return globSync(`${plansFolder}{,/*}.{yaml,yml}`, { cwd: root }).sort();
+}
+
 /** For a command that names no set-up: the plans that `init` wrote in `root`; null without any. */
 export function unusedPlansNote(root: string, command: string, flags: PlanValues): string | null {
   const { manifests, chart, topology, existing, assertOnly } = flags;
   if (manifests || chart || topology || existing || assertOnly) return null;
-  const [first, ...others] = globSync([planPath, namedPlanPath('*')], { cwd: root }).sort();
+  const [first, ...others] = plansIn(root);
   if (first === undefined) return null;
   const more = others.length > 0 ? ` (${others.length} more in ${plansFolder})` : '';
   return `note: without a plan, this uses the tool's own manifests; for yours: redis-k8s-chaos ${command} ${shellWord(first)}${more}`;
@@ -57,7 +62,7 @@ export function planText(
     pair.key = key;
   }
   document.commentBefore = [
-    ` Run it from the repository's root: redis-k8s-chaos run ${path}`,
+    ` Run it with: redis-k8s-chaos run ${path}`,
     ' `redis-k8s-chaos plan` prints the other settings with their defaults.',
   ].join('\n');
   const { include, probes } = clientLines(clients);

@@ -23,6 +23,13 @@ export function didYouMean(word: string, candidates: Iterable<string>, prefix = 
   return name === null ? '' : `; did you mean ${prefix}${name}?`;
 }
 
+/** The same for a made-up name such as `master-kill`: the first candidates that have one of its words. */
+export function sharingWords(name: string, candidates: readonly string[]): string {
+  const words = name.toLowerCase().split(/[-_ ]/);
+  const like = candidates.filter((one) => one.split('-').some((word) => words.includes(word)));
+  return like.length === 0 ? '' : `; did you mean ${like.slice(0, 3).join(' or ')}?`;
+}
+
 export function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, column) => column);

@@ -1,6 +1,6 @@
 import { durationPattern, parseDurationMs } from '../../model/duration.ts';
 import { parseSizeBytes, sizeArgument, sizePattern } from '../../model/size.ts';
-import { didYouMean } from '../../model/text/suggestion.ts';
+import { didYouMean, sharingWords } from '../../model/text/suggestion.ts';
 import { parseBoolean } from '../boolean.ts';
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
@@ -39,16 +39,21 @@ const plain = {
   toYaml: (value: unknown) => value,
 };
 
-export function choice<const T extends string>(names: readonly T[]): Codec<NoInfer<T>> {
+/** @param expected stands in for a list of names that is too long to read */
+export function choice<const T extends string>(
+  names: readonly T[],
+  expected = `one of ${names.join(', ')}`,
+): Codec<NoInfer<T>> {
   const find = (value: unknown) => names.find((name) => name === value);
   return {
     ...plain,
-    expected: `one of ${names.join(', ')}`,
+    expected,
     names,
     schema: { type: 'string', enum: names },
     fromYaml: find,
     fromText: find,
-    hint: (value) => (typeof value === 'string' ? didYouMean(value, names) : ''),
+    hint: (value) =>
+      typeof value === 'string' ? didYouMean(value, names) || sharingWords(value, names) : '',
   };
 }
 

@@ -25,6 +25,8 @@ export interface StepValues {
   readonly mustFail?: readonly CheckId[];
 }
 
+export const faultName = choice(faultNames, 'a fault that `redis-k8s-chaos help run --all` lists');
+
 /** The first judges the expectation, and no plan's own run has the others. */
 const neverExpected: readonly CheckId[] = [
   'expected-failure',
@@ -41,7 +43,7 @@ export const checksThatFail = checkIds.filter(
 export function steps(): Codec<readonly StepValues[]> {
   return stepList<StepValues>(
     {
-      fault: { key: 'fault', codec: choice(faultNames), description: 'What is done' },
+      fault: { key: 'fault', codec: faultName, description: 'What is done' },
       target: { key: 'target', codec: target(), description: 'The victim to choose' },
       hold: {
         key: 'hold',

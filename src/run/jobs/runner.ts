@@ -10,8 +10,9 @@ import { openJobProcess } from './job-process.ts';
 import { shareDisplay } from './shared-display.ts';
 
 export interface Task extends Order, Pick<RunOptions, 'onFirstFault'> {
-  /** Stands before its lines while other runs print theirs. */
   readonly name: string;
+  /** Stands before its lines while other runs print theirs; left out: the name. */
+  readonly title?: string;
   /** Stops this run only. */
   readonly signal?: AbortSignal;
 }
@@ -110,13 +111,13 @@ export function runnerOn(jobs: number, openJob: () => Job, given: Surroundings):
   }
 
   async function run(turn: Turn, task: Task): Promise<TaskResult> {
-    const { name, signal, onFirstFault, ...order } = task;
+    const { name, title = name, signal, onFirstFault, ...order } = task;
     if (turns.size > 1) for (const one of turns) one.wasBesideOthers = true;
     const hasStarted = (): void => {
       turn.isStarting = false;
       admit();
     };
-    const shown = turn.isAlone ? given.progress : display.join(name);
+    const shown = turn.isAlone ? given.progress : display.join(title);
     let timer: NodeJS.Timeout | undefined;
     const phase = (label: string, phaseName?: PhaseName): void => {
       shown.phase(label, phaseName);

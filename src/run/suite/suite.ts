@@ -7,6 +7,7 @@ import type { Part, StoredPart } from '../../model/suite-part.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import { buildSuite, emptyRow, type RowResult } from '../../report/suite/suite.ts';
+import { usingReportFolder } from '../../stored/folder-claim.ts';
 import { writeSuite } from '../../stored/part-folders.ts';
 import { checkReportFolder, openReportFolder } from '../../stored/report-folder.ts';
 import { defaultJobs, refuseSharedCluster, whyAllAlone } from '../jobs/capacity.ts';
@@ -39,7 +40,11 @@ export interface SuiteResult {
  * Every row is a run of its own on a new deployment, so none inherits damage from another.
  * @throws UsageError for a plan or a set-up that cannot be used
  */
-export async function runSuite(plan: Plan, options: SuiteOptions): Promise<SuiteResult> {
+export function runSuite(plan: Plan, options: SuiteOptions): Promise<SuiteResult> {
+  return usingReportFolder(plan.reportDir, () => runBattery(plan, options));
+}
+
+async function runBattery(plan: Plan, options: SuiteOptions): Promise<SuiteResult> {
   const { suiteId, stateDir, progress, signal, budgetMs } = options;
   const startedAt = new Date().toISOString();
   const startUs = systemClock.nowUs();

@@ -10,7 +10,7 @@ export interface Awaited {
 
 /** Live output of a run: lines that are redrawn on a terminal, plain lines elsewhere. */
 export interface Progress {
-  /** The clock of a run starts now. Its events and findings count from this moment. */
+  /** The clock of a run starts now. Its findings count from this moment, and the display from the first. */
   begin?(): void;
   /** A phase of the run began. */
   phase(label: string, name?: PhaseName): void;

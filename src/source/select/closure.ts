@@ -60,7 +60,7 @@ export function closureOf(
   const addApps = (objects: readonly KubeObject[], why?: string): void => {
     for (const object of objects.filter((one) => !kept.has(one))) {
       apps.add(object);
-      if (why) remarks.add(`--only-redis keeps ${objectName(object)}, because ${why}`);
+      if (why) remarks.add(`a test of Redis alone keeps ${objectName(object)}, because ${why}`);
     }
     add(objects);
   };
@@ -105,7 +105,7 @@ export function closureOf(
       } else if (!isCustomResource(object) || isServed(object)) add([object]);
       else if (own.has(workload)) {
         remarks.add(
-          `--only-redis leaves out ${objectName(object)} because nothing installs its controller; it may apply to Redis's pods, and its effect is not tested`,
+          `a test of Redis alone leaves out ${objectName(object)} because nothing installs its controller; it may apply to Redis's pods, and its effect is not tested`,
         );
       }
     }

@@ -101,7 +101,9 @@ export function selectForPlan(
     },
     leftOut,
     remarks: [
-      ...(isSame && previous ? [] : [`--only-redis leaves out${label} ${leftOutText(leftOut)}`]),
+      ...(isSame && previous
+        ? []
+        : [`a test of Redis alone leaves out${label} ${leftOutText(leftOut)}`]),
       ...selection.remarks,
     ].map((text) => ({ kind: 'selection', text })),
   };
@@ -242,5 +244,5 @@ function leftOutText(leftOut: readonly KubeObject[]): string {
     ([kind, group]) =>
       `${kind} ${[...new Set(group.map(({ metadata }) => metadata.name))].join(', ')}`,
   );
-  return `${kinds.join('; ')} (--include KIND/NAME brings one back)`;
+  return `${kinds.join('; ')} (setup.include or --include brings one back)`;
 }

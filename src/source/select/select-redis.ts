@@ -66,7 +66,7 @@ function sidecarRemarks(index: SourceIndex, { servers }: Core): readonly string[
     .flatMap((workload) =>
       sidecarOwners(index.around(workload), workload).map(
         (name) =>
-          `--only-redis keeps container ${name} of ${objectName(workload)}, because Redis is its sidecar; the run needs its image and its Secrets`,
+          `a test of Redis alone keeps container ${name} of ${objectName(workload)}, because Redis is its sidecar; the run needs its image and its Secrets`,
       ),
     );
 }

@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { mainStep } from '../../../src/action/main-step.ts';
 import { InterruptedError } from '../../../src/model/errors.ts';
+import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { redis } from './pull-request.ts';
 import { type FakeRunner, openRunner } from './runner.ts';
 
@@ -21,7 +22,7 @@ test('a wrong input is an annotation, and nothing is saved for post', async () =
   expect(runner.log()).toMatch(/^::error .*input rate: expected/m);
   expect(runner.values('GITHUB_OUTPUT')).toEqual({
     verdict: 'error',
-    'report-dir': resolve('report'),
+    'report-dir': existsSync('report') ? expect.stringContaining(runner.dir) : resolve('report'),
     'comment-file': expect.stringContaining(join(runner.dir, 'temp')),
   });
   expect(runner.values('GITHUB_STATE')).toEqual({});
@@ -34,6 +35,20 @@ test('after a wrong input the report folder is still the one that was asked for'
   await mainStep(never);
   expect(runner.values('GITHUB_OUTPUT')['report-dir']).toBe(dir);
   expect(existsSync(dir)).toBe(false);
+});
+
+test.each([
+  ['a wrong input', { rate: 'fast' }],
+  ['missing manifests', { manifests: 'missing.yaml' }],
+])('after %s, no output leads to an earlier report', async (_, inputs) => {
+  const dir = join(runner.dir, 'out');
+  openReportFolder(dir).write('report.json', '{}');
+  runner.with({ ...inputs, provider: 'embedded', 'report-dir': dir });
+  expect(await mainStep(never)).toBe('failure');
+  const outputs = runner.values('GITHUB_OUTPUT');
+  expect(Object.values(outputs).join()).not.toContain(dir);
+  expect(readdirSync(outputs['report-dir'] ?? '')).toEqual(['comment.md']);
+  expect(existsSync(join(dir, 'report.json'))).toBe(true);
 });
 
 test('the log names the versions of the programs that the runner brings for this plan', async () => {
@@ -80,7 +95,7 @@ test('a report folder with unrelated files is refused before anything is created
   expect(runner.values('GITHUB_OUTPUT')).toEqual({
     verdict: 'error',
     seed: '42',
-    'report-dir': dir,
+    'report-dir': expect.stringContaining(join(runner.dir, 'temp')),
     'comment-file': expect.stringContaining(join(runner.dir, 'temp')),
   });
   // saved before anything is made, so that post knows where to look whatever happens

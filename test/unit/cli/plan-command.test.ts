@@ -28,7 +28,7 @@ test('plan says what is left out and what stands in, as text and as JSON', async
   const file = join(await folderOf({ 'all.yaml': manifests }), 'all.yaml');
   const args = ['plan', '--provider', 'kind', '--only-redis', '--manifests', file];
   const { stdout } = await runTool(workspace, args);
-  expect(stdout).toMatch(/^# --only-redis leaves out .*web/m);
+  expect(stdout).toMatch(/^# a test of Redis alone leaves out .*web/m);
   expect(stdout).toMatch(/^# stand-in: label disk=ssd/m);
   expect(JSON.parse((await runTool(workspace, [...args, '--json'])).stdout)).toMatchObject({
     leftOut: ['ConfigMap/web'],

@@ -129,10 +129,8 @@ test.each([true, false])(
   },
 );
 
-test('the short progress announces a long wait with its deadline, on the clock of the run', () => {
+test('the short progress announces a long wait with its deadline, on a clock that never restarts', () => {
   const { progress, written } = open(false, 70, { verbose: false });
-  vi.advanceTimersByTime(99_000);
-  progress.begin?.();
   progress.phase('deploying', 'deploy');
   const short = progress.waiting?.({ what: 'the pods', timeoutMs: 60_000 });
   vi.advanceTimersByTime(5000);
@@ -142,11 +140,14 @@ test('the short progress announces a long wait with its deadline, on the clock o
   vi.advanceTimersByTime(45_000);
   progress.end();
   progress.say('between two runs');
+  progress.begin?.();
+  progress.say('the next run');
   expect(written().split('\n')).toEqual([
     '   0.0s  deploying',
     '  17.0s    waiting for the replicas (up to 1m10s)',
     '  47.0s    waiting for recovery',
-    '           between two runs',
+    '  50.0s    between two runs',
+    '  50.0s    the next run',
     '',
   ]);
 });

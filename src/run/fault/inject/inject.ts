@@ -93,7 +93,9 @@ export async function injectFault(
   });
 
   for (const target of targets) {
-    progress.say(`${fault.name}: ${target.pod} (${target.ip}, ${targetRoleText(target)})`);
+    progress.say(
+      `injecting ${fault.name}: ${target.pod} (${target.ip}, ${targetRoleText(target)})`,
+    );
   }
   for (const { of, among, drawn } of draws) {
     progress.say(`drawn by the seed: ${drawn} of ${among.length} ${of} (${among.join(', ')})`);

@@ -48,7 +48,7 @@ test('what is left out is listed, and by default nothing is', async () => {
   const source = await sourceOf([...redis, ...shop]);
   expect(namesOf(source.objects)).toEqual(namesOf(redis));
   expect(remarksOfKind(source.remarks, 'selection')).toEqual([
-    '--only-redis leaves out Deployment shop; Service shop (--include KIND/NAME brings one back)',
+    'a test of Redis alone leaves out Deployment shop; Service shop (setup.include or --include brings one back)',
   ]);
   expect((await sourceOf([...redis, ...shop], { onlyRedis: false })).objects).toHaveLength(4);
 });
@@ -114,7 +114,7 @@ describe.each([
     const linted = (values: object) =>
       lint(null, { values: { manifests, ...values }, origins: {} });
     const text = lintText(await linted({ onlyRedis: true }));
-    expect(text).toContain(`note: --only-redis leaves out ${name.replace('/', ' ')} (`);
+    expect(text).toContain(`note: a test of Redis alone leaves out ${name.replace('/', ' ')} (`);
     await expect(linted({ onlyRedis: true, include: [name] })).rejects.toThrow(error);
     await expect(linted({})).rejects.toThrow(error);
   });

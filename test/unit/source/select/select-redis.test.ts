@@ -103,7 +103,7 @@ describe('what the servers name', () => {
     expect(
       expectSplit([store({ pod: { initContainers: [waiting] } }), shared, ...shop], []),
     ).toEqual([
-      '--only-redis keeps Deployment shop, because StatefulSet store connects to its Service shop',
+      'a test of Redis alone keeps Deployment shop, because StatefulSet store connects to its Service shop',
     ]);
   });
 

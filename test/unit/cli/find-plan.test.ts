@@ -1,0 +1,159 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, relative } from 'node:path';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { parseArguments } from '../../../src/cli/arguments.ts';
+import { findPlan } from '../../../src/cli/find-plan.ts';
+
+const plan = '.github/redis-chaos.yaml';
+const streams = [process.stdin, process.stdout, process.stderr];
+let root: string;
+let said: string;
+
+function write(files: Record<string, string>): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), text);
+  }
+}
+
+beforeEach(() => {
+  const [cwd, wereTerminals] = [process.cwd(), streams.map(({ isTTY }) => isTTY)];
+  root = realpathSync(mkdtempSync(join(tmpdir(), 'rkc-find-plan-')));
+  write({
+    '.git/HEAD': '',
+    [plan]: 'setup: {manifests: deploy}',
+    'deploy/redis.yaml': '',
+    'app/own.yaml': '',
+  });
+  for (const stream of streams) stream.isTTY = true;
+  vi.stubEnv('GITHUB_ACTIONS', '');
+  said = '';
+  vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+    said += text;
+    return true;
+  });
+  return () => {
+    vi.restoreAllMocks();
+    vi.unstubAllEnvs();
+    for (const [at, stream] of streams.entries()) stream.isTTY = wereTerminals[at] ?? false;
+    process.chdir(cwd);
+    rmSync(root, { recursive: true });
+  };
+});
+
+/** The invocation, with the folder in which the command then works. */
+async function found(line: string, folder = '.') {
+  process.chdir(join(root, folder));
+  const argv = line.split(' ');
+  const given = parseArguments(argv) as Parameters<typeof findPlan>[1];
+  const invocation = await findPlan(argv, given, new AbortController().signal);
+  return { ...invocation, folder: relative(root, process.cwd()) };
+}
+
+describe('without a plan', () => {
+  test.each(['run', 'lint', 'plan', 'suite', 'fix', 'run --base main', 'run --provider kind'])(
+    '%s takes the only plan, also from a subfolder, and says so',
+    async (line) => {
+      expect(await found(line)).toMatchObject({ planPath: plan, folder: '' });
+      expect(said).toBe(`using ${plan}, the repository's only plan\n`);
+      expect(await found(line, 'app')).toMatchObject({ planPath: plan, folder: '' });
+      expect(said).toContain(`only plan; paths start at ${root}\n`);
+    },
+  );
+
+  test.each([
+    '--manifests own.yaml',
+    '--chart own',
+    '--topology sentinel',
+    '--existing',
+    '--assert-only',
+    '--provider kubeconfig',
+  ])('%s is a source', async (flags) => {
+    expect(await found(`run ${flags}`, 'app')).toMatchObject({ planPath: null, folder: 'app' });
+  });
+
+  test.each([
+    'setup: {steps: [{command: make}]}',
+    'faults: {toSteps: [{command: make}]}',
+    "probes: ['Deployment/web: ./ping']",
+    'setup: {render: {command: make, watch: [deploy]}, assumes: []}',
+    'setup: {chart: helmfile.yaml}',
+    'setup: {steps: [{chart: helmfile.yaml}]}',
+    'faults: {toChart: helmfile.yaml}',
+    'provider: {name: kubeconfig}',
+  ])('a plan with %s must be named', async (text) => {
+    write({ [plan]: text, 'helmfile.yaml': 'releases:\n  - {name: "{{ .x }}", chart: ./redis}\n' });
+    expect(await found('run', 'app')).toMatchObject({ planPath: null, folder: 'app' });
+    expect(said).toContain(`own manifests; for yours: redis-k8s-chaos run ${plan}`);
+  });
+
+  test('a plain Helmfile and a URL as a probe need no consent', async () => {
+    write({
+      [plan]: "setup: {chart: helmfile.yaml}\nprobes: ['http://web/']",
+      'helmfile.yaml': 'releases:\n  - {name: kv, chart: ./redis}\n',
+    });
+    expect(await found('run', 'app')).toMatchObject({ planPath: plan });
+  });
+
+  test.each([
+    ['with several plans', () => write({ '.github/redis-chaos/other.yml': 'seed: 1' })],
+    ['without a terminal', () => Object.assign(process.stdin, { isTTY: false })],
+    ['in a workflow', () => vi.stubEnv('GITHUB_ACTIONS', 'true')],
+    ['in npm start', () => vi.stubEnv('REDIS_K8S_CHAOS_NPM_START', 'true')],
+    ['in a repository within the repository', () => write({ 'app/.git': '' })],
+  ])('none is taken %s', async (_, arrange) => {
+    arrange();
+    expect(await found('run', 'app')).toMatchObject({ planPath: null, folder: 'app' });
+  });
+
+  test('a pager changes nothing', async () => {
+    process.stdout.isTTY = false;
+    expect(await found('lint')).toMatchObject({ planPath: plan });
+  });
+
+  test('an invalid plan is an error, and no reason to test the shipped manifests', async () => {
+    write({ [plan]: 'sead: 1' });
+    await expect(found('run')).rejects.toThrow(`${plan}:1:1: unknown key sead`);
+  });
+});
+
+describe('from a subfolder', () => {
+  test.each([plan, `../${plan}`])(
+    '%s works from the root, also without a terminal',
+    async (path) => {
+      process.stdin.isTTY = false;
+      expect(await found(`lint ${path}`, 'app')).toMatchObject({ planPath: plan, folder: '' });
+    },
+  );
+
+  test('a plan whose paths exist there keeps them', async () => {
+    write({ 'app/deploy/redis.yaml': '' });
+    expect(await found(`run ../${plan}`, 'app')).toMatchObject({
+      planPath: `../${plan}`,
+      folder: 'app',
+    });
+    expect(said).toBe('');
+  });
+
+  test('a path that a flag overrides does not count', async () => {
+    expect(await found(`run ../${plan} --manifests own.yaml`, 'app')).toMatchObject({
+      folder: 'app',
+    });
+  });
+
+  test('the paths of flags still lead where they did', async () => {
+    const flags =
+      '--values own.yaml --values https://example.com/v.yaml --set-file k=own.yaml --report-dir out';
+    expect(await found(`run ${flags} --base main`, 'app')).toMatchObject({
+      baseRef: 'main',
+      flags: {
+        values: {
+          values: ['./app/own.yaml', 'https://example.com/v.yaml'],
+          setFile: ['k=./app/own.yaml'],
+          reportDir: './app/out',
+        },
+      },
+    });
+  });
+});
