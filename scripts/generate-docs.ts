@@ -7,11 +7,12 @@ import { join } from 'node:path';
 import { actionOutputs } from '../src/action/outputs.ts';
 import { checkLimits } from '../src/cli/limits.ts';
 import { faultLimits } from '../src/fault/limits.ts';
+import { planField, planFieldIds } from '../src/plan/fields.ts';
 import { checkRows } from './docs/check-table.ts';
 import { causeEntries, lintEntries, warningEntries } from './docs/entries.ts';
 import { faultRows } from './docs/fault-table.ts';
 import { flagTables } from './docs/flag-tables.ts';
-import { inputGroups } from './docs/input-groups.ts';
+import { inputGroups, inputGroupsOfManual } from './docs/input-groups.ts';
 import { planTables } from './docs/plan-tables.ts';
 import { cell, table } from './docs/table.ts';
 import { tunedEntries } from './docs/tuned-options.ts';
@@ -133,7 +134,7 @@ function actionYaml(): string {
 }
 
 function inputRows(): string {
-  const parts = inputGroups.map(({ title, inputs }) => {
+  const parts = inputGroupsOfManual.map(({ title, inputs }) => {
     const rows = inputs.map((one) => [
       `\`${one.name}\``,
       cell(one.description),
@@ -141,7 +142,9 @@ function inputRows(): string {
     ]);
     return `\n### ${title}\n\n${table(['input', 'meaning', 'default'], rows)}`;
   });
-  return `${parts.join('')}\n`;
+  const plurals = planFieldIds.flatMap((id) => planField(id).input ?? []).sort();
+  const names = plurals.map((name) => `\`${name}\``).join(', ');
+  return `\nAn input has its flag's name, except for these plurals: ${names}.\n${parts.join('')}\n`;
 }
 
 function outputRows(): string {

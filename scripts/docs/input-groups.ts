@@ -26,12 +26,23 @@ function titleOf({ name, plan }: Input): string {
   return titles[ofSuite.includes(name) ? 'suite' : section] ?? last;
 }
 
-/** The inputs as action.yml and the reference list them. */
-export const inputGroups = [
+const commonGroup = {
+  title: 'Common inputs',
+  inputs: common.flatMap((name) => actionInputs.filter((one) => one.name === name)),
+};
+
+/** The manual leaves the other inputs to the table of `run`'s flags. */
+export const inputGroupsOfManual = [
+  commonGroup,
   {
-    title: 'Common inputs',
-    inputs: common.flatMap((name) => actionInputs.filter((one) => one.name === name)),
+    title: "The Action's other inputs",
+    inputs: actionInputs.filter(({ name, plan }) => plan === null && !common.includes(name)),
   },
+];
+
+/** The inputs as action.yml lists them. */
+export const inputGroups = [
+  commonGroup,
   ...[...new Set(Object.values(titles)), last].map((title) => ({
     title,
     inputs: actionInputs.filter((one) => !common.includes(one.name) && titleOf(one) === title),
