@@ -49,7 +49,9 @@ export async function fetchHistory(token: string, signal: AbortSignal) {
     return {
       files: copies[0] ? unzipSync(await get(`/${copies[0].id}/zip`)) : {},
       // A job that is run again overwrites its own copy.
-      days: copies.some((one) => `${one.workflow_run?.id}` !== GITHUB_RUN_ID && isThisWeeks(one))
+      days: copies.some(
+        (one) => `${one.workflow_run?.id}` !== GITHUB_RUN_ID && isCurrentWeeklyCopy(one),
+      )
         ? nightlyDays
         : weeklyDays,
     };
@@ -64,8 +66,11 @@ export async function fetchHistory(token: string, signal: AbortSignal) {
   }
 }
 
-/** Half a day allows for a late start. A repository's own limit may have shortened the 45 days. */
-function isThisWeeks({ created_at, expires_at }: Artifact): boolean {
+/**
+ * A weekly copy is one that outlives a nightly copy, because a repository's own limit may shorten its
+ * 45 days. Its week ends half a day early, because a scheduled run may start late.
+ */
+function isCurrentWeeklyCopy({ created_at, expires_at }: Artifact): boolean {
   const createdMs = Date.parse(created_at);
   const isLong = Date.parse(expires_at) - createdMs > (nightlyDays + 0.5) * dayMs;
   return isLong && Date.now() - createdMs < 6.5 * dayMs;

@@ -13,7 +13,7 @@ const maxNights = 180;
 /** At most eleven copies exist at once, so that those of a plan stay under 300 MB. */
 const maxBytesPerPlan = 25_000_000;
 
-/** @throws UsageError when there is none, so that an earlier night's pass is not taken for tonight's */
+/** @throws UsageError without a suite, so that an earlier night's pass is not taken for tonight's */
 export function suitesBelow(folders: readonly string[]): readonly string[] {
   const suites = folders.flatMap((cwd) =>
     globSync('**/suite.json', { cwd }).map((path) => join(cwd, dirname(path))),

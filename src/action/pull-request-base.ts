@@ -12,7 +12,7 @@ export const firstParent = 'HEAD^1';
 
 const timeoutMs = 600_000;
 /** Git must not find a repository above the working folder. */
-const here = '--git-dir=.git';
+const ownGitDir = '--git-dir=.git';
 
 /**
  * The first parent of HEAD.
@@ -26,7 +26,7 @@ export async function baseCommit(label: string, signal: AbortSignal): Promise<st
       `${label}: this event has no pull request, so its base is unknown; check the base out, and give that folder as base. For act, give --eventpath a file with pull_request.head.sha`,
     );
   }
-  const git = await runProcess('git', [here, 'rev-parse', 'HEAD^@'], { timeoutMs, signal });
+  const git = await runProcess('git', [ownGitDir, 'rev-parse', 'HEAD^@'], { timeoutMs, signal });
   const [base, ...merged] = git.stdout.toString().trim().split('\n');
   if (base && merged.join() === expected) return base;
   throw new UsageError(
@@ -49,16 +49,16 @@ export async function withBaseFolder<Result>(
     );
   }
   await using temporary = privateFolder();
-  // The name stays, because a chart at the root can be found by it.
+  // The worktree gets the checkout's folder name, by which a chart at the root can be found.
   const folder = join(realpathSync(temporary.path), basename(process.cwd()));
   // LFS files stay pointers, as actions/checkout leaves them: Git has no token to download them.
   const options = { timeoutMs, env: { ...process.env, GIT_LFS_SKIP_SMUDGE: '1' } };
-  const add = [here, 'worktree', 'add', '--detach', folder, commit];
+  const add = [ownGitDir, 'worktree', 'add', '--detach', folder, commit];
   await runOrThrow('git', add, { ...options, signal });
   try {
     return await work(folder);
   } finally {
-    const remove = [here, 'worktree', 'remove', '--force', folder];
+    const remove = [ownGitDir, 'worktree', 'remove', '--force', folder];
     await runProcess('git', remove, { ...options, signal: new AbortController().signal });
   }
 }

@@ -57,7 +57,7 @@ export interface BaseSetup {
   readonly needsHelm: boolean;
 }
 
-/** Why there is no upgrade. It is a warning if a change may go untested. */
+/** Why the upgrade is skipped. The level is `warning` if a change may go untested. */
 export interface Skip {
   readonly level: 'notice' | 'warning';
   readonly why: string;

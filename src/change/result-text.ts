@@ -55,7 +55,7 @@ export function reservations(result: ChangeResult): string {
   return blocks ? '' : all.flatMap((text) => (text ? `, ${text}` : [])).join('');
 }
 
-/** For a file or a comment, in which a CI system masks no secret. */
+/** Drops the texts that quote the user's input, because a CI system masks no secret in a file or comment. */
 export function withoutInputs(result: ChangeResult): ChangeResult {
   const text = 'the log says why';
   return {
@@ -69,7 +69,7 @@ export function routineNotes(result: ChangeResult): readonly string[] {
   const ofRuns = result.runs.flatMap(({ report }) => caveats(report));
   return [
     ...itemsOf(result).notices.map(({ id, message }) => `${id}: ${message}`),
-    // A failure adds advice to a line that the other run has too.
+    // Two runs may give the same line, one with advice appended, so a later line replaces its prefix.
     ...ofRuns.filter((one, at) => !ofRuns.slice(at + 1).some((next) => next.startsWith(one))),
   ];
 }

@@ -111,7 +111,7 @@ export function intoReserve(memory: Memory): string | null {
 }
 
 /** How much of the default set a shard may get, and the limit that decides it. */
-export function defaultRoom(
+export function defaultDataLimit(
   limits: readonly Limit[],
 ): { readonly bytes: number; readonly reason: string } | null {
   const tightest = tightestOf(limits);

@@ -4,8 +4,8 @@ import { hadDefect } from '../model/application/pairing.ts';
 import {
   bestOf,
   mayShareData,
-  rankOf,
   stateOf,
+  stateRank,
   type TriedClient,
   type TriedRoute,
   works,
@@ -66,7 +66,7 @@ export function routeChanges(
       !how.working.includes(workload);
     if (mayFail && isSurelyRefused(client) && !had(isSurelyRefused))
       return { ...change, result: 'lost' };
-    const isWorse = !had((one) => bestRankOf(one) <= bestRankOf(client));
+    const isWorse = !had((one) => bestStateRank(one) <= bestStateRank(client));
     const guesses = formerly.flatMap((one) => changeSince(one, client, after, how) ?? []);
     const fall = guesses.find(({ result, fallen }) => result === 'lost' || fallen.length > 0);
     const route = mayFail && isSurelyRefused(client) ? change.route : isWorse && fall?.route;
@@ -94,7 +94,7 @@ function changeSince(
     .filter((route) => !others.includes(route))
     .map((one) => {
       const former = sameRoute(one, old);
-      return isCapped && former && works(one) && rankOf(former) < rankOf(one) ? former : one;
+      return isCapped && former && works(one) && stateRank(former) < stateRank(one) ? former : one;
     });
   const [was, best] = [bestOf(had), bestOf(has.filter((one) => stateOf(one) !== 'unknown'))];
   const change = (result: ClientChange['result'], route = best ?? client.routes[0]) =>
@@ -106,7 +106,7 @@ function changeSince(
     return change(best && works(best) ? 'kept' : 'unjudged');
 
   const successors = had
-    .filter((one) => rankOf(one) === rankOf(was))
+    .filter((one) => stateRank(one) === stateRank(was))
     .flatMap((one) => sameRoute(one, client) ?? []);
   const open =
     successors.find((one) => !one.counts || stateOf(one) === 'unknown') ??
@@ -120,7 +120,7 @@ function changeSince(
   if (client.isTool && works(best)) return { workload, result: 'kept', route, fallen: [] };
   const heirKeeps = ({ key }: TriedRoute): boolean =>
     key !== undefined &&
-    after.flatMap(counted).some((one) => one.key === key && rankOf(one) >= rankOf(was));
+    after.flatMap(counted).some((one) => one.key === key && stateRank(one) >= stateRank(was));
   // A reader's old annotation must not hide a change that cuts it off.
   const isWaived = reason !== undefined && (works(best) || !isFresh || reason !== old?.reason);
   const excuse = [
@@ -133,8 +133,8 @@ function changeSince(
   return excuse ? { workload, result: 'excused', route, fallen, excuse } : change('lost', route);
 }
 
-function bestRankOf(client: TriedClient): number {
-  return Math.max(...counted(client).map(rankOf));
+function bestStateRank(client: TriedClient): number {
+  return Math.max(...counted(client).map(stateRank));
 }
 
 function counted(client: TriedClient | undefined): readonly TriedRoute[] {
@@ -164,7 +164,9 @@ function isSurelyRefused(client: TriedClient): boolean {
 }
 
 function hasFallen(was: TriedRoute | undefined, now: TriedRoute): boolean {
-  return was !== undefined && works(was) && stateOf(now) !== 'unknown' && rankOf(now) < rankOf(was);
+  return (
+    was !== undefined && works(was) && stateOf(now) !== 'unknown' && stateRank(now) < stateRank(was)
+  );
 }
 
 export function sameRoute(

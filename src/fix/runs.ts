@@ -77,7 +77,7 @@ export async function jobsFor(plan: Plan, signal: AbortSignal): Promise<number> 
   }
 }
 
-/** The progress says what a round tries. Its folder and its row keep the name. */
+/** A round's title in the progress lines. Its folder and its row keep the name `round-N`. */
 const titleOf = (name: string) => name.replace(/^round-/, 'patch ');
 
 export function runsOn(

@@ -150,7 +150,7 @@ function changeLines(change: FixChange, index: number): readonly Line[] {
   ];
 }
 
-/** Lint and a run have their own ids for one mistake, which is told once. */
+/** Gives a mistake once, although a lint rule and a run's cause may both name that mistake. */
 function whyTexts(findings: FixChange['findings']): readonly string[] {
   const causes = findings.filter(({ source }) => source === 'cause');
   const [rule, other] = findings.filter(({ source }) => source === 'lint');

@@ -61,7 +61,10 @@ export function originalOf(image: string, isPlain = false): string | null {
   return `${name}${tag === null ? '' : `:${tag}`}${digest === null ? '' : `@${digest}`}`;
 }
 
-/** `OWNER/NAME` below a folder that is named after Docker Hub, and Redis's exporter anywhere. */
+/**
+ * The `OWNER/NAME` that a mirror's image copies. It is known below a folder that is named after
+ * Docker Hub, and for Redis's exporter in any registry.
+ */
 function mirroredRepository(image: string): string | null {
   const path = hubName(image).split('/');
   const repository = path.slice(-2).join('/');

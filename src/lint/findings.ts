@@ -96,7 +96,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       proposalsAt.set(object, byKey.set(key, proposals));
       if (proposal) proposals.push(proposal);
       if (isReported) continue;
-      // A command as a whole is at its key, where a run and `fix` name it too.
+      // A finding about a whole command points at the command's key, as a run and `fix` do.
       const isCommand = path === server.container.argv[0]?.origin.path && !line;
       const at = isCommand ? placeOf(object, path.slice(0, -1)) : placeOf(object, path, line);
       const place = { ...at, ...locate?.(origin) };

@@ -32,7 +32,7 @@ export function severityText(severity: Severity | Pick<ConditionalSeverity, 'err
     : `error when ${severity.errorWhen}; otherwise warning`;
 }
 
-/** Any text will do as a password or as the name of a file. */
+/** The directives for which a literal `$NAME` cannot work, as it can for a password or a file's name. */
 const needsRealValue =
   /^(cluster-announce-(ip|hostname|.*port)|(tls-)?port|bind|maxmemory|dir|sentinel monitor)$/;
 

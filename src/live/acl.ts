@@ -18,7 +18,7 @@ const promotion: Readonly<Record<string, readonly string[]>> = {
 
 export const promotionCommands: readonly string[] = Object.keys(promotion);
 
-/** A CLIENT LIST without Sentinels. One that comes through a Service may have its node's address. */
+/** Drops Sentinels from a CLIENT LIST by name, because a Service may show them with a node's address. */
 export function withoutSentinels(clients: string): string {
   return clients.replaceAll(/^.* name=sentinel-\S+-(cmd|pubsub) .*$/gm, '');
 }

@@ -121,7 +121,7 @@ export function redisesOf(
 }
 
 function worldOf(servers: readonly LiveServer[]): WorldState {
-  // A pod with both is one of a data server, so the data servers come last.
+  // A pod with a server and a Sentinel must count as a server's pod, so the servers come last.
   return servers.toReversed().reduce((world, { kind, pod, view }) => {
     const part = kind === 'data' ? 'redis' : 'sentinel';
     const withPod = advance(world, { kind: 'pod', atUs: 0, pod, part });
@@ -129,7 +129,7 @@ function worldOf(servers: readonly LiveServer[]): WorldState {
   }, emptyWorld);
 }
 
-/** A run connects to an announced address. Here a pod's name, or a Service of one pod, leads there. */
+/** Resolves announced addresses without connecting, by a pod's name or a Service of one pod. */
 function announcements(
   objects: readonly KubeObject[],
   pods: readonly PodState[],

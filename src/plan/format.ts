@@ -13,7 +13,7 @@ export function formatPlan(plan: Plan): string {
   for (const id of planFieldIds) {
     const field = planField(id);
     const value = field.of(plan);
-    // An empty list of assumptions is a statement.
+    // An empty `assumes` stays, because it says that the author assumed nothing.
     const isEmpty = Array.isArray(value) && value.length === 0 && id !== 'assumes';
     if (value === null || isEmpty) continue;
     const yaml = field.codec.toYaml(value);

@@ -5,7 +5,7 @@ import type { Vocabulary } from './words.ts';
 
 const minKeyRunLength = 12;
 
-/** Scripts have `sha256sum` and `TLSv1`, but hardly such a word. */
+/** A word that looks like a generated password. `sha256sum` and `TLSv1` do not match. */
 const generated = /^(?=.*[a-z])(?=.*[A-Z])(?=.*\d).{8,}$/;
 
 /** A whole word in the alphabet of Base64, also as a URL's login or within its query. */

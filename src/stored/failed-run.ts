@@ -55,7 +55,7 @@ export function inputsOf(plan: Plan, source: Source, runId = 'r0'): string | nul
   return sha256OfValue([
     toolVersion,
     { ...plan, setup, provider, seed: null, reportDir: null, keep: null },
-    // The objects of steps have the run's label.
+    // The objects of set-up steps are labelled with the run's id, which must not change the digest.
     allObjects(source)
       .map((object) => canonicalJson(object).replaceAll(runId, 'r0'))
       .sort(),

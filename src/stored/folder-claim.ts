@@ -12,7 +12,7 @@ import { identify, isAlive } from '../platform/process-identity.ts';
 export const marker = '.redis-k8s-chaos';
 const markerText = 'A report of redis-k8s-chaos. The next run may overwrite it.\n';
 
-/** Has hard links to the earlier files while the command runs. */
+/** The subfolder that keeps hard links to the earlier report's files while the command runs. */
 export const earlierFolder = '.earlier';
 
 interface Claim {
@@ -51,7 +51,7 @@ export async function usingReportFolder<T>(path: string, work: () => Promise<T>)
 export function claimFolder(folder: string): void {
   const created = fs.mkdirSync(folder, { recursive: true });
   const wasMarked = fs.existsSync(join(folder, marker));
-  const owner = claims.has(folder) && { ...identify(process.pid), place: placeOf(folder) };
+  const owner = claims.has(folder) && { ...identify(process.pid), place: folderIdentity(folder) };
   fs.writeFileSync(join(folder, marker), markerText + (owner ? `${JSON.stringify(owner)}\n` : ''));
   if (claims.get(folder) === null)
     claims.set(folder, { created, wasMarked, canRestore: linkEarlierFiles(folder) });
@@ -73,7 +73,7 @@ export function refuseUsedFolder(path: string): void {
 }
 
 /** Differs for a copy of the folder, on another machine, and after a reboot. */
-function placeOf(folder: string): string {
+function folderIdentity(folder: string): string {
   const { dev, ino } = fs.statSync(folder, { bigint: true });
   return `${kernelId()} ${dev} ${ino}`;
 }
@@ -81,7 +81,7 @@ function placeOf(folder: string): string {
 function livingOwner(folder: string): number[] {
   try {
     const owner = JSON.parse(fs.readFileSync(join(folder, marker), 'utf8').split('\n')[1] ?? '');
-    return owner.place === placeOf(folder) && isAlive(owner) ? [owner.pid] : [];
+    return owner.place === folderIdentity(folder) && isAlive(owner) ? [owner.pid] : [];
   } catch {
     return [];
   }
@@ -96,7 +96,7 @@ function linkEarlierFiles(folder: string): boolean {
       if (entry.isDirectory() || name === marker) continue;
       const link = join(folder, earlierFolder, name);
       fs.mkdirSync(dirname(link), { recursive: true });
-      // A marker is rewritten in place.
+      // A marker is rewritten in place, so a hard link would not keep its old text.
       (entry.name === marker ? fs.copyFileSync : fs.linkSync)(join(folder, name), link);
     }
     return true;

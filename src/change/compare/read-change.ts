@@ -89,7 +89,7 @@ export async function readChange(
   if (old && 'error' in old) {
     const why = `the base's set-up cannot be read: ${describeError(old.error)}`;
     if (!oldRender || !edits) return notCompared(why);
-    // Otherwise a command that works only in the head's checkout would turn off every comparison.
+    // An unchanged command must work in the base too, or it would turn off every comparison.
     if (editedPrograms(edits).length === 0) throw new UsageError(why, { cause: old.error });
     return notCompared(`the upgrade is not tested, because ${why}`);
   }
@@ -178,7 +178,7 @@ async function sideReader({ base, plan, defaultProvider, signal }: ChangeContext
   };
 }
 
-/** Ties the command to the working folder, because later runs start from the head's. */
+/** Pins `setup.render` to this side's folder, because later runs start in the head's folder. */
 function renderingHere(plan: Plan): Plan {
   const render = plan.setup.render && { ...plan.setup.render, folder: process.cwd() };
   return render ? { ...plan, setup: { ...plan.setup, render } } : plan;

@@ -18,7 +18,7 @@ const sourceIds: readonly PlanFieldId[] = [
   'setString',
   'setFile',
 ];
-/** These say how to reach the servers, what the report shows, or where it goes. */
+/** Plan fields that cannot weaken the test: how to reach the servers, and what to report where. */
 const neutralIds: readonly PlanFieldId[] = [
   'auth',
   'authUser',
@@ -59,7 +59,7 @@ export function planObjections(base: PlanValues, edited: PlanValues): readonly C
     });
 }
 
-/** Production need not run the script of `setup.render`, unlike the files that the script reads. */
+/** An edit of a script of `setup.render` is no cure, because production may never run that script. */
 export function scriptObjections(scripts: readonly string[]): readonly CureObjection[] {
   return scripts.map((file) => ({
     name: `script:${file}`,

@@ -3,8 +3,8 @@ import {
   isForWrites,
   type RouteResult,
   type RouteState,
-  rankOf,
   stateOf,
+  stateRank,
   type TriedClient,
   type TriedRoute,
 } from '../../model/application/routes.ts';
@@ -30,7 +30,7 @@ export function routeResults(
       const { workload } = first;
       const [worst] = later
         .flatMap((client) => (client.workload === workload && sameRoute(route, client)) || [])
-        .sort((a, b) => rankOf(a) - rankOf(b));
+        .sort((a, b) => stateRank(a) - stateRank(b));
       const { service, isPlain, text } = worst ?? route;
       return {
         workload,

@@ -76,7 +76,7 @@ export function restoreFindings(run: RunIndex, dataFindings: readonly Finding[])
   if (failed.length > 0) return failed.map(jobFailure);
   const { faults, assert } = run.plan;
   if ((faults.backup ?? faults.restore ?? assert.restoreLossMs) === undefined) return [];
-  // A failed check of the data has the verdict and the cause.
+  // If a check of the data has failed, that finding already gives the verdict and the cause.
   if (dataFindings.some(({ verdict, id }) => verdict === 'fail' && id !== 'one-owner')) return [];
   return run.faults.flatMap((fault) => {
     if (destroyedShards(fault).length > 0) return judgeAge(run, fault);
@@ -89,7 +89,7 @@ function finding(faultId: string, verdict: Finding['verdict'], observed: string)
   return { id: 'backup-restored', faultId, verdict, expected, observed, evidence: [] };
 }
 
-/** Stalls for this share of its time may have kept a Job from ending. */
+/** If the host stalled for this share of a Job's time, the stalls may have kept the Job from ending. */
 const stalledShare = 0.25;
 
 function jobFailure({ faultId, task, object, outcome, fromUs, atUs, lines }: DrillJob): Finding {

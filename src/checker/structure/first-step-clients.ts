@@ -67,7 +67,7 @@ function clientsOf(run: Evidence, beginUs: number, span: Span): readonly Client[
   return [
     { name: 'the app', probe: null, before: baseline, all: requestsIn(run, span) },
     ...[...probes].map((probe) => {
-      const before = endOf(triesIn(run, probe, { fromUs: 0, toUs: beginUs }));
+      const before = lastAttempts(triesIn(run, probe, { fromUs: 0, toUs: beginUs }));
       return { name: `probe ${probe}`, probe, before, all: triesIn(run, probe, span) };
     }),
   ].filter(({ before }) => before.some(({ ok }) => ok));
@@ -76,7 +76,7 @@ function clientsOf(run: Evidence, beginUs: number, span: Span): readonly Client[
 function outcomeOf(shareBefore: number, all: readonly Attempt[]): Omit<ClientInStep, 'name'> {
   if (all.length < 2) return { outcome: 'undecided', text: 'was not tried often enough' };
   const fails = (some: readonly Attempt[]) => failedShare(some) >= shareBefore + toleratedShare;
-  if (!fails(endOf(all))) return { outcome: 'working', text: 'worked' };
+  if (!fails(lastAttempts(all))) return { outcome: 'working', text: 'worked' };
   const failed = all.filter(({ ok }) => !ok);
   const error = failed.findLast((one) => one.error !== null)?.error;
   return {
@@ -89,7 +89,7 @@ function failedShare(attempts: readonly Attempt[]): number {
   return attempts.filter(({ ok }) => !ok).length / attempts.length;
 }
 
-function endOf(attempts: readonly Attempt[]): readonly Attempt[] {
+function lastAttempts(attempts: readonly Attempt[]): readonly Attempt[] {
   const sorted = attempts.toSorted((a, b) => b.endUs - a.endUs);
   const fromUs = (sorted[0]?.endUs ?? 0) - lastUs;
   return sorted.filter((one, index) => index < leastAttempts || one.endUs >= fromUs);

@@ -37,7 +37,7 @@ export function servicesThatRefuseWrites(
   });
 }
 
-/** With a second address, the log does not show where the write went. */
+/** Undefined for a client with a second address, whose log does not show where a refused write went. */
 function onlyRouteToReplicas(client: TriedClient | undefined): TriedRoute | undefined {
   const routes = client?.routes.filter(({ counts }) => counts) ?? [];
   const isOnlyWay = routes.every(

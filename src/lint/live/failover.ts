@@ -146,7 +146,7 @@ function obstacle(
   if (isSuspected(master)) return unread(`others take ${master.pod} for down`);
   const ready = free.filter(({ target }) => !isSuspected(target));
   if (ready.length === 0) return unread(`no replica of ${master.pod} is known to all as up`);
-  // The Sentinels choose among these, so each must be fit.
+  // The Sentinels may choose any ready replica, so each one must accept its promotion.
   const [doubt] =
     master.nodeId === null ? ready.flatMap(({ server }) => mayRefuse(server) ?? []) : [];
   return doubt === undefined ? null : unread(doubt);
@@ -185,7 +185,7 @@ function masterVotes(redis: LiveRedis, master: FaultTarget): Failover | null {
       );
 }
 
-/** The Sentinels that outlive the master's pod must be enough, and one must reach enough of them. */
+/** Enough Sentinels for an election must outlive the master's pod, and one must reach that many. */
 function sentinelVotes({ servers, world }: LiveRedis, master: FaultTarget): Failover | null {
   const shortfall = tooFewVotes({ name: defaultFault, targets: [master], before: world });
   const views = servers.flatMap(({ pod, view }) =>

@@ -172,7 +172,7 @@ async function lintDeclared(
   return { ...result, servers, findings, declared: subjectsOf(objects) };
 }
 
-/** Roles are not read, and lint takes an account that nothing binds for one without rights. */
+/** A made-up binding. Roles are not read, and lint would take an unbound account to have no rights. */
 function unknownRights(objects: readonly KubeObject[]): KubeObject {
   const names = objects.map((object) => podSpecOf(object).serviceAccountName);
   return {

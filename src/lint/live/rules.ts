@@ -28,10 +28,10 @@ const minBacklogS = 10;
 const defaultBacklogBytes = 2 ** 20;
 const refusals = ['READONLY', 'OOM', 'MISCONF', 'NOREPLICAS'];
 
-type Read = LiveServer & { readonly state: DataState };
+type AnsweredServer = LiveServer & { readonly state: DataState };
 
-function readIn({ servers }: LiveRedis): readonly Read[] {
-  return servers.filter((server): server is Read => server.state !== undefined);
+function answeredServers({ servers }: LiveRedis): readonly AnsweredServer[] {
+  return servers.filter((server): server is AnsweredServer => server.state !== undefined);
 }
 
 function isMaster({ view }: LiveServer): boolean {
@@ -39,10 +39,11 @@ function isMaster({ view }: LiveServer): boolean {
 }
 
 /** Each replica that was read, with its master. */
-function pairsIn(redis: LiveRedis): readonly { master: Read; replica: Read }[] {
+function pairsIn(redis: LiveRedis): readonly { master: AnsweredServer; replica: AnsweredServer }[] {
   const targets = topologyIn(redis).targets(redis.world);
-  const shardOf = ({ view }: Read) => targets.find(({ uid }) => uid === view.uid)?.shard ?? null;
-  const all = readIn(redis);
+  const shardOf = ({ view }: AnsweredServer) =>
+    targets.find(({ uid }) => uid === view.uid)?.shard ?? null;
+  const all = answeredServers(redis);
   return all.flatMap((replica) => {
     const shard = isMaster(replica) ? null : shardOf(replica);
     const master = all.find((one) => isMaster(one) && shardOf(one) === shard);
@@ -55,7 +56,7 @@ export function clientText({ workload }: Pick<LiveClient, 'workload'>): string {
 }
 
 function refusedWrites(redis: LiveRedis): readonly string[] {
-  return readIn(redis).flatMap(({ pod, state: { first, second, elapsedMs } }) => {
+  return answeredServers(redis).flatMap(({ pod, state: { first, second, elapsedMs } }) => {
     const [before, after] = [errorCountsOf(first), errorCountsOf(second)];
     const grown = refusals.flatMap((name) => {
       const count = (after[name] ?? 0) - (before[name] ?? 0);
@@ -156,7 +157,7 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     description: "with --live, a server's last save, write or rewrite failed",
     fix: { summary: 'Repair or enlarge the volume before the server restarts' },
     check: (redis) =>
-      readIn(redis).flatMap(({ pod, state }) =>
+      answeredServers(redis).flatMap(({ pod, state }) =>
         persistenceFailures(state.second).map((clause) => `${pod.name} reports that ${clause}`),
       ),
   },
@@ -167,7 +168,7 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
       'with --live, a server uses over two thirds of its memory limit, or 90 % if it never forks',
     fix: { summary: 'Set the memory limit to twice the data, or hold less data' },
     check: (redis) =>
-      readIn(redis).flatMap(({ pod, memoryLimitBytes, state: { second, settings } }) => {
+      answeredServers(redis).flatMap(({ pod, memoryLimitBytes, state: { second, settings } }) => {
         const bytes = Number(second.get('used_memory'));
         const forks =
           redis.servers.length > 1 || settings.appendonly !== 'no' || settings.save !== '';
@@ -214,7 +215,7 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
       summary: 'Configure every server of a shard alike, because CONFIG SET is not replicated',
     },
     check(redis) {
-      const profileOf = ({ pod, state }: Read) => ({ ...state.profile, pod: pod.name });
+      const profileOf = ({ pod, state }: AnsweredServer) => ({ ...state.profile, pod: pod.name });
       return pairsIn(redis).flatMap(({ master, replica }) =>
         differences(profileOf(master), profileOf(replica)).map(({ text }) => text),
       );
@@ -234,7 +235,7 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     fix: { summary: 'Write the setting into the manifests, or set it back with CONFIG SET' },
     check: (redis, _, declared) =>
       // An operator may apply its resource's settings with CONFIG SET after every start.
-      (redis.owner ? [] : readIn(redis)).flatMap(({ pod, workload, container, state }) => {
+      (redis.owner ? [] : answeredServers(redis)).flatMap(({ pod, workload, container, state }) => {
         const server = declared.find(
           (one) =>
             one.workload === workload && one.kind === 'data' && one.container.name === container,

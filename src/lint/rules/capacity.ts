@@ -137,7 +137,7 @@ export const capacityRules: readonly LintRule[] = [
   },
 ];
 
-/** A run cannot show this, because its test data is far below the limit. */
+/** A run cannot show this mistake, because its test data stays far below the memory limit. */
 export const limitBelowMaxmemoryRule: LintRule = {
   id: 'limit-below-maxmemory',
   severity: 'error',
@@ -148,7 +148,7 @@ export const limitBelowMaxmemoryRule: LintRule = {
   check(server, previous) {
     const [limit, max] = [limitBytes(server), maxmemoryBytes(server) ?? 0];
     if (!previous || limit === 0 || max <= limit) return null;
-    // A maxmemory that was hidden may have been the same.
+    // If the old maxmemory is hidden, it is taken to equal the new one.
     const [oldLimit, oldMax] = [limitBytes(previous), maxmemoryBytes(previous) ?? max];
     if (oldLimit !== 0 && oldMax > oldLimit && limit >= oldLimit) return null;
     return {

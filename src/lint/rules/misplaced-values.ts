@@ -107,7 +107,7 @@ function suspectsOf({ release, template, values }: ChartOrigin): readonly Suspec
     const local = name.startsWith(`${subchart}.`) ? name.slice(`${subchart}.`.length) : null;
     return isNamedIn(files, name) || (local !== null && isNamedIn(inner, local));
   };
-  // Helm applies these last, so no rendering is without them.
+  // Helm applies --set-string and --set-file last, so no trial rendering can override their values.
   const last = assignments([
     ...(release.values.setString ?? []),
     ...(release.values.setFile ?? []),

@@ -7,7 +7,7 @@ import { withoutComments, withVariables } from '../../source/server/texts.ts';
 import type { LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 
-/** `POD.SERVICE`, with a namespace and the cluster's domain or without. No variable continues it. */
+/** `POD.SERVICE[.NAMESPACE[.svc…]]`, unless a variable continues the name. */
 const podHost =
   /(?<![\w.})-])(([a-z\d-]+)-\d+)\.([a-z\d-]+)(?:\.([a-z\d-]+)(?:\.svc[a-z\d.-]*)?)?(?![\w.$-])/g;
 

@@ -38,7 +38,7 @@ export function removedSources(release: LintedRelease, previous: LintedRelease):
   const [now, before] = [indexWhole(release), indexWhole(previous)];
   const [uses, oldUses] = [usesIn(release), usesIn(previous)];
   const isAmong = (some: readonly Use[], use: Use) =>
-    some.some((one) => called(one) === called(use));
+    some.some((one) => kindAndName(one) === kindAndName(use));
   const dropped = oldUses.filter(
     (use) => !isAmong(uses, use) && declarationsOf(before, use).length > 0,
   );
@@ -49,23 +49,23 @@ export function removedSources(release: LintedRelease, previous: LintedRelease):
     if (declared.some(({ isOnlyMerged }) => !(isOnlyMerged && wasPlain)))
       return lostKey(use, declared, old);
     if (old[0] && now.named(use.reader, use.kind, use.name).length > 0) {
-      return `it reads ${called(use)}, which is now a hook that is deleted once it has succeeded`;
+      return `it reads ${kindAndName(use)}, which is now a hook that is deleted once it has succeeded`;
     }
     if (old[0]) {
-      return `it reads ${called(use)}, which this release no longer creates; the release before had ${objectName(old[0].source)}`;
+      return `it reads ${kindAndName(use)}, which this release no longer creates; the release before had ${objectName(old[0].source)}`;
     }
     const replaced = dropped.find(
       ({ kind, reader }) => kind === use.kind && objectName(reader) === objectName(use.reader),
     );
     return replaced && !isAmong(oldUses, use)
-      ? `it reads ${called(use)}, which this release does not create, in place of ${called(replaced)}, which the release before created`
+      ? `it reads ${kindAndName(use)}, which this release does not create, in place of ${kindAndName(replaced)}, which the release before created`
       : null;
   };
   // The release before shows the routes, because a route may vanish with its source.
   const isOfRoute = (use: Use) =>
     routingIn(previous)
       .clients.filter(({ workload }) => objectName(workload) === objectName(use.reader))
-      .some(({ routes }) => routes.flatMap(sourcesOf).includes(called(use)));
+      .some(({ routes }) => routes.flatMap(sourcesOf).includes(kindAndName(use)));
   const shared = leftOutUses(release, now).filter(
     (use) => isAmong(oldUses, use) || (messageOf(use) !== null && isOfRoute(use)),
   );
@@ -93,7 +93,7 @@ function sourcesOf(route: Route): readonly string[] {
       const written = JSON.stringify(fieldAt(object, path) ?? '');
       const variables = [name, ...(written.match(/(?<=\$[({]?)\w+/g) ?? [])];
       const sources = variables.flatMap((one) => container.variables.get(one)?.from ?? []);
-      return [objectName(object), ...sources.map(called)];
+      return [objectName(object), ...sources.map(kindAndName)];
     });
 }
 
@@ -124,7 +124,7 @@ function possibleSuppliers(
   return [...annotated, ...resources];
 }
 
-function called({ kind, name }: Readonly<Record<'kind' | 'name', string>>): string {
+function kindAndName({ kind, name }: Readonly<Record<'kind' | 'name', string>>): string {
   return `${kind} ${name}`;
 }
 
@@ -229,7 +229,7 @@ function lostKey(
   for (const key of [...use.keys, ...ofWhole.filter(use.reads)]) {
     const wasFilled = isFilled(old, key) || old.some(({ isOpen }) => isOpen);
     if (!wasFilled || isFilled(declared, key)) continue;
-    const read = `it reads key ${key} of ${called(use)}, which this release`;
+    const read = `it reads key ${key} of ${kindAndName(use)}, which this release`;
     if (valuesOf(declared, key).length === 0) return `${read} no longer has`;
     if (use.kind === 'Secret' && !use.mayBeBlank) return `${read} makes blank`;
   }

@@ -26,7 +26,7 @@ import type { Asked } from '../reading.ts';
 import { readProfile } from './read-profile.ts';
 import { openSession, type Session } from './session.ts';
 
-export interface Asking {
+export interface AskOptions {
   /** For connecting, and for each reply. */
   readonly timeoutMs: number;
   /** Between the two readings of the counters. */
@@ -46,14 +46,14 @@ export async function askServer(
   address: Address,
   identity: Identity,
   access: Access,
-  { timeoutMs, pauseMs, inTurn, signal }: Asking,
+  { timeoutMs, pauseMs, inTurn, signal }: AskOptions,
 ): Promise<Asked> {
   const end = new AbortController();
   const until = AbortSignal.any([signal, end.signal]);
   try {
     const { session, state, atUs, ...asked } = await inTurn(async () => {
       const deadline = setTimeout(() => end.abort(), timeoutsPerServer * timeoutMs);
-      return enter(address, access, timeoutMs, until)
+      return connectAndLogIn(address, access, timeoutMs, until)
         .then(async (session) => ({ session, ...(await firstReading(session, identity)) }))
         .finally(() => clearTimeout(deadline));
     });
@@ -81,7 +81,7 @@ function reasonOf(error: unknown): string {
 }
 
 /** The manifests may hide whether a port speaks TLS, so a closed connection leads to the next way. */
-async function enter(
+async function connectAndLogIn(
   address: Address,
   { transports, logins }: Access,
   timeoutMs: number,

@@ -17,7 +17,7 @@ import {
   serversIn,
   workloadsByAddress,
 } from '../redises.ts';
-import { type Asking, askServer } from './ask-server.ts';
+import { type AskOptions, askServer } from './ask-server.ts';
 import { declaredIn, ObjectReader } from './read-objects.ts';
 
 export interface LiveRequest
@@ -47,7 +47,7 @@ export async function readCluster(request: LiveRequest, signal: AbortSignal): Pr
   const connection = await connectKube(request);
   try {
     const reader = new ObjectReader(connection, signal);
-    const { names, pods, notes } = await survey(reader, request.namespace);
+    const { names, pods, notes } = await listNamespacesAndPods(reader, request.namespace);
     const given = await givenLogin(reader, request);
     const nodes = await reader.listIfAllowed('Node', null);
     if (!nodes) notes.push('zones are unknown without the right to list nodes');
@@ -56,14 +56,14 @@ export async function readCluster(request: LiveRequest, signal: AbortSignal): Pr
       workloads: workloadsByAddress([...pods.values()].flat()),
     };
     const { pauseMs = defaultPauseMs, selector } = request;
-    const asking = { timeoutMs, pauseMs, signal, inTurn: turns(serversAtOnce) };
+    const asking = { timeoutMs, pauseMs, signal, inTurn: concurrencyLimit(serversAtOnce) };
     const reading = {
       reader,
       selector,
       given,
       surroundings,
       asking,
-      inTurn: turns(namespacesAtOnce),
+      inTurn: concurrencyLimit(namespacesAtOnce),
     };
     const results = await Promise.all(
       names.map((namespace) =>
@@ -90,7 +90,7 @@ export async function readCluster(request: LiveRequest, signal: AbortSignal): Pr
 }
 
 /** The namespaces to look at, and the pods of all that may be read, because clients are anywhere. */
-async function survey(reader: ObjectReader, wanted: string | null) {
+async function listNamespacesAndPods(reader: ObjectReader, wanted: string | null) {
   const all = await reader.listIfAllowed('Pod', null);
   const pods = Map.groupBy(all ?? [], ({ metadata }) => metadata.namespace ?? '');
   if (all) {
@@ -101,7 +101,7 @@ async function survey(reader: ObjectReader, wanted: string | null) {
   const listed = (await reader.listIfAllowed('Namespace', null))?.map((one) => one.metadata.name);
   const own = wanted ?? config.getContextObject(context)?.namespace ?? 'default';
   for (const name of listed ?? [own]) {
-    // A namespace that fails here is asked again, and named then.
+    // A namespace that fails here is read again later, and its error is reported then.
     const found = await reader.list('Pod', name).catch(() => null);
     if (found) pods.set(name, found);
   }
@@ -128,12 +128,12 @@ async function givenLogin(reader: ObjectReader, request: LiveRequest): Promise<P
   };
 }
 
-interface Reading extends Pick<Asking, 'inTurn'> {
+interface Reading extends Pick<AskOptions, 'inTurn'> {
   readonly reader: ObjectReader;
   readonly selector: string | null;
   readonly given: Passwords;
   readonly surroundings: Surroundings;
-  readonly asking: Asking;
+  readonly asking: AskOptions;
 }
 
 /** Null for a namespace without a Redis. */
@@ -205,7 +205,7 @@ async function readServer(
 }
 
 /** Lets `size` tasks run at once, in the order of their arrival. */
-function turns(size: number): Asking['inTurn'] {
+function concurrencyLimit(size: number): AskOptions['inTurn'] {
   const waiting: (() => void)[] = [];
   let free = size;
   return async (task) => {

@@ -24,7 +24,7 @@ export class ObjectReader {
   async list(kind: string, namespace: string | null): Promise<KubeObject[]> {
     const resource = { ...knownResource(kind), kind };
     const listed = await listResource(this.connection, namespace, resource, null, this.#signal);
-    return listed.map(withoutHistory);
+    return listed.map(withoutApplyMetadata);
   }
 
   /** Null where it is forbidden. */
@@ -43,7 +43,7 @@ export class ObjectReader {
         const resource = knownResource('Secret');
         const secret = await getObject(this.connection, namespace, resource, name, this.#signal);
         if (!secret) continue;
-        found.push(withoutHistory(secret));
+        found.push(withoutApplyMetadata(secret));
         this.changedSecrets.push(...changeOf(secret));
       } catch (error) {
         if (!isForbidden(error)) throw error;
@@ -67,8 +67,8 @@ export function changeOf({ metadata, data }: KubeObject): ChangedSecret[] {
   return [{ namespace: metadata.namespace ?? '', name: metadata.name, changedAtMs, values }];
 }
 
-/** Both repeat the object, and the annotation does so with a Secret's values. */
-function withoutHistory(object: KubeObject): KubeObject {
+/** `managedFields` and kubectl's annotation repeat the object, the latter with a Secret's values. */
+function withoutApplyMetadata(object: KubeObject): KubeObject {
   const { managedFields: _, annotations, ...metadata } = object.metadata;
   const { 'kubectl.kubernetes.io/last-applied-configuration': _last, ...kept } = annotations ?? {};
   return { ...object, metadata: { ...metadata, ...(annotations && { annotations: kept }) } };

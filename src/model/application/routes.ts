@@ -65,7 +65,7 @@ export interface TriedRoute extends RouteTry {
   readonly timing?: RouteTiming;
 }
 
-/** The pairing is that with the clients before an upgrade. */
+/** After an upgrade, `formerly` and `isNew` pair the client with those of the old release. */
 export interface TriedClient extends Partial<Paired<string>> {
   /** `KIND/NAME`. */
   readonly workload: string;
@@ -118,7 +118,8 @@ export function mayShareData(
   return a === undefined || b === undefined || a === b;
 }
 
-export function rankOf(route: RouteTry): number {
+/** A route that can do more has a higher rank. */
+export function stateRank(route: RouteTry): number {
   return ['broken', 'unknown', 'reads', 'writes'].indexOf(stateOf(route));
 }
 
@@ -127,7 +128,7 @@ export function works(route: RouteTry): boolean {
 }
 
 export function bestOf<T extends RouteTry>(routes: readonly T[]): T | undefined {
-  return routes.toSorted((a, b) => rankOf(b) - rankOf(a))[0];
+  return routes.toSorted((a, b) => stateRank(b) - stateRank(a))[0];
 }
 
 /** The Sentinels or cluster nodes that a client's settings lead to. */

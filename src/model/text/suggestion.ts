@@ -23,7 +23,7 @@ export function didYouMean(word: string, candidates: Iterable<string>, prefix = 
   return name === null ? '' : `; did you mean ${prefix}${name}?`;
 }
 
-/** The same for a made-up name such as `master-kill`: the first candidates that have one of its words. */
+/** A hint for a made-up name such as `master-kill`, with the first candidates that share a word. */
 export function sharingWords(name: string, candidates: readonly string[]): string {
   const words = name.toLowerCase().split(/[-_ ]/);
   const like = candidates.filter((one) => one.split('-').some((word) => words.includes(word)));

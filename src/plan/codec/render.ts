@@ -2,7 +2,7 @@ import type { RenderPlan } from '../../model/plan.ts';
 import { type Codec, listOf, text } from './codec.ts';
 import { mapOf } from './maps.ts';
 
-/** `setup.render`. The folder is no key, because only a comparison chooses another checkout. */
+/** `setup.render`. A plan file cannot set `folder`, because only a comparison chooses another checkout. */
 export function renderSettings(): Codec<RenderPlan> {
   return mapOf<Omit<RenderPlan, 'folder'>>(
     {

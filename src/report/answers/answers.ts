@@ -69,7 +69,7 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
   const verdict = result(report);
   const more = `${verdict.more}${notJudgedClause(report.notJudged, report.faults)}`;
   const caveat = lostRouteCaveat(report);
-  const ofLoad = (one: Answered): Answered =>
+  const ofLoad = (one: AnswerBody): AnswerBody =>
     caveat === null
       ? one
       : { ...one, more: `${one.more}; ${caveat}`, tone: one.tone === 'bad' ? 'bad' : 'open' };
@@ -93,7 +93,7 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
   ];
 }
 
-/** The answers of a first screen. Nobody asked for the comparison, so a pass shows only a bad one. */
+/** The answers of a first screen. A pass shows the comparison with the last run only if it is worse. */
 export function keyAnswers(report: Report, lastTime: Comparison | null): readonly Answer[] {
   return answers(report, lastTime).filter(
     ({ topic, tone }) => topic !== 'trend' || tone === 'bad' || report.verdict !== 'pass',
@@ -112,9 +112,9 @@ export function answersMarkdown(all: readonly Answer[]): string {
   return all.map((one) => `- **${one.label}** ${escapedCell(answerText(one))}`).join('\n');
 }
 
-type Answered = Omit<Answer, 'topic' | 'label'>;
+type AnswerBody = Omit<Answer, 'topic' | 'label'>;
 
-function result(report: Report): Answered {
+function result(report: Report): AnswerBody {
   const { checks, verdict } = report;
   const loss = lossOfPass(report);
   const deciding = checks.filter(({ expectedRed }) => expectedRed !== true);
@@ -166,7 +166,7 @@ function noTargetText({ checks }: Report): string {
   return isUpgraded ? 'the upgrade stopped no pod' : 'no fault was injected';
 }
 
-function faultTargets(report: Report): Answered {
+function faultTargets(report: Report): AnswerBody {
   const { faults } = report;
   const [first, ...others] = faults;
   if (!first) return { answer: 'None', more: noTargetText(report) };
@@ -201,7 +201,7 @@ function isOutageMeasured({ checks, attempts, operations }: Report): boolean {
   return outageDecided(checks.filter((check) => !isStalled(check)));
 }
 
-function writeOutage(report: Report): Answered {
+function writeOutage(report: Report): AnswerBody {
   const { faults } = report;
   const rto = rtoOf(report);
   if (rto === null) return { answer: 'Not measured', more: 'there was no load' };
@@ -343,7 +343,7 @@ const figureLabels: Readonly<Record<FigureId, string>> = {
 };
 
 /** Null when no time was compared. */
-function slower(comparison: Comparison): Answered | null {
+function slower(comparison: Comparison): AnswerBody | null {
   const times = comparison.figures.filter((figure) => figure.unit === 'ms' && isCompared(figure));
   const changeText = ({ id, base, head }: FigureChange) =>
     `${isAppFigure(id) ? appFigureName(id) : figureLabels[id]} ${formatMs(head ?? 0)}, previously ${formatMs(base ?? 0)}`;

@@ -38,7 +38,7 @@ export interface MatrixRun extends Pick<SuiteRow, 'figures'> {
   readonly outages: readonly Outage[];
 }
 
-/** Its text is not escaped. */
+/** The texts of a matrix are not escaped. */
 export interface Matrix {
   /** The rows of the suite that any set-up ran, in the suite's order. */
   readonly columns: readonly string[];

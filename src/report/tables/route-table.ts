@@ -53,7 +53,7 @@ export function routeOutageText(outage: RouteResult['outage']): string {
   return outage.ms === 0 ? 'none' : `${outage.ended ? '' : 'at least '}${formatMs(outage.ms)}`;
 }
 
-/** The observer reconnects at once, and a library may wait longer after each failure. */
+/** Always a lower bound, because the observer reconnects at once and a library may wait longer. */
 export function keptOutageText(outage: RouteResult['keptOutage']): string {
   return routeOutageText(outage && { ...outage, ended: false });
 }

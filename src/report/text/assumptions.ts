@@ -4,7 +4,7 @@ export function assumptionTexts(assumes: readonly string[] | undefined): readonl
   return assumes?.map((text) => text.trim().replaceAll(/\s+/g, ' ')) ?? [];
 }
 
-/** The same for a place that has no heading. */
+/** The assumptions with a prefix, for a place that has no heading. */
 export function assumptionLines(assumes: readonly string[] | undefined): readonly string[] {
   return assumptionTexts(assumes).map((text) => `assumed: ${text}`);
 }

@@ -1,5 +1,5 @@
 import {
-  defaultRoom,
+  defaultDataLimit,
   doesNotFit,
   largestShareMib,
   limitsOf,
@@ -153,7 +153,7 @@ function chooseSize(
     );
   }
   if (unknown !== null) return none(unknown);
-  const room = defaultRoom(limits);
+  const room = defaultDataLimit(limits);
   return room && room.bytes < blocksPerShard * bytesPerBlock
     ? { blocksPerShard: Math.floor(room.bytes / bytesPerBlock), reason: room.reason }
     : { blocksPerShard, reason: null };

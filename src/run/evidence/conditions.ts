@@ -66,7 +66,7 @@ function renderingDigest(manifests: Environment['manifests'] = []): string {
   return sha256(lines.join('\n'));
 }
 
-/** A replay runs today's command, so the stored plan says what the command gave this time. */
+/** A replay runs `setup.render` again, so the stored plan keeps the digest of this run's rendering. */
 export function forReplay(plan: Plan, manifests: Environment['manifests']): Plan {
   const render = plan.setup.render && { ...plan.setup.render, sha256: renderingDigest(manifests) };
   return render ? { ...plan, setup: { ...plan.setup, render } } : plan;

@@ -3,7 +3,7 @@ import { hostStalls } from '../../expectations/host-stall.ts';
 import { maxExtensionMs } from '../../expectations/observation-windows.ts';
 import type { TopologyContext } from '../context.ts';
 import { timingOf } from '../watch/fault-timing.ts';
-import { type Answered, isAnswered, untilAnswered } from '../watch/until-answered.ts';
+import { isAnswered, type ReadResult, untilAnswered } from '../watch/until-answered.ts';
 
 const readAgainAfterMs = 1000;
 
@@ -12,7 +12,7 @@ const readAgainAfterMs = 1000;
  * the refusal, which would then decide nothing, it reads again, for a limited time more. A value is
  * never read again, and neither is a refusal on a calm machine.
  */
-export async function readUntilDecided<T extends Answered>(
+export async function readUntilDecided<T extends ReadResult>(
   context: TopologyContext,
   untilUs: number,
   read: () => Promise<T>,

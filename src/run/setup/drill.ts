@@ -24,7 +24,7 @@ function namesJobs({ faults }: Plan): boolean {
   return tasks.some((task) => faults[task] !== undefined);
 }
 
-/** Other plans, such as most rows of a suite, start neither Job. */
+/** Only a drill starts the Jobs for the backup and the restore. Most rows of a suite are no drills. */
 function isDrill(plan: Plan): boolean {
   const restores = namesJobs(plan) || plan.assert.restoreLossMs !== undefined;
   return stepsOf(plan.faults)
@@ -32,7 +32,7 @@ function isDrill(plan: Plan): boolean {
     .some((fault) => fault.isDrill || (fault.takesClaim && restores));
 }
 
-/** Says so if the plan's Jobs never start. */
+/** A remark for a plan whose backup and restore never start. */
 export function drillRemarks(plan: Plan): readonly string[] {
   return namesJobs(plan) && !isDrill(plan)
     ? ['no fault of this run deletes claims, so it tests no backup and no restore']
@@ -46,10 +46,10 @@ export function refuseUnsafeDrill(
 ): void {
   const hooks = [chart, upgrade?.chart].flatMap((one) => one?.laterHooks ?? []);
   const all = [...objects, ...(upgrade?.objects ?? []), ...hooks];
-  const way = isDrill(plan) ? wayOut(plan, all) : null;
-  if (way !== null) {
+  const gap = isDrill(plan) ? confinementGap(plan, all) : null;
+  if (gap !== null) {
     throw new UsageError(
-      `a restore drill must not be able to reach the backup of production, and ${way}`,
+      `a restore drill must not be able to reach the backup of production, and ${gap}`,
     );
   }
   for (const task of tasks.filter((one) => plan.faults[one] !== undefined)) {
@@ -71,7 +71,10 @@ const localVolumes = [
 ];
 
 /** What would get past the provider's confinement, and what to do about it; null if nothing does. */
-function wayOut({ provider, setup, faults }: Plan, objects: readonly KubeObject[]): string | null {
+function confinementGap(
+  { provider, setup, faults }: Plan,
+  objects: readonly KubeObject[],
+): string | null {
   if (provider.reuseCluster)
     return 'a reused cluster may run other pods; leave --reuse-cluster out';
   if (setup.steps) return 'steps or an operator may create any pod; test the rendered objects';

@@ -55,7 +55,7 @@ import { harnessObjects } from './harness/objects.ts';
 import { appService, connectionSettings, ownAppObjects } from './harness/own-app.ts';
 import { memoryLimitsMib } from './harness/pod-memory.ts';
 import { probeObjects } from './harness/probe-objects.ts';
-import { bothOpenings, openingsOf } from './harness/used-ports.ts';
+import { mergeOpenings, openingsOf } from './harness/used-ports.ts';
 import { withAddedLogin } from './login/added-login.ts';
 import { openQuestions, upgradedCredentials } from './login/pending-login.ts';
 import { withPrintedSecrets, withPrintedTls } from './printed-secrets.ts';
@@ -90,7 +90,7 @@ export async function prepareSetup(
   const nextWhere = { ...where, chart: where.nextChart, previous: first.source };
   const next = await prepareOne(nextPlan, runId, nextWhere, search, first).catch(blameNextSetup);
   const standIns = standInFields(plan, [first.completed, next.completed]);
-  const openings = bothOpenings(first.openings, next.openings);
+  const openings = mergeOpenings(first.openings, next.openings);
   const added = {
     given: next.credentials,
     objects: next.setup.objects,

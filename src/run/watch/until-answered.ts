@@ -12,7 +12,7 @@ interface AnswerOptions {
   readonly untilUs: number;
 }
 
-export interface Answered {
+export interface ReadResult {
   readonly error: { readonly class: string; readonly message: string } | null;
 }
 
@@ -20,7 +20,7 @@ export interface Answered {
  * Retries a read until the server answers: a timeout says nothing about the data, and reads are
  * idempotent. Any reply counts, even an error, except LOADING and TRYAGAIN.
  */
-export async function untilAnswered<T extends Answered>(
+export async function untilAnswered<T extends ReadResult>(
   { clock, signal, untilUs }: AnswerOptions,
   ask: () => Promise<T>,
 ): Promise<T> {
@@ -32,6 +32,6 @@ export async function untilAnswered<T extends Answered>(
   }
 }
 
-export function isAnswered({ error }: Answered): boolean {
+export function isAnswered({ error }: ReadResult): boolean {
   return error === null || (isServerWord(error.class) && !retryableErrors.has(error.class));
 }

@@ -86,7 +86,7 @@ async function runCommand(render: RenderPlan, signal: AbortSignal): Promise<Buff
   let said = '';
   const fail = (problem: string): never => {
     signal.throwIfAborted();
-    // Nobody knows the secrets yet, so these words go to the log and into no message.
+    // The secrets are not known yet, so the command's standard error goes only to the log.
     if (said.trim() !== '') process.stderr.write(printable(`${lastWords(said.trim(), 4000)}\n`));
     throw new RenderingError(`${problem}; the log has its standard error, if there was any`);
   };

@@ -34,7 +34,7 @@ export function secretMakers(
   });
 }
 
-/** Whether a maker's own text names the Secret and not one of these keys, which a stand-in must not invent. */
+/** Whether a maker's script names the Secret but omits one of `keys`. A stand-in must not invent that key. */
 export function omitsKey(
   objects: readonly KubeObject[],
   maker: KubeObject,

@@ -45,13 +45,13 @@ export function probeResults(
         const measure = longest([whole, ...pods].filter(isMeasured), (one) => one.worst.proven);
         const [finding] = findings
           .filter((one) => one.probe === name && one.faultId === faultId)
-          .sort((a, b) => rankOf(a) - rankOf(b));
+          .sort((a, b) => worstFirstRank(a) - worstFirstRank(b));
         const figures = measure ? figuresOf(measure) : unmeasured;
         return finding ? [{ finding, figures: { faultId, ...figures } }] : [];
       })
       .sort(
         (a, b) =>
-          rankOf(a.finding) - rankOf(b.finding) ||
+          worstFirstRank(a.finding) - worstFirstRank(b.finding) ||
           (b.figures.outageMs ?? 0) - (a.figures.outageMs ?? 0),
       );
     if (!worst) {
@@ -63,7 +63,7 @@ export function probeResults(
   });
 }
 
-function rankOf({ verdict, expectedRed, decidedBy }: Finding): number {
+function worstFirstRank({ verdict, expectedRed, decidedBy }: Finding): number {
   if (verdict === 'pass' || decidedBy !== undefined) return 4;
   return (verdict === 'fail' ? 0 : 1) + (expectedRed ? 2 : 0);
 }

@@ -40,7 +40,7 @@ export function withoutHold(span: Span, hold: Span | null | undefined): Span {
   return { fromUs: hold.toUs - beforeUs, toUs: Math.max(span.toUs, hold.toUs) };
 }
 
-/** What the budget leaves out, to follow its length in a sentence. */
+/** The words that follow a budget in a message, and say what the budget leaves out. */
 export function budgetScope({ hold }: Pick<Allowance, 'hold'>): string {
   return hold ? " without the run's hold" : '';
 }

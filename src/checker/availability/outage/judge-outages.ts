@@ -138,7 +138,7 @@ function overrunOf<O extends Outage>(
   if (!worst) return null;
   // While the run's own load was served without a gap, a busy host excuses no other subject.
   const host = context.redis ? { ...run, responsive: responsiveSpans(run, run) } : run;
-  const stalls = aroundHold(withClientStalls(host, fault, span), allowance);
+  const stalls = stallsWithoutHold(withClientStalls(host, fault, span), allowance);
   const gaps = late.map(({ proven }) => proven);
   const isRefused = late.some(({ outage }) => outage.refused);
   const isGuessed = !context.hasOwnBudget && !isBudgetKnown(run);
@@ -160,7 +160,10 @@ function overrunOf<O extends Outage>(
 }
 
 /** Moves the stalls before a hold as `withoutHold` moves the outage, and drops those within the hold. */
-function aroundHold(stalls: readonly HostStall[], { hold }: Allowance): readonly HostStall[] {
+function stallsWithoutHold(
+  stalls: readonly HostStall[],
+  { hold }: Allowance,
+): readonly HostStall[] {
   if (!hold) return stalls;
   const byUs = hold.toUs - hold.fromUs;
   const parts = stalls.flatMap(({ fromUs, toUs, share }) => {

@@ -6,7 +6,7 @@ import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { workloadOf } from '../../../model/kube/pod.ts';
 import { nameOf, replicasOf } from '../../../source/upgrade/rollout.ts';
 import type { TopologyContext } from '../../context.ts';
-import { endOf } from '../../setup/chart/hooks.ts';
+import { finalStatusOf } from '../../setup/chart/hooks.ts';
 import { recreatedJobs } from '../../setup/upgrade/recreate.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { RolloutProgress } from './rollout-progress.ts';
@@ -55,7 +55,7 @@ export async function awaitWave(
 
 /** Whether a Job has ended, or a workload has only new pods and all are available. */
 export function hasSettled(live: KubeObject): boolean {
-  if (live.kind === 'Job') return endOf(live) !== null || asMap(live.spec).suspend === true;
+  if (live.kind === 'Job') return finalStatusOf(live) !== null || asMap(live.spec).suspend === true;
   const status = asMap(live.status);
   const [wanted, ...counts] =
     live.kind === 'DaemonSet'

@@ -97,7 +97,7 @@ export async function followOperator(
     };
     const isResting = rest !== null && rest.leftMs() > 0;
     if (rest !== null && !isResting && areAtRest) {
-      const end = endOf(context, workloads);
+      const end = rolloutEnd(context, workloads);
       const isDone = end === 'left-to-owner' || (end === 'ended' && hasArrived(context, now));
       if (isDone || isStalled) return result(end);
     }
@@ -159,7 +159,10 @@ function actionsBetween(before: OperatorState, now: OperatorState): readonly str
 }
 
 /** How a rollout has ended whose pods are all ready. */
-function endOf({ setup }: TopologyContext, workloads: readonly OwnedWorkload[]): Followed['end'] {
+function rolloutEnd(
+  { setup }: TopologyContext,
+  workloads: readonly OwnedWorkload[],
+): Followed['end'] {
   const waiting = workloads.filter((one) => outdatedPods(one).length > 0);
   if (waiting.length === 0) return 'ended';
   // Many operators set OnDelete themselves, and then delete the pods one by one.

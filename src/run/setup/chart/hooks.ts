@@ -73,7 +73,7 @@ export async function awaitEnd(
     const all = await provider.list(hook.kind, null, signal);
     const found = all.find(({ metadata }) => metadata.name === hook.metadata.name);
     if (!found) throw new InfrastructureError(`${name} was deleted before its result was read`);
-    const end = endOf(found);
+    const end = finalStatusOf(found);
     if (end !== null) return { done: true, value: end === 'failed' ? `${name} failed` : null };
     await throwIfBlocked();
     return { done: false, seen: 'it has not ended' };
@@ -86,7 +86,7 @@ export async function awaitEnd(
   if (failure !== null) throw await hookFailure(context, 'defect', failure, [hook]);
 }
 
-export function endOf(hook: KubeObject): 'succeeded' | 'failed' | null {
+export function finalStatusOf(hook: KubeObject): 'succeeded' | 'failed' | null {
   const { phase, conditions } = asMap(hook.status);
   const holds = (type: string) =>
     asList(conditions).some((one) => asMap(one).type === type && asMap(one).status === 'True');

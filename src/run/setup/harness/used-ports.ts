@@ -82,7 +82,7 @@ export function openingsOf(
 }
 
 /** For an upgrade, during which the pods of both set-ups run. */
-export function bothOpenings(first: Openings, next: Openings): Openings {
+export function mergeOpenings(first: Openings, next: Openings): Openings {
   return {
     ...first,
     ports: sorted([...first.ports, ...next.ports]),

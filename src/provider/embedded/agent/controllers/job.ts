@@ -47,7 +47,7 @@ export function reconcileJob(
   const givenUp = indexes.filter(
     (index) => at(failed, index).length > (backoffLimitPerIndex ?? Infinity),
   );
-  const end = endOf(job, { active, succeeded, failed }, givenUp.length);
+  const end = finalCondition(job, { active, succeeded, failed }, givenUp.length);
 
   if (end !== null) {
     for (const { pod } of active) deleteObject(store, pod);
@@ -119,7 +119,7 @@ function finishedMs({ metadata, status }: Pod): number {
 }
 
 /** The condition with which the Job ends now; null while it goes on. */
-function endOf(
+function finalCondition(
   { spec }: Job,
   { active, succeeded, failed }: Record<Attempt['outcome'], readonly Attempt[]>,
   failedIndexes: number,
