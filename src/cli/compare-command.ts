@@ -75,8 +75,10 @@ function tabulateSuites(invocation: Invocation, folders: readonly string[]): num
     json ? printableJson({ ...(pair && rowsJson(pair)), ...matrix }) : printable(text),
   );
   if (pair) return exitCodeOf(pair.rows, verdictsOf(pair.notCompared));
-  const outcomesOf = ({ cells }: Matrix['setups'][number]): readonly Verdict[] =>
-    cells.flat().length === 0 ? ['inconclusive'] : cells.flat().map(({ outcome }) => outcome);
+  const outcomesOf = ({ cells, isUnfinished }: Matrix['setups'][number]): readonly Verdict[] => [
+    ...cells.flat().map(({ outcome }) => outcome),
+    ...(isUnfinished || cells.flat().length === 0 ? (['inconclusive'] as const) : []),
+  ];
   return exitCodeOf([], matrix.setups.flatMap(outcomesOf));
 }
 

@@ -14,6 +14,9 @@ import { type Invocation, parseArguments } from './arguments.ts';
 
 type WithPlan = Extract<Invocation, { readonly planPath: string | null }>;
 
+/** The folder of the user's shell, which `findPlan` may leave. */
+export const userFolder = process.cwd();
+
 /** Changes the working folder if the plan's paths start at the repository's root. */
 export async function findPlan(
   argv: readonly string[],

@@ -5,6 +5,7 @@ import { printableJson } from '../model/text/printable.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
+import { userFolder } from './find-plan.ts';
 import { printLines } from './print-summary.ts';
 import { openProgress } from './progress.ts';
 import type { RunOutput } from './run-command.ts';
@@ -22,6 +23,6 @@ export async function fixCommand(
   });
   const result = await fix(invocation, { stateDir: stateDir(), progress, signal });
   if (invocation.json) process.stdout.write(printableJson(result));
-  else printLines(fixResultLines(result));
+  else printLines(fixResultLines(result, userFolder));
   return exitCodes[result.verdict];
 }

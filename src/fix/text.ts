@@ -14,7 +14,8 @@ import {
 } from '../report/text/terminal-lines.ts';
 import type { FixChange, FixPatch, FixResult, FixRun, LeftFinding } from './result.ts';
 
-export function fixResultLines(result: FixResult): readonly Line[] {
+/** @param userFolder where the user will paste the command that applies the patch */
+export function fixResultLines(result: FixResult, userFolder = '.'): readonly Line[] {
   const { verdict, reasons, questions, changes, runs, left, notes, patch, cure, only } = result;
   const changesOf = (isCure: boolean): readonly Line[] =>
     changes.flatMap((change, index) =>
@@ -56,7 +57,7 @@ export function fixResultLines(result: FixResult): readonly Line[] {
   return [
     ...inReadingOrder(verdict, answer, context),
     ...cureLines(result),
-    ...(patch ? patchLines(patch) : []),
+    ...(patch ? patchLines(patch, userFolder) : []),
     ...(result.page ? [`page: ${result.page}`] : []),
   ];
 }
@@ -191,18 +192,14 @@ function runLines(runs: readonly FixRun[]): readonly Line[] {
   return [{ wide, narrow }];
 }
 
-function patchLines({
-  path,
-  root,
-  files,
-  isHarmful,
-  isWritten,
-  whyNotWritten,
-}: FixPatch): readonly Line[] {
+function patchLines(
+  { path, root, files, isHarmful, isWritten, whyNotWritten }: FixPatch,
+  userFolder: string,
+): readonly Line[] {
   if (isHarmful) return [`patch, only to read: ${path}`];
   if (isWritten) return [`patch: ${path}`, `written: ${files.join(', ')}`];
   // In a subfolder, git skips the files outside it without a word.
-  const up = relative('.', root);
+  const up = relative(userFolder, root);
   const words = up === '' ? ['apply', path] : ['-C', up, 'apply', resolve(path)];
   return [
     ...(whyNotWritten ? labelled('not written: ', whyNotWritten, { tone: 'open' }) : []),

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative, resolve, sep } from 'node:path';
 import { UsageError } from '../model/errors.ts';
+import type { SuiteRow } from '../model/suite.ts';
 import { matrixPage } from '../report/html/matrix-page.ts';
 import { buildMatrix, type FolderResult, type Matrix } from '../report/suite/matrix.ts';
 import { matrixMarkdown } from '../report/suite/matrix-table.ts';
@@ -26,31 +27,37 @@ export function matrixOfFolders(folders: readonly string[]): Matrix {
   const areDistinct = new Set(names).size === names.length;
   return buildMatrix(
     folders.map((folder, at) => {
-      const all = reportsIn(folder).flatMap(resultsIn);
+      const suites = reportsIn(folder).map((suite) => ({ suite, rows: rowsOf(suite) }));
+      const all = suites.flatMap(({ suite, rows }) => resultsOf(suite, rows));
+      const notRun = suites
+        .flatMap(({ rows }) => rows)
+        .flatMap(({ id, outcome }) => (outcome === 'not-run' ? id : []));
       // A merged suite has copies of the runs of its parts, and a copy is no repeat.
       const copies = Map.groupBy(all, ({ row, report, folder }) =>
         report ? `${row.id} ${report.run.id} ${report.run.startedAt}` : `${row.id} ${folder}`,
       );
       const results = [...copies.values()].flatMap((same) => same.slice(0, 1));
-      return { name: (areDistinct && names[at]) || folder, results };
+      return { name: (areDistinct && names[at]) || folder, results, notRun };
     }),
   );
 }
 
-function resultsIn(suite: string): readonly FolderResult[] {
+function rowsOf(suite: string): readonly SuiteRow[] {
   if (!isSuiteFolder(suite)) {
     throw new UsageError(
       `${suite} is a single run, or a row of a suite that has not ended; the table takes only suites, and two runs are compared as BASE HEAD`,
     );
   }
-  return readStoredSuite(suite)
-    .rows.filter(hasRun)
-    .map((row) => {
-      if (!hasResult(row)) return { row, report: null, folder: suite };
-      const folder = join(suite, row.report);
-      const report = readWholeReport(folder);
-      return { row: rowOf(row, report), report, folder };
-    });
+  return readStoredSuite(suite).rows;
+}
+
+function resultsOf(suite: string, rows: readonly SuiteRow[]): readonly FolderResult[] {
+  return rows.filter(hasRun).map((row) => {
+    if (!hasResult(row)) return { row, report: null, folder: suite };
+    const folder = join(suite, row.report);
+    const report = readWholeReport(folder);
+    return { row: rowOf(row, report), report, folder };
+  });
 }
 
 /**

@@ -26,8 +26,9 @@ export function plansIn(root: string): string[] {
 
 /** For a command that names no set-up: the plans that `init` wrote in `root`; null without any. */
 export function unusedPlansNote(root: string, command: string, flags: PlanValues): string | null {
-  const { manifests, chart, topology, existing, assertOnly } = flags;
-  if (manifests || chart || topology || existing || assertOnly) return null;
+  const { manifests, chart, topology, existing, assertOnly, provider } = flags;
+  const isDeployed = existing || (assertOnly && provider === 'kubeconfig');
+  if (manifests || chart || topology || isDeployed) return null;
   const [first, ...others] = plansIn(root);
   if (first === undefined) return null;
   const more = others.length > 0 ? ` (${others.length} more in ${plansFolder})` : '';

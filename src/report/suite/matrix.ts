@@ -48,6 +48,8 @@ export interface Matrix {
     readonly tested: string;
     /** The runs of each column; none where the row did not run. */
     readonly cells: readonly (readonly MatrixRun[])[];
+    /** Whether one of its suites ended before all its rows had run. */
+    readonly isUnfinished: boolean;
     /** What limits the figures, such as repeats that were not alike. */
     readonly caveats: readonly string[];
   }[];
@@ -57,6 +59,8 @@ interface Setup {
   readonly name: string;
   /** The rows of all its suites that have a verdict as their outcome. */
   readonly results: readonly FolderResult[];
+  /** The rows that an interruption or a failed start kept from running. */
+  readonly notRun?: readonly string[];
 }
 
 /** @throws UsageError when the results under one name are of different set-ups */
@@ -65,14 +69,18 @@ export function buildMatrix(setups: readonly Setup[]): Matrix {
   const columns = [...new Set([...batteryIds, ...ids])].filter((id) => ids.has(id));
   return {
     columns,
-    setups: setups.map(({ name, results }) => {
+    setups: setups.map(({ name, results, notRun = [] }) => {
       refuseMixture(name, results);
       const cells = columns.map((id) => results.filter(({ row }) => row.id === id));
       return {
         name,
         tested: testedText(results),
         cells: cells.map((cell) => cell.map(runOf)),
-        caveats: caveatsOf(cells),
+        isUnfinished: notRun.length > 0,
+        caveats: [
+          ...(notRun.length > 0 ? [`a suite ended before ${distinct(notRun).join(', ')}`] : []),
+          ...caveatsOf(cells),
+        ],
       };
     }),
   };

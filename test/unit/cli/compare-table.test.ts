@@ -97,6 +97,12 @@ const withEnvironment = (report: Report, other: Partial<Report['environment']>):
 });
 
 describe('the table', () => {
+  test('says that a suite ended early, and is then inconclusive', () => {
+    const { exitCode, text } = compare(suite('early', { partition: passed, stall: 'not-run' }));
+    expect(text).toContain('a suite ended before stall');
+    expect(exitCode).toBe(exitCodes.inconclusive);
+  });
+
   test("has a row for each argument, the suite's order, and empty cells for what did not run", () => {
     suite('b/1', { 'all-delete': passed, 'node-stop': 'skipped' });
     suite('b/2', { 'plain-delete': passed });

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,
   linkSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -243,4 +244,14 @@ test("a path of the private copy becomes the user's own", () => {
   expect(withOwnPaths(`${copy}${process.cwd()}/a.yaml:3, ../..${copy}/srv/b, ${copy}/srv/c`)).toBe(
     'a.yaml:3, /srv/b, /srv/c',
   );
+});
+
+test("the command that applies a patch works in the user's subfolder", async () => {
+  const { manifests, lintOnly } = repository(...neverSynced);
+  const [before, result] = [readFileSync(manifests, 'utf8'), await lintOnly()];
+  const cwd = join(result.patch?.root ?? expect.fail(), 'app');
+  mkdirSync(cwd);
+  const [, command = ''] = /^apply: (.*)/m.exec(plainText(fixResultLines(result, cwd))) ?? [];
+  execFileSync('sh', ['-c', command], { cwd });
+  expect(readFileSync(manifests, 'utf8')).not.toBe(before);
 });

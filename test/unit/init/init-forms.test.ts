@@ -86,6 +86,10 @@ test.each(['.github/redis-chaos.yaml', '.github/redis-chaos/a.yaml'])(
   (path) => {
     const root = folderWith({ [path]: '' });
     expect(unusedPlansNote(root, 'run', {})).toContain(`redis-k8s-chaos run ${path}`);
+    expect(unusedPlansNote(root, 'run', { assertOnly: true })).toContain(
+      "the tool's own manifests",
+    );
+    expect(unusedPlansNote(root, 'run', { assertOnly: true, provider: 'kubeconfig' })).toBeNull();
     expect(unusedPlansNote(root, 'run', { topology: 'sentinel' })).toBeNull();
     expect(unusedPlansNote(folderWith({}), 'run', {})).toBeNull();
   },
