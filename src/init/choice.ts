@@ -8,6 +8,7 @@ import type { DeclaredSetup } from '../source/parts/declared-setups.ts';
 import { releaseName } from '../source/render/chart.ts';
 import { outsideReference } from '../source/render/outside-references.ts';
 import { asArgument, withCheckedPaths } from './given-paths.ts';
+import type { CompletedPlan } from './plan/complete-plan.ts';
 import type { Candidate, SearchResult } from './search/candidates.ts';
 
 const defaultsNote =
@@ -25,6 +26,8 @@ export interface Choice
   /** The values files for all sites that its plan does not use. */
   readonly commonValues: readonly string[];
   readonly isArchived: boolean;
+  /** Whether its values come from a chart's `ci/` folder. */
+  readonly isCi: boolean;
   /** What this choice's plan gets besides the source, unless the flags name manifests. */
   readonly beside: Pick<PlanValues, 'manifests'>;
 }
@@ -41,7 +44,7 @@ export function choicesOf(
 ): Choice[] {
   if ((given.manifests ?? given.chart) === undefined) {
     return search.candidates
-      .filter(({ source }) => agrees(source, given))
+      .filter(({ source, isCi }) => agrees(source, given) && !(isCi && given.values))
       .map((one) => choiceOf([one], { ...one.source, ...given }));
   }
   const { values, paths } = withCheckedPaths(root, given);
@@ -108,6 +111,7 @@ function choiceOf(candidates: readonly Candidate[], source: PlanValues): Choice 
       (file) => !source.values?.includes(file),
     ),
     isArchived: candidates[0]?.stage === 'archive',
+    isCi: candidates[0]?.isCi ?? false,
     beside: manifests ? { manifests } : {},
   };
 }
@@ -150,6 +154,16 @@ export async function obstacleOf(root: string, { paths, source }: Choice): Promi
   return unusable === undefined
     ? outsideReference(root, source)
     : `a plan cannot name ${JSON.stringify(unusable)}, which has a line break, or a space at one end; rename it`;
+}
+
+/** The line for a chart's test values that `--all` gives no plan; null if they get one. */
+export function unreplicatedLine({ source }: Choice, plan: CompletedPlan): string | null {
+  if (plan.isReplicated) return null;
+  const why =
+    plan.isReplicated === undefined
+      ? `could not be rendered: ${plan.problem?.split('\n')[0]}`
+      : 'renders no replica, Sentinel or cluster';
+  return `${flagsOf(source)}  # ${why}`;
 }
 
 /** The lines that ask the user to choose. */

@@ -15,6 +15,7 @@ import {
   listLines,
   obstacleOf,
   splitChoice,
+  unreplicatedLine,
 } from './choice.ts';
 import { isSnapshot, requireNoSnapshot, withCheckedPaths } from './given-paths.ts';
 import { type InitResult, type LeftOut, skippedLines } from './init-text.ts';
@@ -220,7 +221,10 @@ async function planRepository(
       const around = { operators: search.operators, commonValues: choice.commonValues };
       const plan = await completePlan(root, values, around, advisers, signal);
       const parts = splitChoice(choice, plan.setups ?? []);
-      if (plan.needsOtherSource) skipped.push(`${flagsOf(choice.source)}: ${plan.problem}`);
+      const isOffered = choice.isCi && flags.values.values === undefined;
+      const unreplicated = isOffered ? unreplicatedLine(choice, plan) : null;
+      if (unreplicated !== null) unplanned.push(unreplicated);
+      else if (plan.needsOtherSource) skipped.push(`${flagsOf(choice.source)}: ${plan.problem}`);
       else if (parts === null) planned.push({ choice, plan });
       else await planEach(parts);
     }

@@ -14,6 +14,7 @@ import { pathKind } from '../../platform/files.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
 import { cacheReason, lossWarning, singleServer } from '../../source/parts/data-loss.ts';
+import { dataServerOf } from '../../source/parts/declared-servers.ts';
 import { type DeclaredSetup, separateSetups } from '../../source/parts/declared-setups.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { planFrom } from '../../source/plan-from.ts';
@@ -54,6 +55,8 @@ export interface CompletedPlan {
   readonly needsOtherSource?: boolean;
   /** Whether the embedded provider is known not to run it. */
   readonly needsKind?: boolean;
+  /** Whether it renders several servers, a Sentinel or an operator's resource; unset without a rendering. */
+  readonly isReplicated?: boolean;
   /** The files and folders that its step is made from. */
   readonly stepInputs?: readonly string[];
   /** The plan file has these clients as comments. */
@@ -85,7 +88,10 @@ interface RepositoryExtras {
   readonly operatorChart?: Partial<SetupStep>;
 }
 
-type Draft = Pick<CompletedPlan, 'values' | 'comments' | 'notes' | 'needsKind' | 'stepInputs'>;
+type Draft = Pick<
+  CompletedPlan,
+  'values' | 'comments' | 'notes' | 'needsKind' | 'isReplicated' | 'stepInputs'
+>;
 
 /** Renders the source, adds the settings that its objects call for, and checks the result. */
 export async function completePlan(
@@ -144,9 +150,14 @@ export async function completePlan(
     }
     if (rendered instanceof UsageError) throw rendered;
     const { objects } = rendered;
-    const { redis } = serverWorkloads(objects, source.selector ?? null);
+    const { redis, sentinels } = serverWorkloads(objects, source.selector ?? null);
     const resource = redis.length === 0 ? objects.find(isOperatorResource) : undefined;
-    draft = withNotes(draft, [
+    const isReplicated =
+      resource !== undefined ||
+      redis.length > 1 ||
+      sentinels.length > 0 ||
+      redis.some((one) => dataServerOf(objects, one)?.replicas !== 1);
+    draft = withNotes({ ...draft, isReplicated }, [
       ...notAppliedWarnings(rendered.remarks),
       ...selectionRemarks(rendered.remarks),
     ]);

@@ -33,6 +33,7 @@ export interface Candidate
     | 'commonValues'
     | 'warnings'
     | 'besideFiles'
+    | 'isCi'
   > {
   /** Short and unique; fit for a file name. */
   readonly name: string;
@@ -51,7 +52,7 @@ export interface InvalidFile {
 }
 
 export interface SearchResult {
-  /** Production first; examples and archives last. */
+  /** Production first; examples, archives and the charts' tests last. */
   readonly candidates: readonly Candidate[];
   /** Bases, duplicates and test data, which a flag may still name. */
   readonly others: readonly Candidate[];
@@ -189,6 +190,7 @@ function named(
       ...(warnings && { warnings }),
       ...(besideFiles.length > 0 && { besideFiles }),
       ...(advice && { advice }),
+      ...(one.isCi && { isCi: true }),
     };
   });
 }

@@ -132,7 +132,7 @@ export class Charts {
     ];
   }
 
-  /** The chart with its defaults, and with the values of each site that deploys its Redis. */
+  /** The chart with its defaults, and with each site's or test's values that deploy its Redis. */
   #candidates(folder: string): FoundSetup[] {
     const plain = this.redisOf(folder, {});
     if (plain === null) return [];
@@ -147,8 +147,10 @@ export class Charts {
       isBundled: !redisChart.test(String(name)),
       commonValues: files.filter(({ isCommon }) => isCommon).map(({ file }) => file),
     } as const;
-    const unusedValues = files.filter(({ site }) => site === null).map(({ file }) => file);
-    const sites = files.flatMap(({ file, site }) => {
+    const unusedValues = files
+      .filter(({ site, isCi }) => site === null || isCi)
+      .map(({ file }) => file);
+    const withValues = files.flatMap(({ file, site, isCi = false }) => {
       const values = this.#repository.map(file);
       const redis = this.redisOf(folder, values);
       // A site may use a managed Redis instead.
@@ -157,8 +159,9 @@ export class Charts {
         description: redis.description,
         fingerprint: this.#fingerprint(folder, values),
       };
-      return { ...found, ...own, site, unusedValues, settings: { values: [file] } };
+      return { ...found, ...own, site, isCi, settings: { values: [file] } };
     });
+    const sites = withValues.filter(({ isCi }) => !isCi).map((one) => ({ ...one, unusedValues }));
     const set = [...new Set(plain.switches.map(assignment))];
     const defaults = {
       ...found,
@@ -172,7 +175,11 @@ export class Charts {
         settings: { set },
       }),
     };
-    return [defaults, ...sites];
+    // A repository that deploys the chart has its own values to test.
+    const tests = withValues
+      .filter(({ isCi }) => isCi)
+      .map((one) => ({ ...one, commonValues: [], isPart: defaults.isPart }));
+    return [defaults, ...sites, ...tests];
   }
 
   #valuesFiles(folder: string) {

@@ -16,6 +16,8 @@ export interface FoundSetup {
   >;
   /** The site or environment that its settings choose. */
   readonly site?: string;
+  /** Whether its values are a test case of the chart, from the `ci/` folder, and no site's. */
+  readonly isCi?: boolean;
   /** The values files beside a chart that it does not use, and that production may. */
   readonly unusedValues?: readonly string[];
   /** The `unusedValues` whose names suggest that all environments share them. */

@@ -28,7 +28,7 @@ const maxNameLength = 40;
 export function stageOfFound(repository: Repository, found: FoundSetup): Stage {
   const { paths, site = '', stageHints = [] } = found;
   const own = stageOf(repository, paths[0] ?? '.');
-  if (own !== 'unmarked') return own;
+  if (own !== 'unmarked' || found.isCi) return own;
   const hinted = [stageOfSite(site), ...stageHints.map(stageOfName)];
   return hinted.find((one) => ['production', 'staging', 'development'].includes(one)) ?? own;
 }
@@ -37,6 +37,7 @@ export function rankCandidates(repository: Repository, found: readonly FoundSetu
   const keyed = found.map((one) => ({
     one,
     key: [
+      Number(one.isCi ?? false),
       stageRank(stageOfFound(repository, one)),
       Number(hasOnlySentinels(one)),
       Number(one.settings?.set !== undefined),

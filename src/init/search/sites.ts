@@ -1,4 +1,4 @@
-/** The values files that a chart has for its sites or environments. */
+/** The values files that a chart has for its sites or environments, and for its own tests. */
 import { posix } from 'node:path';
 import { foldersAbove, type Repository } from './repository.ts';
 import { redisWord, wordsIn } from './signs.ts';
@@ -10,6 +10,8 @@ export interface ValuesFile {
   readonly site: string | null;
   /** Whether its name says that all sites use it. */
   readonly isCommon: boolean;
+  /** Whether it is in the chart's `ci/` folder, where chart-testing installs each file alone. */
+  readonly isCi?: boolean;
 }
 
 /** Each matches a path from the chart's folder, without its suffix, and captures the site. */
@@ -21,6 +23,8 @@ const layouts = [
 ];
 const noSite = /^(examples?|samples?|template|schema|secrets?|sops|enc|ci|lint)$/;
 const common = /^(common|shared|defaults?)$/;
+/** chart-testing takes only the names that end with `-values`; other scripts take every file. */
+const ciLayout = /^ci\/([^/]+?)(-values)?\.ya?ml$/i;
 const helmsOwn = /^(values\.yaml$|templates\/)/;
 
 /**
@@ -56,12 +60,14 @@ export function valuesFilesOf(
 ): ValuesFile[] {
   const named = namedFiles(repository, folder);
   const taken = new Set(named.map(({ file }) => file));
-  const others = possible.filter((file) => {
-    if (taken.has(file)) return false;
+  const others = possible.flatMap((file) => {
+    if (taken.has(file)) return [];
+    const [, site = null, suffix] = ciLayout.exec(posix.relative(folder, file)) ?? [];
     const own = Object.keys(repository.map(file));
-    return own.filter((key) => keys.has(key)).length > own.length / 2;
+    const isValues = suffix || own.filter((key) => keys.has(key)).length > own.length / 2;
+    return isValues ? { file, site, isCommon: false, isCi: site !== null } : [];
   });
-  return [...named, ...others.map((file) => ({ file, site: null, isCommon: false }))];
+  return [...named, ...others];
 }
 
 function namedFiles(repository: Repository, folder: string): ValuesFile[] {
