@@ -70,6 +70,7 @@ export const slowUnit: string[] = [
   'fix/shared-base',
   'fuzz/parsers',
   'init/init',
+  'init/init-chart-ci',
   'init/init-operators',
   'init/init-other-ways',
   'init/init-plan',
