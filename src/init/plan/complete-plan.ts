@@ -20,6 +20,7 @@ import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { renderChart } from '../../source/render/chart.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
+import { withSurgePod } from '../../source/scheduling/rollout.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { selectionRemarks } from '../../source/select/plan-selection.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';
@@ -297,7 +298,8 @@ function withPlaceholders(draft: Draft, keys: readonly string[]): Draft {
 }
 
 function withNodes(draft: Draft, objects: readonly KubeObject[]): Draft {
-  const needed = nodesNeeded(objects);
+  // The check of a pull request rolls the workloads out on these nodes.
+  const needed = nodesNeeded(objects.map(withSurgePod)) ?? nodesNeeded(objects);
   if (needed === null || needed.nodes === 1) return draft;
   // A plan for a running Redis already has production's zones.
   const nodes = Math.max(needed.nodes, draft.values.nodes ?? 1);
@@ -305,7 +307,10 @@ function withNodes(draft: Draft, objects: readonly KubeObject[]): Draft {
   return withSetting(
     draft,
     { nodes, ...(zones !== undefined && { zones }) },
-    { nodes: "The fewest on which kind meets the pods' required affinity and spread." },
+    {
+      nodes:
+        "The fewest on which kind meets the pods' required affinity and spread, also in a rollout.",
+    },
     `${quantity(nodes, 'node')}${zones === undefined ? '' : ` and ${quantity(zones, 'zone')}`}, for the pods' required affinity and spread`,
   );
 }

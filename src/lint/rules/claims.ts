@@ -13,6 +13,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { inContainer } from '../../remedy/forms.ts';
 import { movedData, waitForOldPod } from '../../remedy/storage.ts';
 import { recreate } from '../../remedy/workload.ts';
+import { startsBeforeStop } from '../../source/scheduling/rollout.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
@@ -75,17 +76,6 @@ export function misplacedClaim(server: Subject): { mount: Mount; folder: string 
       !inSidecars.some((one) => one.name === name),
   );
   return mount && !another ? { mount, folder } : null;
-}
-
-/** Whether a rollout stops the only pod not before the new one is ready. */
-function startsBeforeStop({ workload, replicas }: Server): boolean {
-  if (workload.kind !== 'Deployment' || replicas !== 1) return false;
-  const { type, rollingUpdate } = asMap(asMap(workload.spec).strategy);
-  const { maxSurge, maxUnavailable } = asMap(rollingUpdate);
-  // Of a percentage, maxSurge is rounded up and maxUnavailable down.
-  const pods = (value: unknown) =>
-    String(value).endsWith('%') ? Number.parseInt(String(value), 10) / 100 : Number(value);
-  return type !== 'Recreate' && pods(maxSurge ?? '25%') > 0 && pods(maxUnavailable ?? '25%') < 1;
 }
 
 const claimsIn = cachedByObject(({ objects }: Namespace): ReadonlyMap<string, KubeObject> => {
@@ -157,7 +147,10 @@ export const claimRules: readonly LintRule[] = [
     confirm: '--fault rolling-restart',
     of: 'data',
     check(server) {
-      const claim = startsBeforeStop(server) ? exclusiveClaim(server) : undefined;
+      const claim =
+        server.replicas === 1 && startsBeforeStop(server.workload)
+          ? exclusiveClaim(server)
+          : undefined;
       if (claim === undefined) return null;
       const { workload } = server;
       const isForOnePod = accessModesOf(claim).includes('ReadWriteOncePod');

@@ -65,6 +65,17 @@ describe('nodes and zones', () => {
     expect(status).toBe('accepted');
     expect(plan.provider).toEqual(provider);
   });
+
+  test.each([
+    ['replicas: 3', 5],
+    ['replicas: 4', 5],
+    ['replicas: 3\n  strategy: {rollingUpdate: {maxUnavailable: 1}}', 4],
+    ['replicas: 3\n  strategy: {type: Recreate}', 4],
+  ])('a Deployment with %j can roll out on %i nodes', async (fields, nodes) => {
+    const manifests = store('', required).replace('StatefulSet', 'Deployment');
+    const { plan } = await planFor(manifests.replace('spec:\n', `spec:\n  ${fields}\n`));
+    expect(plan.provider).toEqual({ nodes });
+  });
 });
 
 describe('loss: any', () => {
