@@ -14,11 +14,13 @@ import { pathKind } from '../../platform/files.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
 import { cacheReason, lossWarning, singleServer } from '../../source/parts/data-loss.ts';
+import { dataServerOf } from '../../source/parts/declared-servers.ts';
 import { type DeclaredSetup, separateSetups } from '../../source/parts/declared-setups.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { renderChart } from '../../source/render/chart.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
+import { withSurgePod } from '../../source/scheduling/rollout.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { selectionRemarks } from '../../source/select/plan-selection.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';
@@ -54,6 +56,8 @@ export interface CompletedPlan {
   readonly needsOtherSource?: boolean;
   /** Whether the embedded provider is known not to run it. */
   readonly needsKind?: boolean;
+  /** Whether it renders several servers, a Sentinel or an operator's resource; unset without a rendering. */
+  readonly isReplicated?: boolean;
   /** The files and folders that its step is made from. */
   readonly stepInputs?: readonly string[];
   /** The plan file has these clients as comments. */
@@ -85,7 +89,10 @@ interface RepositoryExtras {
   readonly operatorChart?: Partial<SetupStep>;
 }
 
-type Draft = Pick<CompletedPlan, 'values' | 'comments' | 'notes' | 'needsKind' | 'stepInputs'>;
+type Draft = Pick<
+  CompletedPlan,
+  'values' | 'comments' | 'notes' | 'needsKind' | 'isReplicated' | 'stepInputs'
+>;
 
 /** Renders the source, adds the settings that its objects call for, and checks the result. */
 export async function completePlan(
@@ -144,9 +151,14 @@ export async function completePlan(
     }
     if (rendered instanceof UsageError) throw rendered;
     const { objects } = rendered;
-    const { redis } = serverWorkloads(objects, source.selector ?? null);
+    const { redis, sentinels } = serverWorkloads(objects, source.selector ?? null);
     const resource = redis.length === 0 ? objects.find(isOperatorResource) : undefined;
-    draft = withNotes(draft, [
+    const isReplicated =
+      resource !== undefined ||
+      redis.length > 1 ||
+      sentinels.length > 0 ||
+      redis.some((one) => dataServerOf(objects, one)?.replicas !== 1);
+    draft = withNotes({ ...draft, isReplicated }, [
       ...notAppliedWarnings(rendered.remarks),
       ...selectionRemarks(rendered.remarks),
     ]);
@@ -286,7 +298,8 @@ function withPlaceholders(draft: Draft, keys: readonly string[]): Draft {
 }
 
 function withNodes(draft: Draft, objects: readonly KubeObject[]): Draft {
-  const needed = nodesNeeded(objects);
+  // The check of a pull request rolls the workloads out on these nodes.
+  const needed = nodesNeeded(objects.map(withSurgePod)) ?? nodesNeeded(objects);
   if (needed === null || needed.nodes === 1) return draft;
   // A plan for a running Redis already has production's zones.
   const nodes = Math.max(needed.nodes, draft.values.nodes ?? 1);
@@ -294,7 +307,10 @@ function withNodes(draft: Draft, objects: readonly KubeObject[]): Draft {
   return withSetting(
     draft,
     { nodes, ...(zones !== undefined && { zones }) },
-    { nodes: "The fewest on which kind meets the pods' required affinity and spread." },
+    {
+      nodes:
+        "The fewest on which kind meets the pods' required affinity and spread, also in a rollout.",
+    },
     `${quantity(nodes, 'node')}${zones === undefined ? '' : ` and ${quantity(zones, 'zone')}`}, for the pods' required affinity and spread`,
   );
 }
