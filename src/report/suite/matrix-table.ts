@@ -25,8 +25,10 @@ export function cellText(runs: readonly MatrixRun[]): CellText {
   const count = (outcome: Verdict) => runs.filter((run) => run.outcome === outcome).length;
   const judged = count('pass') + count('fail');
   const isClaimed = runs.some(({ claimed }) => claimed);
+  const early = runs.filter(({ failedEarly }) => failedEarly).length;
   const counts = [
     judged > 0 ? `${count('fail')} of ${judged} failed` : [],
+    early > 0 ? `${early} before this fault` : [],
     count('inconclusive') > 0 ? `${count('inconclusive')} inconclusive` : [],
     count('error') > 0 ? plural(count('error'), 'error') : [],
   ];

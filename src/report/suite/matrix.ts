@@ -34,6 +34,8 @@ export interface MatrixRun extends Pick<SuiteRow, 'figures'> {
   readonly claimed: boolean;
   /** The cause of each failed check, or the check's own id if no cause is known. */
   readonly failures: readonly string[];
+  /** Whether the run failed before the row's own fault, as in the failover that precedes a rollout. */
+  readonly failedEarly: boolean;
   /** Empty unless the run was judged. */
   readonly outages: readonly Outage[];
 }
@@ -104,6 +106,8 @@ function runOf({ row, report, folder }: FolderResult): MatrixRun {
     outcome: row.outcome as Verdict,
     claimed: !isExcused(row),
     failures: distinct([...causes, ...shown.flatMap(({ id, cause }) => (cause ? [] : id))]),
+    failedEarly:
+      row.outcome === 'fail' && report?.faults.every(({ name }) => name !== row.fault) === true,
     figures: row.figures,
     outages: isJudged && report && row.figures?.outageMs != null ? outagesOf(report) : [],
   };

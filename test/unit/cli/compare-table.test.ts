@@ -156,6 +156,12 @@ describe('a cell', () => {
     expect(lost).toMatch(new RegExp(`^≥?${wiped.operations.lost} lost$`));
   });
 
+  test("says if a run failed before the column's fault", () => {
+    const faults = failed.faults.map((one) => ({ ...one, name: 'replica-delete' }));
+    expect(cell(repeats({ ...failed, faults }))?.[0]).toBe('❌ 1 of 1 failed, 1 before this fault');
+    expect(cell(repeats(failed))?.[0]).toBe('❌ 1 of 1 failed');
+  });
+
   test('counts a run without a verdict neither as passed nor as failed', () => {
     expect(cell(repeats(undecided))).toEqual(['❔ 1 inconclusive']);
     const mixed = repeats(withOutage(passed, 2000), withOutage(undecided, 50_000));
