@@ -29,7 +29,14 @@ test('every output is set from the report; promotion counts from the containerâ€
     'outage-ms': '9002',
     'summary-file': '/w/report/summary.md',
   });
-  const ofStep = ['comment-file', 'changed', 'upgrade-verdict'];
+  const ofStep = [
+    'comment-file',
+    'changed',
+    'upgrade-verdict',
+    'base-commit',
+    'history-dir',
+    'history-days',
+  ];
   expect([...Object.keys(outputs), ...ofStep]).toEqual(Object.keys(actionOutputs));
 });
 

@@ -14,7 +14,14 @@ import {
 } from '../../fixes/advice.ts';
 import { ofKind } from '../../run-index.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
-import { type Cause, checksOfSentinels, checksOfService, has } from '../cause.ts';
+import {
+  type Cause,
+  checksOfSentinels,
+  checksOfService,
+  has,
+  relatedSymptoms,
+  symptomsOfKind,
+} from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { isOfLostData, writeChecks } from '../data/data-loss.ts';
 
@@ -229,6 +236,9 @@ export const twoPodCauses = [
     explanation:
       'A replica took over that had never been pointed to the last master, so all writes to that master are lost',
     matches: (symptoms, context) => {
+      // If no fault hit the last master, the unplanned failover is the cause.
+      if (symptomsOfKind(relatedSymptoms(context), 'lost').some(({ replaced }) => replaced))
+        return false;
       const pod = promotedFromFormerMaster(context);
       return pod !== undefined && isOfLostData(symptoms, context) && `That was ${pod}`;
     },
