@@ -80,7 +80,7 @@ describe.each([
   test('it shows the verdict and a chart, makes no requests and logs no errors', async () => {
     const { page, requests, complaints } = await open(url());
     expect(await page.locator('.verdict').innerText()).toMatch(
-      /^(PASS|PASS after a repeat|INCONCLUSIVE)$/,
+      /^(PASS( after a repeat)?(, \d+ warnings?)?|INCONCLUSIVE)$/,
     );
     const chart = await page.locator('.chart svg:visible').first().boundingBox();
     expect(chart?.width ?? 0).toBeGreaterThan(600);
