@@ -868,8 +868,12 @@ export type CureResult = {
     };
   }>;
   readonly notes: ReadonlyArray<string>;
+  /** The notes that warn of something. */
+  readonly warnings: ReadonlyArray<string>;
   /** The path of the brief of the run that decided against the edits. */
   readonly brief: null | string;
+  /** The path of index.html, if the answer left a report. */
+  readonly page?: string | undefined;
 };
 
 export type EditsOptions = {
@@ -1072,6 +1076,8 @@ export type FixResult = {
     };
   }>;
   readonly notes: ReadonlyArray<string>;
+  /** The path of index.html, which `--lint-only` does not write. */
+  readonly page?: string | undefined;
 };
 
 /** A flag's value. A list stands for a repeated flag. */
