@@ -52,9 +52,8 @@ export function modeOf(
   const outageLasts = silentAtTheEnd || (moments.lastAckUs !== null && moments.firstAckUs === null);
   const served = shard === null || topology.served(fault.after, shard);
   if (outageLasts || !served) return 'unrecovered';
-  const isEmpty =
-    shard !== null && effects.wasWiped(fault, shard) && !keptDataSet(run, fault, shard);
-  if (tookCanaries || isEmpty) return 'wiped';
+  const lostAll = tookCanaries || (shard !== null && effects.wasWiped(fault, shard));
+  if (lostAll && !keptDataSet(run, fault, shard)) return 'wiped';
   // A split, or a shard without its replica, is not just another arrangement: it is broken, and
   // another check fails.
   const whole = recovery.parts.at(-1)?.violations.length === 0;
@@ -62,8 +61,8 @@ export function modeOf(
   return moments.promotedUs === null && !isReplaced(run, fault, target) ? 'restarted' : 'promoted';
 }
 
-/** A snapshot from before the load lacks all of the load's writes, and still has the data set. */
-function keptDataSet({ events }: RunIndex, fault: IndexedFault, shard: string): boolean {
+/** A snapshot from before the load lacks its writes and canaries, and still has older keys. */
+function keptDataSet({ events }: RunIndex, fault: IndexedFault, shard: string | null): boolean {
   return ofKind(events, 'data-verified').some(
     (one) =>
       one.faultId === fault.id &&

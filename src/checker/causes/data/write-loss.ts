@@ -255,13 +255,17 @@ export const writeLossCauses = [
   },
   {
     id: 'restarted-from-older-files',
-    checks: writeChecks,
+    checks: [...writeChecks, 'data-kept'],
     evidence:
       'A lost write was acknowledged before its master stopped, and no replica that kept running took over',
     explanation:
       'The shard restarted from files that lacked its last writes. Replicas do not prevent that: they restart too, or sync from the restarted master',
     matches: (symptoms, context) =>
-      context.restartedFromDisk && lostBeforeMasterEnded(symptoms, context),
+      context.restartedFromDisk &&
+      lostBeforeMasterEnded(
+        has(symptoms, 'key-missing') ? relatedSymptoms(context) : symptoms,
+        context,
+      ),
     fix: persist,
     narrow: missingPersistence,
   },

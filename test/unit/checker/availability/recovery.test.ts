@@ -118,6 +118,7 @@ describe('the mode of a recovery', () => {
         error: null,
       });
       expect(mode({}, {}, [ledger(['o20']), verified], { acked: [5, 6, 20] })).toBe(expected);
+      expect(mode({}, {}, [verified], { tookCanaries: true })).toBe(expected);
     },
   );
 

@@ -30,6 +30,16 @@ test.each<[FaultName, number | null, boolean]>([
   expect(restartedFromDisk(account as unknown as FaultAccount)).toBe(expected);
 });
 
+test.each([true, false])(
+  'older files explain missing keys only after a restart: %s',
+  (restarted) => {
+    const keys = failed('data-kept', { kind: 'key-missing' });
+    const findings = [failed('counter-continuity', lost), keys];
+    const { cause } = explained(keys, { findings, restartedFromDisk: restarted });
+    expect(cause?.id === 'restarted-from-older-files').toBe(restarted);
+  },
+);
+
 test.each([
   [lost, 'restarted-from-older-files'],
   [{ kind: 'rolled-back', atUs: 8e6, seenUs: 20e6 }, 'counter-rolled-back'],
