@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { chartPlans, planWithCopy } from '../../../scripts/measure/charts.ts';
+import { chartPlans, measureCharts, planWithCopy } from '../../../scripts/measure/charts.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
 
@@ -37,4 +37,25 @@ test.each([
   expect(chart).not.toHaveProperty('chartVersion');
   writeChart('9.9.9');
   expect(() => planWithCopy(planText(name), workspace.dir)).toThrow(`the plan pins ${version}`);
+});
+
+test.each([
+  [1, 0],
+  [2, 1],
+])('a suite that exits with %i gives %i, and each call adds a repeat', (ofSuite, expected) => {
+  using workspace = openWorkspace();
+  const [cli, log, keep] = ['cli.cjs', 'log', 'keep'].map((name) => join(workspace.dir, name));
+  writeFileSync(
+    cli,
+    `require('fs').appendFileSync(${JSON.stringify(log)}, process.argv.slice(2).join(' ') + '\\n');
+    process.exit(process.argv[2] === 'suite' ? ${ofSuite} : 0);`,
+  );
+  const name = 'groundhog2k-redis-sentinel';
+  const args = [name, '--cli', cli, '--keep', keep];
+  expect(measureCharts(args)).toBe(expected);
+  expect(measureCharts([...args, '--', '--only', 'partition'])).toBe(expected);
+  const [first, table, second] = readFileSync(log, 'utf8').split('\n');
+  expect(first).toMatch(/^suite \S+ --only plain-delete,\S+,all-delete --report-dir \S+\/1$/);
+  expect(second).toMatch(/^suite \S+ --only partition --report-dir \S+\/2$/);
+  expect(table).toContain(`compare ${join(keep, name)} --side-by-side`);
 });
