@@ -28,10 +28,10 @@ jobs:
           - cloudpirates-redis-sentinel
           - cloudpirates-valkey-sentinel
           - dandydeveloper-redis-ha
-          - freshworks-operator-sentinel
           - groundhog2k-redis-sentinel
           - helmforge-redis-sentinel
           - helmforge-valkey-sentinel
+          - spotahome-operator-sentinel
           - valkey-io-operator-cluster
           - valkey-io-valkey-replicas
     steps:
