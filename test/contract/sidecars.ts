@@ -124,7 +124,7 @@ export function sidecarContract(bench: Workbench): void {
   test('when a pod is deleted its sidecar gets SIGTERM only after the main container has ended', async () => {
     const labels = bench.owns('sideorder');
     const witness = (name: string, wait: string) =>
-      `trap "${wait} echo ${name} >> /data/seen; exit 0" TERM; while :; do sleep 3600 & wait $!; done`;
+      `trap "${wait} echo ${name} >> /data/seen; exit 0" TERM; touch /data/${name}; while :; do sleep 3600 & wait $!; done`;
     await bench.apply(
       statefulSet('sideorder', labels, {
         volumeClaimTemplates: [dataClaim(labels)],
@@ -135,6 +135,11 @@ export function sidecarContract(bench: Workbench): void {
       }),
     );
     const first = await bench.ready('sideorder-0');
+    // A shell that is PID 1 ignores SIGTERM until it has set its trap.
+    await bench.sh(
+      'sideorder-0',
+      'until [ -e /data/main ] && [ -e /data/sidecar ]; do sleep 0.1; done',
+    );
     await bench.deletePod(first, null);
     await bench.ready('sideorder-0', first);
     expect(await bench.sh('sideorder-0', 'cat /data/seen')).toBe('main\nsidecar');
