@@ -1,7 +1,7 @@
 /**
  * `npm run measure -- charts [NAME…] [--keep DIR] [--copies DIR] [--cli FILE] [-- FLAGS]` runs the suite of
  * each named plan in bench/charts/, or of all, and prints the table of every suite in the `--keep` folder.
- * A later call adds repeats. FLAGS go to each suite, and `--only` among them replaces the six rows.
+ * A later call adds repeats. FLAGS go to each suite, and `--only` among them replaces the table's rows.
  * `--copies` has a local chart under each plan's name, which is used in place of the published one.
  */
 import { spawnSync } from 'node:child_process';
@@ -13,7 +13,6 @@ import { ownCli } from '../../bench/beside-release.ts';
 import { openWorkspace } from '../../test/support/run-tool.ts';
 
 const planDir = join(import.meta.dirname, '../../bench/charts');
-const rows = 'plain-delete,process-kill,rolling-restart,partition,node-stop,all-delete';
 const suiteDeadlineMs = 2 * 3_600_000;
 
 interface PinnedChart {
@@ -27,6 +26,12 @@ export function chartPlans(): string[] {
   return readdirSync(planDir)
     .filter((file) => file.endsWith('.yaml'))
     .map((file) => basename(file, '.yaml'));
+}
+
+/** An operator decides how its pods roll, and may refuse a rolling restart. */
+function rowsOf(planText: string): string {
+  const rollout = parse(planText).setup.steps ? '' : 'rolling-restart,';
+  return `plain-delete,process-kill,${rollout}partition,node-stop,all-delete`;
 }
 
 /** The plan's text with a local copy as its chart. The copy must have the pinned version. */
@@ -81,7 +86,7 @@ export function measureCharts(args: string[]): number {
     const reportDir = join(repeatsDir, String(readdirSync(repeatsDir).length + 1));
     // Taken at once, because another call may measure the same plan beside this one.
     mkdirSync(reportDir);
-    const only = flags.includes('--only') ? [] : ['--only', rows];
+    const only = flags.includes('--only') ? [] : ['--only', rowsOf(readFileSync(plan, 'utf8'))];
     return tool('suite', plan, ...only, ...flags, '--report-dir', reportDir);
   });
 

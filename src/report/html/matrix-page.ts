@@ -7,7 +7,7 @@ import { html, type Markup, nothing } from './markup.ts';
 import { cardTable } from './table.ts';
 
 const styles = `
-.matrix td{font-size:.88rem}.matrix td>*{display:block}.matrix tbody th b{display:block}.matrix td a{display:inline-block;min-width:1.6rem;padding:.15rem 0}
+.matrix td{font-size:.88rem}.matrix td>*{display:block}.matrix tbody th b{display:block}.matrix td a{display:inline-block;padding:.15rem .7rem .15rem 0}
 @media(min-width:701px){.matrix tbody th{width:17%;min-width:10rem}.matrix td{min-width:8.5rem}}
 @media(max-width:700px){.matrix .cards tr{display:grid;grid-template-columns:1fr 1fr;gap:.5rem .8rem}.matrix tbody th{grid-column:1/-1}.matrix td:empty{display:none}}
 `;

@@ -54,8 +54,13 @@ test.each([
   const args = [name, '--cli', cli, '--keep', keep];
   expect(measureCharts(args)).toBe(expected);
   expect(measureCharts([...args, '--', '--only', 'partition'])).toBe(expected);
-  const [first, table, second] = readFileSync(log, 'utf8').split('\n');
+  measureCharts(['spotahome-operator-sentinel', ...args.slice(1)]);
+  const [first, table, second, , ofOperator] = readFileSync(log, 'utf8').split('\n');
   expect(first).toMatch(/^suite \S+ --only plain-delete,\S+,all-delete --report-dir \S+\/1$/);
   expect(second).toMatch(/^suite \S+ --only partition --report-dir \S+\/2$/);
+  expect([first, ofOperator].map((line) => line.includes('rolling-restart'))).toEqual([
+    true,
+    false,
+  ]);
   expect(table).toContain(`compare ${join(keep, name)} --side-by-side`);
 });
