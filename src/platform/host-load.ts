@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { openRunQueue } from './run-queue.ts';
 
 /** How busy the host was during the past interval. */
@@ -20,14 +19,24 @@ interface HostLoad {
   readonly runDelay: number | null;
 }
 
+const tickMs = 10;
+
 /** Each sample describes the time since the previous one. */
 export function openHostLoad(): { sample(): HostLoad; close(): void } {
-  const histogram = monitorEventLoopDelay({ resolution: 10 });
-  histogram.enable();
+  // `monitorEventLoopDelay` loses a delay that is still running when its histogram is reset.
+  let tickedMs = performance.now();
+  let lagMs = 0;
+  const tick = (): void => {
+    const nowMs = performance.now();
+    lagMs = Math.max(lagMs, nowMs - tickedMs - tickMs);
+    tickedMs = nowMs;
+  };
+  const ticker = setInterval(tick, tickMs).unref();
   const runDelay = openRunQueue();
   let before = read();
   return {
     sample() {
+      tick();
       const now = read();
       const spentUs = (now.atMs - before.atMs) * 1000;
       const jiffies = now.totalJiffies - before.totalJiffies;
@@ -37,14 +46,14 @@ export function openHostLoad(): { sample(): HostLoad; close(): void } {
             ? null
             : Math.min(1, (now.pressureUs - before.pressureUs) / spentUs),
         steal: jiffies > 0 ? (now.stealJiffies - before.stealJiffies) / jiffies : null,
-        loopLagMs: Math.max(0, Math.round(histogram.max / 1e6 - 10)),
+        loopLagMs: Math.round(lagMs),
         runDelay: runDelay(),
       };
-      histogram.reset();
+      lagMs = 0;
       before = now;
       return load;
     },
-    close: () => histogram.disable(),
+    close: () => clearInterval(ticker),
   };
 }
 

@@ -137,10 +137,13 @@ export function startOpenLoop(options: OpenLoopOptions): OpenLoop {
     timer = setTimeout(tick, Math.max(0, Math.min(untilNextMs, 50)));
   };
   let timer = setTimeout(tick, 0);
-  const sampler = setInterval(() => {
-    options.onSample({ ...sample, inFlight });
+  const takeSample = (): void => {
+    // After a stall the sample can come before the tick, and must still show that stall.
+    const overdueUs = share?.isPastEnd(next) ? 0 : options.nowUs() - startedUs - next * intervalUs;
+    options.onSample({ ...sample, maxLagUs: Math.max(sample.maxLagUs, overdueUs), inFlight });
     sample = { scheduled: 0, started: 0, maxLagUs: 0 };
-  }, 1000);
+  };
+  const sampler = setInterval(takeSample, 1000);
 
   return {
     acknowledged,
@@ -151,7 +154,7 @@ export function startOpenLoop(options: OpenLoopOptions): OpenLoop {
       stopped = true;
       clearTimeout(timer);
       clearInterval(sampler);
-      options.onSample({ ...sample, inFlight });
+      takeSample();
       if (inFlight > 0)
         await new Promise<void>((resolve) => {
           drained = resolve;

@@ -87,6 +87,16 @@ test('at the limit in flight the generator is late and says so', async () => {
   expect(samples[0]?.maxLagUs).toBeGreaterThan(500_000);
 });
 
+test('a sample shows a stall even if no request has started since', async () => {
+  let stillUs = 0;
+  const target = { hit: (_key, _id, end) => end(ok), close: async () => {} };
+  const { loop, operations, samples } = loopOn(target, 10_000, () => stillUs);
+  await until(() => operations.length > 0);
+  stillUs = 13_000_000;
+  await loop.drain();
+  expect(samples.at(-1)?.maxLagUs).toBeGreaterThan(12_000_000);
+});
+
 test('what is too late after a host stall is recorded, and never sent', async () => {
   let stillUs = 0;
   const sent: string[] = [];

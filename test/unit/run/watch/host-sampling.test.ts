@@ -18,3 +18,16 @@ test('the host is sampled once more when it is stopped, and never after', async 
     vi.useRealTimers();
   }
 });
+
+test('a stall is in the sample that spans it, even if no other timer has run since', () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  try {
+    const recorded: EventBody[] = [];
+    const stop = startHostSampling({ record: (body) => void recorded.push(body) });
+    vi.advanceTimersByTime(13_010);
+    stop();
+    expect(recorded).toMatchObject([{ kind: 'host', loopLagMs: 13_000 }]);
+  } finally {
+    vi.useRealTimers();
+  }
+});
