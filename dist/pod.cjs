@@ -50,9 +50,10 @@ nowUs();inFlight++,sample.started++,sample.maxLagUs=Math.max(sample.maxLagUs,sta
 stopped&&inFlight===0&&drained?.()};startUs-intendedUs>options.latestMs*1e3?end(tooLate):options.target.hit(key,id,end)},tick=()=>{if(stopped)return;let now=options.
 nowUs();for(;;){let intendedUs=startedUs+next*intervalUs;if(intendedUs>now||share?.isPastEnd(next))break;if(inFlight>=options.maxInFlight||share?.isHeld(next)){
 sample.maxLagUs=Math.max(sample.maxLagUs,now-intendedUs);break}sample.scheduled++,start(next,intendedUs),next+=stride}let untilNextMs=(startedUs+next*intervalUs-
-options.nowUs())/1e3;timer=setTimeout(tick,Math.max(0,Math.min(untilNextMs,50)))},timer=setTimeout(tick,0),sampler=setInterval(()=>{options.onSample({...sample,
-inFlight}),sample={scheduled:0,started:0,maxLagUs:0}},1e3);return{acknowledged,get nextSlot(){return next},async drain(){stopped=!0,clearTimeout(timer),clearInterval(
-sampler),options.onSample({...sample,inFlight}),inFlight>0&&await new Promise(resolve2=>{drained=resolve2})}}}var fastRate=1e3,requests=500,ratePerSecond=5e3;async function warmUp(wantedRate,nowUs,openTarget){if(wantedRate<fastRate)return;let server=(0,import_node_http2.createServer)(
+options.nowUs())/1e3;timer=setTimeout(tick,Math.max(0,Math.min(untilNextMs,50)))},timer=setTimeout(tick,0),takeSample=()=>{let overdueUs=share?.isPastEnd(next)?
+0:options.nowUs()-startedUs-next*intervalUs;options.onSample({...sample,maxLagUs:Math.max(sample.maxLagUs,overdueUs),inFlight}),sample={scheduled:0,started:0,maxLagUs:0}},
+sampler=setInterval(takeSample,1e3);return{acknowledged,get nextSlot(){return next},async drain(){stopped=!0,clearTimeout(timer),clearInterval(sampler),takeSample(),
+inFlight>0&&await new Promise(resolve2=>{drained=resolve2})}}}var fastRate=1e3,requests=500,ratePerSecond=5e3;async function warmUp(wantedRate,nowUs,openTarget){if(wantedRate<fastRate)return;let server=(0,import_node_http2.createServer)(
 (_,response)=>{response.setHeader("x-outcome","ok").setHeader("x-node","warm-up"),response.end(`I have been hit 1 times since deployment.
 `)}).listen(0,"127.0.0.1");await(0,import_node_events.once)(server,"listening");let{port}=server.address(),origin=`http://127.0.0.1:${port}`,target=openTarget({
 origin,timeoutMs:1e3,protocol:hitCounterProtocol()});await new Promise(resolve2=>{let ended=0,loop=startOpenLoop({target,keys:["hits"],ratePerSecond,maxInFlight:requests,
