@@ -124,6 +124,24 @@ test.skipIf(!hasJq)("three nights continue the history of release 1.4.0's workfl
   expect(runner.summary()).toMatch(/2026-01-03.* Worse: verdict pass → fail/);
 });
 
+test('a history that 1.4.0 stored goes on, whole', async () => {
+  vi.setSystemTime(Date.UTC(2027, 0, 2, 4));
+  vi.stubEnv('GITHUB_RUN_ID', '1');
+  api.upload(zipOf(unpackReleased('c087de49-history', 'history')), 90);
+  rmSync('history', { recursive: true });
+  const stored = newestFiles();
+  vi.stubEnv('GITHUB_RUN_ID', '2');
+  unpackReleased('c087de49-suite', 'tonight/redis-chaos-nightly-redis', (text) =>
+    text.replaceAll('2027-01-01', '2027-01-02').replaceAll(/"id": "r(?=\w{8}")/g, '"id": "s'),
+  );
+  expect(await trendJob()).toMatchObject({
+    outcome: 'success',
+    nights: ['2027-01-01', '2027-01-02'],
+  });
+  expect(newestFiles()).toEqual(expect.arrayContaining(stored));
+  expect(runner.summary()).toContain('The history begins on 2027-01-01');
+});
+
 test('the first night starts a history, and says so', async () => {
   runSuite(1);
   expect(await trendJob()).toEqual({ outcome: 'success', days: '45', nights: ['2026-01-01'] });

@@ -11,6 +11,7 @@ import { inputsOf, saveFailedRun } from '../../../src/stored/failed-run.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { client, tried } from '../checker/applications/tried-routes.ts';
+import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
 
 /**
  * Goal: `fix --base` objects to each cure by removal before any run, and answers by its runs otherwise.
@@ -231,6 +232,19 @@ describe('the answer', () => {
     expect(summary()).toMatch(
       /1 of 1 fault passed.*cannot tell a cure from a sleep or a lucky race/s,
     );
+  });
+
+  test('keeps every field of the cure.json of 1.4.0, with its type', async () => {
+    const released = JSON.parse(releasedFiles('c087de49-cure')['cure.json']);
+    // The sample's edit replaces a chart's volume. This edit changes a text, and has no note.
+    released.notes = [];
+    for (const difference of released.differences) {
+      Object.assign(difference, { before: '', after: '' });
+      delete difference.place.value;
+    }
+    await judge([red, green, green]);
+    const written = JSON.parse(readFileSync('report/cure.json', 'utf8'));
+    expect(written).toEqual(shapeOf(released));
   });
 
   test('a new warning is in the headline, and the page has the figures of both sides', async () => {

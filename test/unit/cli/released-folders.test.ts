@@ -28,7 +28,7 @@ const at = (...parts: string[]) => join(runner.dir, ...parts);
 const json = <T>(path: string) => JSON.parse(readFileSync(path, 'utf8')) as T;
 
 /** `suite --topology standalone --only held-delete,plain-delete`; that of 0e00f318 also skipped node-drain. */
-describe.each(['0e00f318', '8d6c3605', '107f281d', '5193963e'])(
+describe.each(['0e00f318', '8d6c3605', '107f281d', '5193963e', 'c087de49'])(
   'a suite folder of %s',
   (release) => {
     const unpack = () => unpackReleased(`${release}-suite`, at('suite'));
@@ -55,7 +55,7 @@ describe.each(['0e00f318', '8d6c3605', '107f281d', '5193963e'])(
       const rto = (row: string) =>
         answers(judgeStored(at('suite', row)), null).find(({ topic }) => topic === 'outage')?.more;
       unpack();
-      expect(rto('held-delete')).toMatch(/held the fault for 1[12]\.\ds of it \(--hold none/);
+      expect(rto('held-delete')).toMatch(/held the fault for 1[1-4]\.\ds of it \(--hold none/);
       expect(rto('plain-delete')).not.toContain('held');
     });
   },

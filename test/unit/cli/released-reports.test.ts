@@ -21,6 +21,7 @@ import { releasedFiles, unpackReleased } from './released-fixture.ts';
  * the lock example's cure at `--rate 30`, with event lines. That of 8d6c3605 is one failover of
  * `sentinel` at `--rate 30`, and that of 107f281d is the guide's shop, which fails and has a patch.
  * That of 5193963e is one failover of Sentinels, with the route of a left-out client.
+ * That of c087de49 is one failover of `sentinel` at `--rate 30`.
  */
 const releases = [
   ['aa341914', 0],
@@ -31,6 +32,7 @@ const releases = [
   ['8d6c3605', 0],
   ['107f281d', 1],
   ['5193963e', 0],
+  ['c087de49', 0],
 ] as const;
 
 let dir: string;
@@ -162,7 +164,7 @@ describe('check', () => {
   });
 });
 
-test.each(['11f00d1b', '0e00f318', 'bc32e25b', '8d6c3605', '107f281d'])(
+test.each(['11f00d1b', '0e00f318', 'bc32e25b', '8d6c3605', '107f281d', '5193963e', 'c087de49'])(
   'the plan of %s is read',
   (name) => {
     const { values } = parsePlan(releasedFiles(name)['plan.yaml'] ?? '', 'plan.yaml');
