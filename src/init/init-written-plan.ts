@@ -1,5 +1,6 @@
 /** `init PLAN`: the two workflows for a plan that someone wrote. */
 import { isAbsolute, relative, resolve } from 'node:path';
+import { isDrill } from '../fault/drill.ts';
 import { UsageError } from '../model/errors.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { ownSource } from '../plan/source-fields.ts';
@@ -60,7 +61,8 @@ export async function initWrittenPlan(
   const inputs = sources.flatMap((one) => withCheckedPaths(root, one).paths);
   requireNoSnapshot(inputs);
   // The workflow runs the plan on kind.
-  const checked = await checkPlan(await planFrom(path, flags, 'kind', signal), signal);
+  const resolved = await planFrom(path, flags, 'kind', signal);
+  const checked = await checkPlan(resolved, signal);
   const watched = (render?.watch ?? []).map((one) => relative(root, beforeGlob(one)) || '.');
   const needsSubmodules = (await submodulesOf(root)).some(
     (folder) =>
@@ -73,6 +75,7 @@ export async function initWrittenPlan(
     needsSubmodules,
     needsHelmfile: sources.some((one) => needsHelmfile(root, one)),
     renders: render !== undefined,
+    isDrill: isDrill(resolved),
     reportDir: values.reportDir,
   };
   const texts = workflowTexts(root, action, [plan]);

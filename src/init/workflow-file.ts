@@ -21,6 +21,8 @@ export interface WorkflowPlan {
   readonly needsSubmodules?: boolean;
   /** Whether a command of its own prints its manifests. */
   readonly renders?: boolean;
+  /** The suite refuses a restore drill. */
+  readonly isDrill?: boolean;
   readonly reportDir?: string | undefined;
 }
 

@@ -18,16 +18,21 @@ export function needsHelmfile(root: string, { chart = '' }: PlanValues): boolean
   return findReleases(root, [chart]).some(({ kind, name }) => kind === 'Helmfile' && name === null);
 }
 
+function hasDrill(plans: readonly WorkflowPlan[]): boolean {
+  return plans.some(({ isDrill }) => isDrill);
+}
+
 /** The text of each workflow to write, by its path. */
 export function workflowTexts(
   root: string,
   action: string,
   plans: readonly WorkflowPlan[],
 ): Record<string, string> {
+  // A team may have copied the nightly by hand.
+  const needsNightly = !hasDrill(plans) && !existsSync(join(root, nightlyPath));
   return {
     [workflowPath]: workflowText(action, plans),
-    // A team may have copied the nightly by hand.
-    ...(!existsSync(join(root, nightlyPath)) && { [nightlyPath]: nightlyText(action, plans) }),
+    ...(needsNightly && { [nightlyPath]: nightlyText(action, plans) }),
   };
 }
 
@@ -58,7 +63,11 @@ export function workflowSteps(
       : []),
     ...(written.includes(nightlyPath)
       ? []
-      : [`${nightlyPath} exists and was left as it is. Check that it runs each plan above.`]),
+      : [
+          hasDrill(plans)
+            ? 'A restore drill gets no nightly suite. For that, write a second plan without the backup.'
+            : `${nightlyPath} exists and was left as it is. Check that it runs each plan above.`,
+        ]),
     `Add ${posix.join(plans[0]?.reportDir ?? 'report', '/')} to .gitignore, because each run writes that folder.`,
     'Commit these files and open a pull request.',
     `To block pull requests that fail, require the check ${requiredCheck} in the branch's rules.`,

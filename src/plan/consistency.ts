@@ -132,15 +132,16 @@ function checkFault(values: PlanValues, refuse: Refuse): void {
 }
 
 function checkRestore(values: PlanValues, own: OwnSource, refuse: Refuse): void {
-  for (const id of ['backup', 'restore'] as const) {
+  for (const id of ['backup', 'restore', 'restoreLossMs'] as const) {
     if (values[id] === undefined) continue;
     if (values.provider === 'kubeconfig' || values.existing) {
       refuse(
         id,
-        'on your own cluster this Job could reach the backup of production; use --provider kind or embedded',
+        'on your own cluster a drill could reach the backup of production; use --provider kind or embedded',
       );
     }
-    if (own === null) refuse(id, 'it names a Job of your own; name the manifests or chart as well');
+    if (own === null && id !== 'restoreLossMs')
+      refuse(id, 'it names a Job of your own; name the manifests or chart as well');
   }
   if (values.restoreLossMs !== undefined && values.loss === 'any') {
     refuse('restoreLossMs', 'with loss any no data has to come back; leave one of the two out');

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { isDrill } from '../fault/drill.ts';
 import { filesSet, withoutReplaced } from '../kube/helm/chart-values.ts';
 import { textsByKey } from '../kube/resolved/objects.ts';
 import { isCustomResource } from '../kube/scope.ts';
@@ -159,6 +160,7 @@ function mayChangePassword({ objects, password, upgrade }: Setup): boolean {
 /** A difference that the `to-*` settings cannot express, so that another upgrade would be tested. */
 async function obstacleTo({ base, from, to }: UpgradeSides): Promise<string | null> {
   if (to.faults.assertOnly) return 'an assert-only plan injects no fault';
+  if (isDrill(from) || isDrill(to)) return 'the plan of a restore drill runs only its own faults';
   const [old, next] = [from.setup, to.setup];
   if (isShipped(old) || isShipped(next)) return 'one of the two set-ups is a shipped one';
   if (!old.chart !== !next.chart || !old.manifests !== !next.manifests) {

@@ -1,5 +1,6 @@
 /** What a restore drill needs before anything is deployed. */
 import { findFault } from '../../fault/catalogue.ts';
+import { isDrill } from '../../fault/drill.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
 import { objectName, withSourceOf } from '../../kube/manifest-source.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
@@ -24,17 +25,9 @@ function namesJobs({ faults }: Plan): boolean {
   return tasks.some((task) => faults[task] !== undefined);
 }
 
-/** Only a drill starts the Jobs for the backup and the restore. Most rows of a suite are no drills. */
-function isDrill(plan: Plan): boolean {
-  const restores = namesJobs(plan) || plan.assert.restoreLossMs !== undefined;
-  return stepsOf(plan.faults)
-    .map(({ fault }) => findFault(fault))
-    .some((fault) => fault.isDrill || (fault.takesClaim && restores));
-}
-
 /** A remark for a plan whose backup and restore never start. */
 export function drillRemarks(plan: Plan): readonly string[] {
-  return namesJobs(plan) && !isDrill(plan)
+  return isDrill(plan) && !stepsOf(plan.faults).some(({ fault }) => findFault(fault).takesClaim)
     ? ['no fault of this run deletes claims, so it tests no backup and no restore']
     : [];
 }

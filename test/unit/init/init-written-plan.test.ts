@@ -69,3 +69,10 @@ test.each([
   expect([exitCode, stderr]).toEqual([64, expect.stringContaining(message)]);
   expect([read(workflowPath), read(nightlyPath)]).toEqual([null, null]);
 });
+
+test('a restore drill gets the check of pull requests, and no nightly suite', async () => {
+  const { exitCode, stdout, read } = await init(`${plain}\nassert: {restoreLoss: 1h}`);
+  expect([exitCode, read(nightlyPath)]).toEqual([0, null]);
+  expect(read(workflowPath)).toContain('ci/plan.yaml');
+  expect(stdout).toContain('gets no nightly suite');
+});

@@ -10,6 +10,8 @@ import type { PlanValues } from '../../../../src/plan/plan-values.ts';
 import { resolvePlan } from '../../../../src/plan/resolve.ts';
 import type { Provider } from '../../../../src/provider/provider.ts';
 import { drillRemarks, forDrill, refuseUnsafeDrill } from '../../../../src/run/setup/drill.ts';
+import { runSuite } from '../../../../src/run/suite/suite.ts';
+import { upgradeFromBase } from '../../../../src/run/upgrade-from-base.ts';
 import { selectForPlan } from '../../../../src/source/select/plan-selection.ts';
 
 const manifests = 'test/fixtures/restore/jobs.yaml';
@@ -79,6 +81,29 @@ test('the provider is confined first, and holds the two Jobs back', async () => 
   expect(await forDrill(provider, resolved({}), signal)).toBe(provider);
   await expect(forDrill({} as Provider, planOf(), signal)).rejects.toThrow('cannot confine');
 });
+
+test.each<PlanValues>([{ backup: 'backup' }, { restore: 'restore' }, { restoreLossMs: 1000 }])(
+  'a plan with %j is confined whatever its fault',
+  async (values) => {
+    const plan = resolved({ manifests, fault: 'master-delete', ...values });
+    await expect(forDrill({} as Provider, plan, signal)).rejects.toThrow('cannot confine');
+  },
+);
+
+test.each([planOf(), resolved({ manifests, fault: 'all-delete-with-claims' })])(
+  'no suite and no upgrade is derived from a drill (%#)',
+  async (drill) => {
+    await expect(runSuite(drill, {} as never)).rejects.toThrow('the plan is a restore drill');
+    const plain = resolved({ manifests });
+    for (const [from, to] of [
+      [drill, plain],
+      [plain, drill],
+    ] as const) {
+      const sides = { base: '', from, to, settings: emptySource };
+      expect(await upgradeFromBase(sides, signal)).toContain('restore drill');
+    }
+  },
+);
 
 test('a run that starts neither Job says so', () => {
   expect(drillRemarks(planOf({ fault: 'master-delete' })).join()).toContain('tests no backup');
