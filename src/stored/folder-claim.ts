@@ -2,6 +2,7 @@
  * A command's claim on its report folder. The claim keeps other commands out, and lets a usage error
  * that only the cluster reveals leave the folder as it was.
  */
+import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { UsageError } from '../model/errors.ts';
@@ -52,9 +53,20 @@ export function claimFolder(folder: string): void {
   const created = fs.mkdirSync(folder, { recursive: true });
   const wasMarked = fs.existsSync(join(folder, marker));
   const owner = claims.has(folder) && { ...identify(process.pid), place: folderIdentity(folder) };
-  fs.writeFileSync(join(folder, marker), markerText + (owner ? `${JSON.stringify(owner)}\n` : ''));
+  writeMarker(folder, owner ? `${JSON.stringify(owner)}\n` : '');
   if (claims.get(folder) === null)
     claims.set(folder, { created, wasMarked, canRestore: linkEarlierFiles(folder) });
+}
+
+/** Replaces the file, because a checkout may have a link in its place. */
+function writeMarker(folder: string, ownerLine: string): void {
+  const draft = join(folder, `${marker}.${randomUUID()}`);
+  try {
+    fs.writeFileSync(draft, markerText + ownerLine, { flag: 'wx' });
+    fs.renameSync(draft, join(folder, marker));
+  } finally {
+    fs.rmSync(draft, { force: true });
+  }
 }
 
 /** @throws UsageError if a living command has this folder, one around it or one inside it */
@@ -96,8 +108,7 @@ function linkEarlierFiles(folder: string): boolean {
       if (entry.isDirectory() || name === marker) continue;
       const link = join(folder, earlierFolder, name);
       fs.mkdirSync(dirname(link), { recursive: true });
-      // A marker is rewritten in place, so a hard link would not keep its old text.
-      (entry.name === marker ? fs.copyFileSync : fs.linkSync)(join(folder, name), link);
+      fs.linkSync(join(folder, name), link);
     }
     return true;
   } catch {
@@ -120,7 +131,7 @@ function release(folder: string, claim: Claim, isRefused: boolean): void {
   }
   remove(earlierFolder);
   if (restores && !claim.wasMarked) remove(marker);
-  else fs.truncateSync(join(folder, marker), markerText.length);
+  else writeMarker(folder, '');
   if (restores && claim.created)
     for (let at = folder; at !== dirname(claim.created); at = dirname(at)) fs.rmdirSync(at);
 }

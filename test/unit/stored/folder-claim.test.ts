@@ -56,6 +56,16 @@ function writeEarlierReport(): void {
   }
 }
 
+test("a link in the marker's place is replaced, and its target stays", async () => {
+  const target = join(workspace.dir, 'notes.txt');
+  fs.writeFileSync(target, 'mine');
+  fs.mkdirSync(dir, { recursive: true });
+  fs.symlinkSync(target, join(dir, marker));
+  await usingReportFolder(dir, async () => openReportFolder(dir).write('report.json', 'new'));
+  expect(fs.readFileSync(target, 'utf8')).toBe('mine');
+  expect(fs.lstatSync(join(dir, marker)).isFile()).toBe(true);
+});
+
 describe('a folder in use', () => {
   test('is refused to a second command, and keeps its files', async () => {
     const { pid } = await startOwner(dir);
