@@ -7,6 +7,8 @@ import { containersIn } from '../../kube/resolved/containers.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isRedisConfig, redisPartsOf } from '../../redact/redis-parts.ts';
+import { isCommonDirective } from '../../source/server/directive-names.ts';
+import { wordsOf } from '../../source/server/settings.ts';
 import type { SecretUse } from '../../source/stand-ins/secret-uses.ts';
 import { gets, secretOf, type UsedSecret } from './secrets.ts';
 
@@ -41,14 +43,34 @@ export function configCopies(
   });
 }
 
-/** An ACL file is a configuration of `user` directives. No rule finds a password that one removes. */
+/** An ACL file is a configuration of `user` directives. No rule finds a password that one removes or quotes. */
 function hasOnlyDirectives(text: string): boolean {
   const lines = text.match(/\S.*/g) ?? [];
   return (
-    !/\s["']?[<!]\S/.test(text) &&
+    !/\s["']?[<!]\S|\s>["']/.test(text) &&
     lines.every((line) => /^[a-z][\w.-]*[ \t]+[^\s=:]/i.test(line)) &&
     (isRedisConfig(text) || lines.some((line) => /^user \S+ (.* )?(on|off)\b/.test(line)))
   );
+}
+
+/** A number, a switch, an address, a path, a reference to a variable, or a value that we replaced. */
+const harmlessWord =
+  /^(|yes|no|stand-in|[\d.]+([kmg]?b?)|-?[\d.:*]+|\.?(\/[a-z._-]*)+|\$[({]?\w+[)}]?)$/i;
+
+/**
+ * Drops each line whose value may be a secret. A module's setting can hold anything, and a Secret
+ * is where a team would keep such a setting.
+ */
+export function withoutUnknownValues(text: string): string {
+  return text.replaceAll(/^.*\S.*\n?/gm, (line) => {
+    const words = wordsOf(line.toLowerCase());
+    const [name = '', ...values] = words;
+    const renaming = words.indexOf('rename-command');
+    const isKnown =
+      ['user', 'sentinel'].includes(name) || isCommonDirective(name.replace('slave', 'replica'));
+    const open = renaming >= 0 ? words.slice(-1) : isKnown ? [] : values;
+    return open.every((word) => harmlessWord.test(word)) ? line : '';
+  });
 }
 
 /** No real object has a colon in its name. */

@@ -90,10 +90,27 @@ describe('a configuration in a Secret', () => {
     'user app on >first <swordfish +@all',
     'rename-command CONFIG swordfish',
     'TOKEN=swordfish',
+    'api_token swordfish',
+    'rename-command CONFIG "-swordfish7"',
+    'loadmodule /m/ldap.so bindpw swordfish',
+    'user app on >"my swordfish" +@all',
   ])('loses the secret in %j', (line) => {
     expect(taken(withSecret({ 'redis.conf': `appendonly yes\n${line}\n` })).text).not.toContain(
       'swordfish',
     );
+  });
+
+  test('keeps harmless values of any directive, and a dropped line is an unchecked change', () => {
+    const kept = 'save 900 1\nbind * -::1\ndir /data\nslaveof kv-0 6379\nrename-command KEYS ""\n';
+    expect(taken(withSecret({ 'redis.conf': kept }))).toMatchObject({
+      secret: { 'redis.conf': kept },
+      unchecked: '',
+    });
+    const token = 'license-key 3f9a1c77d2e04b56\n';
+    expect(taken(withSecret({ 'redis.conf': token + kept }))).toMatchObject({
+      secret: { 'redis.conf': kept },
+      unchecked: 'a stand-in in Secret conf: redis.conf',
+    });
   });
 
   test('with another stand-in is an unchecked change', () => {
