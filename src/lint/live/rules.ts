@@ -148,7 +148,10 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     id: 'stale-sentinels',
     severity: 'warning',
     description: 'with --live, a Sentinel counts others that are gone towards its majority',
-    fix: { summary: 'Send SENTINEL RESET to one Sentinel after another, and give each a fixed id' },
+    fix: {
+      summary:
+        'While the master is up, send SENTINEL RESET to one Sentinel at a time, 30 s apart; then give each a fixed id',
+    },
     check: staleSentinels,
   },
   {
@@ -232,7 +235,7 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     id: 'restart-undoes-setting',
     severity: 'warning',
     description: 'with --live, a setting in force differs from the one that a restart would give',
-    fix: { summary: 'Write the setting into the manifests, or set it back with CONFIG SET' },
+    fix: { summary: 'Write the value in force into the manifests' },
     check: (redis, _, declared) =>
       // An operator may apply its resource's settings with CONFIG SET after every start.
       (redis.owner ? [] : answeredServers(redis)).flatMap(({ pod, workload, container, state }) => {
