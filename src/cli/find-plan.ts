@@ -60,10 +60,10 @@ async function onlyPlan(root: string, flags: PlanValues, signal: AbortSignal) {
   const [plan, other] = plansIn(root);
   if (plan === undefined || other !== undefined) return null;
   const { values } = await readPlan(relative('.', join(root, plan)), signal);
-  // Naming a plan is the user's consent to its programs and its cluster.
+  // Naming a plan is the user's consent to its programs, its cluster and the variables that it reads.
   const needsConsent =
     values.provider === 'kubeconfig' ||
-    valuesAt(values, /^command$/).length > 0 ||
+    valuesAt(values, /^(command|variable)$/).length > 0 ||
     valuesAt(values, /^(chart|toChart)$/).some((one) => startsHelmfile(resolve(root, one)));
   return needsConsent ? null : plan;
 }

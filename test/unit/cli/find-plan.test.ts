@@ -82,6 +82,7 @@ describe('without a plan', () => {
     'setup: {steps: [{chart: helmfile.yaml}]}',
     'faults: {toChart: helmfile.yaml}',
     'provider: {name: kubeconfig}',
+    "setup: {manifests: deploy, auth: 'env:HOME'}",
   ])('a plan with %s must be named', async (text) => {
     write({ [plan]: text, 'helmfile.yaml': 'releases:\n  - {name: "{{ .x }}", chart: ./redis}\n' });
     expect(await found('run', 'app')).toMatchObject({ planPath: null, folder: 'app' });
