@@ -8,6 +8,7 @@ import { inputLimits } from '../../model/input-limits.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type RenderPlan, renderingPath, type SetupPlan } from '../../model/plan.ts';
 import { printable } from '../../model/text/printable.ts';
+import { redactByPattern } from '../../model/text/secret-patterns.ts';
 import { lastWords } from '../../model/text/text-ends.ts';
 import { decodeText, forgetInput, keptInput } from '../../platform/input-text.ts';
 import { runProcess } from '../../platform/process.ts';
@@ -41,7 +42,7 @@ export async function readRendering(
   signal = new AbortController().signal,
 ): Promise<KubeObject[]> {
   const text = await renderedText(render, runRender, signal);
-  const objects = withoutOwnedWorkloads(parseManifests(text, renderingPath, parsing));
+  const objects = withoutOwnedWorkloads(parseRendering(text, parsing));
   if (objects.length === 0) throw new RenderingError('the command printed no Kubernetes objects');
   // Only a run can tell what the operator of a step makes of its resource.
   const mayGetRedis = steps !== undefined && objects.some(isCustomResource);
@@ -50,6 +51,18 @@ export async function readRendering(
     throw new RenderingError(`the command's output has no Redis${wanted}`);
   }
   return objects;
+}
+
+/** The parser's errors quote the text, which may be a password that the command printed. */
+function parseRendering(text: string, parsing: Parsing): KubeObject[] {
+  try {
+    return parseManifests(text, renderingPath, parsing);
+  } catch (error) {
+    if (!(error instanceof UsageError) || error.kind === 'over-limit') throw error;
+    throw new RenderingError(
+      `line ${error.position?.line ?? 1} of the command's output is no valid YAML of a Kubernetes object; run the command and read that line, and send other output to standard error`,
+    );
+  }
 }
 
 /**
@@ -87,7 +100,8 @@ async function runCommand(render: RenderPlan, signal: AbortSignal): Promise<Buff
   const fail = (problem: string): never => {
     signal.throwIfAborted();
     // The secrets are not known yet, so the command's standard error goes only to the log.
-    if (said.trim() !== '') process.stderr.write(printable(`${lastWords(said.trim(), 4000)}\n`));
+    const end = lastWords(redactByPattern(said).trim(), 4000);
+    if (end !== '') process.stderr.write(printable(`${end}\n`));
     throw new RenderingError(`${problem}; the log has its standard error, if there was any`);
   };
   const { exitCode, stdout } = await runProcess('sh', ['-c', command], {

@@ -104,6 +104,23 @@ test('standard error reaches the log and no message', async () => {
   log.mockRestore();
 });
 
+test("a traced command's password is hidden in the log", async () => {
+  const log = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  writeFileSync('render.sh', 'set -x; false --set auth.password=hunter2');
+  await expect(api.lint(options)).rejects.toThrow('exited with 1');
+  expect(log.mock.calls.join()).toMatch(/^(?!.*hunter2).*auth\.password=/s);
+  log.mockRestore();
+});
+
+test.each(['the password is hunter2', 'password: *hunter2'])(
+  'an error does not quote the output %j',
+  async (line) => {
+    writeFileSync('render.sh', `echo '${line}'; echo ---; cat kv.yaml`);
+    writeFileSync('plan.yaml', plan.replace('onlyRedis: true', ''));
+    await expect(api.lint(options)).rejects.toThrow(/^(?!.*hunter2).*line 1 of the command/);
+  },
+);
+
 test("the command gets none of the Action's variables", async () => {
   vi.stubEnv('INPUT_SET', 'a');
   vi.stubEnv('ACTIONS_RUNTIME_TOKEN', 'b');
