@@ -3,7 +3,8 @@
 import { tooFewVotes } from '../../checker/availability/votes.ts';
 import type { LiveRedis, LiveServer } from '../../live/reading.ts';
 import { defaultFault, type FaultTarget, masteredShard } from '../../model/fault.ts';
-import { firstFew } from '../../model/text/quantity.ts';
+import { firstFew, quantity } from '../../model/text/quantity.ts';
+import type { SentinelMaster } from '../../model/view.ts';
 import { promotionCandidates } from '../../redis/promotion-bars.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import type { CheckViolation } from '../../topology/state.ts';
@@ -146,10 +147,23 @@ function obstacle(
   if (isSuspected(master)) return unread(`others take ${master.pod} for down`);
   const ready = free.filter(({ target }) => !isSuspected(target));
   if (ready.length === 0) return unread(`no replica of ${master.pod} is known to all as up`);
+  const fenced = ready.filter(({ server }) => neededReplicas(server) >= online.length);
+  if (fenced[0]) {
+    const { pod } = fenced[0].server;
+    const reason = `once promoted, ${pod.name} would refuse writes, because min-replicas-to-write is ${neededReplicas(fenced[0].server)} and it would have ${quantity(online.length - 1, 'replica')}`;
+    return fenced.length === ready.length ? no(reason) : unread(reason);
+  }
   // The Sentinels may choose any ready replica, so each one must accept its promotion.
   const [doubt] =
     master.nodeId === null ? ready.flatMap(({ server }) => mayRefuse(server) ?? []) : [];
   return doubt === undefined ? null : unread(doubt);
+}
+
+/** How many replicas a server needs to take writes. */
+function neededReplicas({ state }: LiveServer): number {
+  const { 'min-replicas-to-write': count = 0, 'min-replicas-max-lag': lagS } =
+    state?.settings ?? {};
+  return lagS === '0' ? 0 : Number(count);
 }
 
 function isBarred({ view: { server } }: LiveServer): boolean {
@@ -191,10 +205,10 @@ function sentinelVotes({ servers, world }: LiveRedis, master: FaultTarget): Fail
   const views = servers.flatMap(({ pod, view }) =>
     (view.sentinel?.masters ?? [])
       .filter(({ name }) => name === master.shard)
-      .map(({ quorum, sentinels }) => ({
+      .map((own) => ({
         isLost: pod.uid === master.uid,
-        needs: Math.max(quorum, Math.floor((sentinels.length + 1) / 2) + 1),
-        reaches: 1 + sentinels.filter(({ flags }) => !flags.includes('s_down')).length,
+        needs: Math.max(own.quorum, Math.floor((own.sentinels.length + 1) / 2) + 1),
+        reaches: 1 + reachedPeers(own),
       })),
   );
   const left = views.filter(({ isLost }) => !isLost);
@@ -218,4 +232,13 @@ function sentinelVotes({ servers, world }: LiveRedis, master: FaultTarget): Fail
   return left.some((one) => Math.min(left.length, one.reaches - lost) >= one.needs)
     ? null
     : unread(`the Sentinels of ${master.pod} do not all reach each other`);
+}
+
+/** A data server answers the pings for a Sentinel that announces its address, but gives no vote. */
+function reachedPeers(own: SentinelMaster): number {
+  const servers = [own, ...own.replicas];
+  return own.sentinels.filter(
+    ({ flags, ip, port }) =>
+      !flags.includes('s_down') && !servers.some((one) => one.ip === ip && one.port === port),
+  ).length;
 }

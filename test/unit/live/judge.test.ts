@@ -45,6 +45,10 @@ const withGhosts = (count: number, flags = ['s_down', 'sentinel']) =>
       })),
     ],
   }));
+const fence = (count: string, lagS = '10'): Setup => {
+  const settings = { 'min-replicas-to-write': count, 'min-replicas-max-lag': lagS };
+  return { changes: Object.fromEntries([0, 1, 2].map((at) => [`redis-${at}`, { settings }])) };
+};
 const ofState = ({ findings }: LiveResult) =>
   findings.filter(({ id }) => liveRules.some((rule) => rule.id === id));
 const shards = [0, 1, 2, 3, 4, 5].map((at) => viewOf(at));
@@ -85,6 +89,15 @@ describe('whether it can fail over', () => {
     expect(ofState(result)).toEqual([]);
   });
 
+  test.each([
+    ['that one remaining replica meets', fence('1')],
+    ['that a lag of 0 turns off', fence('2', '0')],
+  ])('yes: a fence %s', async (_, setup) => {
+    expect((await judged(sentinels, setup)).redises).toMatchObject([
+      { failover: { answer: 'yes' } },
+    ]);
+  });
+
   const scaledDown = statefulSet(
     'sentinel',
     0,
@@ -118,6 +131,17 @@ describe('whether it can fail over', () => {
       'Sentinels that do not reach each other',
       allSay((own) => ({ sentinels: own.sentinels.map((one) => ({ ...one, flags: ['s_down'] })) })),
       /reaches enough others/,
+    ],
+    [
+      "Sentinels that announce their server's port",
+      allSay((own) => ({ sentinels: own.sentinels.map((one) => ({ ...one, port: 6379 })) })),
+      /reaches enough others/,
+    ],
+    [
+      'a fence that the promoted replica cannot meet',
+      sentinels,
+      /would refuse writes.* is 2 and it would have 1 replica/,
+      fence('2'),
     ],
     [
       'no replica in sync',
