@@ -1,5 +1,7 @@
 import type { DoseTraits } from '../model/dose.ts';
 import type { FaultClass, FaultName, FaultTarget, Prediction } from '../model/fault.ts';
+import { stepsOf } from '../model/fault-step.ts';
+import type { Plan } from '../model/plan.ts';
 import { type BatteryEntry, battery } from '../model/suite.ts';
 import type { Timing } from '../topology/topology.ts';
 import type { Fault, FaultTraits } from './fault.ts';
@@ -132,4 +134,15 @@ export const builtFaults: readonly FaultName[] = faults.map((fault) => fault.nam
 /** The class that `--claims` must name for a row of the suite to count. */
 export function classOfRow({ id, fault }: Pick<BatteryEntry, 'id' | 'fault'>): FaultClass {
   return battery.some((row) => row.id === id && row.group) ? 'majority' : findFault(fault).class;
+}
+
+/**
+ * Whether a plan is a restore drill. Its set-up may name the backup of production, so each of its
+ * runs is confined, and no run with other faults is derived from it.
+ */
+export function isDrill({ faults, assert }: Plan): boolean {
+  return (
+    (faults.backup ?? faults.restore ?? assert.restoreLossMs) !== undefined ||
+    stepsOf(faults).some(({ fault }) => findFault(fault).isDrill)
+  );
 }

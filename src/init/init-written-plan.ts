@@ -1,6 +1,6 @@
 /** `init PLAN`: the two workflows for a plan that someone wrote. */
 import { isAbsolute, relative, resolve } from 'node:path';
-import { isDrill } from '../fault/drill.ts';
+import { isDrill } from '../fault/catalogue.ts';
 import { UsageError } from '../model/errors.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { ownSource } from '../plan/source-fields.ts';

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { isDrill } from '../fault/drill.ts';
+import { isDrill } from '../fault/catalogue.ts';
 import { filesSet, withoutReplaced } from '../kube/helm/chart-values.ts';
 import { textsByKey } from '../kube/resolved/objects.ts';
 import { isCustomResource } from '../kube/scope.ts';

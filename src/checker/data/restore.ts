@@ -1,5 +1,5 @@
 /** Judges a backup and its restore after a fault that destroyed every copy of a shard. */
-import { traitsOf } from '../../fault/catalogue.ts';
+import { isDrill, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { acknowledgesAs, masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
@@ -75,11 +75,19 @@ export function restoreFindings(run: RunIndex, dataFindings: readonly Finding[])
   const failed = jobs.filter(({ outcome }) => outcome !== 'complete');
   if (failed.length > 0) return failed.map(jobFailure);
   const { faults, assert } = run.plan;
-  if ((faults.backup ?? faults.restore ?? assert.restoreLossMs) === undefined) return [];
+  if (!isDrill(run.plan)) return [];
   // If a check of the data has failed, that finding already gives the verdict and the cause.
   if (dataFindings.some(({ verdict, id }) => verdict === 'fail' && id !== 'one-owner')) return [];
+  const hasPromise = (faults.backup ?? faults.restore ?? assert.restoreLossMs) !== undefined;
   return run.faults.flatMap((fault) => {
-    if (destroyedShards(fault).length > 0) return judgeAge(run, fault);
+    if (isNewerThanFault(run, fault)) {
+      return finding(
+        fault.id,
+        'inconclusive',
+        'even the last writes before the fault came back, so the backup was made while the pods stopped, which a lost disk does not allow; turn off the hook or sidecar that saves then',
+      );
+    }
+    if (destroyedShards(fault).length > 0) return hasPromise ? judgeAge(run, fault) : [];
     if (!jobs.some(({ faultId }) => faultId === fault.id)) return [];
     return finding(fault.id, 'inconclusive', 'a replica kept the data, so no restore was shown');
   });
@@ -110,12 +118,27 @@ function jobFailure({ faultId, task, object, outcome, fromUs, atUs, lines }: Dri
   };
 }
 
+function destroyedKeys(run: RunIndex, fault: IndexedFault): readonly string[] {
+  const shards = destroyedShards(fault);
+  return run.keys.filter((key) => shards.some((shard) => run.covers(shard, key)));
+}
+
+/** The load never pauses, so a backup from before the fault lacks the load's last writes. */
+function isNewerThanFault(run: RunIndex, fault: IndexedFault): boolean {
+  const keys = destroyedKeys(run, fault);
+  const hasLastWrite = (key: string): boolean => {
+    const newestUs = newestRestoredUs(run, fault, key);
+    const lostUs = [...run.acknowledgedUs(key)].find((atUs) => atUs > newestUs);
+    return Number.isFinite(newestUs) && (lostUs === undefined || lostUs > fault.beginUs);
+  };
+  return keys.length > 0 && keys.every(hasLastWrite);
+}
+
 function judgeAge(run: RunIndex, fault: IndexedFault): Finding {
   const { restoreLossMs: lossMs } = run.plan.assert;
   const backup = drillJobOf(run, fault, 'backup');
   const result = (verdict: Finding['verdict'], text: string) => finding(fault.id, verdict, text);
-  const shards = destroyedShards(fault);
-  const keys = run.keys.filter((key) => shards.some((shard) => run.covers(shard, key)));
+  const keys = destroyedKeys(run, fault);
   const untilUs = promisedUntilUs(run, fault, lossMs ?? 0);
   if (keys.some((key) => (run.acknowledgedUs(key)[0] ?? untilUs) >= untilUs)) {
     const old = backup ? 'the backup' : formatMs(lossMs ?? 0);

@@ -1,4 +1,5 @@
-import type { Fault } from '../fault.ts';
+import type { Fault, Hold, Injection } from '../fault.ts';
+import { processPause } from '../node/process-pause.ts';
 import { everyServer } from '../targets.ts';
 import { allDelete } from './all-delete.ts';
 import { deleteWithClaim, deleteWithClaims } from './delete-with-claim.ts';
@@ -15,11 +16,27 @@ export const allDeleteWithClaims: Fault = {
   takesClaim: true,
   isDrill: true,
   byDesign: ['identity-kept'],
-  needs: deleteWithClaim.needs,
+  needs: (hold) => [...deleteWithClaim.needs(hold), 'node-access'],
   unmetRequirement: (given) =>
     deleteWithClaim.unmetRequirement?.(given)
       ? 'deletes the volumes of the servers, and none has a PersistentVolumeClaim; all-delete does the same to them'
       : null,
   choose: (choice) => everyServer(choice, name),
-  inject: (injection) => deleteWithClaims(name, injection),
+  inject: destroyServers,
 };
+
+/** The shortest grace period that is no forced deletion, s. */
+const leastGraceSeconds = 1;
+
+/**
+ * A lost disk gives no warning. After a clean shutdown, a hook or a sidecar could upload a last
+ * snapshot, which would hide that the regular backup does not work. A killed server would restart,
+ * but a frozen one stays silent until its grace period ends in SIGKILL.
+ */
+async function destroyServers(injection: Injection): Promise<readonly Hold[]> {
+  await Promise.all(
+    injection.targets.map((target) => processPause.inject({ ...injection, targets: [target] })),
+  );
+  const graceSeconds = injection.graceSeconds ?? leastGraceSeconds;
+  return deleteWithClaims(name, { ...injection, graceSeconds });
+}

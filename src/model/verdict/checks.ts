@@ -626,7 +626,7 @@ const entries = {
     passesWhen: 'the backup and its restore complete, and their loss fits `assert.restoreLoss`',
     failure: 'The backup was not restored',
     breaks: 'precondition',
-    appliesTo: 'with `faults.backup`, `faults.restore` or `assert.restoreLoss`',
+    appliesTo: 'in a restore drill',
     passNeeds: 'nothing', // a pass names the newest restored write
     canFail: true,
     aboutData: null,

@@ -1,6 +1,5 @@
 /** What a restore drill needs before anything is deployed. */
-import { findFault } from '../../fault/catalogue.ts';
-import { isDrill } from '../../fault/drill.ts';
+import { findFault, isDrill } from '../../fault/catalogue.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
 import { objectName, withSourceOf } from '../../kube/manifest-source.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDrill } from '../../fault/drill.ts';
+import { isDrill } from '../../fault/catalogue.ts';
 import { describeError, InterruptedError, UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { SuiteReport, SuiteSelection } from '../../model/suite.ts';

@@ -122,6 +122,17 @@ describe('with a sidecar', () => {
     });
   });
 
+  test('a backup that has even the last writes before the fault proves nothing', () => {
+    const evidence = allowing(bySidecar(working), 1000);
+    const events = evidence.events.map((one) =>
+      one.seq === fault.seq ? { ...one, atUs: backup.fromUs } : one,
+    );
+    expect(judged({ ...evidence, events }, 'backup-restored')).toMatchObject({
+      check: 'inconclusive',
+      text: expect.stringContaining('while the pods stopped'),
+    });
+  });
+
   test('a backup that is older fails', () => {
     const failure = { verdict: 'fail', cause: 'writes-newer-than-backup' };
     expect(judged(allowing(bySidecar(working), 1), 'counter-continuity')).toMatchObject(failure);
