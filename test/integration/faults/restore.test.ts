@@ -42,6 +42,19 @@ describe('a restore drill', { tags: 'nightly' }, () => {
     expect(check(report, 'data-kept')?.verdict).toBe('fail');
   });
 
+  test('a backup that is made only while the pod stops fails', async () => {
+    const manifests = fixture('sidecar.yaml')
+      .replace("trap 'exit 0' TERM", "trap 'redis-cli --rdb /backup/latest.rdb; exit 0' TERM")
+      .replace('sleep 10', 'sleep 86400')
+      .replace(
+        /^( +)ports: \[\{containerPort.*/m,
+        '$&\n$1lifecycle: {preStop: {sleep: {seconds: 5}}}',
+      );
+    const steps = [{ fault: 'all-delete-with-claims', pause: '5s' }];
+    const report = await drill(manifests, { steps }, '2s');
+    expect(check(report, 'data-kept')?.verdict, report.reasons.join('\n')).toBe('fail');
+  });
+
   test('a restore Job is held back, and runs after the fault', async () => {
     const report = await drill(fixture('jobs.yaml'), jobs, '2h');
     expect(report.verdict, report.reasons.join('\n')).toBe('pass');
