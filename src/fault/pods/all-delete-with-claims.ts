@@ -1,5 +1,5 @@
 import type { Fault, Hold, Injection } from '../fault.ts';
-import { processPause } from '../node/process-pause.ts';
+import { disturbAll } from '../node/disturb.ts';
 import { everyServer } from '../targets.ts';
 import { allDelete } from './all-delete.ts';
 import { deleteWithClaim, deleteWithClaims } from './delete-with-claim.ts';
@@ -30,13 +30,21 @@ const leastGraceSeconds = 1;
 
 /**
  * A lost disk gives no warning. After a clean shutdown, a hook or a sidecar could upload a last
- * snapshot, which would hide that the regular backup does not work. A killed server would restart,
+ * snapshot, which would hide that the regular backup does not work. A killed container would restart,
  * but a frozen one stays silent until its grace period ends in SIGKILL.
  */
 async function destroyServers(injection: Injection): Promise<readonly Hold[]> {
-  await Promise.all(
-    injection.targets.map((target) => processPause.inject({ ...injection, targets: [target] })),
+  const { targets, runningContainersOf, faultId } = injection;
+  const freezes = targets.flatMap((target) =>
+    runningContainersOf(target).map((container, index) =>
+      // The id names the disturbance, and a pod gets one for each container.
+      disturbAll({ ...injection, targets: [target], faultId: `${faultId}c${index}` }, () => ({
+        how: 'pause',
+        container,
+      })),
+    ),
   );
+  await Promise.all(freezes);
   const graceSeconds = injection.graceSeconds ?? leastGraceSeconds;
   return deleteWithClaims(name, { ...injection, graceSeconds });
 }

@@ -7,7 +7,6 @@ import { containersIn } from '../../kube/resolved/containers.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isRedisConfig, redisPartsOf } from '../../redact/redis-parts.ts';
-import { isCommonDirective } from '../../source/server/directive-names.ts';
 import { wordsOf } from '../../source/server/settings.ts';
 import type { SecretUse } from '../../source/stand-ins/secret-uses.ts';
 import { gets, secretOf, type UsedSecret } from './secrets.ts';
@@ -53,23 +52,22 @@ function hasOnlyDirectives(text: string): boolean {
   );
 }
 
-/** A number, a switch, an address, a path, a reference to a variable, or a value that we replaced. */
-const harmlessWord =
-  /^(|yes|no|stand-in|[\d.]+([kmg]?b?)|-?[\d.:*]+|\.?(\/[a-z._-]*)+|\$[({]?\w+[)}]?)$/i;
+/** A number, a switch, a path, a reference to a variable, or a value that we replaced. */
+const harmlessWord = /^(|yes|no|stand-in|[\d.]+[kmg]?b?|\.?\/.*|\$[({]?\w+[)}]?)$/;
+const longMixedWord = /(?<![a-z\d])(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{16}/;
 
 /**
- * Drops each line whose value may be a secret. A module's setting can hold anything, and a Secret
- * is where a team would keep such a setting.
+ * Whether a configuration may still hold a secret. Redis refuses a directive that it does not know,
+ * so free text stands only in a module's arguments and settings, and in a command's new name.
  */
-export function withoutUnknownValues(text: string): string {
-  return text.replaceAll(/^.*\S.*\n?/gm, (line) => {
+export function mayHoldSecret(text: string): boolean {
+  return text.split('\n').some((line) => {
     const words = wordsOf(line.toLowerCase());
     const [name = '', ...values] = words;
-    const renaming = words.indexOf('rename-command');
-    const isKnown =
-      ['user', 'sentinel'].includes(name) || isCommonDirective(name.replace('slave', 'replica'));
-    const open = renaming >= 0 ? words.slice(-1) : isKnown ? [] : values;
-    return open.every((word) => harmlessWord.test(word)) ? line : '';
+    if (words.includes('rename-command')) return !harmlessWord.test(words.at(-1) ?? '');
+    if (name === 'loadmodule' || /[._]/.test(name))
+      return !values.every((word) => harmlessWord.test(word));
+    return name !== 'sentinel' && values.some((word) => longMixedWord.test(word));
   });
 }
 

@@ -19,7 +19,7 @@ import {
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { chooseSetup, selectSetup } from './choose-setup.ts';
 import { keepsRoutes, routeObjects, routesKey, routingBeside } from './clients.ts';
-import { configCopies, configIn, withoutConfig, withoutUnknownValues } from './config-secrets.ts';
+import { configCopies, configIn, mayHoldSecret, withoutConfig } from './config-secrets.ts';
 import { missingOwners, missingRoles } from './gaps.ts';
 import { withoutHiddenValues } from './hidden-values.ts';
 import { madeUpPassword, newTokens, withMadeUpPasswords, withPasswordTokens } from './passwords.ts';
@@ -169,9 +169,9 @@ function withTokens(
     kept,
     valueMaker(all, routing, tokens),
     (secret, key) => {
-      const config = configIn(safe, secret).get(key);
-      if (config === undefined) return undefined;
-      const text = withoutUnknownValues(config);
+      const text = configIn(safe, secret).get(key);
+      // Without one of its lines, Redis could behave differently and pass.
+      if (text === undefined || mayHoldSecret(text)) return undefined;
       return { text, isEquivalent: text === configIn(faithful, secret).get(key) };
     },
   );

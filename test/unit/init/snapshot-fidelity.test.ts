@@ -100,17 +100,24 @@ describe('a configuration in a Secret', () => {
     );
   });
 
-  test('keeps harmless values of any directive, and a dropped line is an unchecked change', () => {
-    const kept = 'save 900 1\nbind * -::1\ndir /data\nslaveof kv-0 6379\nrename-command KEYS ""\n';
+  test('stays whole with ordinary values, and is removed whole for a token', () => {
+    const kept = [
+      'bind * -::1',
+      'dir /var/lib/redis/6379',
+      'shutdown-on-sigterm nosave',
+      'proc-title-template "{title} {listen-addr}"',
+      'loadmodule /lib/redisearch2.so',
+      'rename-command KEYS ""',
+      'appendonly yes\n',
+    ].join('\n');
     expect(taken(withSecret({ 'redis.conf': kept }))).toMatchObject({
       secret: { 'redis.conf': kept },
       unchecked: '',
     });
-    const token = 'license-key 3f9a1c77d2e04b56\n';
-    expect(taken(withSecret({ 'redis.conf': token + kept }))).toMatchObject({
-      secret: { 'redis.conf': kept },
-      unchecked: 'a stand-in in Secret conf: redis.conf',
-    });
+    const { text, unchecked } = taken(
+      withSecret({ 'redis.conf': `${kept}license-key 3f9a1c77d2e04b56\n` }),
+    );
+    expect([text.includes('3f9a1c77'), unchecked]).toEqual([false, 'no Secret conf']);
   });
 
   test('with another stand-in is an unchecked change', () => {
