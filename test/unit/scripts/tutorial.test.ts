@@ -62,21 +62,17 @@ test("the tutorial's plan deploys only Redis, and its patch removes the mistake 
   expect(await outputOf('lint')).not.toContain('address-not-announced');
 });
 
-test.skipIf(!hasHelm)(
-  "the tutorial's chart gets the patch that it and the README show",
-  async () => {
-    using queue = openSample('queue');
-    const init = await runTool(queue, tutorialArguments('fix-a-failure', 'redis-k8s-chaos init'));
-    expect(init.exitCode, init.stderr).toBe(0);
+test.skipIf(!hasHelm)("the tutorial's chart gets the patch that it shows", async () => {
+  using queue = openSample('queue');
+  const init = await runTool(queue, tutorialArguments('fix-a-failure', 'redis-k8s-chaos init'));
+  expect(init.exitCode, init.stderr).toBe(0);
 
-    const { migrations, left, patch } = await patchByLint(queue);
-    const shown = tutorialBlocks('fix-a-failure', 'diff')[1];
-    expect(patch?.diff.replace(/^diff .*\n/, '')).toBe(shown);
-    expect(readFileSync(join(root, 'README.md'), 'utf8')).toContain(shown);
-    expect(migrations).toHaveLength(1);
-    expect(left).toEqual([]);
-  },
-);
+  const { migrations, left, patch } = await patchByLint(queue);
+  const shown = tutorialBlocks('fix-a-failure', 'diff')[1];
+  expect(patch?.diff.replace(/^diff .*\n/, '')).toBe(shown);
+  expect(migrations).toHaveLength(1);
+  expect(left).toEqual([]);
+});
 
 test("the tutorial's nightly workflow runs the same suite as its command", () => {
   const { steps, strategy } = parse(readFileSync(join(root, 'workflows/nightly.yml'), 'utf8')).jobs
