@@ -74,16 +74,14 @@ export function suiteDigests(
     assert: plan.assert,
   };
   const [first, second = first] = renderings.map((objects) =>
-    publicPart(
-      objects.filter(({ kind }) => kind !== 'Secret' && kind !== 'Namespace'),
-      redact,
-      // A chart's annotations may hold a date, which two renderings do not reveal.
-      renderings.length > 1 ? ['namespace', 'annotations'] : ['namespace'],
-    ),
+    objects.filter(({ kind }) => kind !== 'Secret' && kind !== 'Namespace'),
   );
+  // A chart's annotations may hold a date, which two renderings do not reveal.
+  const ignoredKeys = renderings.length > 1 ? ['namespace', 'annotations'] : ['namespace'];
   return {
     settingsSha256: digestOf(publicPart(settings, redact, ['namespace'])),
-    setupSha256: digestOf(commonPart(first, second)),
+    // Redaction hides only some of the values that a chart draws, so the comparison comes first.
+    setupSha256: digestOf(publicPart(commonPart(first, second), redact, ignoredKeys)),
   };
 }
 
@@ -92,9 +90,6 @@ function withShortHost(probe: ProbePlan): ProbePlan {
   if (target.kind !== 'url') return probe;
   return { ...probe, target: { ...target, service: target.service.replace(/\..*/, '') } };
 }
-
-/** Two drawn certificates may share a line by chance, or differ in their number of lines. */
-const pemBlock = /-----BEGIN [^-]+-----[^-]*-----END [^-]+-----/g;
 
 /** The value without these keys and without secrets. Each text becomes a list of its lines. */
 function publicPart(whole: unknown, redact: Redact, ignoredKeys: readonly string[]): unknown {
@@ -112,9 +107,7 @@ function publicPart(whole: unknown, redact: Redact, ignoredKeys: readonly string
     }
     if (typeof value !== 'boolean' && isSensitive(name)) return null;
     if (typeof value !== 'string') return value;
-    return redact(hideSecretsOfUrls(value.replaceAll(pemBlock, '')))
-      .split('\n')
-      .map(portable);
+    return redact(hideSecretsOfUrls(value)).split('\n').map(portable);
   };
   return visit(whole, '');
 }
@@ -144,8 +137,21 @@ function portable(line: string): string {
     .replaceAll(checksum, '');
 }
 
-/** What two renderings agree on. */
+/** Two drawn certificates may share a line by chance, or differ in their number of lines. */
+const pemBlock = /-----BEGIN [^-]+-----[^-]*-----END [^-]+-----/g;
+
+function linesOf(text: string): readonly string[] {
+  return text.replaceAll(pemBlock, '').split('\n');
+}
+
+/** What two renderings agree on. A text keeps the lines that both have. */
 function commonPart(one: unknown, other: unknown): unknown {
+  if (typeof one === 'string' && typeof other === 'string') {
+    const others = linesOf(other);
+    return linesOf(one)
+      .map((line, at) => (line === others[at] ? line : ''))
+      .join('\n');
+  }
   if (Array.isArray(one)) return one.map((item, at) => commonPart(item, asList(other)[at]));
   if (typeof one !== 'object' || one === null) return one === other ? one : null;
   return Object.fromEntries(

@@ -77,6 +77,14 @@ test("no digest depends on a secret in a probe or in a chart's values", () => {
   expect(of('hunter4')).toEqual(of('hunter5'));
 });
 
+test('a drawn value does not count, whether or not it looks random enough to be hidden', () => {
+  const drawing = (...words: string[]) =>
+    digests(planOf(), ...words.map((word) => [config(`save 1 1\nrename-command KEYS ${word}`)]));
+  expect(drawing('gZpUDIBibAzuzYeQ', 'xfNsSTnbkTMPTngA')).toEqual(
+    drawing('IcyNwfsufAwOsxME', 'MLVMSYfdIrJlswqG'),
+  );
+});
+
 test.skipIf(!hasHelm)(
   "a chart's ConfigMap counts, without what is drawn or its namespace",
   async () => {
