@@ -143,6 +143,9 @@ inputs:
   reuse-cluster:
     description: 'kind cluster to create once and keep for later runs, each in a fresh namespace; `clean` removes it'
     required: false
+  confine:
+    description: 'refuse every connection from a pod to an address outside the test cluster (default: false; true for a restore drill)'
+    required: false
   kubeconfig:
     description: 'kubeconfig file of the cluster to use (default: kubectl''s)'
     required: false

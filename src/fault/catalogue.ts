@@ -136,10 +136,7 @@ export function classOfRow({ id, fault }: Pick<BatteryEntry, 'id' | 'fault'>): F
   return battery.some((row) => row.id === id && row.group) ? 'majority' : findFault(fault).class;
 }
 
-/**
- * Whether a plan is a restore drill. Its set-up may name the backup of production, so each of its
- * runs is confined, and no run with other faults is derived from it.
- */
+/** Whether a plan's faults or assertions are those of a restore drill. For its guards, see `setup.drill`. */
 export function isDrill({ faults, assert }: Plan): boolean {
   return (
     (faults.backup ?? faults.restore ?? assert.restoreLossMs) !== undefined ||

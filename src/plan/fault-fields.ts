@@ -1,5 +1,6 @@
 import { defaultFault, faultClasses } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
+import type { Plan } from '../model/plan.ts';
 import { targetForms } from '../model/target.ts';
 import { choice, duration, flag, integer, listOf, paths, positive, text } from './codec/codec.ts';
 import { chartReference, chartValues, chartVersion, imagePair } from './codec/setup.ts';
@@ -113,7 +114,7 @@ export const faultFields = {
     codec: text(),
     defaultText: null,
     description: 'CronJob that makes the backup; it runs once before a fault that deletes claims',
-    of: (plan) => plan.faults.backup ?? null,
+    of: (plan) => plan.faults.backup ?? heldJob(plan, 'CronJob/'),
   }),
   restore: field({
     path: 'faults.restore',
@@ -122,7 +123,7 @@ export const faultFields = {
     codec: text(),
     defaultText: null,
     description: 'Job that restores the backup; it is held back until after that fault',
-    of: (plan) => plan.faults.restore ?? null,
+    of: (plan) => plan.faults.restore ?? heldJob(plan, 'Job/'),
   }),
   toImages: field({
     path: 'faults.toImages',
@@ -255,3 +256,10 @@ export const faultFields = {
     of: (plan) => plan.faults.claims,
   }),
 };
+
+/** The replay of a run that was derived from a drill must hold the same Jobs back. */
+function heldJob({ setup }: Plan, prefix: string): string | null {
+  return (
+    setup.drill?.held.findLast((name) => name.startsWith(prefix))?.slice(prefix.length) ?? null
+  );
+}

@@ -1,6 +1,6 @@
 import { maxZones } from '../model/kube/placement.ts';
 import { exposables, providerNames } from '../model/plan.ts';
-import { choice, duration, integer, listOf, text } from './codec/codec.ts';
+import { choice, duration, flag, integer, listOf, text } from './codec/codec.ts';
 import { annotations, sourceRange } from './codec/services.ts';
 import { dnsLabel, isDnsLabel } from './codec/setup.ts';
 import { field } from './field.ts';
@@ -87,6 +87,15 @@ export const providerFields = {
     description:
       'kind cluster to create once and keep for later runs, each in a fresh namespace; `clean` removes it',
     of: (plan) => plan.provider.reuseCluster ?? null,
+  }),
+  confine: field({
+    path: 'provider.confine',
+    flag: 'confine',
+    placeholder: null,
+    codec: flag(),
+    defaultText: 'false; true for a restore drill',
+    description: 'refuse every connection from a pod to an address outside the test cluster',
+    of: (plan) => plan.provider.confine ?? null,
   }),
   kubeconfig: field({
     path: 'provider.kubeconfig',

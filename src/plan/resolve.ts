@@ -18,7 +18,7 @@ export interface PlanDefaults {
   readonly seed: number;
   /** `auto` for the CLI, `kind` for the Action. */
   readonly provider: ProviderName | 'auto';
-  readonly traits: FaultTraits;
+  readonly traits: FaultTraits & { readonly isDrill?: (plan: Plan) => boolean };
 }
 
 /**
@@ -39,10 +39,42 @@ export function resolvePlan(
   const values = { ...given, provider };
   checkConsistency(values, origins);
   checkClients(values, origins);
-  const plan = planOf(values, values.provider, defaults.seed);
+  const asGiven = planOf(values, values.provider, defaults.seed);
+  const plan = defaults.traits.isDrill?.(asGiven) ? asDrill(asGiven) : asGiven;
   checkFaults(plan, origins, defaults.traits);
   const probes = probesOf(values, origins.probes);
   return probes.length > 0 ? { ...plan, probes } : plan;
+}
+
+/**
+ * A drill's set-up may name the backup of production. Its guards are therefore kept apart from the
+ * faults, which a derived plan replaces.
+ */
+function asDrill(plan: Plan): Plan {
+  const { backup, restore } = plan.faults;
+  const drill = {
+    held: [backup ? `CronJob/${backup}` : [], restore ? `Job/${restore}` : []].flat(),
+  };
+  return {
+    ...plan,
+    provider: { ...plan.provider, confine: true },
+    setup: { ...plan.setup, drill },
+  };
+}
+
+/** The two sides of a change share their addresses and credentials, and so their guards. */
+export function withGuardsOf(plan: Plan, ...others: readonly Plan[]): Plan {
+  const all = [...others, plan];
+  const drills = all.flatMap(({ setup }) => setup.drill ?? []);
+  const held = [...new Set(drills.flatMap((drill) => drill.held))];
+  return {
+    ...plan,
+    provider: {
+      ...plan.provider,
+      ...(all.some((one) => one.provider.confine) && { confine: true }),
+    },
+    setup: { ...plan.setup, ...(drills.length > 0 && { drill: { held } }) },
+  };
 }
 
 function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: number): Plan {
@@ -65,6 +97,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       nodeImage: values.nodeImage ?? null,
       kindVersion: values.kindVersion ?? null,
       ...(provider === 'kind' && values.reuseCluster && { reuseCluster: values.reuseCluster }),
+      ...(values.confine && { confine: true }),
       kubeconfig: values.kubeconfig ?? null,
       context: values.context ?? null,
       allowContext: values.allowContext ?? null,

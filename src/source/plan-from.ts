@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { stat } from 'node:fs/promises';
-import { findFault } from '../fault/catalogue.ts';
+import { findFault, isDrill } from '../fault/catalogue.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import { parsePlan } from '../plan/parse.ts';
@@ -27,6 +27,7 @@ export async function planFrom(
       aims: (fault) => findFault(fault).aims ?? 'master',
       overlaps: (fault) => findFault(fault).overlaps,
       dosing: (fault) => findFault(fault).dosing,
+      isDrill,
     },
   });
 }

@@ -147,6 +147,7 @@ export const plan = object('The plan as carried out', {
     nodeImage: orNull(text('kind node image')),
     kindVersion: orNull(text('kind version')),
     reuseCluster: optional(text('Name of the kind cluster that is kept for later runs')),
+    confine: optional(flag('Whether the pods were to stay inside the test cluster')),
     kubeconfig: orNull(text('Path of the kubeconfig')),
     context: orNull(text('Context used')),
     allowContext: orNull(text('Context that the user allowed')),
@@ -208,6 +209,11 @@ export const plan = object('The plan as carried out', {
     port: optional(orNull(count('Port of the Redis servers; null: found'))),
     existing: optional(flag('Whether the set-up existed already')),
     steps: optional(list(setupStep, 'What was installed before it')),
+    drill: optional(
+      object('Present for the set-up of a restore drill, whatever the faults of this run', {
+        held: list(text('KIND/NAME'), 'The Jobs and CronJobs that only the run may start'),
+      }),
+    ),
   }),
   faults: object('The faults to inject', {
     name: oneOf(faultNames, 'Fault'),

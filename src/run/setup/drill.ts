@@ -20,8 +20,9 @@ export function doesTask({ faults }: Plan, task: DrillTask, object: KubeObject):
   return object.kind === drillKinds[task] && object.metadata.name === faults[task];
 }
 
-function namesJobs({ faults }: Plan): boolean {
-  return tasks.some((task) => faults[task] !== undefined);
+/** Whether only the run may start this object. */
+export function isHeld({ setup }: Plan, { kind, metadata }: KubeObject): boolean {
+  return setup.drill?.held.includes(`${kind}/${metadata.name}`) ?? false;
 }
 
 /** A remark for a plan whose backup and restore never start. */
@@ -38,7 +39,7 @@ export function refuseUnsafeDrill(
 ): void {
   const hooks = [chart, upgrade?.chart].flatMap((one) => one?.laterHooks ?? []);
   const all = [...objects, ...(upgrade?.objects ?? []), ...hooks];
-  const gap = isDrill(plan) ? confinementGap(plan, all) : null;
+  const gap = plan.setup.drill ? confinementGap(plan, all) : null;
   if (gap !== null) {
     throw new UsageError(
       `a restore drill must not be able to reach the backup of production, and ${gap}`,
@@ -63,15 +64,10 @@ const localVolumes = [
 ];
 
 /** What would get past the provider's confinement, and what to do about it; null if nothing does. */
-function confinementGap(
-  { provider, setup, faults }: Plan,
-  objects: readonly KubeObject[],
-): string | null {
+function confinementGap({ provider, setup }: Plan, objects: readonly KubeObject[]): string | null {
   if (provider.reuseCluster)
     return 'a reused cluster may run other pods; leave --reuse-cluster out';
   if (setup.steps) return 'steps or an operator may create any pod; test the rendered objects';
-  const restart = stepsOf(faults).find(({ fault }) => findFault(fault).takesNode);
-  if (restart) return `a node may lose its rules in ${restart.fault}; test that in another plan`;
   for (const object of objects) {
     const pod = isWorkload(object) ? podSpecOf(object) : {};
     const isPrivileged = [...asList(pod.containers), ...asList(pod.initContainers)].some(
@@ -99,13 +95,13 @@ export async function forDrill(
   plan: Plan,
   signal: AbortSignal,
 ): Promise<Provider> {
-  if (isDrill(plan)) {
+  if (plan.setup.drill) {
     if (!provider.confine) throw new InfrastructureError(`${provider.name} cannot confine a drill`);
     await provider.confine(signal);
   }
-  if (!namesJobs(plan)) return provider;
+  if (!plan.setup.drill?.held.length) return provider;
   const heldBack = (object: KubeObject): KubeObject =>
-    tasks.some((task) => doesTask(plan, task, object))
+    isHeld(plan, object)
       ? withSourceOf({ ...object, spec: { ...asMap(object.spec), suspend: true } }, object)
       : object;
   return {
@@ -113,6 +109,9 @@ export async function forDrill(
     fitRequests: (object) => heldBack(provider.fitRequests?.(object) ?? object),
     // Embedded cannot suspend a Job.
     apply: (objects, until) =>
-      provider.apply(objects.filter((one) => !doesTask(plan, 'restore', one)).map(heldBack), until),
+      provider.apply(
+        objects.filter((one) => one.kind !== 'Job' || !isHeld(plan, one)).map(heldBack),
+        until,
+      ),
   };
 }

@@ -32,7 +32,7 @@ import { standInFields, withStandIns } from '../../source/stand-ins/stand-ins.ts
 import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 import { changesByToImages, serverImages } from '../../source/upgrade/image-changes.ts';
 import { blameNextSetup, hasUpgrade, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
-import { doesTask, drillRemarks } from './drill.ts';
+import { drillRemarks, isHeld } from './drill.ts';
 import { dialableServices, newAccess } from './harness/access.ts';
 import { appUnderLoad, defaultAppService } from './harness/app-under-load.ts';
 import { withBullmq } from './harness/bullmq-app.ts';
@@ -341,7 +341,7 @@ async function prepareOne(
         ...app.remarks,
         ...unsupportedRemarks(userObjects, redis),
         ...drillRemarks(plan),
-        ...cronJobRemarks(userObjects.filter((one) => !doesTask(plan, 'backup', one))),
+        ...cronJobRemarks(userObjects.filter((one) => !isHeld(plan, one))),
       ],
     };
     return {

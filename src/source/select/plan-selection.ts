@@ -150,8 +150,7 @@ function optionsOf(
       ...(setup.include ?? []),
       ...(load.service === null ? [] : [`Service/${load.service}`]),
       ...probedObjects(probes),
-      ...(faults.backup ? [`CronJob/${faults.backup}`] : []),
-      ...(faults.restore ? [`Job/${faults.restore}`] : []),
+      ...(setup.drill?.held ?? []),
     ],
     keep: [
       ...secrets,

@@ -160,7 +160,9 @@ function idleCronJobs(
   const reason = 'none of its Jobs ran at a fault or ended after one';
   return (ofKind(events, 'workloads').at(-1)?.workloads ?? [])
     .filter(({ name, supportsRedis }) => name.startsWith('CronJob/') && !supportsRedis)
-    .filter(({ name }) => name !== `CronJob/${plan.faults.backup}`)
+    .filter(
+      ({ name }) => !(plan.setup.drill?.held ?? [`CronJob/${plan.faults.backup}`]).includes(name),
+    )
     .filter(({ name }) => !outcomes.some(({ declared }) => declared?.name === name))
     .map(({ name }) => ({ name, verdict: null, reason, exits: 0, notReadyMs: null }));
 }

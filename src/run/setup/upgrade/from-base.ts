@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plan } from '../../../model/plan.ts';
+import { withGuardsOf } from '../../../plan/resolve.ts';
 import { readStoredReport } from '../../../stored/stored-reports.ts';
 
 /**
@@ -8,9 +9,11 @@ import { readStoredReport } from '../../../stored/stored-reports.ts';
  * names, or that its run found, applies to the new set-up alone.
  */
 export function asUpgradeFromBase(
-  upgrade: Plan,
-  { from: { setup: old }, to }: { readonly from: Plan; readonly to: Plan },
+  given: Plan,
+  { from, to }: { readonly from: Plan; readonly to: Plan },
 ): Plan {
+  const upgrade = withGuardsOf(given, from, to);
+  const { setup: old } = from;
   const { auth, authUser, sentinelAuth, render } = to.setup;
   const hasReport = existsSync(join(to.reportDir, 'report.json'));
   const foundLogin =

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { weakenedAssertions } from '../../../../src/change/compare/weaker-plan.ts';
+import { isDrill } from '../../../../src/fault/catalogue.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { longestGapMs } from '../../../../src/kube/validation/cron-schedule.ts';
 import { asMap } from '../../../../src/model/json-value.ts';
@@ -18,7 +19,11 @@ const manifests = 'test/fixtures/restore/jobs.yaml';
 const objects = parseManifests(readFileSync(manifests, 'utf8'), manifests);
 const { signal } = new AbortController();
 const resolved = (values: PlanValues) =>
-  resolvePlan({ ...emptySource, values }, emptySource, { seed: 1, provider: 'kind', traits: {} });
+  resolvePlan({ ...emptySource, values }, emptySource, {
+    seed: 1,
+    provider: 'kind',
+    traits: { isDrill },
+  });
 const planOf = (values: PlanValues = {}) =>
   resolved({
     manifests,
@@ -44,10 +49,6 @@ test.each<[PlanValues, string]>([
   [{ existing: true }, 'could reach the backup of production'],
   [{ reuseCluster: 'kept' }, 'a reused cluster'],
   [{ setupSteps: [] }, 'steps or an operator'],
-  [
-    { steps: [{ fault: 'node-stop' }, { fault: 'delete-with-claim' }] },
-    'a node may lose its rules',
-  ],
   [{ backup: 'other' }, 'the set-up has no CronJob other'],
   [{ restore: 'backup' }, 'the set-up has no Job backup'],
   [{ restoreLossMs: 1000, loss: 'any' }, 'no data has to come back'],
