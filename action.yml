@@ -22,6 +22,9 @@ inputs:
   only-redis:
     description: 'deploy only Redis and what it depends on, and leave out the rest of the application (default: false)'
     required: false
+  confine:
+    description: 'refuse every connection from a pod to an address outside the test cluster (default: false; true for a restore drill)'
+    required: false
   base:
     description: 'HEAD^1 for the base of a pull request, or a folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base'
     required: false
@@ -142,9 +145,6 @@ inputs:
     required: false
   reuse-cluster:
     description: 'kind cluster to create once and keep for later runs, each in a fresh namespace; `clean` removes it'
-    required: false
-  confine:
-    description: 'refuse every connection from a pod to an address outside the test cluster (default: false; true for a restore drill)'
     required: false
   kubeconfig:
     description: 'kubeconfig file of the cluster to use (default: kubectl''s)'

@@ -8,9 +8,10 @@ import { hasUpgrade } from '../source/upgrade/upgraded-plan.ts';
 import type { Change } from './change.ts';
 import { writeChangePage } from './change-page.ts';
 import { atChangedValue, differencesOf } from './compare/differences.ts';
-import { readChange } from './compare/read-change.ts';
+import { readChange, withGuardsOfBase } from './compare/read-change.ts';
 import { editedPrograms } from './compare/render-edits.ts';
 import { secondRedis } from './compare/second-redis.ts';
+import { unconfinedText } from './compare/weaker-plan.ts';
 import {
   type Block,
   type ChangeContext,
@@ -41,7 +42,7 @@ export async function checkChange(
   runner: Runner | null,
   signal: AbortSignal,
 ): Promise<ChangeResult> {
-  const plan = request.permit?.(given) ?? given;
+  const plan = await withGuardsOfBase(request, request.permit?.(given) ?? given, signal);
   refuseSharedCluster(plan, request.jobs ?? null);
   if (hasUpgrade(plan))
     throw new UsageError('a base adds the upgrade itself, so the plan must not name one');
@@ -49,10 +50,13 @@ export async function checkChange(
   const context = { ...request, plan, state, signal };
   const change = await readChange(context, runner !== null);
   const { weakened = [] } = change;
+  const inPlan = request.planPath ? { file: request.planPath } : {};
+  if (plan.provider.confine && !given.provider.confine)
+    state.warn('confinement turned off', unconfinedText, inPlan);
   if (weakened.length > 0) {
     // This blocks nothing, because a required check would then forbid any such change to the plan.
     const text = `this change is judged by its own plan, which may allow more than the base's: ${weakened.join('; ')}`;
-    state.warn('assertions changed', text, request.planPath ? { file: request.planPath } : {});
+    state.warn('assertions changed', text, inPlan);
   }
   noteRenderEdits(change, state);
   const linted = await lintChange(context, change, runner === null);

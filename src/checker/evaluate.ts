@@ -9,6 +9,7 @@ import type {
   FailoverTrials,
   MarkedAttempts,
   OperationTotals,
+  Report,
   StopModeComparison,
 } from '../model/report.ts';
 import type { EventLineResults } from '../model/schema/event-line-results.ts';
@@ -43,6 +44,7 @@ import { embeddedGaps } from './profile/embedded-gaps.ts';
 import { type Projection, project } from './profile/projection.ts';
 import { responsibleFault } from './responsible-fault.ts';
 import { type ClientEvidence, type Evidence, ofKind, type RunIndex } from './run-index.ts';
+import { confinementOf } from './verdict/confinement.ts';
 import { faultVerdicts } from './verdict/fault-verdicts.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
 import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
@@ -83,6 +85,7 @@ export interface Evaluation {
   readonly projection?: Projection;
   /** What the provider cannot show and this set-up depends on; left out when there is nothing. */
   readonly untested?: readonly string[];
+  readonly confinement?: NonNullable<Report['confinement']>;
   /** Says that default failovers were not injected, and why; absent when all were. */
   readonly leftOut?: string;
   /** What the run could not remove; left out when there is nothing. */
@@ -169,6 +172,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   });
   const projection = project(run);
   const untested = embeddedGaps(run);
+  const confinement = confinementOf(run);
   const left = leftovers(run);
   const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
   const leftOut = leftOutFailovers(run);
@@ -209,6 +213,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     ...(lines && { eventLines: lines.results }),
     ...(projection && { projection }),
     ...(untested.length > 0 && { untested }),
+    ...(confinement && { confinement }),
     ...(leftOut !== null && { leftOut }),
     ...(left.length > 0 && { leftovers: left }),
   };

@@ -38,6 +38,8 @@ const verdictSteps: Readonly<Record<(typeof verdictStepIds)[number], string>> = 
   'missing-evidence': 'A result is inconclusive if it depends on something that was not observed.',
   claims: 'Unavailability is excused after a fault that --claims does not cover.',
   'earlier-damage': 'A failure is inconclusive if it follows from an excused one.',
+  'refused-connection':
+    'A pod that does not run is inconclusive if provider.confine refused its connection.',
   'snapshot-changes': 'A failure is inconclusive if what init --snapshot changed may explain it.',
   repeat: 'An inconclusive result does not count if another attempt at the fault decided it.',
   'expected-failure': 'A failure that --must-fail asks for is excused.',

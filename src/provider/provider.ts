@@ -322,10 +322,24 @@ export interface Provider extends LogReader {
   /** The latest lines of the kubelet's own log on a node; left out without access to nodes. */
   kubeletLog?(node: string, signal: AbortSignal): Promise<string>;
   /**
-   * From now on no pod in the pod network reaches an address outside the cluster, until a node
-   * restarts. Left out where that cannot be ensured.
+   * From now on no pod in the pod network reaches an address outside the cluster, even on a node
+   * that restarts. Left out where that cannot be ensured.
    */
   confine?(signal: AbortSignal): Promise<void>;
+  /** What was refused and created since `confine`. Left out where no connection can leave at all. */
+  readConfinement?(signal: AbortSignal): Promise<{
+    readonly refused: readonly RefusedConnection[];
+    readonly pods: readonly KubeObject[];
+    readonly volumes: readonly KubeObject[];
+  }>;
+  /**
+   * Until the result is disposed of, an address that a Service declares as its own leads the pods
+   * to that Service. The addresses in `declared` never lead outside, even before their Service exists.
+   */
+  routeOwnAddresses?(
+    declared: readonly KubeObject[],
+    signal: AbortSignal,
+  ): Promise<AsyncDisposable | null>;
   /** Brings the node back. Idempotent. */
   healNode?(node: string, signal: AbortSignal): Promise<void>;
   /**
@@ -367,4 +381,11 @@ export interface Provider extends LogReader {
    * something is already gone.
    */
   dispose(): Promise<void>;
+}
+
+export interface RefusedConnection {
+  /** The address of the pod. */
+  readonly source: string;
+  readonly host: string;
+  readonly port: number;
 }

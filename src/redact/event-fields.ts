@@ -13,6 +13,7 @@ const sentences = [
   'error',
   'evidence',
   'failure',
+  'gaps',
   'lines',
   'location',
   'message',
@@ -34,7 +35,7 @@ type Kept =
   | 'claims' | 'cli' | 'clusterState' | 'command' | 'configFile' | 'configPath' | 'container' | 'containers'
   | 'cronJob' | 'dataClaim' | 'delivered' | 'dialled' | 'diskMyselfIp' | 'drawn' | 'entries'
   | 'expected' | 'faultId' | 'fields' | 'file' | 'fileVariable' | 'finalizers' | 'flags' | 'folder'
-  | 'formerly' | 'formingJobs' | 'functionLibraries' | 'hops' | 'id' | 'image' | 'imageDigest' | 'info' | 'instance' | 'ip'
+  | 'formerly' | 'formingJobs' | 'functionLibraries' | 'hops' | 'host' | 'id' | 'image' | 'imageDigest' | 'info' | 'instance' | 'ip'
   | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'master'
   | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'masters' | 'maxmemoryPolicy' | 'members'
   | 'modules' | 'monitor' | 'monitoredServices' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'

@@ -45,6 +45,7 @@ export function buildReport(input: ReportInput): Report {
     trials: evaluation.trials,
     beside: evaluation.beside,
     ...(evaluation.projection && { projection: evaluation.projection }),
+    ...(evaluation.confinement && { confinement: evaluation.confinement }),
     ...(evaluation.untested && { untested: evaluation.untested }),
     ...(evaluation.leftOut && { leftOut: evaluation.leftOut }),
     ...(evaluation.leftovers && { leftovers: evaluation.leftovers }),

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
+import { withGuardsOf } from '../../plan/resolve.ts';
 import type { RunningContext } from '../context.ts';
 import { inBase } from './base-checkout.ts';
 
@@ -32,6 +33,6 @@ export function withBasePlan<Result>(
     if (hasOwnCommand) throw new UsageError('its plan has a command that this plan lacks');
     if (own.setup.existing) throw new UsageError('its plan is about an existing set-up');
     const { namespace } = provider.name === 'kubeconfig' ? provider : own.provider;
-    return run({ ...own, ...shared, provider: { ...provider, namespace } });
+    return run(withGuardsOf({ ...own, ...shared, provider: { ...provider, namespace } }, plan));
   });
 }

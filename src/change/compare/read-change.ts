@@ -9,6 +9,7 @@ import { asMap } from '../../model/json-value.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
 import { emptySource, type PlanSource } from '../../plan/plan-source.ts';
+import { withGuardsOf } from '../../plan/resolve.ts';
 import { pathKind } from '../../platform/files.ts';
 import { imagesWithoutStandIn } from '../../provider/embedded/image-scripts.ts';
 import { planFrom, readPlan } from '../../source/plan-from.ts';
@@ -126,7 +127,9 @@ export async function readChange(
     weakened: weakenedAssertions(old.plan.assert, plan.assert),
   };
   if (!differs('inputs') || !differs('effects')) {
-    const whyRun = isDeepStrictEqual(old.file?.values, file?.values)
+    // A change that only turns the confinement off would repeat the base's own confined run.
+    const asRun = file && { ...file.values, ...(old.file?.values.confine && { confine: true }) };
+    const whyRun = isDeepStrictEqual(old.file?.values ?? null, asRun)
       ? await doubtAbout(inputs)
       : `the plan ${planPath} ${old.file === null ? 'is new' : 'changes'}`;
     const why = 'the set-up is the same as in the base';
@@ -232,6 +235,19 @@ function hasRedis({ plan: { setup }, objects }: Reading): boolean {
 
 function mappedObjects({ plan: { setup }, objects }: Reading): SetupDigest['objects'] {
   return objects.map((one) => withImages(one, (image) => mappedImage(setup.images, image)));
+}
+
+/** The head's plan with the base's confinement and held Jobs, even where the base cannot be rendered. */
+export async function withGuardsOfBase(
+  request: ChangeRequest,
+  plan: Plan,
+  signal: AbortSignal,
+): Promise<Plan> {
+  const { base, planPath, defaultProvider } = request;
+  const old = await inBase(base, async () =>
+    planFrom(null, settingsOf(await planFile(planPath, signal), request), defaultProvider),
+  ).catch(() => plan); // the comparison says why the base has no plan
+  return withGuardsOf(plan, old);
 }
 
 /** The settings of the plan file in the working folder; null when it is missing. */

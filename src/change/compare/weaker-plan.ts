@@ -2,6 +2,9 @@ import type { AssertPlan } from '../../model/plan.ts';
 
 export const strictestFirst = ['strict', 'window', 'any'];
 
+export const unconfinedText =
+  'this change weakens the plan: without provider.confine, the pods of later tests can reach production. Its own runs stay confined, as the base is. If the set-up needs the network, first merge a change that only turns the field off, which needs no run';
+
 /** How a pull request loosens the assertions by which it is judged, one clause each. */
 export function weakenedAssertions(old: AssertPlan, next: AssertPlan): readonly string[] {
   const allowsMoreLoss = strictestFirst.indexOf(next.loss) > strictestFirst.indexOf(old.loss);

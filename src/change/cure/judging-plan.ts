@@ -36,10 +36,12 @@ const neutralIds: readonly PlanFieldId[] = [
 const editableIds = [...sourceIds, ...neutralIds];
 
 export function judgingSettings(base: PlanSource, edited: PlanSource): PlanSource {
+  const isEditable = (id: PlanFieldId): boolean =>
+    id === 'confine' ? edited.values.confine === true : editableIds.includes(id);
   const chosen = <Part extends keyof PlanSource>(part: Part) =>
     Object.fromEntries(
       planFieldIds
-        .map((id) => [id, (editableIds.includes(id) ? edited : base)[part][id]])
+        .map((id) => [id, (isEditable(id) ? edited : base)[part][id]])
         .filter(([, value]) => value !== undefined),
     ) as PlanSource[Part];
   return { values: chosen('values'), origins: chosen('origins') };
@@ -68,6 +70,7 @@ export function scriptObjections(scripts: readonly string[]): readonly CureObjec
 }
 
 const isStricter: Partial<Record<PlanFieldId, (old: PlanValues, now: PlanValues) => boolean>> = {
+  confine: (old, now) => now.confine === true || !old.confine,
   loss: (old, now) =>
     strictestFirst.indexOf(now.loss ?? 'window') <= strictestFirst.indexOf(old.loss ?? 'window'),
   outageBudgetMs: (old, now) => Number(now.outageBudgetMs) < Number(old.outageBudgetMs),

@@ -17,6 +17,7 @@ import {
 import * as snippets from '../fixes/snippets.ts';
 import { exceededMemoryLimit } from '../profile/embedded-gaps.ts';
 import { unfitReplicas } from '../profile/replica-differences.ts';
+import { ofKind } from '../run-index.ts';
 import { capacityWarnings } from './capacity.ts';
 import {
   appRestarts,
@@ -46,6 +47,19 @@ import { tiltWithoutDns } from './tilt.ts';
 import type { WarningEntry } from './warning.ts';
 
 const entries = {
+  'not-confined': {
+    summary:
+      'The plan has provider.confine, but pods could reach addresses outside the test cluster',
+    detect: ({ events }) =>
+      (ofKind(events, 'confinement').at(-1)?.gaps ?? []).map((gap) => ({
+        message: `The run was not confined: ${gap}`,
+        evidence: [gap],
+      })),
+    fix: {
+      summary: 'Close that gap, or make sure that the set-up names no address of production',
+      at: [],
+    },
+  },
   'master-without-persistence': {
     summary:
       'a master may restart without its data, and no fault of the run let it return before a failover',

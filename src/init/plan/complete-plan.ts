@@ -103,8 +103,9 @@ export async function completePlan(
   signal: AbortSignal,
 ): Promise<CompletedPlan> {
   let draft: Draft = {
-    values: { ...source, onlyRedis: true },
+    values: { ...source, confine: true, onlyRedis: true },
     comments: {
+      confine: 'No pod of a test can reach an address outside the test cluster.',
       onlyRedis: 'Deploys Redis and what it depends on; setup.include brings other objects back.',
       ...(source.set && { set: 'Switches on Redis, which the chart leaves off by default.' }),
     },

@@ -3,6 +3,7 @@ import type { PodState } from '../kube/pod.ts';
 
 /** What Kubernetes said about pods and Services, and what their manifests ask for. */
 export type KubeEvent =
+  | ConfinementEvent
   | PodEvent
   | PodGoneEvent
   | ListedEvent
@@ -138,4 +139,25 @@ interface PodLogEvent {
   readonly pod: string;
   readonly container: string;
   readonly lines: readonly string[];
+}
+
+/** One reading of a run with `provider.confine`. */
+interface ConfinementEvent {
+  readonly kind: 'confinement';
+  /** All that was seen so far to get past the confinement. */
+  readonly gaps: readonly string[];
+  readonly refused: readonly Refusal[];
+}
+
+/** A connection to the outside that a node refused. */
+export interface Refusal {
+  readonly host: string;
+  readonly port: number;
+  /** Null for a pod that is gone. `runs`: it has succeeded, or is ready and never restarted. */
+  readonly pod: {
+    readonly name: string;
+    readonly uid: string;
+    readonly workload: string;
+    readonly runs: boolean;
+  } | null;
 }

@@ -70,6 +70,7 @@ export const verdictStepIds = [
   'claims',
   'earlier-damage',
   'snapshot-changes',
+  'refused-connection',
   'repeat',
   'expected-failure',
 ] as const;

@@ -323,6 +323,19 @@ export const report = object(
         'What the embedded provider cannot show and this set-up depends on',
       ),
     ),
+    confinement: optional(
+      object('For a plan with provider.confine', {
+        confined: flag('Whether no pod could reach an address outside the test cluster'),
+        gaps: list(text('One sentence'), 'What could get past the confinement'),
+        refused: list(
+          object('An outside address that pods tried to reach', {
+            address: text('HOST:PORT'),
+            pods: list(text('Name'), 'Those pods, as far as they are known'),
+          }),
+          'The refused connections; only kind records them',
+        ),
+      }),
+    ),
     leftOut: optional(text('How many of the default failovers were left out, and why')),
     leftovers: optional(
       list(text('One sentence'), 'What the run could not remove; each is among the reasons too'),

@@ -20,7 +20,6 @@ import {
   refuseCgroupV1,
   refuseTakenName,
 } from './cluster.ts';
-import { confinePods } from './confine.ts';
 import {
   type ContainerRuntime,
   findContainerRuntime,
@@ -39,6 +38,8 @@ import { createNodeDisks, type NodeDisks } from './node-disks.ts';
 import { createNodeDisturbances, onNode } from './node-disturbance.ts';
 import { createNodePower } from './node-power.ts';
 import { killFirstScript } from './node-scripts.ts';
+import { removeFirewall } from './pod-firewall.ts';
+import { podNetwork } from './pod-network.ts';
 import { podOnNode } from './pod-on-node.ts';
 import { imagesByNode, startPrefetch } from './prefetch.ts';
 import { nodePulls } from './try-pull.ts';
@@ -288,8 +289,7 @@ export async function attach(
         refusalOf: nodePulls({ connection: api, node, runId: options.runId }),
         loadFromHost: (image, during) => tryLoadFromHost({ ...host, clusterName }, image, during),
       };
-      const confine = (during: AbortSignal) => confinePods(runtime, clusterName, during);
-      return Object.assign(provider, { pulls, confine });
+      return Object.assign(provider, { pulls }, podNetwork({ runtime, clusterName }, api));
     };
     const pulls = startHostPulls({ ...host, connection, clusterName, log });
     const owner = providerOn(connection, async (kept, during) => {
@@ -302,6 +302,7 @@ export async function attach(
       if (nodes > 1) await nodesReady(connection, nodes, during);
       if (inventory === null) inventory = await takeInventory(connection, namespace, during);
       else await emptyCluster(connection, namespace, inventory, during);
+      await removeFirewall({ runtime, clusterName }, during);
       return providerOn(await connectKube(target), async () => {});
     };
     return Object.assign(owner, { lend });

@@ -32,6 +32,7 @@ import {
 } from './kind.ts';
 import { removeAddresses } from './load-balancer.ts';
 import { loadImages } from './load-images.ts';
+import { removeFirewall } from './pod-firewall.ts';
 
 export interface ReuseOptions extends KindOptions {
   /** The cluster's own journal, which this run has to itself. It outlives the run. */
@@ -190,6 +191,7 @@ function borrowing(options: ReuseOptions, host: KindHost, known: Inventory | nul
           empty(connection, signal),
           removeAddresses(runtime, clusterName, signal),
         ]);
+        await removeFirewall({ runtime, clusterName }, signal);
       }
       await save(`run ${runId} was killed, and may have left a fault in place`);
     },

@@ -8,6 +8,7 @@ export function environmentText(report: Report): string {
   return [
     serversText(report),
     known(kubernetes) ? `Kubernetes ${kubernetes}` : '',
+    report.confinement?.confined ? 'confined' : '',
     redisService ? `load through Service ${redisService.name}` : '',
     dataText(report),
     generatorsText(report),

@@ -58,12 +58,19 @@ export function beyondTheRun({
   projection,
   untested = [],
   leftOut,
+  confinement,
   environment,
   verdict,
-}: Pick<Report, 'projection' | 'untested' | 'leftOut'> &
+}: Pick<Report, 'projection' | 'untested' | 'leftOut' | 'confinement'> &
   Partial<Pick<Report, 'environment' | 'verdict'>>): readonly NoteSection[] {
   return [
     { title: 'Left out', lines: leftOut === undefined ? [] : [leftOut] },
+    {
+      title: 'Connections that provider.confine refused',
+      lines: (confinement?.refused ?? []).map(({ address, pods }) =>
+        pods.length > 0 ? `${address} from ${pods.join(', ')}` : address,
+      ),
+    },
     {
       title: 'Replaced images',
       lines: environment?.replacedImages?.map(replacementText) ?? [],

@@ -8,7 +8,8 @@ import { manifestsOf, type Where } from '../../source/source.ts';
 import { withStepStandIns } from '../../source/stand-ins/steps.ts';
 import type { PreparedStep } from '../../source/step.ts';
 import { hasUpgrade } from '../../source/upgrade/upgraded-plan.ts';
-import { refuseUnsafeDrill } from './drill.ts';
+import { refuseGaps } from './confinement.ts';
+import { requireDrillJobs } from './drill.ts';
 import { readFitted } from './fit-provider.ts';
 import { prepareSetup } from './prepare.ts';
 import { withNextSteps, withOneUpgrade } from './upgrade/operator-upgrade.ts';
@@ -33,7 +34,8 @@ export async function readSetup(
 ): Promise<ReadSetup> {
   const where = await withPipedManifests(plan, given, signal);
   const read = await readFitted(plan, (fitted) => readOnce(fitted, runId, where, signal), signal);
-  refuseUnsafeDrill(read.plan, read.setup);
+  await refuseGaps(read, signal);
+  requireDrillJobs(read);
   return read;
 }
 

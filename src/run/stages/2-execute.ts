@@ -15,8 +15,9 @@ import type { ProviderContext, RunOptions } from '../run-options.ts';
 import { runScenario } from '../scenario.ts';
 import { installChart, needsInstallation } from '../setup/chart/install-chart.ts';
 import { helmObjects } from '../setup/chart/release-steps.ts';
+import { confine, declaredObjects } from '../setup/confinement.ts';
 import { disksOf } from '../setup/disks.ts';
-import { forDrill } from '../setup/drill.ts';
+import { holdingDrillJobs } from '../setup/drill.ts';
 import { fittingRequests } from '../setup/fit-requests.ts';
 import { generatorJob } from '../setup/harness/generator-job.ts';
 import { bothSides, replacingImages } from '../setup/replace-images.ts';
@@ -89,7 +90,7 @@ export async function executeRun(
     const say = (line: string): void => progress.say(line);
     const replacing = replacingImages(opened, { plan, setup, newImages: options.newImages, say });
     const fitting = await fittingRequests(replacing, { setup, steps }, say, signal);
-    const provider = await forDrill(fitting, plan, signal);
+    const provider = holdingDrillJobs(fitting, plan);
     execution.provider = provider;
     const services = { recorder, progress, folder, history, redact, onWriteFailure, clock, signal };
     const onSetupChange = (now: Pick<RunContext, 'plan' | 'setup'>) => {
@@ -108,6 +109,9 @@ export async function executeRun(
       state: { extensionLeftMs: 0, keySamples: new Map() },
       ...services,
     };
+    const declared = { plan, setup, steps };
+    await using _confinement = await confine(context, declared);
+    await using _routing = await provider.routeOwnAddresses?.(declaredObjects(declared), signal);
     try {
       if (steps !== null) {
         const search = { signal: options.signal };

@@ -273,3 +273,24 @@ test('an upgrade that changes the password runs without the client libraries', a
   });
   expect(other.runs.map(({ load }) => load.clients?.length)).toEqual([1, 1]);
 });
+
+describe('provider.confine', () => {
+  const confined = { 'plan.yaml': `${plan}provider: {confine: true}\n` };
+  const open = { 'plan.yaml': plan };
+
+  test.each([
+    ['the base', confined, open, true],
+    ['the change', open, confined, true],
+    ['neither', open, open, undefined],
+  ])('in the plan of %s decides for all runs', async (_, old, next, confine) => {
+    const { runs, log } = await pullRequest({ ...shop, ...old }, { ...related, ...next });
+    expect(runs.map(({ provider }) => provider.confine)).toEqual([confine, confine]);
+    expect(log.includes('only turns the field off')).toBe(old === confined);
+  });
+
+  test('a change that only turns it off passes without a run, and with a warning', async () => {
+    const { outcome, runs, log } = await pullRequest({ ...shop, ...confined }, open);
+    expect([outcome, runs]).toEqual(['success', []]);
+    expect(log).toMatch(/^::warning .*weakens the plan/m);
+  });
+});

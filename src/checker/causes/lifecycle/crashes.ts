@@ -23,7 +23,7 @@ function lastingExits({ diagnosis }: CauseContext): readonly ContainerExit[] {
 }
 
 /** The first known reason in their logs. A Sentinel may fail for want of a server, so it comes last. */
-function loggedRefusal(context: CauseContext) {
+export function loggedRefusal(context: CauseContext) {
   const exits = lastingExits(context);
   const ofPart = (part: ContainerExit['part']) => exits.filter((exit) => exit.part === part);
   return [...ofPart('redis'), ...ofPart('sentinel')]

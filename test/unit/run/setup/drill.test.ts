@@ -10,7 +10,11 @@ import { emptySource } from '../../../../src/plan/plan-source.ts';
 import type { PlanValues } from '../../../../src/plan/plan-values.ts';
 import { resolvePlan } from '../../../../src/plan/resolve.ts';
 import type { Provider } from '../../../../src/provider/provider.ts';
-import { drillRemarks, forDrill, refuseUnsafeDrill } from '../../../../src/run/setup/drill.ts';
+import {
+  drillRemarks,
+  holdingDrillJobs,
+  requireDrillJobs,
+} from '../../../../src/run/setup/drill.ts';
 import { runSuite } from '../../../../src/run/suite/suite.ts';
 import { upgradeFromBase } from '../../../../src/run/upgrade-from-base.ts';
 import { selectForPlan } from '../../../../src/source/select/plan-selection.ts';
@@ -32,44 +36,20 @@ const planOf = (values: PlanValues = {}) =>
     restore: 'restore',
     ...values,
   });
-const object = (kind: string, spec: object): KubeObject => ({
-  apiVersion: 'v1',
-  kind,
-  metadata: { name: 'store' },
-  spec,
-});
-
-test('a set-up with local volumes is accepted', () => {
-  const volume = object('PersistentVolume', { capacity: {}, hostPath: { path: '/backup' } });
-  expect(() => refuseUnsafeDrill(planOf(), { objects: [...objects, volume] })).not.toThrow();
-});
 
 test.each<[PlanValues, string]>([
   [{ provider: 'kubeconfig', allowContext: 'test' }, 'could reach the backup of production'],
   [{ existing: true }, 'could reach the backup of production'],
-  [{ reuseCluster: 'kept' }, 'a reused cluster'],
-  [{ setupSteps: [] }, 'steps or an operator'],
   [{ backup: 'other' }, 'the set-up has no CronJob other'],
   [{ restore: 'backup' }, 'the set-up has no Job backup'],
   [{ restoreLossMs: 1000, loss: 'any' }, 'no data has to come back'],
 ])('a plan with %j is refused', (values, message) => {
-  expect(() => refuseUnsafeDrill(planOf(values), { objects })).toThrow(message);
+  expect(() => requireDrillJobs({ plan: planOf(values), setup: { objects } })).toThrow(message);
 });
 
-test.each([
-  [object('Pod', { hostNetwork: true }), 'the network of its node'],
-  [object('Pod', { volumes: [{ name: 'backup', nfs: {} }] }), 'a volume outside the cluster'],
-  [object('PersistentVolume', { capacity: {}, csi: {} }), 'a volume outside the cluster'],
-])('%j is refused in a drill, and only there', (one, message) => {
-  const setup = { objects: [...objects, one] };
-  expect(() => refuseUnsafeDrill(planOf(), setup)).toThrow(message);
-  expect(() => refuseUnsafeDrill(resolved({ manifests }), setup)).not.toThrow();
-});
-
-test('the provider is confined first, and holds the two Jobs back', async () => {
+test('the provider holds the two Jobs back', async () => {
   const seen: string[] = [];
   const provider = {
-    confine: async () => void seen.push('confined'),
     apply: async (applied: readonly KubeObject[]) =>
       void seen.push(
         ...applied
@@ -77,19 +57,10 @@ test('the provider is confined first, and holds the two Jobs back', async () => 
           .map(({ kind, spec }) => `${kind} suspend: ${asMap(spec).suspend}`),
       ),
   } as unknown as Provider;
-  await (await forDrill(provider, planOf(), signal)).apply(objects, signal);
-  expect(seen).toEqual(['confined', 'CronJob suspend: true']);
-  expect(await forDrill(provider, resolved({}), signal)).toBe(provider);
-  await expect(forDrill({} as Provider, planOf(), signal)).rejects.toThrow('cannot confine');
+  await holdingDrillJobs(provider, planOf()).apply(objects, signal);
+  expect(seen).toEqual(['CronJob suspend: true']);
+  expect(holdingDrillJobs(provider, resolved({}))).toBe(provider);
 });
-
-test.each<PlanValues>([{ backup: 'backup' }, { restore: 'restore' }, { restoreLossMs: 1000 }])(
-  'a plan with %j is confined whatever its fault',
-  async (values) => {
-    const plan = resolved({ manifests, fault: 'master-delete', ...values });
-    await expect(forDrill({} as Provider, plan, signal)).rejects.toThrow('cannot confine');
-  },
-);
 
 test.each([planOf(), resolved({ manifests, fault: 'all-delete-with-claims' })])(
   'no suite and no upgrade is derived from a drill (%#)',

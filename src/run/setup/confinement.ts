@@ -1,0 +1,167 @@
+/** Keeps the pods of a run inside the test cluster, and records how far that held. */
+import { objectName } from '../../kube/manifest-source.ts';
+import { podState } from '../../kube/pod-state.ts';
+import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
+import { describeError, UsageError } from '../../model/errors.ts';
+import type { PhaseName } from '../../model/event/lifecycle.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isPodOf, type PodState, restartsOf, workloadOf } from '../../model/kube/pod.ts';
+import type { Plan, ProviderName } from '../../model/plan.ts';
+import type { Setup } from '../../source/setup.ts';
+import type { PreparedStep } from '../../source/step.ts';
+import { chooseProvider } from '../../source/target/choose-provider.ts';
+import type { RunContext } from '../context.ts';
+
+export interface Declared {
+  readonly plan: Plan;
+  readonly setup: Setup;
+  readonly steps: readonly PreparedStep[] | null;
+}
+
+/** All that a run may create, with its upgrade and the charts' later hooks. */
+export function declaredObjects({ setup, steps }: Declared): readonly KubeObject[] {
+  const { objects, chart, upgrade } = setup;
+  const charts = [chart, upgrade?.chart, ...(steps ?? []).map((step) => step.chart?.rendered)];
+  return [
+    ...objects,
+    ...[...(steps ?? []), upgrade, upgrade?.byOperator?.next].flatMap((one) => one?.objects ?? []),
+    ...charts.flatMap((one) => one?.laterHooks ?? []),
+  ];
+}
+
+/** @throws UsageError for a drill with any gap, and for another confined plan with a remote volume on kind */
+export async function refuseGaps(declared: Declared, signal: AbortSignal): Promise<void> {
+  const { plan, setup } = declared;
+  const objects = declaredObjects(declared);
+  if (plan.setup.drill) {
+    const [gap] = plan.setup.steps
+      ? ['steps or an operator may create any pod; test the rendered objects']
+      : gapsOf(plan, objects);
+    if (gap === undefined) return;
+    throw new UsageError(
+      `a restore drill must not be able to reach the backup of production, and ${gap}`,
+    );
+  }
+  const [remote] = plan.provider.confine ? objects.flatMap(remoteVolume) : [];
+  if (remote !== undefined && (await chooseProvider(plan, signal, setup)) === 'kind')
+    throw new UsageError(`provider.confine cannot keep a node from a mount, and ${remote}`);
+}
+
+/** What would get past the confinement that a plan asks for, and what to do about it. */
+export function confinementGaps(
+  declared: Declared,
+  provider: ProviderName | 'auto',
+): readonly string[] {
+  // Even the nodes of embedded have no way out.
+  const mayHaveGaps = declared.plan.provider.confine && provider !== 'embedded';
+  return mayHaveGaps ? gapsOf(declared.plan, declaredObjects(declared)) : [];
+}
+
+export function gapWarning(gap: string): string {
+  return `the run is not confined: ${gap}`;
+}
+
+function gapsOf({ provider }: Plan, objects: readonly KubeObject[]): readonly string[] {
+  if (provider.name === 'kubeconfig')
+    return ['the network of your own cluster stays open; use --provider kind or embedded'];
+  return [
+    ...(provider.reuseCluster
+      ? ['a reused cluster may run other pods; leave --reuse-cluster out']
+      : []),
+    ...new Set(objects.flatMap(gapsOfObject)),
+  ];
+}
+
+function gapsOfObject(object: KubeObject): readonly string[] {
+  const pod = isWorkload(object) ? podSpecOf(object) : {};
+  const isPrivileged = [...asList(pod.containers), ...asList(pod.initContainers)].some(
+    (container) => valueAt(container, ['securityContext', 'privileged']) === true,
+  );
+  return pod.hostNetwork === true || (pod.hostPID === true && isPrivileged)
+    ? [
+        `${objectName(object)} can use the network of its node; turn hostNetwork and hostPID off for the test`,
+      ]
+    : remoteVolume(object);
+}
+
+/** The kubelet mounts a volume through the node's network, so only these kinds stay inside. */
+const localVolumes = [
+  ...['persistentVolumeClaim', 'ephemeral', 'emptyDir', 'hostPath', 'local', 'image'],
+  ...['configMap', 'secret', 'projected', 'downwardAPI'],
+];
+
+function remoteVolume(object: KubeObject): readonly string[] {
+  const ofPod = isWorkload(object) ? asList(podSpecOf(object).volumes) : [];
+  const isRemote = (object.kind === 'PersistentVolume' ? [object.spec] : ofPod)
+    .map((volume) => Object.keys(asMap(volume)))
+    .some((keys) => keys.length > 1 && !keys.some((key) => localVolumes.includes(key)));
+  return isRemote
+    ? [
+        `${objectName(object)} has a volume outside the cluster; use a claim of the default StorageClass for the test`,
+      ]
+    : [];
+}
+
+const readingTimeoutMs = 30_000;
+/** An operator's pods exist by `deploy`, and a node that a fault stops forgets what it refused. */
+const readingPhases: readonly PhaseName[] = ['deploy', 'load-before', 'verify'];
+
+type Context = Pick<RunContext, 'provider' | 'recorder' | 'progress' | 'signal'>;
+
+/** Call before any pod starts. The last reading is made on disposal. */
+export async function confine(
+  context: Context,
+  declared: Declared,
+): Promise<AsyncDisposable | null> {
+  const { provider, recorder, progress, signal } = context;
+  if (!declared.plan.provider.confine) return null;
+  await provider.confine?.(signal);
+  const gaps = new Set<string>();
+  const warn = (gap: string): void => {
+    if (!gaps.has(gap)) progress.say(`warning: ${gapWarning(gap)}`);
+    gaps.add(gap);
+  };
+  confinementGaps(declared, provider.name).forEach(warn);
+  recorder.record({ kind: 'confinement', gaps: [...gaps], refused: [] });
+  const named = declaredObjects(declared).filter((one) => gapsOfObject(one).length > 0);
+  const read = async (): Promise<void> => {
+    const until = AbortSignal.any([signal, AbortSignal.timeout(readingTimeoutMs)]);
+    const seen = await provider.readConfinement?.(until);
+    if (!seen) return;
+    const unnamed = seen.pods.filter((pod) => !named.some((one) => isPodOf(one, podState(pod))));
+    [...unnamed, ...seen.volumes].flatMap(gapsOfObject).forEach(warn);
+    const pods = seen.pods.map(podState);
+    const refused = seen.refused.map(({ source, host, port }) => {
+      const pod = pods.find(({ ips }) => ips.includes(source));
+      const { name = '', uid = '' } = pod ?? {};
+      return {
+        host,
+        port,
+        pod: pod ? { name, uid, workload: workloadOf(pod), runs: runs(pod) } : null,
+      };
+    });
+    recorder.record({ kind: 'confinement', gaps: [...gaps], refused });
+  };
+  let readings = Promise.resolve();
+  const unsubscribe = recorder.subscribe((event) => {
+    // The last reading makes up for one that a fault disturbs.
+    if (event.kind === 'phase' && event.edge === 'begin' && readingPhases.includes(event.name))
+      readings = readings.then(read).catch(() => {});
+  });
+  return {
+    async [Symbol.asyncDispose]() {
+      unsubscribe();
+      await readings.then(read).catch((error: unknown) => {
+        if (signal.aborted) return;
+        gaps.add(`its rules could not be confirmed at the end (${describeError(error)})`);
+        recorder.record({ kind: 'confinement', gaps: [...gaps], refused: [] });
+      });
+    },
+  };
+}
+
+/** A container without a readiness probe is ready between its crashes. */
+function runs(pod: PodState): boolean {
+  return pod.phase === 'Succeeded' || (pod.ready && restartsOf(pod) === 0);
+}

@@ -1,0 +1,120 @@
+import { expect, test } from 'vitest';
+import { ownAddressesOf } from '../../../../src/kube/own-addresses.ts';
+import { formatPlan } from '../../../../src/plan/format.ts';
+import { confine, confinementGaps, refuseGaps } from '../../../../src/run/setup/confinement.ts';
+import { installOnly, planFrom } from '../../../../src/source/plan-from.ts';
+
+const { signal } = new AbortController();
+const object = (kind, spec, metadata = {}) => ({
+  apiVersion: 'v1',
+  kind,
+  metadata: { name: 'store', ...metadata },
+  spec,
+});
+const onHost = object('Pod', { hostNetwork: true });
+const remote = object('PersistentVolume', { capacity: {}, csi: {} });
+const declared = async (values, objects = [], steps = null) => ({
+  plan: await planFrom(null, { values: { manifests: 'k8s', ...values }, origins: {} }, 'kind'),
+  setup: { objects },
+  steps,
+});
+
+test.each([
+  { backup: 'b' },
+  { restore: 'r' },
+  { restoreLossMs: 1000 },
+  { fault: 'all-delete-with-claims' },
+])('a drill with %j passes its guards on to an install', async (values) => {
+  const drill = await declared({ ...values, confine: false }, [onHost]);
+  const plan = await installOnly(drill.plan);
+  expect([plan.provider.confine, plan.setup.drill]).toEqual([true, drill.plan.setup.drill]);
+  await expect(refuseGaps({ ...drill, plan }, signal)).rejects.toThrow('a restore drill');
+});
+
+test("the replay of a derived run holds the drill's Jobs", async () => {
+  const { plan } = await declared({ backup: 'b', restore: 'r' });
+  expect(formatPlan(await installOnly(plan))).toMatch(/backup: b\n {2}restore: r\n/);
+});
+
+test.each([
+  [{ reuseCluster: 'kept' }, [], 'a reused cluster'],
+  [{}, [onHost], 'the network of its node'],
+  [{ provider: 'kubeconfig', allowContext: 'test' }, [remote], 'your own cluster'],
+])(
+  '%j with %j refuses a drill, and is a gap of another confined plan',
+  async (values, objects, gap) => {
+    const drill = await declared({ ...values, fault: 'all-delete-with-claims' }, objects);
+    await expect(refuseGaps(drill, signal)).rejects.toThrow(gap);
+    const confined = await declared({ ...values, confine: true }, objects);
+    await refuseGaps(confined, signal);
+    expect(confinementGaps(confined, confined.plan.provider.name).join()).toContain(gap);
+    expect(confinementGaps(await declared(values, objects), 'kind')).toEqual([]);
+  },
+);
+
+test('steps refuse only a drill, and a node fault or a local volume does not', async () => {
+  await expect(refuseGaps(await declared({ backup: 'b', setupSteps: [] }), signal)).rejects.toThrow(
+    'steps or an operator',
+  );
+  expect(confinementGaps(await declared({ confine: true, setupSteps: [] }), 'kind')).toEqual([]);
+  const local = object('PersistentVolume', { capacity: {}, hostPath: { path: '/backup' } });
+  await refuseGaps(await declared({ backup: 'b', fault: 'node-stop' }, [local]), signal);
+});
+
+test.each([remote, object('Pod', { volumes: [{ name: 'backup', nfs: {} }] })])(
+  'a confined plan on kind must not mount %j, even in a step',
+  async (one) => {
+    const steps = [{ objects: [one] }];
+    await expect(refuseGaps(await declared({ confine: true }, [], steps), signal)).rejects.toThrow(
+      'a volume outside the cluster',
+    );
+    await refuseGaps(await declared({}, [], steps), signal);
+  },
+);
+
+async function recorded(values, readConfinement) {
+  const seen = [];
+  const provider = { name: 'kind', confine: async () => seen.push('rules'), readConfinement };
+  const recorder = { record: ({ gaps }) => seen.push(gaps.join()), subscribe: () => () => {} };
+  const context = { provider, recorder, progress: { say() {} }, signal };
+  await (await confine(context, await declared(values)))?.[Symbol.asyncDispose]();
+  return seen;
+}
+
+test("an operator's pod shows a gap, and so do rules that cannot be read", async () => {
+  const read = async () => ({ refused: [], pods: [onHost], volumes: [] });
+  expect(await recorded({}, read)).toEqual([]);
+  expect(await recorded({ confine: true }, read)).toEqual([
+    'rules',
+    '',
+    expect.stringContaining('the network of its node'),
+  ]);
+  expect(
+    (await recorded({ confine: true }, () => Promise.reject(new Error('no table')))).at(-1),
+  ).toContain('could not be confirmed');
+});
+
+const type = 'LoadBalancer';
+test.each([
+  [object('Service', { type, loadBalancerIP: '192.0.2.1' }), ['192.0.2.1']],
+  [object('Service', { externalIPs: ['192.0.2.1'] }), ['192.0.2.1']],
+  [object('Service', { type }, { annotations: { ips: '192.0.2.1, 2001:db8::1' } }), ['192.0.2.1']],
+  [
+    {
+      ...object('Cache', { service: { loadBalancerIP: '192.0.2.1' } }),
+      apiVersion: 'a.example/v1',
+    },
+    ['192.0.2.1'],
+  ],
+  [
+    object(
+      'Service',
+      { type, loadBalancerIP: '0.0.0.0' },
+      { annotations: { allow: '192.0.2.0/24' } },
+    ),
+    [],
+  ],
+  [object('Service', {}, { annotations: { ips: '192.0.2.1' } }), []],
+])('%j declares %j as its own', (one, addresses) => {
+  expect(ownAddressesOf(one)).toEqual(addresses);
+});
