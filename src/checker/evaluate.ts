@@ -28,6 +28,7 @@ import type { FaultAccount } from './availability/fault-account.ts';
 import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
 import { evidenceOfCause, withCause, withSharedCause } from './causes/catalogue.ts';
+import { confinementOf, withRefusedConnection } from './causes/confinement.ts';
 import { causeContext } from './causes/context.ts';
 import { jointOutages } from './causes/joint-outages.ts';
 import { diagnosisFor } from './causes/service/diagnosis.ts';
@@ -44,7 +45,6 @@ import { embeddedGaps } from './profile/embedded-gaps.ts';
 import { type Projection, project } from './profile/projection.ts';
 import { responsibleFault } from './responsible-fault.ts';
 import { type ClientEvidence, type Evidence, ofKind, type RunIndex } from './run-index.ts';
-import { confinementOf } from './verdict/confinement.ts';
 import { faultVerdicts } from './verdict/fault-verdicts.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
 import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
@@ -121,10 +121,17 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const input = finalInput(run, analysis, clients, eventLines);
   const { perFault, load, clients: judged, lines } = input;
   const observed = finalFindings(input);
+  const faultOf = responsibleFault(run, perFault, analysis.rollbacks);
   const after = decide(observed, {
     run,
     perFault,
-    faultOf: responsibleFault(run, perFault, analysis.rollbacks),
+    faultOf,
+    withRefusals: (findings) =>
+      findings.map((one) =>
+        withRefusedConnection(run, one, () =>
+          causeContext(one, { run, account: faultOf(one), perFault, findings }),
+        ),
+      ),
     lossyFaultIds: [...analysis.rollbacks].map(({ id }) => id),
     finalStates: finalStates({ run, perFault }, eventLines),
   });

@@ -6,7 +6,6 @@ import {
 } from '../../model/verdict/finding.ts';
 import type { FinalState } from '../../model/verdict/subject.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
-import { causeContext } from '../causes/context.ts';
 import { withEarlierDamage } from '../earlier-damage.ts';
 import { isByDesign, withClaims, withoutIdleExcuses } from '../expectations.ts';
 import { withExpectedFailure } from '../expected-failure.ts';
@@ -17,7 +16,6 @@ import {
 } from '../guards/evidence-steps.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
-import { withRefusedConnection } from './confinement.ts';
 import { withDoubts } from './doubts.ts';
 import { hasEnded, unprovenFindings } from './final-proof.ts';
 import { withRepeats } from './repeats.ts';
@@ -30,6 +28,8 @@ export interface StepContext {
   /** The ids of the faults that are known to have lost data. */
   readonly lossyFaultIds: readonly string[];
   readonly finalStates: readonly FinalState[];
+  /** This step needs the causes, and the refusals that are read at the end of a run. */
+  readonly withRefusals?: (findings: readonly Finding[]) => readonly Finding[];
 }
 
 /** A step returns the findings in their order, and may append one. */
@@ -52,12 +52,7 @@ const steps: Readonly<Record<VerdictStepId, Step>> = {
   // A failure that the snapshot's own changes may explain is inconclusive.
   'snapshot-changes': applySnapshotChanges,
   // So is a pod that does not run after the confinement refused its connection.
-  'refused-connection': (findings, { run, perFault, faultOf }) =>
-    findings.map((finding) =>
-      withRefusedConnection(run, finding, (one) =>
-        causeContext(one, { run, account: faultOf(one), perFault, findings }),
-      ),
-    ),
+  'refused-connection': (findings, { withRefusals }) => withRefusals?.(findings) ?? findings,
   // An undecided result is superseded when another attempt at its fault passed that check.
   repeat: (findings, context) =>
     withRepeats(findings, { ...context, hasEnded: (one) => hasEnded(context.finalStates, one) }),

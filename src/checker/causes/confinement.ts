@@ -2,11 +2,11 @@
 import type { Refusal } from '../../model/event/kube.ts';
 import type { Report } from '../../model/report.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { type CauseId, withCause } from '../causes/catalogue.ts';
-import type { CauseContext } from '../causes/context.ts';
-import { loggedRefusal } from '../causes/lifecycle/crashes.ts';
 import { withMissingEvidence } from '../guards/evidence-steps.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
+import { type CauseId, withCause } from './catalogue.ts';
+import type { CauseContext } from './context.ts';
+import { loggedRefusal } from './lifecycle/crashes.ts';
 
 const addressOf = ({ host, port }: Refusal): string => `${host}:${port}`;
 
@@ -44,11 +44,11 @@ const causesOfOtherPods: readonly CauseId[] = [
 export function withRefusedConnection(
   run: RunIndex,
   finding: Finding,
-  contextOf: (finding: Finding) => CauseContext,
+  contextOf: () => CauseContext,
 ): Finding {
   const refused = finding.verdict === 'fail' && !finding.expectedRed ? suspectRefusals(run) : [];
   if (refused.length === 0) return finding;
-  const context = contextOf(finding);
+  const context = contextOf();
   if (loggedRefusal(context)) return finding;
   const cause = withCause(finding, context).cause?.id;
   const isOfServer = cause
