@@ -25,6 +25,9 @@ inputs:
   confine:
     description: 'refuse every connection from a pod to an address outside the test cluster (default: false; true for a restore drill)'
     required: false
+  crash:
+    description: 'after the default faults, kill the master once, so that it cannot save or hand over (default: false)'
+    required: false
   base:
     description: 'HEAD^1 for the base of a pull request, or a folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base'
     required: false

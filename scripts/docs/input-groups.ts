@@ -4,7 +4,7 @@ import { planField } from '../../src/plan/fields.ts';
 type Input = (typeof actionInputs)[number];
 
 const common =
-  'plan manifests chart values only-redis confine base suite fault provider outage-budget loss fail-on'.split(
+  'plan manifests chart values only-redis confine crash base suite fault provider outage-budget loss fail-on'.split(
     ' ',
   );
 const ofSuite = ['budget', 'jobs', 'only', 'part'];

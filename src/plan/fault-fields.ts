@@ -226,6 +226,16 @@ export const faultFields = {
       'most attempts at a fault whose timing a stall or a failed election left undecided',
     of: (plan) => plan.faults.attempts ?? 1,
   }),
+  crash: field({
+    path: 'faults.crash',
+    flag: 'crash',
+    placeholder: null,
+    codec: flag(),
+    defaultText: 'false',
+    description:
+      'after the default faults, kill the master once, so that it cannot save or hand over',
+    of: (plan) => plan.faults.crash ?? null,
+  }),
   keepGoing: field({
     path: 'faults.keepGoing',
     flag: 'keep-going',

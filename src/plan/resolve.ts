@@ -165,6 +165,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.restore && { restore: values.restore }),
       ...(existing && namesDefaultFault(values) && { named: true }),
       attempts: values.attempts ?? (existing ? 1 : 3),
+      ...(values.crash && { crash: true }),
       keepGoing: values.keepGoing ?? false,
       assertOnly,
       claims: values.claims ?? (shipped ? shippedClaims(values.topology) : ['one-pod']),

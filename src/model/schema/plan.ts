@@ -261,6 +261,7 @@ export const plan = object('The plan as carried out', {
       flag('On an existing set-up: whether the user asked for master-delete by name'),
     ),
     attempts: optional(count('Most attempts at an undecided fault, number; absent: 1')),
+    crash: optional(flag('Whether the plan asks for a crash after the default faults')),
     keepGoing: optional(flag('Whether faults go on after a contradiction')),
   }),
   load: object('The load', {
