@@ -13,7 +13,7 @@ import { dataKeptFinding } from './data/data-kept.ts';
 import { withDataSet } from './data/data-set.ts';
 import { lossWindows, stallWindows } from './data/loss-window.ts';
 import { oneOwnerFinding } from './data/one-owner.ts';
-import { restoreFindings, restoreWindows } from './data/restore.ts';
+import { restartFinding, restoreFindings, restoreWindows } from './data/restore.ts';
 import { withUserKeys } from './data/user-keys.ts';
 import { notInjectedFindings } from './guards/landed.ts';
 import { loadWithoutFault } from './guards/load.ts';
@@ -98,6 +98,7 @@ const families: Readonly<Record<string, CheckFamily>> = {
     wasReached: always,
     check: ({ run, dataFindings }) => restoreFindings(run, dataFindings),
   },
+  restart: { live: false, wasReached: hasInjected, check: ({ run }) => restartFinding(run) },
   auth: {
     live: false,
     wasReached: (run) => hasFaults(run) || isExisting(run),

@@ -82,6 +82,7 @@ const ownKinds: ReadonlySet<RunEvent['kind']> = new Set([
   'phase',
   'timing',
   'data-churned',
+  'drill-restart',
   'note',
   'infrastructure',
   'leftover',

@@ -21,7 +21,7 @@ export interface WorkflowPlan {
   readonly needsSubmodules?: boolean;
   /** Whether a command of its own prints its manifests. */
   readonly renders?: boolean;
-  /** The suite refuses a restore drill. */
+  /** The suite has no row for a restore drill, so the nightly also runs the plan itself. */
   readonly isDrill?: boolean;
   readonly reportDir?: string | undefined;
 }
@@ -82,8 +82,13 @@ export function workflowText(action: string, plans: readonly WorkflowPlan[]): st
 export function nightlyText(action: string, plans: readonly WorkflowPlan[]): string {
   requireUsable(plans);
   const document = readExample('nightly.yml', action);
-  document.setIn(['jobs', 'suite', 'strategy', 'matrix'], matrixOf(plans));
   const steps = document.getIn(['jobs', 'suite', 'steps']) as YAMLSeq;
+  const { include } = matrixOf(plans);
+  const drills = include
+    .filter((_, index) => plans[index]?.isDrill)
+    .map(({ name, plan }) => ({ name: `${name}-drill`, plan, drill: true }));
+  document.setIn(['jobs', 'suite', 'strategy', 'matrix'], { include: [...include, ...drills] });
+  if (drills.length > 0) steps.setIn([1, 'with', 'suite'], expression('!matrix.drill'));
   if (plans.some(({ needsSubmodules }) => needsSubmodules)) {
     steps.setIn([0, 'with', 'submodules'], 'recursive');
   }

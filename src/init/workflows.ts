@@ -18,10 +18,6 @@ export function needsHelmfile(root: string, { chart = '' }: PlanValues): boolean
   return findReleases(root, [chart]).some(({ kind, name }) => kind === 'Helmfile' && name === null);
 }
 
-function hasDrill(plans: readonly WorkflowPlan[]): boolean {
-  return plans.some(({ isDrill }) => isDrill);
-}
-
 /** The text of each workflow to write, by its path. */
 export function workflowTexts(
   root: string,
@@ -29,7 +25,7 @@ export function workflowTexts(
   plans: readonly WorkflowPlan[],
 ): Record<string, string> {
   // A team may have copied the nightly by hand.
-  const needsNightly = !hasDrill(plans) && !existsSync(join(root, nightlyPath));
+  const needsNightly = !existsSync(join(root, nightlyPath));
   return {
     [workflowPath]: workflowText(action, plans),
     ...(needsNightly && { [nightlyPath]: nightlyText(action, plans) }),
@@ -63,11 +59,7 @@ export function workflowSteps(
       : []),
     ...(written.includes(nightlyPath)
       ? []
-      : [
-          hasDrill(plans)
-            ? 'A restore drill gets no nightly suite. For that, write a second plan without the backup.'
-            : `${nightlyPath} exists and was left as it is. Check that it runs each plan above.`,
-        ]),
+      : [`${nightlyPath} exists and was left as it is. Check that it runs each plan above.`]),
     `Add ${posix.join(plans[0]?.reportDir ?? 'report', '/')} to .gitignore, because each run writes that folder.`,
     'Commit these files and open a pull request.',
     `To block pull requests that fail, require the check ${requiredCheck} in the branch's rules.`,

@@ -20,6 +20,7 @@ import { keepLogsBeforeFault } from './evidence/collect-logs.ts';
 import { recordKeyspaces, takeControlSamples } from './evidence/keyspace.ts';
 import { campaign } from './fault/campaign.ts';
 import { runDrillJob } from './fault/drill-job.ts';
+import { restartRestored } from './fault/drill-restart.ts';
 import { followFault } from './fault/follow-fault.ts';
 import { aimFault } from './fault/inject/inject.ts';
 import { refuseDataLoss } from './fault/inject/only-copy.ts';
@@ -155,6 +156,7 @@ async function runPhases(context: RunContext): Promise<void> {
   } finally {
     await removeOwnKeys(observed, keys, data, audited);
   }
+  await restartRestored(observed, keys);
 }
 
 interface UnderLoad {

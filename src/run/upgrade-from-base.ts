@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { isDrill } from '../fault/catalogue.ts';
 import { filesSet, withoutReplaced } from '../kube/helm/chart-values.ts';
 import { textsByKey } from '../kube/resolved/objects.ts';
 import { isCustomResource } from '../kube/scope.ts';
@@ -14,6 +13,7 @@ import { isReleaseFile } from '../model/release-file.ts';
 import { planField } from '../plan/fields.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import type { PlanFieldId, PlanValues } from '../plan/plan-values.ts';
+import { withGuardsOf } from '../plan/resolve.ts';
 import { appliesToSuite } from '../plan/suite-fields.ts';
 import { pathKind } from '../platform/files.ts';
 import { planFrom } from '../source/plan-from.ts';
@@ -86,6 +86,7 @@ export async function upgradeFromBase(
     runHelmfile: to.setup.runHelmfile ?? sides.from.setup.runHelmfile,
     runRender: to.setup.runRender ?? sides.from.setup.runRender,
     fault: upgradeFault,
+    restoreLossMs: undefined,
     // A second time would only restart what the first has upgraded.
     failovers: 1,
     seed: to.seed,
@@ -100,7 +101,8 @@ export async function upgradeFromBase(
     some: PlanValues,
   ): Promise<{ plan: Plan; setup: Setup; provider: Plan['provider'] }> => {
     const source = { values: some, origins: settings.origins };
-    const plan = asUpgradeFromBase(await planFrom(null, source, defaultProvider), sides);
+    const resolved = await planFrom(null, source, defaultProvider);
+    const plan = asUpgradeFromBase(withGuardsOf(resolved, sides.from, to), sides);
     const { setup, plan: fitted } = await checkPlan(plan, signal);
     return { plan, setup, provider: fitted.provider };
   };
@@ -160,7 +162,6 @@ function mayChangePassword({ objects, password, upgrade }: Setup): boolean {
 /** A difference that the `to-*` settings cannot express, so that another upgrade would be tested. */
 async function obstacleTo({ base, from, to }: UpgradeSides): Promise<string | null> {
   if (to.faults.assertOnly) return 'an assert-only plan injects no fault';
-  if (isDrill(from) || isDrill(to)) return 'the plan of a restore drill runs only its own faults';
   const [old, next] = [from.setup, to.setup];
   if (isShipped(old) || isShipped(next)) return 'one of the two set-ups is a shipped one';
   if (!old.chart !== !next.chart || !old.manifests !== !next.manifests) {

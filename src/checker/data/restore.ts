@@ -5,8 +5,11 @@ import { acknowledgesAs, masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
+import { wantsFailure } from '../expected-failure.ts';
 import { isAcknowledged } from '../history.ts';
 import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { allowsAnyLoss, anyLossOf } from './allowed-loss.ts';
+import { dataExemption } from './exemptions.ts';
 import type { LossWindow } from './loss-window.ts';
 
 type DrillJob = EventOf<'drill-job'>;
@@ -91,6 +94,64 @@ export function restoreFindings(run: RunIndex, dataFindings: readonly Finding[])
     if (!jobs.some(({ faultId }) => faultId === fault.id)) return [];
     return finding(fault.id, 'inconclusive', 'a replica kept the data, so no restore was shown');
   });
+}
+
+const afterRestart = {
+  reverted: "had the backup's data again, without a newer write",
+  lost: 'had lost the restored data',
+  unread: 'could not be read',
+} as const;
+
+/** `backup-restored` for the restart that ends a drill; null for a run without one. */
+export function restartFinding(run: RunIndex): Finding | null {
+  const [restart] = ofKind(run.events, 'drill-restart');
+  if (!restart) return null;
+  const { outcome, canaries } = restart;
+  const result = (verdict: Finding['verdict'], observed: string): Finding => ({
+    id: 'backup-restored',
+    verdict,
+    expected: 'data on a claim does not revert to the backup when the restored servers restart',
+    observed,
+    evidence: [],
+  });
+  if (outcome === 'skipped') {
+    if (wantsFailure(run.plan)) return null;
+    return result('inconclusive', 'the restored servers were not healthy, so none was restarted');
+  }
+  const problems = canaries.flatMap(({ pod, value }) =>
+    value === 'kept' ? [] : `${pod ?? 'a master'} ${afterRestart[value]}`,
+  );
+  if (outcome === 'unrecovered') problems.unshift('the set-up did not recover');
+  if (problems.length === 0)
+    return result('pass', 'a write after the restore survived a restart of all servers');
+  const seen = `after a restart of all servers, ${[...new Set(problems)].join('; ')}`;
+  const mayLose = allowsAnyLoss(run);
+  const reverted = canaries.filter(({ value }) => value === 'reverted' && !mayLose);
+  if (reverted.some(({ wasOnClaim }) => wasOnClaim)) {
+    const headline = 'A restart replaced newer data with the backup';
+    return { ...result('fail', seen), headline, symptoms: [{ kind: 'reverted-to-backup' }] };
+  }
+  const isClaimed = run.plan.faults.claims.includes('all');
+  const hasLoss = canaries.some(({ value }) => value === 'lost' || value === 'reverted');
+  if (isClaimed && (outcome === 'unrecovered' || (hasLoss && !mayLose))) {
+    const headline = 'The restored servers did not survive a restart';
+    return { ...result('fail', seen), headline, symptoms: [{ kind: 'restart-not-survived' }] };
+  }
+  if (reverted.some(({ wasOnClaim }) => wasOnClaim === null)) {
+    return result(
+      'inconclusive',
+      `${seen}; to show whether a claim had that write, allow CONFIG GET and BGSAVE in the test`,
+    );
+  }
+  if (outcome === 'recovered' && canaries.some(({ value }) => value === 'unread')) {
+    return result('inconclusive', seen);
+  }
+  const why = 'the plan does not claim to survive that (--claims one-pod,all does)';
+  const exemption =
+    (isClaimed && anyLossOf(run)?.exemption) ||
+    dataExemption('unclaimed-loss', 'the data after a restart of all servers', why);
+  const note = `${seen}; ${exemption.reason}`;
+  return { ...result('pass', note), note, exemptions: [exemption] };
 }
 
 function finding(faultId: string, verdict: Finding['verdict'], observed: string): Finding {

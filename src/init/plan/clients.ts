@@ -53,6 +53,19 @@ export function possibleClientNotes(
   ];
 }
 
+/** Only its owner knows whether a CronJob that connects to Redis is a backup. */
+export function drillNotes(source: SplitSource, selector: string | null): readonly string[] {
+  const { redis } = serverWorkloads(source.objects, selector);
+  return routingAround({ ...source, redis })
+    .clients.filter(
+      ({ workload }) => workload.kind === 'CronJob' && !source.objects.includes(workload),
+    )
+    .map(
+      ({ workload: { metadata } }) =>
+        `CronJob ${metadata.name} reads Redis and is left out. If it makes your backup, a restore drill tests it: set faults.backup to ${metadata.name}, with the fault all-delete-with-claims and assert.restoreLoss (docs/prove-a-restore.md)`,
+    );
+}
+
 const httpPorts: readonly unknown[] = [80, 3000, 5000, 8000, 8080];
 
 /** The readiness probe knows a path that works. Without one, only a port that is meant for HTTP serves. */

@@ -32,6 +32,7 @@ import { isOperatorResource } from '../search/signs.ts';
 import { chooseOperator } from './choose-operator.ts';
 import {
   acceptedClients,
+  drillNotes,
   type LeftOutClient,
   leftOutClients,
   possibleClientNotes,
@@ -206,6 +207,7 @@ export async function completePlan(
       ...withNotes(draft, [
         ...notes,
         ...possibleClientNotes(rendered, source.selector ?? null),
+        ...drillNotes(rendered, source.selector ?? null),
         ...warnings,
       ]),
       status: 'accepted',

@@ -1,6 +1,11 @@
 /** The data set that the run writes before the load, and servers that copy or load data. */
 export type DataEvent =
-  DataFilledEvent | DataChurnedEvent | DataVerifiedEvent | TransferEvent | DrillJobEvent;
+  | DataFilledEvent
+  | DataChurnedEvent
+  | DataVerifiedEvent
+  | TransferEvent
+  | DrillJobEvent
+  | DrillRestartEvent;
 
 /** The plan's backup before a fault, or its restore after that fault, from `fromUs` until this event. */
 export interface DrillJobEvent {
@@ -16,6 +21,24 @@ export interface DrillJobEvent {
   readonly longestGapMs?: number | null;
   /** The end of its log. */
   readonly lines: readonly string[];
+}
+
+/** The restart of all servers that ends a drill. Older releases made none. */
+export interface DrillRestartEvent {
+  readonly kind: 'drill-restart';
+  /** `skipped`: the set-up was not healthy beforehand. */
+  readonly outcome: 'recovered' | 'unrecovered' | 'skipped';
+  readonly canaries: readonly RestartedCanary[];
+}
+
+/** A restored canary that got a new value before that restart. */
+export interface RestartedCanary {
+  /** Its master after the restart. */
+  readonly pod: string | null;
+  /** Whether that pod had saved the new value to a claim; null when unknown. */
+  readonly wasOnClaim: boolean | null;
+  /** `reverted`: the canary has the backup's value again. */
+  readonly value: 'kept' | 'reverted' | 'lost' | 'unread';
 }
 
 /** What was written before the load. */

@@ -151,7 +151,13 @@ interface UpgradeSymptom {
 
 /** What is wrong with a backup or its restore, apart from the data. */
 interface RestoreSymptom {
-  readonly kind: 'backup-failed' | 'backup-unfinished' | 'backup-too-rare' | 'restore-failed';
+  readonly kind:
+    | 'backup-failed'
+    | 'backup-unfinished'
+    | 'backup-too-rare'
+    | 'restore-failed'
+    | 'reverted-to-backup'
+    | 'restart-not-survived';
 }
 
 /**

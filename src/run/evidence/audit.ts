@@ -44,7 +44,7 @@ function keysDenied({ setup }: TopologyContext, refusal: string): Infrastructure
   );
 }
 
-function canaryValue(context: TopologyContext, key: string): string {
+export function canaryValue(context: TopologyContext, key: string): string {
   return `${context.runId}/${key}`;
 }
 

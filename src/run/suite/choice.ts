@@ -76,6 +76,7 @@ export function planOf(
   { failovers }: Pick<SetupFacts, 'failovers'>,
 ): Plan {
   const { clients: all = [], ...load } = base.load;
+  const { restoreLossMs: _, ...assert } = base.assert;
   const clients = all.filter(({ informational }) => !informational);
   return {
     ...base,
@@ -96,7 +97,7 @@ export function planOf(
       assertOnly: false,
     },
     load: { ...load, ...(clients.length > 0 && { clients }) },
-    assert: { ...base.assert, mustFail: [] },
+    assert: { ...assert, mustFail: [] },
     reportDir: `${base.reportDir}/${id}`,
     keep: 'never',
   };

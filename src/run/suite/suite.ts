@@ -1,6 +1,5 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDrill } from '../../fault/catalogue.ts';
 import { describeError, InterruptedError, UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { SuiteReport, SuiteSelection } from '../../model/suite.ts';
@@ -52,11 +51,6 @@ async function runBattery(plan: Plan, options: SuiteOptions): Promise<SuiteResul
   const elapsedMs = () => (systemClock.nowUs() - startUs) / 1000;
   if (plan.faults.assertOnly) {
     throw new UsageError('the suite injects faults, and the plan is assert-only; use `run`');
-  }
-  if (isDrill(plan)) {
-    throw new UsageError(
-      'the plan is a restore drill, and the rows of a suite could reach the backup of production; use `run`, and give the suite a plan without the backup',
-    );
   }
   if (options.part && plan.setup.existing) {
     throw new UsageError(

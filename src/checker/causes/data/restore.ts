@@ -38,6 +38,31 @@ export const restoreCauses = [
     },
   },
   {
+    id: 'restore-replaces-newer-data',
+    checks: ['backup-restored'],
+    evidence: "A server had saved a newer write to its claim, and restarted with the backup's data",
+    explanation:
+      'The restore runs at every start and replaces newer data, so a restart loses every write since the last backup',
+    matches: anySymptom('reverted-to-backup'),
+    fix: {
+      summary:
+        'Restore only if the data directory has neither a snapshot nor an append-only file, and delete neither at the start',
+      at: inScript,
+    },
+  },
+  {
+    id: 'restart-not-survived',
+    checks: ['backup-restored'],
+    evidence: 'The restart at the end of a drill lost data, or the set-up did not recover from it',
+    explanation:
+      'The plan claims the class all, but the restored servers did not survive a restart',
+    matches: anySymptom('restart-not-survived'),
+    fix: {
+      summary: 'Run the fault all-delete to find the cause, or take all out of faults.claims',
+      at: [],
+    },
+  },
+  {
     id: 'restore-job-failed',
     checks: ['backup-restored', ...checks],
     evidence: "The restore's Job failed, or had not ended by its deadline",

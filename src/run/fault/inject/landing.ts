@@ -46,6 +46,13 @@ export async function confirmLanded(
   );
 }
 
+/** @throws DeadlineError when the server of a deleted pod outlasts its grace period */
+export async function awaitStopped(context: TopologyContext, target: FaultTarget): Promise<void> {
+  const moreMs = extraTimeOf(context, target);
+  const wait = { what: `${target.pod} to stop`, timeoutMs: landTimeoutMs, everyMs: 20, moreMs };
+  await waitExcludingStalls(context, wait, () => stoppedAndHeld(context, target));
+}
+
 async function landing(
   context: TopologyContext,
   injected: InjectedFault,
