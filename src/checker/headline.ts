@@ -128,6 +128,8 @@ function wordsFor(symptom: Symptom, run: RunIndex, { id, faultId, cause }: Findi
     case 'persistent-errors':
     case 'probe-outage':
     case 'route-lost':
+    case 'reverted-to-backup':
+    case 'restart-not-survived':
       return null;
     default: {
       const words = violationHeadline(symptom, addressesBefore(run, faultId));

@@ -154,9 +154,13 @@ async function runPhases(context: RunContext): Promise<void> {
     audited = true;
     await measureRates(observed);
   } finally {
-    await removeOwnKeys(observed, keys, data, audited);
+    try {
+      // Every watcher and writer has stopped by now, and the canaries are still there.
+      if (audited) await restartRestored(observed, keys);
+    } finally {
+      await removeOwnKeys(observed, keys, data, audited);
+    }
   }
-  await restartRestored(observed, keys);
 }
 
 interface UnderLoad {

@@ -62,7 +62,7 @@ export function drillNotes(source: SplitSource, selector: string | null): readon
     )
     .map(
       ({ workload: { metadata } }) =>
-        `CronJob ${metadata.name} reads Redis and is left out. If it makes your backup, a restore drill tests it: set faults.backup to ${metadata.name}, with the fault all-delete-with-claims and assert.restoreLoss (docs/prove-a-restore.md)`,
+        `CronJob ${metadata.name} reads Redis and is left out. If it makes your backup, a restore drill tests it: set faults.backup to ${metadata.name}, with the fault all-delete-with-claims and assert.restoreLoss`,
     );
 }
 

@@ -88,3 +88,36 @@ describe('a restore drill', { tags: 'nightly' }, () => {
     expect(check(report, 'backup-restored')?.evidence.join()).toContain('Could not connect');
   });
 });
+
+describe('the restart that ends a drill', { tags: 'nightly' }, () => {
+  const faults = { backup: 'archive', steps: jobs.steps };
+  const always = fixture('every-start.yaml');
+  const restartOf = ({ checks }: Report) => checks.findLast(({ id }) => id === 'backup-restored');
+  const beforeCopy = (line: string) => always.replace('cp /archive', () => `${line}; cp /archive`);
+
+  test('fails a restore that runs at every start', async () => {
+    const report = await drill(always, faults, '25h');
+    expect(report.verdict).toBe('fail');
+    expect(restartOf(report)?.cause?.id).toBe('restore-replaces-newer-data');
+  });
+
+  test("passes that restore with the guide's guard", async () => {
+    const guide = readFileSync(
+      join(import.meta.dirname, '../../../docs/prove-a-restore.md'),
+      'utf8',
+    );
+    const guard = /^if .*fi$/m.exec(guide)?.[0] ?? expect.fail();
+    const report = await drill(beforeCopy(guard), faults, '25h');
+    expect(report.verdict, report.reasons.join('\n')).toBe('pass');
+    expect(restartOf(report)?.observed).toContain('survived a restart');
+  });
+
+  test.for([
+    ['saves nothing', always.replace('"60", "1"', '""'), "the backup's data again"],
+    ['cannot start again', beforeCopy('[ ! -e /data/dump.rdb ]'), 'did not recover'],
+  ] as const)('leaves a server that %s to the claims', async ([, manifests, seen]) => {
+    const report = await drill(manifests, faults, '25h');
+    expect(report.verdict, report.reasons.join('\n')).toBe('pass');
+    expect(restartOf(report)?.observed).toContain(seen);
+  });
+});

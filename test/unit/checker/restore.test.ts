@@ -112,6 +112,48 @@ test.each([true, false])(
   },
 );
 
+describe('the restart at the end', () => {
+  test.each([
+    ['recovered', 'kept', true, 'all', 'pass', undefined],
+    ['recovered', 'reverted', true, 'one-pod', 'fail', 'restore-replaces-newer-data'],
+    ['unrecovered', 'reverted', true, 'one-pod', 'fail', 'restore-replaces-newer-data'],
+    ['recovered', 'reverted', false, 'one-pod', 'pass', undefined],
+    ['recovered', 'reverted', false, 'all', 'fail', 'restart-not-survived'],
+    ['recovered', 'reverted', null, 'one-pod', 'inconclusive', undefined],
+    ['recovered', 'lost', true, 'one-pod', 'pass', undefined],
+    ['recovered', 'lost', true, 'all', 'fail', 'restart-not-survived'],
+    ['recovered', 'unread', true, 'one-pod', 'inconclusive', undefined],
+    ['unrecovered', 'unread', null, 'one-pod', 'pass', undefined],
+    ['unrecovered', 'kept', true, 'all', 'fail', 'restart-not-survived'],
+    ['skipped', 'unread', null, 'one-pod', 'inconclusive', undefined],
+  ] as const)(
+    '%s, %s, on a claim: %s, claims %s: %s',
+    (outcome, value, wasOnClaim, claim, verdict, cause) => {
+      const { plan, events } = working;
+      const { atUs, seq = 0 } = events.at(-1) ?? expect.fail();
+      const canaries = [{ pod: 'redis-0', value, wasOnClaim }];
+      const result = evaluate({
+        ...working,
+        plan: { ...plan, faults: { ...plan.faults, claims: [claim] } },
+        events: [
+          ...events.map((one) =>
+            one.kind === 'drill-restart' ? { ...one, kind: 'note' as const, text: '' } : one,
+          ),
+          { kind: 'drill-restart', outcome, canaries, atUs, seq: seq + 1 },
+        ],
+      });
+      const finding = result.findings.findLast(({ id }) => id === 'backup-restored');
+      expect([result.verdict, finding?.verdict, finding?.cause?.id]).toEqual([
+        verdict,
+        verdict,
+        cause,
+      ]);
+      const isExempt = result.notJudged?.some(({ type }) => type === 'unclaimed-loss') ?? false;
+      expect(isExempt).toBe(verdict === 'pass' && value !== 'kept');
+    },
+  );
+});
+
 describe('with a sidecar', () => {
   test('a backup that is newer than the allowed loss passes', () => {
     const evidence = allowing(bySidecar(working), sinceBackupMs + 100);

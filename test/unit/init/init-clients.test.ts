@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -84,6 +84,19 @@ test('a client whose address is in an absent Secret is named, but not included',
   const { planText, output } = await repository({ 'k8s/all.yaml': redis + web }).written();
   expect(planText).not.toContain('include:');
   expect(output).toMatch(/possible clients .*Deployment\/web \(REDIS_URL\)/);
+});
+
+test.each([
+  ['redis-cli -h queue --rdb', true],
+  ['touch', false],
+])('a left-out CronJob that runs %s is offered the drill: %s', async (command, isOffered) => {
+  const manifests = readFileSync(
+    join(import.meta.dirname, '../../fixtures/restore/jobs.yaml'),
+    'utf8',
+  );
+  const files = { 'k8s/all.yaml': manifests.replace('redis-cli -h queue --rdb', command) };
+  const { output } = await repository(files).written();
+  expect(/CronJob backup reads Redis.*restore drill/.test(output)).toBe(isOffered);
 });
 
 test('a port that its readiness probe reaches over HTTPS gets no plain HTTP probe', async () => {

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
 import { snapshotPath } from '../../../src/init/plan/plan-file.ts';
 import { nightlyPath, workflowPath } from '../../../src/init/workflow-file.ts';
 import { openWorkspace, runTool } from '../../support/run-tool.ts';
@@ -70,9 +71,14 @@ test.each([
   expect([read(workflowPath), read(nightlyPath)]).toEqual([null, null]);
 });
 
-test('a restore drill gets the check of pull requests, and no nightly suite', async () => {
-  const { exitCode, stdout, read } = await init(`${plain}\nassert: {restoreLoss: 1h}`);
-  expect([exitCode, read(nightlyPath)]).toEqual([0, null]);
+test('a restore drill gets the check of pull requests, and a nightly with the suite and the drill', async () => {
+  const { exitCode, read } = await init(`${plain}\nassert: {restoreLoss: 1h}`);
+  expect(exitCode).toBe(0);
   expect(read(workflowPath)).toContain('ci/plan.yaml');
-  expect(stdout).toContain('gets no nightly suite');
+  const { strategy, steps } = parse(read(nightlyPath) ?? '').jobs.suite;
+  expect(strategy.matrix.include).toEqual([
+    { name: 'redis', plan: 'ci/plan.yaml' },
+    { name: 'redis-drill', plan: 'ci/plan.yaml', drill: true },
+  ]);
+  expect(steps[1].with.suite).toBe(`\${{ !matrix.drill }}`);
 });

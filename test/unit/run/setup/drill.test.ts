@@ -15,7 +15,7 @@ import {
   holdingDrillJobs,
   requireDrillJobs,
 } from '../../../../src/run/setup/drill.ts';
-import { runSuite } from '../../../../src/run/suite/suite.ts';
+import { planOf as rowPlan } from '../../../../src/run/suite/choice.ts';
 import { upgradeFromBase } from '../../../../src/run/upgrade-from-base.ts';
 import { selectForPlan } from '../../../../src/source/select/plan-selection.ts';
 
@@ -62,20 +62,27 @@ test('the provider holds the two Jobs back', async () => {
   expect(holdingDrillJobs(provider, resolved({}))).toBe(provider);
 });
 
-test.each([planOf(), resolved({ manifests, fault: 'all-delete-with-claims' })])(
-  'no suite and no upgrade is derived from a drill (%#)',
-  async (drill) => {
-    await expect(runSuite(drill, {} as never)).rejects.toThrow('the plan is a restore drill');
-    const plain = resolved({ manifests });
-    for (const [from, to] of [
-      [drill, plain],
-      [plain, drill],
-    ] as const) {
-      const sides = { base: '', from, to, settings: emptySource };
-      expect(await upgradeFromBase(sides, signal)).toContain('restore drill');
-    }
-  },
-);
+test("a suite's row and an upgrade keep the guards of a drill, and judge no restore", async () => {
+  const drill = planOf({ restoreLossMs: 1000 });
+  const plain = resolved({ manifests });
+  const derived = [
+    rowPlan(drill, { id: 'row', fault: 'all-delete', hold: 'none' }, { failovers: 1 }),
+  ];
+  for (const [from, to, values] of [
+    [drill, plain, {}],
+    [plain, drill, { backup: 'backup', restoreLossMs: 1000 }],
+  ] as const) {
+    const settings = { ...emptySource, values };
+    const upgrade = await upgradeFromBase({ base: '', from, to, settings }, signal);
+    if (typeof upgrade === 'string') expect.fail(upgrade);
+    derived.push(upgrade.plan, upgrade.restart);
+  }
+  for (const plan of derived) {
+    expect(plan.provider.confine).toBe(true);
+    expect(plan.setup.drill?.held).toEqual(['CronJob/backup', 'Job/restore']);
+    expect(isDrill(plan)).toBe(false);
+  }
+});
 
 test('a run that starts neither Job says so', () => {
   expect(drillRemarks(planOf({ fault: 'master-delete' })).join()).toContain('tests no backup');
