@@ -114,6 +114,7 @@ async function restart(
   const holds = await deletePods(injection);
   await Promise.all(targets.map((target) => awaitStopped(context, target)));
   await Promise.all(holds.map((hold) => hold.release(signal)));
+  if (!(await awaitHealthy(context, expectation, 0, timeoutMs))) return false;
   return awaitHealthy(context, expectation, stableMs, timeoutMs);
 }
 
