@@ -13,7 +13,6 @@ import { isReleaseFile } from '../model/release-file.ts';
 import { planField } from '../plan/fields.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import type { PlanFieldId, PlanValues } from '../plan/plan-values.ts';
-import { withGuardsOf } from '../plan/resolve.ts';
 import { appliesToSuite } from '../plan/suite-fields.ts';
 import { pathKind } from '../platform/files.ts';
 import { planFrom } from '../source/plan-from.ts';
@@ -101,8 +100,7 @@ export async function upgradeFromBase(
     some: PlanValues,
   ): Promise<{ plan: Plan; setup: Setup; provider: Plan['provider'] }> => {
     const source = { values: some, origins: settings.origins };
-    const resolved = await planFrom(null, source, defaultProvider);
-    const plan = asUpgradeFromBase(withGuardsOf(resolved, sides.from, to), sides);
+    const plan = asUpgradeFromBase(await planFrom(null, source, defaultProvider), sides);
     const { setup, plan: fitted } = await checkPlan(plan, signal);
     return { plan, setup, provider: fitted.provider };
   };
