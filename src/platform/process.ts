@@ -9,7 +9,7 @@ export interface ProcessResult {
   readonly stderr: Buffer;
 }
 
-interface ProcessOptions {
+export interface ProcessOptions {
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
   readonly stdin?: Buffer | string;

@@ -3,7 +3,7 @@ import { InfrastructureError, type Position, UsageError } from '../../model/erro
 import { asList, asText, valueAt } from '../../model/json-value.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
-import { runProcess } from '../../platform/process.ts';
+import { runRepositoryProgram } from '../../platform/repository-program.ts';
 import type { ProgramSearch } from '../render/kustomize-program.ts';
 import { type DeclaredRelease, fileAndLine } from './declared-release.ts';
 import { type HelmfileEntry, helmfileEntries, readHelmfileRelease } from './helmfile.ts';
@@ -76,7 +76,7 @@ async function build(
   }
   await using noPlugins = privateFolder();
   const path = resolve(repository.shown(file));
-  const { exitCode, stdout, stderr } = await runProcess(
+  const { exitCode, stdout, said } = await runRepositoryProgram(
     program,
     [`--file=${path}`, `--environment=${environment}`, 'build', ...flags],
     {
@@ -86,14 +86,17 @@ async function build(
       env: { ...env, HELM_PLUGINS: noPlugins.path, HELMFILE_DEBUG: 'false', HELM_DEBUG: 'false' },
     },
   );
+  if (exitCode === null)
+    throw new InfrastructureError(
+      `helmfile did not start or ran longer than ${timeoutMs / 1000} s`,
+    );
   // helmfile 1.5 crashes in this function when it cannot connect.
-  if (exitCode !== 0 && stderr.includes('remote.HttpFileExists')) {
+  if (said.includes('remote.HttpFileExists')) {
     throw new InfrastructureError(
       `${fileAndLine(position)}: helmfile build cannot reach the address of a chart or file that this Helmfile names; check the addresses and the network`,
     );
   }
-  if (exitCode !== 0)
-    throw new UsageError(`helmfile build: ${failure(stderr.toString())}`, { position });
+  if (exitCode !== 0) throw new UsageError(`helmfile build: ${failure(said)}`, { position });
   const states = stdout.toString().split(/^---\n(?=# +Source: )/m);
   return states.flatMap((state) => {
     const source = /^# +Source: (.+)/.exec(state)?.[1];

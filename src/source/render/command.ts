@@ -8,10 +8,9 @@ import { inputLimits } from '../../model/input-limits.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type RenderPlan, renderingPath, type SetupPlan } from '../../model/plan.ts';
 import { printable } from '../../model/text/printable.ts';
-import { redactByPattern } from '../../model/text/secret-patterns.ts';
 import { lastWords } from '../../model/text/text-ends.ts';
 import { decodeText, forgetInput, keptInput } from '../../platform/input-text.ts';
-import { runProcess } from '../../platform/process.ts';
+import { runRepositoryProgram } from '../../platform/repository-program.ts';
 import { selectRedis } from '../select/select-redis.ts';
 import { withoutOwnedWorkloads } from './manifests.ts';
 import { requireWatched } from './watched-files.ts';
@@ -96,29 +95,23 @@ async function renderedText(
 async function runCommand(render: RenderPlan, signal: AbortSignal): Promise<Buffer> {
   const { command, folder } = render;
   if (folder === undefined) await requireWatched(render);
-  let said = '';
-  const fail = (problem: string): never => {
-    signal.throwIfAborted();
-    // The secrets are not known yet, so the command's standard error goes only to the log.
-    const end = lastWords(redactByPattern(said).trim(), 4000);
-    if (end !== '') process.stderr.write(printable(`${end}\n`));
-    throw new RenderingError(`${problem}; the log has its standard error, if there was any`);
-  };
-  const { exitCode, stdout } = await runProcess('sh', ['-c', command], {
+  const { exitCode, stdout, said } = await runRepositoryProgram('sh', ['-c', command], {
     cwd: resolve(folder ?? '.'),
     env: environmentFor(folder),
     timeoutMs,
     maxBytes: inputLimits.fileBytes,
     signal,
-    onStderr(text) {
-      said = (said + text).slice(-8000);
-    },
-  }).catch(() =>
-    fail(
-      `the command did not start, ran longer than ${timeoutMs / 1000} s or printed more than ${inputLimits.fileBytes / 2 ** 20} MiB`,
-    ),
+  });
+  if (exitCode === 0) return stdout;
+  // The secrets are not known yet, so the command's standard error goes only to the log.
+  if (said !== '') process.stderr.write(printable(`${lastWords(said, 4000)}\n`));
+  const problem =
+    exitCode === null
+      ? `did not start, ran longer than ${timeoutMs / 1000} s or printed more than ${inputLimits.fileBytes / 2 ** 20} MiB`
+      : `exited with ${exitCode}`;
+  throw new RenderingError(
+    `the command ${problem}; the log has its standard error, if there was any`,
   );
-  return exitCode === 0 ? stdout : fail(`the command exited with ${exitCode}`);
 }
 
 /** @param base the base's folder, from which neither a variable nor Git may lead to the head */

@@ -108,7 +108,7 @@ test("a traced command's password is hidden in the log", async () => {
   const log = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   writeFileSync('render.sh', 'set -x; false --set auth.password=hunter2');
   await expect(api.lint(options)).rejects.toThrow('exited with 1');
-  expect(log.mock.calls.join()).toMatch(/^(?!.*hunter2).*auth\.password=/s);
+  expect(log.mock.calls.join()).toMatch(/^(?!.*hunter2).*\+ false \*+/s);
   log.mockRestore();
 });
 

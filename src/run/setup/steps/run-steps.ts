@@ -4,7 +4,7 @@ import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { AwaitedObject } from '../../../model/plan.ts';
 import { lastWords } from '../../../model/text/text-ends.ts';
-import { runProcess } from '../../../platform/process.ts';
+import { runRepositoryProgram } from '../../../platform/repository-program.ts';
 import { inNamespace } from '../../../provider/in-namespace.ts';
 import type { Setup } from '../../../source/setup.ts';
 import type { PreparedStep } from '../../../source/step.ts';
@@ -98,16 +98,19 @@ async function runCommand(
       `${called}: the ${provider.name} provider has no API server for a command to use; run with --provider kind`,
     );
   }
-  const { exitCode, stdout, stderr } = await runProcess('sh', ['-ec', command], {
+  const { exitCode, said } = await runRepositoryProgram('sh', ['-ec', command], {
     timeoutMs: commandTimeoutMs,
     signal,
+    redact,
+    showsStdout: true,
     env: { ...process.env, KUBECONFIG: kubeconfig, NAMESPACE: namespace },
   });
   if (exitCode === 0) return progress.status(`${called}: done`);
-  const output = redact((stderr.length > 0 ? stderr : stdout).toString('utf8').trim());
-  throw new InfrastructureError(
-    `${called} ended with exit code ${exitCode}: ${lastWords(output, 500)}`,
-  );
+  const problem =
+    exitCode === null
+      ? `did not start or ran longer than ${commandTimeoutMs / 1000} s`
+      : `ended with exit code ${exitCode}`;
+  throw new InfrastructureError(`${called} ${problem}: ${lastWords(said, 500)}`);
 }
 
 async function awaitCondition(

@@ -1,0 +1,64 @@
+/** Starts a repository's own programs: a render command, a step's command and helmfile. */
+
+import { existsSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import { redactionMark } from '../model/text/hidden-values.ts';
+import { redactByPattern } from '../model/text/secret-patterns.ts';
+import { type ProcessOptions, runProcess } from './process.ts';
+
+interface ProgramOptions extends Omit<ProcessOptions, 'onStderr'> {
+  /** Hides the secrets that the caller knows. */
+  readonly redact?: (text: string) => string;
+  /** Standard output is no data, so it stands in for an empty standard error. */
+  readonly showsStdout?: boolean;
+}
+
+interface ProgramResult {
+  /** Null if the program did not start or exceeded a limit. */
+  readonly exitCode: number | null;
+  /** Not redacted, and so only for a parser. */
+  readonly stdout: Buffer;
+  /** The last lines of a failed program, redacted. */
+  readonly said: string;
+}
+
+const maxSaidLength = 64_000;
+/** A shorter value is in a message by chance too often. */
+const minValueLength = 8;
+
+/** The caller checks the consent and chooses the variables. @throws the signal's reason */
+export async function runRepositoryProgram(
+  program: string,
+  args: readonly string[],
+  { redact = redactByPattern, showsStdout, ...options }: ProgramOptions,
+): Promise<ProgramResult> {
+  let stderr = '';
+  const onStderr = (text: string): void => {
+    stderr += text;
+  };
+  const done = await runProcess(program, args, { ...options, onStderr }).catch(() => null);
+  options.signal.throwIfAborted();
+  const { exitCode = null, stdout = Buffer.alloc(0) } = done ?? {};
+  if (exitCode === 0) return { exitCode, stdout, said: '' };
+  const all = stderr === '' && showsStdout ? stdout.toString() : stderr;
+  // The rest of a line that was cut could be the rest of a secret.
+  const end = all.length > maxSaidLength ? all.slice(-maxSaidLength).replace(/.*/, '') : all;
+  return { exitCode, stdout, said: withoutValues(end, options, redact).trim() };
+}
+
+/** Any variable or argument may be a secret, whatever its name. */
+function withoutValues(
+  text: string,
+  { env = process.env }: ProgramOptions,
+  redact: (text: string) => string,
+): string {
+  const assigned = [...text.matchAll(/^\++ \w+='?(.*?)'?$/gm)].map(([, value]) => value);
+  const hidden = [...Object.values(env), ...assigned]
+    .flatMap((value = '') => value.split(/\r?\n/))
+    .filter((value) => value.length >= minValueLength && !(isAbsolute(value) && existsSync(value)))
+    .sort((a, b) => b.length - a.length)
+    .reduce((rest, value) => rest.replaceAll(value, redactionMark), text);
+  return redact(hidden)
+    .replace(/^(\++ (?:\w+=|\S+ ))(.+)/gm, `$1${redactionMark}`) // a line of `set -x`
+    .replace(/[\w+]{20,}/g, (word) => (/\d/.test(word) ? redactionMark : word));
+}

@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { runRepositoryProgram } from '../../../src/platform/repository-program.ts';
+
+const env = { PATH: process.env.PATH, ANY: 'made-up-value', HERE: process.cwd() };
+const run = (script: string, more = {}) =>
+  runRepositoryProgram('sh', ['-c', script], {
+    env,
+    timeoutMs: 20_000,
+    signal: new AbortController().signal,
+    ...more,
+  });
+
+test.each([
+  ['set -x; false -p made-up', '+ false ******'],
+  ['set -x; false -H "Authorization: Bearer made-up"', '+ false ******'],
+  ['set -x; PW=abc; false', '+ PW=******\n+ false'],
+  ['set -x; X=invented; echo "no $X"; false', '+ X=******\n+ echo ******\nno ******\n+ false'],
+  ['echo "denied for $ANY"; false', 'denied for ******'],
+  ['echo "got madeup0madeup0madeup0"; false', 'got ******'],
+  ['echo "$HERE/a.yaml:3: no such key"; false', `${process.cwd()}/a.yaml:3: no such key`],
+])('`%s` shows its messages and no value', async (script, said) => {
+  expect(await run(`exec >&2; ${script}`)).toMatchObject({ exitCode: 1, said });
+});
+
+test('leaves the data as it is, and shows it only on request', async () => {
+  const { stdout, said } = await run('echo $ANY; false');
+  expect([String(stdout), said]).toEqual(['made-up-value\n', '']);
+  expect((await run('echo no $ANY; false', { showsStdout: true })).said).toBe('no ******');
+});
+
+test('redacts a program that exceeds a limit', async () => {
+  expect(await run('echo $ANY >&2', { maxBytes: 1 })).toMatchObject({
+    exitCode: null,
+    said: '******',
+  });
+});
