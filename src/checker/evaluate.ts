@@ -48,7 +48,7 @@ import { type ClientEvidence, type Evidence, ofKind, type RunIndex } from './run
 import { faultVerdicts } from './verdict/fault-verdicts.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
 import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
-import { leftovers, runVerdict } from './verdict/run-verdict.ts';
+import { leftovers, runVerdict, unlessTestedOutside } from './verdict/run-verdict.ts';
 import { decide } from './verdict/steps.ts';
 import { withSettingWarnings } from './warnings/settings.ts';
 import { warningsOf } from './warnings/warnings.ts';
@@ -64,6 +64,8 @@ export interface Evaluation {
   readonly verdict: Verdict;
   /** The reasons for the verdict, the decisive ones first. */
   readonly reasons: readonly string[];
+  /** Masters outside the cluster. The reasons begin with one for each. */
+  readonly outsideMasters?: readonly string[];
   readonly faults: readonly FaultRecord[];
   readonly operations: OperationTotals;
   /** Left out when no attempt is marked. */
@@ -120,7 +122,7 @@ export function evaluate(evidence: Evidence): Evaluation {
 export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvidence): Evaluation {
   const input = finalInput(run, analysis, clients, eventLines);
   const { perFault, load, clients: judged, lines } = input;
-  const observed = finalFindings(input);
+  const observed = unlessTestedOutside(run, finalFindings(input));
   const faultOf = responsibleFault(run, perFault, analysis.rollbacks);
   const after = decide(observed, {
     run,

@@ -187,6 +187,8 @@ export interface Provider extends LogReader {
    * hides none.
    */
   allPods?(signal: AbortSignal): Promise<readonly KubeObject[]>;
+  /** The objects of a kind in all namespaces. Left out where Kubernetes is imitated. */
+  listEverywhere?(kind: string, signal: AbortSignal): Promise<readonly KubeObject[]>;
   /**
    * Runs a command in a container, without a shell. A non-zero exit code is a result and not an
    * error. After `timeoutMs` it fails with a DeadlineError, and the remote process is killed where

@@ -41,7 +41,7 @@ export function causesOf(report: Report): readonly Cause[] {
     .map(
       (text): Cause => ({ text, checks: [], ...(leftovers.includes(text) && { leftover: true }) }),
     );
-  return verdict === 'error'
+  return verdict === 'error' || report.outsideMasters
     ? [...others, ...causes]
     : [...causes, ...others, ...(verdict === 'pass' ? notes(report) : []), ...expected];
 }

@@ -42,6 +42,7 @@ import { plainClients } from './load/plain-clients.ts';
 import type { Load } from './load/recorded-load.ts';
 import { awaitOperatorServices } from './load/refusing-services.ts';
 import { prepareKeyRemoval, removeOwnKeys } from './load/remove-keys.ts';
+import { endingOnOutsideMaster, type OutsideWatch } from './outside/outside-master.ts';
 import { phase } from './phase.ts';
 import { measureRates } from './profile/measure-rates.ts';
 import { recordProfiles } from './profile/record-profiles.ts';
@@ -72,13 +73,16 @@ async function runPhases(context: RunContext): Promise<void> {
     await assertExisting(context, watching);
     return;
   }
+  await endingOnOutsideMaster(context, watching, testDeployed);
+}
 
+async function testDeployed(context: RunContext, watching: OutsideWatch): Promise<void> {
   await phase(context, 'ready', async () => {
     await awaitRedisPods(context);
     await context.installation?.finished();
   });
   const observed = await phase(context, 'connect', () => connect(watching));
-  using _dialling = dialAnnounced(observed);
+  using _dialling = dialAnnounced(observed, watching.isOutside);
   const blameSelector = (error: unknown): never => {
     if (error instanceof SetupBroken) refuseForeignSentinels(observed);
     throw error;
@@ -91,6 +95,8 @@ async function runPhases(context: RunContext): Promise<void> {
   const expectation = await phase(context, 'settle', () => awaitSettled(observed)).catch(
     blameSelector,
   );
+  // The load goes wherever the servers and Sentinels point.
+  await watching.check?.();
   await awaitOperatorServices(observed);
   await recordPlacement(observed, formedBy === 'tool' ? 'tool' : 'set-up');
   if (context.plan.faults.assertOnly) {

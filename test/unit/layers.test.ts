@@ -129,6 +129,7 @@ const subfolders: Readonly<Record<string, readonly string[]>> = {
     'evidence',
     'applications',
     'profile',
+    'outside',
     'setup',
     'find',
     'undo',

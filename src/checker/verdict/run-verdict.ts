@@ -8,6 +8,7 @@ import { ofKind, type RunIndex } from '../run-index.ts';
 interface RunVerdict {
   readonly verdict: Verdict;
   readonly reasons: readonly string[];
+  readonly outsideMasters?: readonly string[];
 }
 
 /** The verdict of a run from its final findings. `injected` is the number of injected faults. */
@@ -16,6 +17,12 @@ export function runVerdict(
   findings: readonly Finding[],
   injected: number,
 ): RunVerdict {
+  const outside = ofKind(run.events, 'outside-master');
+  if (outside.length > 0) {
+    const said = [...outside, ...ofKind(run.events, 'pods-stopped')].map(({ message }) => message);
+    const outsideMasters = outside.map(({ address }) => address);
+    return { verdict: 'inconclusive', reasons: [...said, ...leftovers(run)], outsideMasters };
+  }
   const infrastructure = ofKind(run.events, 'infrastructure').map(({ message }) => message);
   if (infrastructure.length > 0) {
     // Inconclusive checks are left out, because they only follow from the early end of the run.
@@ -35,6 +42,16 @@ export function runVerdict(
     verdict: decided.verdict === 'pass' ? 'error' : decided.verdict,
     reasons: [...decided.reasons, ...left],
   };
+}
+
+/** No check says anything about a set-up whose master was outside the cluster. */
+export function unlessTestedOutside(
+  run: RunIndex,
+  findings: readonly Finding[],
+): readonly Finding[] {
+  if (ofKind(run.events, 'outside-master').length === 0) return findings;
+  const observed = 'not judged, because the tested master is outside the test cluster';
+  return findings.map((finding) => ({ ...finding, verdict: 'inconclusive', observed }));
 }
 
 /** What the run could not remove. */

@@ -10,6 +10,8 @@ export type LifecycleEvent =
   | FormedEvent
   | NoteEvent
   | UncountableEvent
+  | OutsideMasterEvent
+  | PodsStoppedEvent
   | BrokenEvent
   | RefusedStartEvent
   | GaveUpEvent
@@ -77,6 +79,19 @@ export interface SetupFailure {
 interface NoteEvent {
   readonly kind: 'note';
   readonly text: string;
+}
+
+/** A deployed server or Sentinel was connected to a master outside the test cluster. */
+interface OutsideMasterEvent {
+  readonly kind: 'outside-master';
+  readonly address: string;
+  readonly message: string;
+}
+
+/** How the run stopped its pods because the tested master was outside. */
+interface PodsStoppedEvent {
+  readonly kind: 'pods-stopped';
+  readonly message: string;
 }
 
 /** No page with a counter ever appeared, so the run ended as inconclusive before any fault. */

@@ -336,6 +336,9 @@ export const report = object(
         ),
       }),
     ),
+    outsideMasters: optional(
+      list(text('HOST:PORT'), 'The masters outside the test cluster to which the set-up connected'),
+    ),
     leftOut: optional(text('How many of the default failovers were left out, and why')),
     leftovers: optional(
       list(text('One sentence'), 'What the run could not remove; each is among the reasons too'),

@@ -8,7 +8,7 @@ import { type Forward, forwardPort } from '../../kube/client/forward.ts';
 import { podLogs, readPodLog } from '../../kube/client/logs.ts';
 import { applyNodeLabels } from '../../kube/client/node-labels.ts';
 import { livenessCounts } from '../../kube/client/probe-counts.ts';
-import { knownResource, listObjects } from '../../kube/client/read.ts';
+import { knownResource, listObjects, listResource } from '../../kube/client/read.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { providerTraits } from '../../model/provider-traits.ts';
@@ -174,6 +174,8 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
         ? pods.list(selector, signal)
         : listObjects(connection, namespace, kind, selector, signal),
     allPods: (signal) => listObjects(connection, namespace, 'Pod', null, signal),
+    listEverywhere: (kind, signal) =>
+      listResource(connection, null, { ...knownResource(kind), kind }, null, signal),
     exec: (pod, container, argv, options, signal) =>
       execInPod(connection, { ...options, namespace, pod, container, argv }, signal),
     logs: (pod, container, how, signal) =>

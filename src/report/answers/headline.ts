@@ -10,7 +10,9 @@ import { plural } from '../text/plural.ts';
  * Any other run says what was done, what stayed open, and what was decided all the same.
  */
 export function headline(report: Report): string {
-  const { verdict, checks } = report;
+  const { verdict, checks, outsideMasters } = report;
+  if (outsideMasters)
+    return `The set-up connected to ${outsideMasters.join(', ')}, outside the test cluster`;
   const deciding = checks.filter(({ expectedRed, asPlanned }) => !expectedRed && !asPlanned);
   const failed = deciding.filter((check) => check.verdict === 'fail');
   if (verdict === 'fail' && failed.length > 0) return failureText(report, failed);

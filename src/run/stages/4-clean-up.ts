@@ -19,6 +19,8 @@ export async function cleanUpRun(
   const { verdict } = judgement.now();
   const isKept = () =>
     provider?.traits.outlivesTool === true &&
+    // An operator would start the stopped pods again.
+    !records.recorder.events.some(({ kind }) => kind === 'pods-stopped') &&
     (plan.keep === 'always' ||
       (plan.keep === 'on-failure' && verdict !== 'pass' && !interruption.aborted));
   const say = (line: string) => records.progress.say(line);

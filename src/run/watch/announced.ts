@@ -3,13 +3,20 @@ import type { TopologyContext } from '../context.ts';
 
 /** How often an address that is still not the pod's own is tried again, ms. */
 const retryMs = 2000;
+const notDialled = {
+  ok: false,
+  error: { class: 'outside', message: 'not dialled, because it is outside the test cluster' },
+} as const;
 
 /**
  * Connects, from inside the cluster, to every announced address that is not the pod's own: the one
  * in CLUSTER NODES, and the host names in CLUSTER SLOTS. A fixed or stale address reaches no server
  * or the wrong one; a valid host name or load balancer reaches the pod. Runs until disposed.
  */
-export function dialAnnounced(context: TopologyContext): Disposable {
+export function dialAnnounced(
+  context: TopologyContext,
+  isOutside?: (address: string) => Promise<boolean>,
+): Disposable {
   const { recorder, observer, clock, signal, topology } = context;
   const closing = new AbortController();
   const until = AbortSignal.any([signal, closing.signal]);
@@ -17,7 +24,10 @@ export function dialAnnounced(context: TopologyContext): Disposable {
   const lastResults = new Map<string, string>();
 
   const dial = async (uid: string, pod: string, announced: string) => {
-    const answer = await observer.ask(dialable(announced), topology.announced.ask);
+    const answer =
+      isOutside && (await isOutside(announced))
+        ? notDialled
+        : await observer.ask(dialable(announced), topology.announced.ask);
     // An observer that did not answer says nothing about the address, so the last result stands.
     if (!answer.ok && answer.error.class === 'observer') return;
     const answeredId = answer.ok ? topology.announced.identity(answer.reply) : null;

@@ -8,7 +8,9 @@ import { detectTopology } from './detect-topology.ts';
 import { awaitFirstPolls } from './form.ts';
 
 /** Connects to the observer and detects the topology from the servers' replies. */
-export async function connect(watching: Watching): Promise<TopologyContext> {
+export async function connect(
+  watching: Pick<Watching, 'connectObserver'>,
+): Promise<TopologyContext> {
   const observed = await logIn(await watching.connectObserver());
   await awaitFirstPolls(observed);
   if (await findHiddenSentinels(observed)) await awaitFirstPolls(observed);

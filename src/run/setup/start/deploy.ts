@@ -68,7 +68,7 @@ const observerPort = 8080;
 /** The two sources of evidence: Kubernetes for the pods, the observer for the servers. */
 export interface Watching extends AsyncDisposable {
   /** Connects to the observer once its pod answers, and keeps its list of servers up to date. */
-  connectObserver(): Promise<ObservedContext>;
+  connectObserver(record?: RunContext['recorder']['record']): Promise<ObservedContext>;
 }
 
 export async function watchAndObserve(context: RunContext): Promise<Watching> {
@@ -77,14 +77,14 @@ export async function watchAndObserve(context: RunContext): Promise<Watching> {
   let observer: ObserverClient | null = null;
   let unsubscribe = () => {};
   return {
-    async connectObserver() {
+    async connectObserver(record = context.recorder.record) {
       await observerStarted(context);
       const client = await openObserver({
         origin: `http://${authorityOf(await observerAddress(context))}`,
         token: observerTokenIn(context.setup.applied),
         clock: context.clock,
         zeroUs: context.clock.nowUs() - context.recorder.nowUs(),
-        record: context.recorder.record,
+        record,
         signal: context.signal,
       });
       observer = client;

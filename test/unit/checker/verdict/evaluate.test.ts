@@ -41,6 +41,20 @@ describe('a run that ended early', () => {
       'topology-formed',
     ]);
   });
+  test('at an outside master is inconclusive, says that first, and fails no check', () => {
+    const outside = at(2, { kind: 'outside-master', address: '192.0.2.1:6379', message: 'left' });
+    for (const result of [
+      judged([broken, outside]),
+      judged([broken, outside], mustFail('topology-formed')),
+    ]) {
+      expect(result).toMatchObject({
+        verdict: 'inconclusive',
+        reasons: ['left'],
+        outsideMasters: ['192.0.2.1:6379'],
+      });
+      expect(result.findings.filter(({ verdict }) => verdict === 'fail')).toEqual([]);
+    }
+  });
   test('with nothing to count is inconclusive and says that first, unless a check failed', () => {
     const { verdict, reasons } = judged([uncountable]);
     expect([verdict, reasons[0]]).toEqual(['inconclusive', 'no page counts']);
