@@ -52,6 +52,12 @@ export function gateRun(run: ChangeRun, failure: unknown, context: ChangeContext
   if (run.stage === 'upgrade') state.upgradeVerdict = verdict;
   if (failure !== null && run.report.verdict !== 'error')
     state.skipped('rest of the run', describeError(failure));
+  const { outsideMasters } = run.report;
+  // Even a tolerated inconclusive run must end the check here, or the next run would connect again.
+  if (outsideMasters) {
+    const reason = `the set-up connected to ${outsideMasters.join(', ')}, outside the test cluster`;
+    return { reason, waysThrough: [{ text: 'Set provider.confine in the plan.' }] };
+  }
   if (verdict !== 'pass' && isBlocking(verdict, context)) {
     const block = blockAfter(verdict, `the test of ${subjects[run.stage]} ${outcomes[verdict]}`);
     return { ...block, waysThrough: [...budgetAdvice(run), ...block.waysThrough] };

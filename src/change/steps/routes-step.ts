@@ -8,7 +8,7 @@ import { shortened } from '../../checker/evidence.ts';
 import { brokenRoutes, mixedRoutes, needlessPasswords } from '../../checker/warnings/routes.ts';
 import { ignoreLine, reasonPlaceholder } from '../../kube/ignore-annotation.ts';
 import { stateOf, unjudgedPart } from '../../model/application/routes.ts';
-import { ImageGoneError, UsageError } from '../../model/errors.ts';
+import { ImageGoneError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Plan } from '../../model/plan.ts';
 import { yaml } from '../../model/verdict/fix.ts';
@@ -57,6 +57,7 @@ export async function routesStep(
 async function install(plan: Plan, runner: Runner): Promise<readonly RunEvent[]> {
   const ran = await runner.run(await installOnly(plan), 'routes');
   if (ran.failure !== null) throw ran.failure;
+  if (ran.report.outsideMasters) throw new InfrastructureError(ran.report.reasons.join('. '));
   return ran.events();
 }
 

@@ -2,7 +2,7 @@
 import type { Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 
-type Judged = Pick<Report, 'verdict' | 'checks' | 'faults'>;
+type Judged = Pick<Report, 'verdict' | 'checks' | 'faults' | 'outsideMasters'>;
 type Check = Report['checks'][number];
 
 function undecided({ checks }: Judged): readonly Check[] {
@@ -13,6 +13,7 @@ function undecided({ checks }: Judged): readonly Check[] {
 export function isUndecidedByStall(report: Judged): boolean {
   return (
     report.verdict === 'inconclusive' &&
+    !report.outsideMasters &&
     undecided(report).some(({ doubt, starved }) => doubt === 'stall' || starved)
   );
 }

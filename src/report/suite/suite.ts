@@ -70,7 +70,8 @@ export function rowOf(head: RowHead, report: Report): SuiteRow {
 }
 
 /** The run has applied the claims already. An error outranks a failure, and must not hide it. */
-function isBeyondExcuse({ verdict, checks, leftovers = [] }: Report): boolean {
+function isBeyondExcuse({ verdict, checks, leftovers = [], outsideMasters }: Report): boolean {
+  if (outsideMasters) return true;
   const hasFailure = checks.some((check) => check.verdict === 'fail' && !check.expectedRed);
   return verdict === 'fail' || (verdict === 'error' && (hasFailure || leftovers.length > 0));
 }

@@ -8,11 +8,12 @@ import type { RedisServer } from '../watch/world.ts';
 type Place = 'inside' | 'outside' | 'unknown';
 type Locate = (host: string, from: RedisServer) => Promise<Place>;
 
+/** A `loadBalancerIP` is only a request, and production may hold that address. */
 const addressFields: Readonly<Record<string, readonly string[]>> = {
   Pod: ['status.podIPs.ip', 'status.hostIP'],
   Node: ['status.addresses.address', 'spec.podCIDRs'],
   Service: [
-    ...['spec.clusterIPs', 'spec.externalIPs', 'spec.loadBalancerIP'],
+    ...['spec.clusterIPs', 'spec.externalIPs'],
     ...['status.loadBalancer.ingress.ip', 'status.loadBalancer.ingress.hostname'],
   ],
 };

@@ -15,11 +15,10 @@ const timeoutMs = 40_000;
  * @returns what was done, as a sentence for the result
  */
 export async function stopPods(context: ObservedContext): Promise<string> {
-  const { provider, plan, runId, signal } = context;
+  const { provider, runId, signal } = context;
   const problems: string[] = [];
   const failed = (error: unknown): void => void problems.push(describeError(error));
-  // The cut would outlast the run on a reused cluster.
-  if (!plan.provider.reuseCluster) await provider.confine?.(signal).catch(failed);
+  await provider.confine?.(signal).catch(failed);
   await endHookedContainers(context).catch(failed);
   await provider.remove(`${runLabel}=${runId}`, signal).catch(failed);
   return problems.length === 0

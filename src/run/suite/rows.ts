@@ -130,6 +130,13 @@ class Schedule {
   #isDue(row: PlannedRow): boolean {
     const { budgetMs, elapsedMs, signal } = this.#context;
     if (this.#refusal) return false;
+    const [outside] = [...this.#results.values()].flatMap(
+      (one) => one.report?.outsideMasters ?? [],
+    );
+    if (outside !== undefined) {
+      this.#leaveOut(row, 'not-run', `it would connect to ${outside}, outside the test cluster`);
+      return false;
+    }
     const stop = signal.aborted
       ? describeError(signal.reason)
       : reasonToStop(this.#endedInOrder(), {

@@ -294,3 +294,11 @@ describe('provider.confine', () => {
     expect(log).toMatch(/^::warning .*weakens the plan/m);
   });
 });
+
+test('a master outside the cluster ends the check, even if inconclusive runs are tolerated', async () => {
+  const reports = [reportOf({ verdict: 'inconclusive', outsideMasters: ['192.0.2.1:6379'] })];
+  const inputs = { 'fail-on-inconclusive': 'false' };
+  const { outcome, runs, comment } = await pullRequest(shop, related, { reports, inputs });
+  expect([outcome, runs.length]).toEqual(['failure', 1]);
+  expect(comment.split('\n')[0]).toContain('192.0.2.1');
+});

@@ -28,7 +28,6 @@ async function actions(
     link = 'up',
     runId = null as string | null,
     existing = false,
-    reuseCluster = '',
     mayList = true,
     dials = false,
   } = {},
@@ -46,7 +45,7 @@ async function actions(
   const masters = [{ name: 'main', ip, port: 6379, flags: ['master'] }];
   const dialled = Promise.withResolvers<void>();
   const context = {
-    plan: { setup: { existing }, provider: { reuseCluster } },
+    plan: { setup: { existing } },
     setup: { redisPorts: new Map([['c', 6379]]), sentinelPorts: new Map([['c', 26379]]) },
     clock: systemClock,
     signal: new AbortController().signal,
@@ -103,7 +102,6 @@ test.each([
   ["a node's pod range", '10.2.0.7'],
   ['a node port', '10.3.0.1'],
   ['a cluster IP', '10.4.0.1'],
-  ['a loadBalancerIP', '10.5.0.1'],
   ['an external IP', '10.6.0.1'],
   ['loopback', '127.0.0.1'],
   ["a Service's name", 'near'],
@@ -131,9 +129,6 @@ test('says when it cannot judge', async () => {
   expect(await actions('unresolved')).toEqual(['note', 'load']);
 });
 
-test('leaves an existing set-up, and the network of a reused cluster, alone', async () => {
+test('leaves an existing set-up alone', async () => {
   expect(await actions(outside, { existing: true })).toEqual(['load']);
-  expect(await actions(outside, { reuseCluster: 'x' })).toEqual(
-    stopped.filter((one) => one !== 'cut'),
-  );
 });

@@ -200,3 +200,11 @@ test('a row that stalled alone does not run again', async () => {
   await suite.end('stall');
   expect(await suite.outcomes()).toEqual(['stall pass', 'busy-script inconclusive']);
 });
+
+test('no row follows one that connected to a master outside the cluster', async () => {
+  const suite = suiteOf(['plain-delete', 'partition'], 1);
+  await suite.reachFault('plain-delete');
+  await suite.end('plain-delete', { ...stalled(), outsideMasters: ['192.0.2.1:6379'] });
+  expect(await suite.outcomes()).toEqual(['plain-delete inconclusive', 'partition not-run']);
+  expect((await suite.results)[0].row.headline).toContain('connected to 192.0.2.1:6379');
+});
