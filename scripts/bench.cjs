@@ -8,6 +8,7 @@ const benchmarks = {
   check: 'check.ts',
   checker: 'checker.ts',
   clients: 'clients.ts',
+  crash: 'crash.ts',
   default: 'default-run.ts',
   fill: 'fill.ts',
   fix: 'fix.ts',

@@ -214,7 +214,11 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     ...(attempts && { attempts }),
     statistics: failoverStatistics([trials]),
     trials,
-    beside: compareStopModes(run, records),
+    // A crash is not there to be compared with held deletions, unlike the second step of --beside.
+    beside:
+      run.plan.faults.crash && run.plan.faults.steps?.length !== 2
+        ? null
+        : compareStopModes(run, records),
     ...(judged.length > 0 && { clients: judged.map(({ result }) => result) }),
     ...(workloads.length > 0 && { workloads }),
     ...(routes && { routes }),

@@ -3,11 +3,11 @@ import { traitsOf } from '../fault/catalogue.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { FaultTarget } from '../model/fault.ts';
 import { firstAttemptOf, numberOf } from '../model/fault-step.ts';
-import type { CheckId } from '../model/verdict/finding.ts';
+import type { CheckId, Finding } from '../model/verdict/finding.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import { finalStates } from './applications/judge-applications.ts';
 import { isOk, triesOf } from './applications/probes/tries.ts';
-import { faultAccounts } from './availability/fault-account.ts';
+import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
 import { liveFindings } from './families.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
@@ -29,17 +29,8 @@ export interface UndecidedFault {
  * none once a check has failed, because no repeat changes that verdict.
  */
 export function undecidedFaults(evidence: Evidence): readonly UndecidedFault[] {
-  const run = asIfEnded(evidence);
-  const rollbacks = new Set<IndexedFault>();
-  const perFault = faultAccounts(run, { rollbacks, wasWiped: () => false }, null);
-  const { repeat: findings } = applyVerdictSteps(liveFindings({ run, perFault }), {
-    run,
-    perFault,
-    faultOf: responsibleFault(run, perFault, rollbacks),
-    lossyFaultIds: [],
-    finalStates: finalStates({ run, perFault }),
-  });
-  if (findings.some(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed)) return [];
+  const { run, perFault, findings } = judgedSoFar(evidence);
+  if (findings.some(isFailure)) return [];
   // What came before an irreversible fault was done to a set-up that no longer exists.
   const since = perFault.findLastIndex(({ fault }) => traitsOf(fault.name).irreversible) + 1;
   const series = Map.groupBy(perFault.slice(since), ({ fault }) => firstAttemptOf(fault.id));
@@ -58,6 +49,33 @@ export function undecidedFaults(evidence: Evidence): readonly UndecidedFault[] {
     const checks = [...new Set(open.map((finding) => finding.id))];
     return [{ number, targets: attempts[0]?.fault.targets ?? [], checks }];
   });
+}
+
+/** Whether a fault of a run that is still under load has failed a check. */
+export function hasFailedFault(evidence: Evidence): boolean {
+  return judgedSoFar(evidence).findings.some((one) => one.faultId !== undefined && isFailure(one));
+}
+
+function isFailure({ verdict, expectedRed }: Finding): boolean {
+  return verdict === 'fail' && !expectedRed;
+}
+
+function judgedSoFar(evidence: Evidence): {
+  readonly run: RunIndex;
+  readonly perFault: readonly FaultAccount[];
+  readonly findings: readonly Finding[];
+} {
+  const run = asIfEnded(evidence);
+  const rollbacks = new Set<IndexedFault>();
+  const perFault = faultAccounts(run, { rollbacks, wasWiped: () => false }, null);
+  const { repeat: findings } = applyVerdictSteps(liveFindings({ run, perFault }), {
+    run,
+    perFault,
+    faultOf: responsibleFault(run, perFault, rollbacks),
+    lossyFaultIds: [],
+    finalStates: finalStates({ run, perFault }),
+  });
+  return { run, perFault, findings };
 }
 
 /** A probe that does not work now would have no baseline in another attempt. */

@@ -69,6 +69,7 @@ export function confirmCommand(input: LintInput, ruleFlags: string): string {
 const suitsAnyFault: readonly PlanFieldId[] = [
   'attempts',
   'claims',
+  'crash',
   'failovers',
   'jitterMs',
   'keepGoing',

@@ -1,4 +1,6 @@
+import { defaultFault, type FaultName } from './fault.ts';
 import type { Plan } from './plan.ts';
+import { isUsersCluster } from './provider-traits.ts';
 import { type AimedRole, type Aims, roleOf } from './target.ts';
 
 /** One fault of a plan with all defaults filled in. Times are ms unless the name says otherwise. */
@@ -24,11 +26,52 @@ function withOwnHold(step: FaultStep): FaultStep {
   return step.fault === 'stall' ? { ...step, hold: 'none', awayMs: null } : step;
 }
 
-/** The faults of a plan in order: `partition, process-kill`. */
-export function faultsText(faults: FaultPlan): string {
-  return stepsOf(faults)
-    .map(({ fault }) => fault)
-    .join(', ');
+/** What `faults.crash` appends. The plan's hold, grace period and target are for its deletions. */
+export const crashStep: FaultStep = {
+  fault: 'process-kill',
+  target: null,
+  hold: 'auto',
+  awayMs: null,
+  graceSeconds: null,
+  pauseMs: 0,
+  mustFail: [],
+};
+
+/** Whether the plan leaves the number of faults to the topology. */
+export function hasDefaultCount({ failovers, steps = [], minutes = null }: FaultPlan): boolean {
+  return failovers === null && steps.length === 0 && minutes === null;
+}
+
+/** Whether the plan has `faults.crash`, and chooses no faults that override it. */
+export function asksForCrash(faults: FaultPlan): boolean {
+  const { crash = false, name, named } = faults;
+  return crash && name === defaultFault && !named && hasDefaultCount(faults);
+}
+
+/** Whether a crash follows the default faults. No process can be killed on a user's cluster. */
+export function appendsCrash({ faults, provider }: Pick<Plan, 'faults' | 'provider'>): boolean {
+  return asksForCrash(faults) && !isUsersCluster(provider.name);
+}
+
+/** Whether the rules of `faults.crash` apply to a fault, be it appended, a step or a suite's row. */
+export function isCrash({ crash = false }: FaultPlan, name: FaultName | undefined): boolean {
+  return crash && name === crashStep.fault;
+}
+
+/** The faults of a plan in order, without repetitions. */
+function plannedFaults(plan: Pick<Plan, 'faults' | 'provider'>): readonly FaultName[] {
+  return [...stepsOf(plan.faults), ...(appendsCrash(plan) ? [crashStep] : [])].map(
+    ({ fault }) => fault,
+  );
+}
+
+export function testsCrash(plan: Plan): boolean {
+  return plannedFaults(plan).some((name) => isCrash(plan.faults, name));
+}
+
+/** `partition, process-kill`. */
+export function faultsText(plan: Plan): string {
+  return plannedFaults(plan).join(', ');
 }
 
 /** The step for the nth fault of a run, counted from 1; the steps are taken in turn. */

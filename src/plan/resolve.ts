@@ -1,8 +1,9 @@
 import { clientFaults } from '../model/client/client-faults.ts';
 import { parseStrength } from '../model/dose.ts';
 import { defaultFault, type FaultClass, type FaultName, faultNames } from '../model/fault.ts';
-import type { FaultStep } from '../model/fault-step.ts';
+import { asksForCrash, crashStep, type FaultStep } from '../model/fault-step.ts';
 import { type Plan, type ProviderName, renderingPath, type TopologyName } from '../model/plan.ts';
+import { isUsersCluster } from '../model/provider-traits.ts';
 import { roleOf, type TargetSpec, targetText } from '../model/target.ts';
 import { checkClients, clientsOf, needsClientFaults } from './clients.ts';
 import type { StepValues } from './codec/steps.ts';
@@ -39,7 +40,10 @@ export function resolvePlan(
   const values = { ...given, provider };
   checkConsistency(values, origins);
   checkClients(values, origins);
-  const asGiven = planOf(values, values.provider, defaults.seed);
+  const made = planOf(values, values.provider, defaults.seed);
+  // Naming a fault overrides the crash, even if that fault is the default.
+  const isNamed = values.fault !== undefined && asksForCrash(made.faults);
+  const asGiven = isNamed ? { ...made, faults: { ...made.faults, named: true } } : made;
   const plan = defaults.traits.isDrill?.(asGiven) ? asDrill(asGiven) : asGiven;
   checkFaults(plan, origins, defaults.traits);
   const probes = probesOf(values, origins.probes);
@@ -216,7 +220,12 @@ function stepsMade(
 ): readonly StepValues[] | null {
   const { fault = defaultFault, beside } = values;
   if (beside !== undefined) return [{ fault }, { fault: beside }];
-  return needsClientFaults(values) ? clientFaults(provider).map((one) => ({ fault: one })) : null;
+  if (!needsClientFaults(values)) return null;
+  const { crash, failovers, minutes } = values;
+  const crashes = crash && (failovers ?? minutes) === undefined && !isUsersCluster(provider);
+  return [...clientFaults(provider), ...(crashes ? [crashStep.fault] : [])].map((one) => ({
+    fault: one,
+  }));
 }
 
 /** For settings that a step leaves out, the plan's general ones apply. */

@@ -1,3 +1,5 @@
+import { asksForCrash } from '../model/fault-step.ts';
+import { isShipped } from '../model/plan.ts';
 import { workloadKinds } from '../model/schema/workloads.ts';
 import { clients } from './codec/clients.ts';
 import { choice, duration, integer, positive, size, text } from './codec/codec.ts';
@@ -92,7 +94,10 @@ export const workloadFields = {
     defaultText: 'in a default run, ioredis:tuned for information',
     description:
       'a client library to test beside the app, as NAME[:tuned][@VERSION], all, all:tuned or none (repeatable)',
-    of: (plan) => plan.load.clients ?? null,
+    // A plan file with a crash names no fault, so its replay would get the default client.
+    of: ({ load, faults, setup }) =>
+      load.clients ??
+      (asksForCrash(faults) && isShipped(setup) ? [{ name: 'none', tuned: false }] : null),
   }),
   probes: field({
     path: 'probes',

@@ -5,6 +5,7 @@ import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { escapedCell as cell, commentBytes, folded, joinBlocks, withinLimit } from './markdown.ts';
 import { causeMarkdown, detailsMarkdown, summaryHeading } from './summary-markdown.ts';
+import { crashNotes, hasCrashed } from './text/crash-text.ts';
 import { withDiagnostics } from './text/diagnostics-text.ts';
 import { patchOutlook, patchTitle, withFixes } from './text/fix-text.ts';
 import {
@@ -135,6 +136,11 @@ function caveats(
       lines: hasChosenPath(report) ? loadPathLines(report) : [],
     },
     ...beyondTheRun(report),
+    // One row of a suite tests the crash for all.
+    {
+      title: 'Crash',
+      lines: hasCrashed(report) || !reports.some(hasCrashed) ? crashNotes(report) : [],
+    },
   ]);
   return [
     ...[...Map.groupBy(warnings, ({ id }) => id)].flatMap(([id, same]) =>

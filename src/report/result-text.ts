@@ -14,6 +14,7 @@ import { sectionLines } from './tables/section-lines.ts';
 import { workloadsNote } from './tables/workload-table.ts';
 import { badgeText, reservationOfRun } from './text/badge.ts';
 import { shortCauseLines } from './text/cause-lines.ts';
+import { crashNotes, sequenceLines } from './text/crash-text.ts';
 import { environmentText } from './text/environment-text.ts';
 import { patchOutlook, patchTitle } from './text/fix-text.ts';
 import { plural } from './text/plural.ts';
@@ -151,6 +152,7 @@ export function caveats(report: Report): readonly string[] {
     ...(hasChosenPath(report) ? loadPathLines(report) : []),
     // Given the verdict, `beyondTheRun` would name the versions again, at length.
     ...beyondTheRun(anyVerdict).map(({ title, lines }) => `${title}: ${lines.join('; ')}`),
+    ...crashNotes(report),
     ...(verdict === 'pass' && workloads && !probes && !eventLines ? [workloadsNote] : []),
     ...(notApplicable.length > 0
       ? [
@@ -162,11 +164,12 @@ export function caveats(report: Report): readonly string[] {
 
 function figureLines(report: Report, lastTime: Comparison | null): Line[] {
   const { clients = [], statistics, beside } = report;
+  const faults =
+    sequenceLines(report).join('\n') ||
+    (statistics && failoverLines(statistics, report.checks).join('; '));
   const rows = [
     ...keyAnswers(report, lastTime).map((one) => ({ label: one.label, text: answerText(one) })),
-    ...(statistics
-      ? [{ label: 'Faults', text: failoverLines(statistics, report.checks).join('; ') }]
-      : []),
+    ...(faults ? [{ label: 'Faults', text: faults }] : []),
     ...(beside ? [{ label: 'Shutdown', text: stopModeLines(beside).join('\n') }] : []),
     ...(clients.length > 0
       ? [{ label: 'Client outage', text: clients.map(clientText).join('\n') }]

@@ -29,7 +29,7 @@ import { awaitStable } from './fault/recovery/after-handover.ts';
 import { awaitApplications } from './fault/recovery/await-applications.ts';
 import { extendObservation } from './fault/recovery/extend-observation.ts';
 import { awaitLivenessProbes, beginProbeCounting } from './fault/recovery/liveness-probes.ts';
-import { repeatUndecided, undecidedSoFar } from './fault/repeat.ts';
+import { hasFailedSoFar, repeatUndecided, undecidedSoFar } from './fault/repeat.ts';
 import { currentExpectation } from './fault/rollout/applied-upgrade.ts';
 import { awaitRecovery } from './fault/rollout/await-rollout.ts';
 import { ownProxy, refuseForeignSentinels } from './find/foreign-servers.ts';
@@ -198,6 +198,7 @@ async function injectFaults(
   await campaign(context, {
     failover: inject,
     contradiction,
+    hasFailed: () => hasFailedSoFar(context),
     afterPlanned: (violation) =>
       repeatUndecided(context, {
         undecided: () => undecidedSoFar(context),

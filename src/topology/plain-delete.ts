@@ -1,6 +1,14 @@
 import type { RunEvent } from '../model/event.ts';
 import { defaultFault } from '../model/fault.ts';
-import { faultId, leastFaults } from '../model/fault-step.ts';
+import {
+  appendsCrash,
+  crashStep,
+  type FaultStep,
+  faultId,
+  hasDefaultCount,
+  leastFaults,
+  stepOfNumber,
+} from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Topology } from './topology.ts';
 
@@ -34,11 +42,9 @@ export function plainDelete(
   topology: Pick<Topology, 'failovers' | 'timing' | 'defaults'>,
   events: readonly RunEvent[],
 ): number | null {
-  const { name, hold, failovers, steps = [], minutes = null } = faults;
-  if (setup.existing) return null;
   const isDefaultPlan =
-    name === defaultFault && hold === 'auto' && failovers === null && minutes === null;
-  if (!isDefaultPlan || steps.length > 0) return null;
+    faults.name === defaultFault && faults.hold === 'auto' && hasDefaultCount(faults);
+  if (setup.existing || !isDefaultPlan) return null;
   if (topology.timing(topology.defaults).promotion === null) return null;
   if (topology.failovers > 1) return 1;
   // Versions that did not record it held every victim.
@@ -46,12 +52,27 @@ export function plainDelete(
   return isRecorded && losesDataOnRestart(events, faultId(1)) ? 2 : null;
 }
 
-/** The least number of faults of a run, with the plain delete that may be one more. */
-export function wantedFaults(
-  plan: Parameters<typeof plainDelete>[0],
+interface FaultSequence {
+  /** The least number of faults of the run. */
+  readonly length: number;
+  /** The step of the nth fault, counted from 1. */
+  stepOf(number: number): FaultStep;
+}
+
+/** The faults of a run: the plan's own, and by default also the plain delete and the crash. */
+export function faultSequence(
+  plan: Plan,
   topology: Parameters<typeof plainDelete>[1],
   events: readonly RunEvent[],
-): number {
-  const plain = plainDelete(plan, topology, events) ?? 0;
-  return leastFaults(plan.faults, Math.max(topology.failovers, plain));
+): FaultSequence {
+  const plain = plainDelete(plan, topology, events);
+  const own = leastFaults(plan.faults, Math.max(topology.failovers, plain ?? 0));
+  const crash = appendsCrash(plan) ? own + 1 : null;
+  return {
+    length: crash ?? own,
+    stepOf(number) {
+      const step = number === crash ? crashStep : stepOfNumber(plan.faults, number);
+      return number === plain ? { ...step, hold: 'none' } : step;
+    },
+  };
 }

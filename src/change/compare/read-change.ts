@@ -30,7 +30,7 @@ import { withoutDrawn } from './drawn-values.ts';
 import { refuseLostFiles } from './lost-files.ts';
 import { editedPrograms, renderEdits } from './render-edits.ts';
 import { type SetupDigest, setupDigest } from './setup-digest.ts';
-import { weakenedAssertions } from './weaker-plan.ts';
+import { weakenedAssertions, weakenedFaults } from './weaker-plan.ts';
 
 /** One rendering of a side. */
 type Reading = Side & SetupDigest;
@@ -124,7 +124,10 @@ export async function readChange(
     ...(edits && { edits }),
     routes: changedRoutes(head.source, old.source, plan.setup),
     newImages: newImagesBetween(before, now),
-    weakened: weakenedAssertions(old.plan.assert, plan.assert),
+    weakened: [
+      ...weakenedAssertions(old.plan.assert, plan.assert),
+      ...weakenedFaults(old.plan, plan),
+    ],
   };
   if (!differs('inputs') || !differs('effects')) {
     // A change that only turns the confinement off would repeat the base's own confined run.

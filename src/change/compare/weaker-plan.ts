@@ -1,4 +1,5 @@
-import type { AssertPlan } from '../../model/plan.ts';
+import { testsCrash } from '../../model/fault-step.ts';
+import type { AssertPlan, Plan } from '../../model/plan.ts';
 
 export const strictestFirst = ['strict', 'window', 'any'];
 
@@ -24,6 +25,11 @@ export function weakenedAssertions(old: AssertPlan, next: AssertPlan): readonly 
       .map((id) => `assert.mustFail adds ${id}`),
     ...(checksFewer ? ['assert.subscribers drops a channel'] : []),
   ];
+}
+
+export function weakenedFaults(old: Plan, next: Plan): readonly string[] {
+  if (old.faults.crash && !next.faults.crash) return ['faults.crash is turned off'];
+  return testsCrash(old) && !testsCrash(next) ? ['the crash of faults.crash no longer runs'] : [];
 }
 
 /** Only a run knows a default limit, so a limit that replaces it may be higher. */

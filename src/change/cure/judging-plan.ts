@@ -71,6 +71,8 @@ export function scriptObjections(scripts: readonly string[]): readonly CureObjec
 
 const isStricter: Partial<Record<PlanFieldId, (old: PlanValues, now: PlanValues) => boolean>> = {
   confine: (old, now) => now.confine === true || !old.confine,
+  // Beside chosen faults the field adds none, and lets a lone server lose more.
+  crash: (old, now) => (now.crash ? !(now.fault ?? now.steps ?? now.beside) : !old.crash),
   loss: (old, now) =>
     strictestFirst.indexOf(now.loss ?? 'window') <= strictestFirst.indexOf(old.loss ?? 'window'),
   outageBudgetMs: (old, now) => Number(now.outageBudgetMs) < Number(old.outageBudgetMs),

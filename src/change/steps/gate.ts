@@ -1,6 +1,8 @@
 /** Whether a run blocks the change, and what to do then where no waiver applies. */
+
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
+import { failsOnlyInCrash } from '../../report/text/crash-text.ts';
 import { isInterrupted } from '../../run/run.ts';
 import type { Block, ChangeContext } from '../context.ts';
 import type { ChangeRun, UnblockingAdvice } from '../result.ts';
@@ -39,6 +41,14 @@ function budgetAdvice({ stage, report }: ChangeRun): readonly UnblockingAdvice[]
   return [{ text }];
 }
 
+/** The cure of an old loss may need a migration, for which an unrelated change cannot wait. */
+function crashAdvice({ report }: ChangeRun): readonly UnblockingAdvice[] {
+  if (report.verdict !== 'fail' || !failsOnlyInCrash(report)) return [];
+  const text =
+    'Only the crash fails. If the base fails it too, set faults.crash: false in the plan, or drop the flag or input crash, until that is cured. The warning about the weaker plan blocks nothing.';
+  return [{ text }];
+}
+
 /**
  * Adds a run to the state.
  * @throws the run's failure, if that is bad input or an interruption
@@ -60,7 +70,10 @@ export function gateRun(run: ChangeRun, failure: unknown, context: ChangeContext
   }
   if (verdict !== 'pass' && isBlocking(verdict, context)) {
     const block = blockAfter(verdict, `the test of ${subjects[run.stage]} ${outcomes[verdict]}`);
-    return { ...block, waysThrough: [...budgetAdvice(run), ...block.waysThrough] };
+    return {
+      ...block,
+      waysThrough: [...budgetAdvice(run), ...block.waysThrough, ...crashAdvice(run)],
+    };
   }
   const ids = run.report.warnings?.map(({ id }) => id).join(', ');
   return failOn === 'warning' && ids

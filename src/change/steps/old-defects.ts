@@ -4,10 +4,12 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { failuresOf } from '../../fix/trial.ts';
 import { UsageError } from '../../model/errors.ts';
+import { testsCrash } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { planField } from '../../plan/fields.ts';
+import { failsOnlyInCrash, hasCrashed } from '../../report/text/crash-text.ts';
 import { type Inventory, inventoryOf, safeguardsOf } from '../../source/safeguards.ts';
 import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
 import { serverProgram, shells } from '../../source/server/trace.ts';
@@ -50,7 +52,11 @@ export async function withoutOldDefects(
   }
   runner.say('testing the base, to see whether it fails too');
   const base = await withBasePlan(context, join(plan.reportDir, 'base'), (own) =>
-    runner.run(own, 'control'),
+    // The change that turns the crash on has not caused what the crash finds.
+    runner.run(
+      plan.faults.crash ? { ...own, faults: { ...own.faults, crash: true } } : own,
+      'control',
+    ),
   ).catch((error: unknown) => {
     if (error instanceof UsageError) return null;
     throw error;
@@ -58,6 +64,9 @@ export async function withoutOldDefects(
   signal.throwIfAborted();
   const oldFailures = base?.failure === null ? failuresOf(base) : [];
   if (!failures.some((one) => isOldDefect(oldFailures, one))) return report;
+  // What the base loses only in a crash excuses no loss in a deletion or in the rollout.
+  const isOfCrash = base !== null && failsOnlyInCrash(base.report);
+  if (isOfCrash && !failsOnlyInCrash(report)) return report;
   state.oldFailures = oldFailures;
   for (const { id } of base?.report.warnings ?? []) state.warningsOfBase.add(id);
   const review = reviewUpgrade(report, {
@@ -66,7 +75,11 @@ export async function withoutOldDefects(
     oldFailures,
     withLossAllowed: () => findingsWithLossAllowed(fresh.reportDir, report),
   });
-  return reviewed(report, review, state, 'the fresh install');
+  const excused = reviewed(report, review, state, 'the fresh install');
+  if (isOfCrash) state.oldFailures = [];
+  if (testsCrash(plan) && !hasCrashed(report))
+    state.notTested('a crash, because the old failure ended the run; faults.keepGoing runs it');
+  return excused;
 }
 
 /** Unlike a path, which each side reads from its own files, these flags give both sides one value. */

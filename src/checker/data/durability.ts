@@ -8,7 +8,7 @@ import { stalledMs } from '../guards/host-stalls.ts';
 import type { OpIndex } from '../history.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
-/** What the target said before a power loss; null for any other fault. */
+/** What the target said before a power loss or a lone server's crash; null for any other fault. */
 export function durabilityOf(
   { events }: Pick<RunIndex, 'events'>,
   faultId: string,
@@ -48,7 +48,8 @@ export function promiseText(durability: DurabilityEvent): string {
   if (durability.saveFailed) {
     return `only writes since the last ${appendOnly ? 'rewrite' : 'snapshot'} may be lost, but it failed`;
   }
-  if (!appendOnly) return `save "${save}" may lose everything since the last snapshot`;
+  if (!appendOnly)
+    return `${save === null ? 'appendonly no' : `save "${save}"`} may lose everything since the last snapshot`;
   if (appendfsync === null) return 'the server did not answer CONFIG GET appendfsync';
   const withinMs = syncedWithinMs(durability);
   const cost =

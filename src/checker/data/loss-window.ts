@@ -88,6 +88,8 @@ export function lossWindows(
  * replica had them, and a killed process leaves what it wrote to the kernel, so a server that
  * restarts in place has them too. Only a machine without power also loses what was not yet synced
  * (`appendfsync everysec`, redis.conf), even if a replica had copied it.
+ * - With `faults.crash`, a lone server without an append-only file returns to its last snapshot.
+ * The run records that snapshot for no other server.
  * - Where the unsynced bytes are really dropped, the server's own settings give the window. A
  * replica that takes over may lack the last second whatever they are.
  * - A master that goes silent for everybody has both windows: a sudden death's before the cut, and
@@ -130,6 +132,13 @@ export function lossWindow(
       const text = `in the ${formatMs(suddenDeathMs)} before the sudden death`;
       const promoted = promotionOf(run, fault, target);
       if (losses === 'power' && promoted === null) return window(fromUs, toUs, text);
+      const savedUs = durabilityOf(run, fault.id, target)?.savedUs ?? null;
+      if (savedUs !== null && promoted === null)
+        return window(
+          Math.min(savedUs, fromUs),
+          toUs,
+          "between a lone server's last snapshot and its crash",
+        );
       const promotedUid = promoted?.uid ?? null;
       const copied = replicatedAt(run, fault, target, { deathUs, promotedUid });
       return window(fromUs, toUs, `${text} and copied by no replica`, {

@@ -104,9 +104,10 @@ export async function completePlan(
   signal: AbortSignal,
 ): Promise<CompletedPlan> {
   let draft: Draft = {
-    values: { ...source, confine: true, onlyRedis: true },
+    values: { ...source, confine: true, onlyRedis: true, crash: true },
     comments: {
       confine: 'No pod of a test can reach an address outside the test cluster.',
+      crash: 'After the deletions, kills the master once, as the out-of-memory killer does.',
       onlyRedis: 'Deploys Redis and what it depends on; setup.include brings other objects back.',
       ...(source.set && { set: 'Switches on Redis, which the chart leaves off by default.' }),
     },

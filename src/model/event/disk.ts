@@ -10,7 +10,7 @@ export interface Durability {
   readonly syncSuspended: boolean;
 }
 
-/** What a master said right before it lost its power. */
+/** What a master said right before it lost its power, or a lone server before its crash. */
 export interface DurabilityEvent extends Durability {
   readonly kind: 'durability';
   readonly faultId: string;

@@ -258,7 +258,7 @@ export const plan = object('The plan as carried out', {
     backup: optional(text('CronJob that makes the backup')),
     restore: optional(text('Job that restores the backup')),
     named: optional(
-      flag('On an existing set-up: whether the user asked for master-delete by name'),
+      flag('On an existing set-up or with crash: whether the user asked for master-delete by name'),
     ),
     attempts: optional(count('Most attempts at an undecided fault, number; absent: 1')),
     crash: optional(flag('Whether the plan asks for a crash after the default faults')),

@@ -2,6 +2,7 @@ import type { Report } from '../../model/report.ts';
 import { type CheckTraits, checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { decidedText } from '../decided.ts';
+import { failedFaultsSuffix } from '../text/crash-text.ts';
 import { doneText, zonesText } from '../text/fault-text.ts';
 import { plural } from '../text/plural.ts';
 
@@ -48,7 +49,7 @@ function failureText(report: Report, failed: readonly Finding[]): string {
   );
   const hit = faults.filter(({ id }) => named.some((one) => (one?.faultId ?? id) === id));
   const zones = zonesText(hit);
-  const all = `${text}${otherWorkersText(report, failed, text)}`;
+  const all = `${text}${otherWorkersText(report, failed, text)}${failedFaultsSuffix(report)}`;
   return zones === null ? all : `${all} (outage of ${zones})`;
 }
 

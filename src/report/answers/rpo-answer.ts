@@ -1,4 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
+import { isCrash } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { lostWrites } from '../compare/figures.ts';
 import { allowedJobLoss, findingOfLoss } from './losses.ts';
@@ -19,16 +20,17 @@ export function writesLost(report: Report): Rpo {
   return report.probes ? { ...rpo, more: `${rpo.more}; what probes wrote is not checked` } : rpo;
 }
 
-/** Adds what the worst power loss cost, and what the settings promised. */
-function withPromise({ faults }: Report, answer: Rpo): Rpo {
+/** Adds what the worst power loss or crash cost, and what the settings promised. */
+function withPromise({ faults, plan }: Report, answer: Rpo): Rpo {
   const [worst] = faults
-    .flatMap(({ rpo, mode }) => (rpo ? { ...rpo, mode } : []))
+    .flatMap(({ rpo, mode, name }) => (rpo ? { ...rpo, mode, name } : []))
     .sort((a, b) => (b.measuredMs ?? 0) - (a.measuredMs ?? 0));
   if (!worst) return answer;
-  const { measuredMs, promise, mode } = worst;
+  const { measuredMs, promise, mode, name } = worst;
+  const what = isCrash(plan.faults, name) ? 'crash' : 'power loss';
   const clauses = [
     answer.more,
-    ...(measuredMs ? [`the power loss cost ${formatMs(measuredMs)} of writes`] : []),
+    ...(measuredMs ? [`the ${what} cost ${formatMs(measuredMs)} of writes`] : []),
     mode === 'promoted' ? `a replica took over; without one, ${promise}` : promise,
   ];
   return { ...answer, more: clauses.join('; ') };

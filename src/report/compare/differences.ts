@@ -25,7 +25,7 @@ export function planDifferences(base: Report, head: Report): readonly Difference
     const { faults, load } = report.plan;
     return {
       topology: report.environment.topology,
-      fault: faultsText(faults),
+      fault: faultsText(report.plan),
       hold: faults.hold,
       failovers: isSameCount ? '' : failoversText(report),
       repetitions: String(faults.repetitions ?? 1),
@@ -48,8 +48,12 @@ function failoversText(report: Report): string {
 
 /** Only the default adds a plain delete to the held ones. */
 export function hasPlainDelete({ plan, faults }: Report): boolean {
-  const { failovers, hold, steps } = plan.faults;
-  return failovers === null && !steps?.length && faults.some((fault) => fault.hold !== hold);
+  const { failovers, hold, steps, name } = plan.faults;
+  return (
+    failovers === null &&
+    !steps?.length &&
+    faults.some((fault) => fault.name === name && fault.hold !== hold)
+  );
 }
 
 /** How the conditions of two runs differ. */

@@ -180,7 +180,7 @@ function runOf(report: Report): MergedRun {
     verdict,
     provider: environment.provider,
     redis: environment.redis,
-    fault: faultsText(plan.faults),
+    fault: faultsText(plan),
     ...(report.data && { dataBytes: report.data.bytes }),
     longestOutageMs: operations.longestOutageMs,
     ...(rto && { rto }),

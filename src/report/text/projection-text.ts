@@ -7,6 +7,7 @@ import {
   standInCaveat,
 } from '../../model/report.ts';
 import { formatBytes } from '../../model/size.ts';
+import { crashNotes } from './crash-text.ts';
 import { notJudgedLines } from './not-judged-text.ts';
 
 /** A titled list that the terminal, the summary and the page each show in their own way. */
@@ -28,6 +29,7 @@ export function noteSections(report: Report): readonly NoteSection[] {
       limitsFigures: hasChosenPath(report),
     },
     ...beyondTheRun(report),
+    { title: 'Crash', lines: crashNotes(report) },
   ].filter(({ lines }) => lines.length > 0);
 }
 

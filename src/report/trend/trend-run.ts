@@ -178,7 +178,7 @@ export function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' |
   const isHoldKnown = report.faults.length > 0 || faults.failovers !== null || faults.assertOnly;
   return {
     question: {
-      fault: [faults.assertOnly ? 'none' : faultsText(faults)],
+      fault: [faults.assertOnly ? 'none' : faultsText(plan)],
       hold: isHoldKnown ? [[...new Set(holds)].join(', ')] : null,
       'set-up': [setupText(report)],
       topology: known(environment.topology),

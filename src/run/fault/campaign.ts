@@ -1,13 +1,14 @@
 import { takeovers } from '../../checker/availability/takeovers.ts';
 import { stallWindows } from '../../checker/data/loss-window.ts';
+import { wantsFailure } from '../../checker/expected-failure.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
 import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
 import { phaseUs } from '../../checker/phases.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import { formatMs } from '../../model/duration.ts';
-import { overlappingNumbers, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
-import { wantedFaults } from '../../topology/plain-delete.ts';
+import { appendsCrash, overlappingNumbers, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
+import { faultSequence } from '../../topology/plain-delete.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 import { leaveOutRemaining } from './leave-out.ts';
@@ -27,6 +28,8 @@ interface Campaign {
   failover(number: number): Promise<void>;
   /** Describes a consistency violation that was already seen; null when there is none. */
   contradiction(): string | null;
+  /** Whether a fault has failed a check so far. Asking holds up the load. */
+  hasFailed?(): Promise<boolean>;
   /** Called when all faults of the plan were injected; `violation` says why no more may follow. */
   afterPlanned?(violation: () => string | null): Promise<void>;
 }
@@ -34,20 +37,22 @@ interface Campaign {
 /**
  * Injects the plan's faults one after the other: as many as it asks for, or until its time is over.
  * The campaign ends at the first contradiction, unless the plan says to go on, and when no target
- * is left. What was seen until then is judged.
+ * is left. The default faults with a crash end at any failure. What was seen
+ * until then is judged.
  */
 export async function campaign(
   context: CampaignContext,
-  { failover, contradiction, afterPlanned }: Campaign,
+  { failover, contradiction, hasFailed, afterPlanned }: Campaign,
 ): Promise<void> {
   const { plan, clock, topology, recorder } = context;
   const { faults } = plan;
   const startUs = clock.nowUs();
-  const minFaults = () => wantedFaults(plan, topology, recorder.events);
+  const minFaults = () => faultSequence(plan, topology, recorder.events).length;
   const untilUs = faults.minutes == null ? startUs : startUs + faults.minutes * 60e6;
   const nextNumber = (number: number) => number + 1 + overlappingNumbers(faults, number).length;
+  const keepsGoing = faults.keepGoing || (appendsCrash(plan) && wantsFailure(plan));
   const endingViolation = (): string | null => {
-    const violation = faults.keepGoing || mayLoseWrites(context) ? null : contradiction();
+    const violation = keepsGoing || mayLoseWrites(context) ? null : contradiction();
     return violation !== null && !stallReplacedMaster(context) ? violation : null;
   };
   for (
@@ -58,6 +63,8 @@ export async function campaign(
     if (leaveOutRemaining(context, number - 1, minFaults())) return;
     const violation = number > 1 ? endingViolation() : null;
     if (violation !== null) return end(context, `no more faults after ${number - 1}: ${violation}`);
+    if (number > 1 && appendsCrash(plan) && !keepsGoing && (await hasFailed?.()))
+      return end(context, `no more faults after ${number - 1}: a check has failed`);
     await pause(context, number);
     try {
       await failover(number);

@@ -5,6 +5,7 @@ import { indexEvidence } from '../../checker/index-evidence.ts';
 import type { RunIndex } from '../../checker/run-index.ts';
 import { convergenceFindings, recoveryOf } from '../../checker/structure/convergence.ts';
 import { leftOutText } from '../../checker/verdict/left-out.ts';
+import { hasDefaultCount } from '../../model/fault-step.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
@@ -36,9 +37,7 @@ export function leaveOutRemaining(
 
 /** Whether the number of faults is the topology's own, and nothing asks for all of them. */
 function hasDefaultFailovers(plan: Plan): boolean {
-  const { failovers, steps = [], minutes = null, keepGoing } = plan.faults;
-  const isChosen = failovers !== null || steps.length > 0 || minutes !== null;
-  return !isChosen && !keepGoing && !wantsFailure(plan);
+  return hasDefaultCount(plan.faults) && !plan.faults.keepGoing && !wantsFailure(plan);
 }
 
 /** Asks the checker, so that a failure which it would doubt or excuse leaves nothing out. */

@@ -1,8 +1,14 @@
-import { mayBeUndecided, type UndecidedFault, undecidedFaults } from '../../checker/undecided.ts';
+import { type Evidence, ofKind } from '../../checker/run-index.ts';
+import {
+  hasFailedFault,
+  mayBeUndecided,
+  type UndecidedFault,
+  undecidedFaults,
+} from '../../checker/undecided.ts';
 import { haveSameRoles } from '../../checker/verdict/repeats.ts';
 import { attemptId } from '../../model/event/fault.ts';
 import type { FaultTarget } from '../../model/fault.ts';
-import { faultId, firstOfOverlap, overlappingNumbers } from '../../model/fault-step.ts';
+import { faultId, firstOfOverlap, isCrash, overlappingNumbers } from '../../model/fault-step.ts';
 import { NoFaultTarget, type RunContext } from '../context.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 
@@ -51,6 +57,10 @@ export async function repeatUndecided(context: RepeatContext, repeats: Repeats):
         leave(first, 'its target now has another role');
         continue;
       }
+      if (meetsBackOff(context, first, repeats)) {
+        leave(first, "a second kill of its container would meet the kubelet's back-off");
+        continue;
+      }
       const attempt = (made.get(first) ?? 1) + 1;
       made.set(first, attempt);
       progress.say(
@@ -68,6 +78,20 @@ export async function repeatUndecided(context: RepeatContext, repeats: Repeats):
   }
 }
 
+/** A container's second restart is 10 s later than its first, which makes it another test. */
+function meetsBackOff(
+  { plan, recorder }: RepeatContext,
+  number: number,
+  repeats: Repeats,
+): boolean {
+  const crashes = ofKind(recorder.events, 'fault').filter(({ name }) => isCrash(plan.faults, name));
+  if (!crashes.some((one) => one.faultId === faultId(number))) return false;
+  const killed = crashes.flatMap(({ targets }) => targets.map(({ uid }) => uid));
+  return repeats.targets(number).some(({ uid }) => killed.includes(uid));
+}
+
+type JudgingContext = RepeatContext & Pick<RunContext, 'history' | 'clock' | 'signal'>;
+
 /** Judging more requests than this would hold up the load for long enough to count as a stall. */
 const maxJudgedRequests = 500_000;
 
@@ -75,10 +99,8 @@ const maxJudgedRequests = 500_000;
 const catchUpMs = 500;
 
 /** The undecided faults of a running load. */
-export async function undecidedSoFar(
-  context: RepeatContext & Pick<RunContext, 'history' | 'clock' | 'signal'>,
-): Promise<readonly UndecidedFault[]> {
-  const { plan, setup, recorder, history, progress, clock, signal } = context;
+export async function undecidedSoFar(context: JudgingContext): Promise<readonly UndecidedFault[]> {
+  const { setup, recorder, history, progress } = context;
   const { events } = recorder;
   const topology = topologyNow(setup.topology, events);
   if (!mayBeUndecided({ topology, events })) return [];
@@ -86,9 +108,22 @@ export async function undecidedSoFar(
     progress.say('no fault is repeated: the history is too long to judge under load');
     return [];
   }
+  return judgeUnderLoad(context, undecidedFaults);
+}
+
+/** Whether a fault has failed a check so far. */
+export async function hasFailedSoFar(context: JudgingContext): Promise<boolean> {
+  return context.history.size <= maxJudgedRequests && judgeUnderLoad(context, hasFailedFault);
+}
+
+async function judgeUnderLoad<Result>(
+  { plan, setup, recorder: { events }, history, clock, signal }: JudgingContext,
+  judge: (evidence: Evidence) => Result,
+): Promise<Result> {
+  const topology = topologyNow(setup.topology, events);
   const beginUs = clock.nowUs();
-  const undecided = undecidedFaults({ plan, topology, events, operations: history.soFar() });
+  const result = judge({ plan, topology, events, operations: history.soFar() });
   // A load that ended right now would seem to end in an outage.
   await clock.sleep(Math.min(catchUpMs, Math.ceil((clock.nowUs() - beginUs) / 1000)), signal);
-  return undecided;
+  return result;
 }

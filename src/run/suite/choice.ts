@@ -93,6 +93,7 @@ export function planOf(
       steps: [],
       repetitions: 1,
       attempts: base.faults.attempts ?? 1,
+      ...(base.faults.crash && { crash: true }),
       keepGoing: false,
       assertOnly: false,
     },

@@ -288,3 +288,35 @@ describe('keeps every field of the JSON of 1.3.0, with its type', () => {
     expect(await check({})).toEqual(shapeOf(released('lint-base.json')));
   });
 });
+
+describe('with faults.crash', () => {
+  const options = { values: { crash: true } };
+  const failsIn = (name) => ({
+    ...outcome(old),
+    faults: [{ ...faultOf({}), name, verdict: 'fail' }],
+  });
+  const [inCrash, inDeletion] = [failsIn('process-kill'), failsIn('master-delete')];
+
+  test("the base's failure in the crash excuses the crash, but no deletion or upgrade", async () => {
+    const blocks = async (fresh, upgrade = []) =>
+      (await check({ 'fresh-install': [fresh], control: [inCrash], upgrade }, options)).blocks;
+    expect(await blocks(inCrash)).toBe(false);
+    expect(await blocks(inDeletion)).toBe(true);
+    expect(await blocks(inCrash, [outcome(old), outcome(old)])).toBe(true);
+  });
+
+  test('only a blocking crash offers to turn the field off', async () => {
+    const ways = async (fresh) =>
+      JSON.stringify((await check({ 'fresh-install': [fresh] }, options)).waysThrough);
+    expect(await ways(inCrash)).toContain('faults.crash: false');
+    expect(await ways(inDeletion)).not.toContain('faults.crash');
+  });
+
+  test('an excused failure before the crash says that none ran', async () => {
+    const result = await check({ 'fresh-install': [inDeletion], control: [inDeletion] }, options);
+    expect(result.blocks).toBe(false);
+    expect(JSON.stringify(result.notes)).toContain(
+      'a crash, because the old failure ended the run',
+    );
+  });
+});

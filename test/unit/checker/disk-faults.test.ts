@@ -218,3 +218,15 @@ test.each([
   const line = `# ${words} reading the append only file appendonly.aof.1.incr.aof`;
   expect(startRefusal([line], false)?.advice.summary).toContain(remedy);
 });
+
+test('a crash may cost the writes since a recorded snapshot, and otherwise one second', () => {
+  const fault = indexedFault({ name: 'process-kill', injectedUs: 11e6 });
+  const saved = [at(9900, { ...everysec, appendOnly: false, savedUs: 3e6 })];
+  const windowOf = (events, change?) =>
+    lossWindow(runIndexOf(events, [], change), fault, { target: victim, moments });
+  expect(windowOf(saved)).toMatchObject({ fromUs: 3e6, toUs: 11e6 });
+  expect(windowOf([])).toMatchObject({ fromUs: 10e6, toUs: 11e6 });
+  expect(
+    windowOf(saved, (plan) => ({ ...plan, assert: { ...plan.assert, loss: 'strict' } })),
+  ).toBeNull();
+});

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { FaultPlan } from '../../../src/model/fault-step.ts';
 import { clusterTopology } from '../../../src/topology/cluster/cluster.ts';
-import { plainDelete, wantedFaults } from '../../../src/topology/plain-delete.ts';
+import { faultSequence, plainDelete } from '../../../src/topology/plain-delete.ts';
 import {
   sentinelTopology,
   standaloneTopology,
@@ -21,7 +21,7 @@ test('is the first fault with Sentinels and an extra one in a cluster', () => {
 
 test.each([false, null])('is one of the three with Sentinels when mayForget is %s', (mayForget) => {
   expect(plainDelete(usual, sentinelTopology, [snapshot(mayForget)])).toBe(1);
-  expect(wantedFaults(usual, sentinelTopology, [snapshot(mayForget)])).toBe(3);
+  expect(faultSequence(usual, sentinelTopology, [snapshot(mayForget)]).length).toBe(3);
 });
 
 test('is skipped in a cluster with persistence or unknown settings, and without failover', () => {
@@ -53,6 +53,6 @@ test('is skipped on an existing set-up, whose data is real', () => {
 
 test('is not required of reports from versions that always held', () => {
   const { mayForget: _, ...old } = snapshot(null, false) as RunEvent & { mayForget: null };
-  expect(wantedFaults(usual, clusterTopology, [old as RunEvent])).toBe(1);
-  expect(wantedFaults(usual, clusterTopology, [snapshot(true)])).toBe(2);
+  expect(faultSequence(usual, clusterTopology, [old as RunEvent]).length).toBe(1);
+  expect(faultSequence(usual, clusterTopology, [snapshot(true)]).length).toBe(2);
 });

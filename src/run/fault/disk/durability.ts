@@ -1,5 +1,5 @@
 import { syncedWithinMs } from '../../../expectations/durability.ts';
-import { type Asker, readDurability } from '../../../fault/server/persistence.ts';
+import { type Asker, persistenceInfo, readDurability } from '../../../fault/server/persistence.ts';
 import { UnsuitableFaultError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
 import type { TopologyContext } from '../../context.ts';
@@ -60,6 +60,47 @@ export async function recordDurability(
     const now = await readDurability(asker, target);
     context.recorder.record({ kind: 'durability', faultId: id, uid: target.uid, ...now, ...saved });
   }
+}
+
+/**
+ * Records from when on a lone server without an append-only file may lose writes in a crash. One with
+ * save rules saves first, as before a power loss, so that a pass shows that its snapshot loads.
+ * @throws UnsuitableFaultError when neither that save nor an earlier fault can leave a snapshot
+ */
+export async function recordLastSnapshot(
+  context: TopologyContext,
+  asker: Asker,
+  { id, targets }: AimedFault,
+): Promise<void> {
+  const { plan, recorder, clock, signal } = context;
+  if (plan.assert.loss !== 'window') return;
+  for (const target of mastersAmong(targets)) {
+    const durability = await readDurability(asker, target);
+    if (durability.appendOnly) continue;
+    const saved =
+      durability.save === ''
+        ? null
+        : await save(context, asker, target, durability).catch((error: unknown) => {
+            if (id === 'f1' || !(error instanceof UnsuitableFaultError)) throw error;
+            return null;
+          });
+    if (saved) await clock.sleep(unsavedMs, signal);
+    const last = saved ?? { savedUs: await lastSaveUs(context, asker, target) };
+    recorder.record({ kind: 'durability', faultId: id, uid: target.uid, ...durability, ...last });
+  }
+}
+
+/** When the last snapshot began, or else the server started. A server that we can kill has our clock. */
+async function lastSaveUs(
+  { recorder, clock }: TopologyContext,
+  asker: Asker,
+  target: FaultTarget,
+): Promise<number | null> {
+  const info = await persistenceInfo(asker, target);
+  // The duration is rounded down, and is -1 without a snapshot.
+  const tookSeconds = Number(info.get('rdb_last_bgsave_time_sec')) + 1;
+  const ageMs = clock.wallMs() - (Number(info.get('rdb_last_save_time')) - tookSeconds) * 1000;
+  return Number.isNaN(ageMs) ? null : Math.round(recorder.nowUs() - ageMs * 1000);
 }
 
 /** Records whether the masters' disks dropped unsynced bytes, once their power is back. */

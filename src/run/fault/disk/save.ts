@@ -83,7 +83,7 @@ async function ownSnapshot(
   refusal: string,
 ): Promise<Save> {
   const unsuitable = new UnsuitableFaultError(
-    `a disk fault needs a snapshot, and save "${rules}" makes none within ${longestRuleSeconds} s; allow BGSAVE in the tested set-up, or add the rule save 10 1 (${refusal.trim()})`,
+    `this fault needs a snapshot, and save "${rules}" makes none within ${longestRuleSeconds} s; allow BGSAVE in the tested set-up, or add the rule save 10 1 (${refusal.trim()})`,
   );
   const periods = (rules ?? '').split(' ').filter((_, at) => at % 2 === 0);
   if (periods.every((seconds) => Number(seconds) > longestRuleSeconds)) throw unsuitable;

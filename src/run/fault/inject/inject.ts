@@ -6,9 +6,9 @@ import { UnsuitableFaultError } from '../../../model/errors.ts';
 import { attemptId } from '../../../model/event/fault.ts';
 import type { FaultName, FaultTarget } from '../../../model/fault.ts';
 import { targetRoleText } from '../../../model/fault.ts';
-import { stepOfNumber } from '../../../model/fault-step.ts';
+import { isCrash } from '../../../model/fault-step.ts';
 import type { Draw } from '../../../model/target.ts';
-import { plainDelete } from '../../../topology/plain-delete.ts';
+import { faultSequence, plainDelete } from '../../../topology/plain-delete.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import { type InjectedFault, recordFault } from '../../injected-fault.ts';
@@ -19,7 +19,7 @@ import {
   recoveryTimeoutMs,
   timingOf,
 } from '../../watch/fault-timing.ts';
-import { recordDurability, requireWrittenDisks } from '../disk/durability.ts';
+import { recordDurability, recordLastSnapshot, requireWrittenDisks } from '../disk/durability.ts';
 import { longestApplicationHoldMs, type Recovering } from '../recovery/await-applications.ts';
 import { longestProbeHoldMs } from '../recovery/liveness-probes.ts';
 import { injectAndRecordUpgrade } from '../rollout/upgrade.ts';
@@ -48,15 +48,13 @@ export async function injectFault(
   },
 ): Promise<InjectedFault> {
   const { plan, recorder, progress } = context;
-  const planned = stepOfNumber(plan.faults, number);
+  const step = faultSequence(plan, context.topology, recorder.events).stepOf(number);
   const { world } = recorder;
   const { joint } = watches;
   const { targets, draws } = aimFault(context, keys, number, expectation, inForce, !!joint);
-  const risk = await dataLossRisk(context, planned, targets);
+  const risk = await dataLossRisk(context, step, targets);
   if (risk !== null) throw new NoFaultTarget(risk);
-  const isPlain = number === plainDelete(plan, context.topology, recorder.events);
-  const step = isPlain ? { ...planned, hold: 'none' as const } : planned;
-  if (isPlain) {
+  if (number === plainDelete(plan, context.topology, recorder.events)) {
     progress.say('plain delete (like `kubectl delete pod`): the pod may return before a failover');
   }
   const timing = afterBlockedSentinels(faultTiming(context, step.fault, targets), inForce);
@@ -91,6 +89,9 @@ export async function injectFault(
     if (aimed.id === 'f1' || !(error instanceof UnsuitableFaultError)) throw error;
     throw new NoFaultTarget(error.message, { cause: error });
   });
+  const hasReplicas = expectation.shards.some(({ members }) => members.length > 1);
+  if (isCrash(plan.faults, fault.name) && !hasReplicas && !joint)
+    await recordLastSnapshot(context, injection, aimed);
 
   for (const target of targets) {
     progress.say(
@@ -138,7 +139,7 @@ export function aimFault(
   joint = false,
 ): { readonly targets: readonly FaultTarget[]; readonly draws: readonly Draw[] } {
   const { plan } = context;
-  const planned = stepOfNumber(plan.faults, number);
+  const planned = faultSequence(plan, context.topology, context.recorder.events).stepOf(number);
   const fault = { ...findFault(planned.fault), ...(joint && { joint }) };
   const draws: Draw[] = [];
   const shards = expectation.shards.map(({ name }) => name);

@@ -4,7 +4,7 @@ import { holdAfterHandoverMs, stableAfterHandoverMs } from '../../../expectation
 import { holdAfterPromotionMs } from '../../../expectations/hold-after-promotion.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { masteredShard } from '../../../model/fault.ts';
-import { areTogether } from '../../../model/fault-step.ts';
+import { areTogether, isCrash } from '../../../model/fault-step.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
@@ -67,7 +67,7 @@ export async function holdAfterHandover(
 const relapseMs = 1000;
 
 /**
- * Waits out the stability window. After a completed handover the short one is enough
+ * Waits out the stability window. After a completed handover or a crash the short one is enough
  * (rules/handover.ts), unless it had a relapse or a server still waits for a peer's answer.
  * @returns false when the deadline passed first
  */
@@ -80,7 +80,12 @@ export async function awaitStable(
   const { stableMs } = injected.timing;
   const staysHealthy = (forMs: number) =>
     awaitHealthy(context, expectation, forMs, deadlineMs, recoveryDeadline(context, deadlineMs));
-  if (stableMs > stableAfterHandoverMs && wasHandedOver(context, injected)) {
+  // A crashed server is back at its old address, so no peer is left waiting for it either.
+  const hasCrashed = context.recorder.events.some(
+    (one) =>
+      one.kind === 'fault' && one.faultId === injected.id && isCrash(context.plan.faults, one.name),
+  );
+  if (stableMs > stableAfterHandoverMs && (hasCrashed || wasHandedOver(context, injected))) {
     const startUs = context.clock.nowUs();
     const stayed = await staysHealthy(stableAfterHandoverMs);
     const tookMs = (context.clock.nowUs() - startUs) / 1000;
@@ -103,6 +108,6 @@ function recordShortened(
   recorder.record({ kind: 'shortened', faultId, wait, toMs });
   const what = wait === 'hold' ? 'hold' : 'stability window';
   progress.say(
-    `${what} ended after ${formatMs(toMs)} instead of ${formatMs(usualMs)}: the handover is complete and no failure detection is pending`,
+    `${what} ended after ${formatMs(toMs)} instead of ${formatMs(usualMs)}: no failure detection is pending`,
   );
 }

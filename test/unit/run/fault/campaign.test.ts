@@ -13,6 +13,8 @@ async function run(
   faults: Partial<FaultPlan>,
   deeds: {
     readonly contradictionAfter?: number;
+    readonly failedAfter?: number;
+    readonly mustFail?: ['promotion'];
     readonly nothingLeftAt?: number;
     readonly ownApp?: boolean;
     readonly loss?: 'any';
@@ -49,7 +51,7 @@ async function run(
     plan: {
       ...plan,
       seed: 7,
-      assert: { ...plan.assert, loss: deeds.loss ?? 'window' },
+      assert: { ...plan.assert, loss: deeds.loss ?? 'window', mustFail: deeds.mustFail ?? [] },
       faults: { ...plan.faults, failovers: null, jitterMs: 1000, ...faults },
     },
     clock: {
@@ -82,6 +84,7 @@ async function run(
       if (deeds.forgetful) events.push(seen as RunEvent);
       nowUs += 10e6;
     },
+    hasFailed: async () => done.length >= (deeds.failedAfter ?? 99),
     contradiction: () =>
       done.length >= (deeds.contradictionAfter ?? 99) ? 'hits gave 7 twice' : null,
   });
@@ -165,4 +168,20 @@ describe('when it ends early', () => {
     expect(done).toHaveLength(2);
     expect(notes).toEqual(['no more faults after 2: no majority']);
   });
+});
+
+test.for([{ failedAfter: 2 }, { contradictionAfter: 2 }])(
+  'the default faults with a crash stop at %j, unless the plan wants them all',
+  async (failure) => {
+    expect((await run({ crash: true })).done).toHaveLength(4);
+    expect((await run({ crash: true }, failure)).done).toHaveLength(2);
+    expect((await run({ crash: true, keepGoing: true }, failure)).done).toHaveLength(4);
+    expect((await run({ crash: true }, { ...failure, mustFail: ['promotion'] })).done).toHaveLength(
+      4,
+    );
+  },
+);
+
+test('without a crash, a failed check stops no fault', async () => {
+  expect((await run({}, { failedAfter: 1 })).done).toHaveLength(3);
 });

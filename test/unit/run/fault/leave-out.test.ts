@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
+import { hasFailedFault } from '../../../../src/checker/undecided.ts';
 import type { FaultPlan } from '../../../../src/model/fault-step.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
@@ -7,7 +8,7 @@ import { summaryMarkdown } from '../../../../src/report/summary-markdown.ts';
 import { summaryText } from '../../../../src/report/summary-text.ts';
 import { type LeaveOutContext, leaveOutRemaining } from '../../../../src/run/fault/leave-out.ts';
 import { openRecorder } from '../../../../src/run/watch/recorder.ts';
-import { recordedFault } from './recorded-fault.ts';
+import { recordedFault, recordedHistory } from './recorded-fault.ts';
 
 const broken = recordedFault('no-rewrite');
 
@@ -54,4 +55,12 @@ test('nothing is left out after a recovery, or while the failure is unproven', (
   const waitUs = broken.events.find((one) => one.kind === 'phase' && one.name === 'recover')?.atUs;
   const events = broken.events.filter(({ atUs }) => atUs < (waitUs ?? 0) + 5e6);
   expect(asked({ ...broken, events }).isLeftOut).toBe(false);
+});
+
+test.each([
+  ['no-rewrite', true],
+  ['control-sentinels-restart', false],
+])('under load, %s has a failed fault: %s', (name, hasFailed) => {
+  const { evidence } = asked(recordedFault(name), { failovers: 1 });
+  expect(hasFailedFault({ ...evidence, operations: recordedHistory(name) })).toBe(hasFailed);
 });

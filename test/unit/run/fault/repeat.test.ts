@@ -15,8 +15,8 @@ async function run(
   needs: Readonly<Record<number, number>>,
   faults: Partial<FaultPlan> = { attempts: 3 },
   changed: Partial<Repeats> = {},
+  events: EventBody[] = [],
 ) {
-  const events: EventBody[] = [];
   const injected: string[] = [];
   const context = {
     plan: { ...plan, faults: { ...plan.faults, ...faults } },
@@ -80,4 +80,16 @@ test('faults that overlap are repeated together, apart from their first attempt'
   expect(attemptId(events, 2)).toBe('f2.2');
   expect(areTogether(faults, 'f1.2', 'f2.2')).toBe(true);
   expect(areTogether(faults, 'f1.2', 'f2')).toBe(false);
+});
+
+test('a crash is repeated only on a container that was not killed before', async () => {
+  const after = (uid) =>
+    run({ 1: 1, 2: 1 }, { attempts: 3, crash: true }, {}, [
+      { kind: 'fault', faultId: 'f2', name: 'process-kill', targets: [{ ...victim, uid }] },
+    ]);
+  expect(await after(victim.uid)).toMatchObject({
+    injected: ['f1.2'],
+    notes: [expect.stringContaining('back-off')],
+  });
+  expect((await after('other')).injected).toEqual(['f1.2', 'f2.2']);
 });

@@ -22,6 +22,8 @@ interface Case {
   /** From the exit of redis-0 to the promotion of redis-1. */
   readonly promotedMs?: number;
   readonly downAfterMs?: number;
+  /** Makes the fault a kill, with this `faults.crash`. */
+  readonly crash?: boolean;
   readonly awayMs?: number;
   /** The SENTINEL list in which an entry has been silent for long. */
   readonly silentIn?: 'MASTERS' | 'SENTINELS';
@@ -51,7 +53,8 @@ function afterDelete(given: Case) {
     recorder.record({ kind: 'view', view: serverView(index, index === 0 ? null : 0) }, 0);
     recorder.record({ kind: 'view', view: sentinelView(index, 0) }, 0);
   }
-  const fault = { faultId: 'f1', name: 'master-delete', hold: 'auto', predicted: null } as const;
+  const name = given.crash === undefined ? 'master-delete' : 'process-kill';
+  const fault = { faultId: 'f1', name, hold: 'auto', predicted: null } as const;
   const stage = { stage: 'inject', targets: [masterAt(0)], detail: '' } as const;
   recorder.record({ kind: 'fault', ...fault, ...stage }, 10e6);
   recorder.record({ kind: 'view', view: unreachable(serverView(0, null)) }, 20e6);
@@ -65,7 +68,7 @@ function afterDelete(given: Case) {
   const context = {
     recorder,
     clock,
-    plan,
+    plan: { ...plan, faults: { ...plan.faults, crash: given.crash } },
     observer: { ask },
     signal: new AbortController().signal,
     topology: { ...sentinelTopology, violations },
@@ -135,4 +138,14 @@ test('a cluster node counts as unanswered by an old ping or a missing link', () 
     'master - 0 30000 5 disconnected',
   ].map((rest, index) => `${String(index).repeat(40)} 10.0.0.${index}:6379@16379 ${rest}`);
   expect(unansweredNodes(lines.join('\n'), 3000).map(({ epoch }) => epoch)).toEqual([4, 5]);
+});
+
+test.each<[Case, number[]]>([
+  [{ crash: true }, [20_000]],
+  [{ crash: true, silentIn: 'MASTERS' }, []],
+  [{ crash: false }, []],
+])('after a kill with %j, the window is shortened to %j', async (given, recorded) => {
+  const { context, injected, result } = afterDelete({ promotedMs: 61_000, ...given });
+  expect(await awaitStable(context, injected, { shards: [] }, 300_000)).toBe(true);
+  expect(result().recorded).toEqual(recorded);
 });
