@@ -40,7 +40,7 @@ export function failsOnlyInCrash({ plan, faults }: Report): boolean {
 }
 
 export function hasCrashed({ faults }: Report): boolean {
-  return faults.some(({ name }) => traitsOf(name).losses === 'sudden-death');
+  return faults.some(({ name }) => traitsOf({ name }).losses === 'sudden-death');
 }
 
 /** At most one note: why no crash was tested, or what to set after a crash that lost writes. */

@@ -18,7 +18,7 @@ test("the tutorial's sample fails with the output and the patch that the tutoria
   ]);
   const { exitCode, stdout, stderr } = result;
   expect(exitCode, stderr + stdout).toBe(1);
-  expect(lineCount(result), stderr + stdout).toBeLessThanOrEqual(53);
+  expect(lineCount(result), stderr + stdout).toBeLessThanOrEqual(57);
   const { report, file } = readReport(shop.reportDir);
   expect(redChecks(report)).toEqual(['ip-rewrite']);
   const [failure = ''] = tutorialBlocks(page, 'text');

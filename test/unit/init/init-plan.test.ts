@@ -17,7 +17,9 @@ test('the plan leaves out the application, and the output says so', async () => 
   expect(status).toBe('accepted');
   expect(plan).toEqual({
     apiVersion: expect.any(String),
+    provider: { confine: true },
     setup: { manifests: ['k8s'], onlyRedis: true },
+    faults: { crash: true },
   });
   expect(output).toContain('leaves out StatefulSet shop');
 });
@@ -63,7 +65,7 @@ describe('nodes and zones', () => {
     const three = store('', rule).replace('spec:\n', 'spec:\n  replicas: 3\n');
     const { plan, status } = await planFor(three);
     expect(status).toBe('accepted');
-    expect(plan.provider).toEqual(provider);
+    expect(plan.provider).toEqual({ ...provider, confine: true });
   });
 
   test.each([
@@ -74,7 +76,7 @@ describe('nodes and zones', () => {
   ])('a Deployment with %j can roll out on %i nodes', async (fields, nodes) => {
     const manifests = store('', required).replace('StatefulSet', 'Deployment');
     const { plan } = await planFor(manifests.replace('spec:\n', `spec:\n  ${fields}\n`));
-    expect(plan.provider).toEqual({ nodes });
+    expect(plan.provider).toEqual({ nodes, confine: true });
   });
 });
 

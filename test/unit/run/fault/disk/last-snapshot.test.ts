@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { InfrastructureError } from '../../../../../src/model/errors.ts';
+import { recordLastSnapshot } from '../../../../../src/run/fault/disk/durability.ts';
+import { victim } from '../../../checker/script-plan.ts';
+
+/** The recorded times of a snapshot, 100 s into a run whose server started at 70 s. */
+async function recorded({ save = '300 100', aof = 0, loss = 'window', maySave = true, id = 'f2' }) {
+  const events = [];
+  const nowUs = () => 100e6;
+  const context = {
+    plan: { assert: { loss } },
+    recorder: { events, nowUs, record: (event) => events.push(event) },
+    clock: { nowUs, wallMs: () => 1_030_000, sleep: async () => {} },
+    progress: { status: () => {} },
+    signal: new AbortController().signal,
+  };
+  const ask = async (_, [command, , name]) => {
+    if (command === 'CONFIG') return [name, name === 'save' ? save : 'no'];
+    if (command === 'BGSAVE' && !maySave) throw new InfrastructureError('NOPERM');
+    return `# Persistence\r\naof_enabled:${aof}\r\nrdb_last_save_time:1000\r\nrdb_last_bgsave_time_sec:-1\r\n`;
+  };
+  await recordLastSnapshot(context, { ask }, { id, targets: [victim] });
+  return events.map(({ savedUs }) => savedUs);
+}
+
+test.each([
+  [{}, [100e6]],
+  [{ save: '' }, [70e6]],
+  [{ maySave: false }, [70e6]],
+  [{ aof: 1 }, []],
+  [{ loss: 'strict' }, []],
+])('a server with %j may lose the writes since %j µs', async (server, expected) => {
+  expect(await recorded(server)).toEqual(expected);
+});
+
+test('a first fault is refused where no snapshot can precede it', async () => {
+  await expect(recorded({ maySave: false, id: 'f1' })).rejects.toThrow('allow BGSAVE');
+});
