@@ -70,7 +70,7 @@ export function testsCrash(plan: Plan): boolean {
 }
 
 /** `partition, process-kill`. */
-export function faultsText(plan: Plan): string {
+export function faultsText(plan: Pick<Plan, 'faults' | 'provider'>): string {
   return plannedFaults(plan).join(', ');
 }
 

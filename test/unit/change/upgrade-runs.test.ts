@@ -54,7 +54,9 @@ async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrad
       isAccepted: (ran) => failuresOf(ran).every(({ id }) => id === waived.id),
       async run({ faults, reportDir }) {
         const report = outcomes[runs.length] ?? expect.unreachable('one run too many');
-        runs.push(`${faultsText(faults)}${faults.skipsOwnRestart ? ' alone' : ''}`);
+        runs.push(
+          `${faultsText({ faults, provider: { name: 'kind' } })}${faults.skipsOwnRestart ? ' alone' : ''}`,
+        );
         mkdirSync(reportDir);
         return { report, failure: report.failure ?? null, reportDir };
       },

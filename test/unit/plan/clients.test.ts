@@ -80,7 +80,10 @@ describe('the faults of a run with clients', () => {
     [{ clients: 'none', failovers: '1' }, 'master-delete', 1],
   ])('%j: %s', (flags, names, count) => {
     const { faults } = resolve({ clients: 'jedis', ...flags });
-    expect([faultsText(faults), leastFaults(faults, 3)]).toEqual([names, count]);
+    expect([faultsText({ faults, provider: { name: 'kind' } }), leastFaults(faults, 3)]).toEqual([
+      names,
+      count,
+    ]);
   });
 });
 

@@ -60,7 +60,7 @@ describe('the choice of rows', () => {
     const facts = { servers: [workload('StatefulSet', { replicas: 3 })], canFailOver: true };
     const rows = rowsOf({ claims: ['majority'] }, facts, groups);
     expect(
-      rows.map(({ claimed, obstacle, plan }) => [claimed, obstacle, faultsText(plan.faults)]),
+      rows.map(({ claimed, obstacle, plan }) => [claimed, obstacle, faultsText(plan)]),
     ).toEqual([
       [true, null, 'master-delete, replica-delete, master-delete'],
       [true, null, 'master-delete, master-delete'],
@@ -159,8 +159,7 @@ describe('the choice of rows', () => {
 
   describe('a failover before the fault', () => {
     const lived = ['rolling-restart', 'all-delete'];
-    const faultsOf = (rows: readonly PlannedRow[]) =>
-      rows.map(({ plan }) => faultsText(plan.faults));
+    const faultsOf = (rows: readonly PlannedRow[]) => rows.map(({ plan }) => faultsText(plan));
 
     test('precedes rolling-restart and all-delete, once, and counts for their cost', () => {
       const rows = rowsOf({}, { canFailOver: true, failovers: 3 }, [...lived, 'stall']);
