@@ -60,7 +60,8 @@ export async function campaign(
     number <= minFaults() || clock.nowUs() < untilUs;
     number = nextNumber(number)
   ) {
-    if (leaveOutRemaining(context, number - 1, minFaults())) return;
+    // A crash that is left out has its own note.
+    if (leaveOutRemaining(context, number - 1, minFaults() - Number(appendsCrash(plan)))) return;
     const violation = number > 1 ? endingViolation() : null;
     if (violation !== null) return end(context, `no more faults after ${number - 1}: ${violation}`);
     if (number > 1 && appendsCrash(plan) && !keepsGoing && (await hasFailed?.()))
