@@ -102,6 +102,7 @@ function recorded(
     begun: begin.known,
     injectedUs: begin.known ? at('injected') : null,
     landing: landingOf(landings),
+    ...(landings[0]?.keptDownMs && { keptDownMs: landings[0].keptDownMs }),
     confirmed: new Set(landed.flatMap(({ targets }) => targets.map(({ uid }) => uid))),
     releaseUs,
     releasedUs: at('released'),

@@ -49,6 +49,8 @@ export interface IndexedFault extends Pick<EventOf<'fault'>, 'dose' | 'traits'> 
   readonly hold: HoldMode;
   /** Whether the victim was kept down until a release, or still is. */
   readonly held: boolean;
+  /** How long the step's `return` kept a killed container down. Outage budgets grow by this time. */
+  readonly keptDownMs?: number;
   readonly targets: readonly FaultTarget[];
   readonly predicted: Prediction | null;
   /** The choices that the seed made. */

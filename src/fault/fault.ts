@@ -71,6 +71,8 @@ export interface Injection {
   readonly dose?: Dose | undefined;
   /** Null uses the pod's own terminationGracePeriodSeconds. */
   readonly graceSeconds: number | null;
+  /** When a killed container restarts at the latest, ms; left out: when the kubelet decides. */
+  readonly restartAfterMs?: number | undefined;
   /** The name of the target's node. */
   nodeOf(target: FaultTarget): string;
   /** The name of the container that runs the target's Redis server. */
@@ -248,6 +250,8 @@ export interface FaultTraits extends DoseTraits {
    * fault's end.
    */
   readonly endsByItself?: true;
+  /** The victim restarts in place, before, during or after the election of a successor. */
+  readonly racesElection?: true;
   /** Slots change their owner although no replica is promoted. */
   readonly movesSlots?: true;
   /** The fault fills the master's memory, so an eviction policy removes keys. */

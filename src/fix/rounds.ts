@@ -9,6 +9,7 @@ import { serverWorkloads } from '../source/parts/workloads.ts';
 import { factsOfServers } from '../source/server-facts.ts';
 import { addresses } from './changes.ts';
 import type { Patching, RunFindings } from './patching.ts';
+import { reviewRace } from './race.ts';
 import type { Rollout } from './rollout.ts';
 import { withSameFaults } from './same-faults.ts';
 import {
@@ -67,17 +68,28 @@ export async function runRounds(
     const report = { ...upgrade.report, warnings: [] };
     return report.verdict === 'fail' && extend({ ...last, report });
   };
-  while (true) {
-    if (!(await extend(last))) {
-      const [before] = earlier;
-      const reviews = await reviewRound(earlier, last, plans, patch, run);
-      if (!before || reviews.some(({ objections }) => objections?.length))
-        return { earlier, last, reviews };
-      const rollout = await rollOut({ before, last, extendPatch });
-      // Only an upgrade that passes shows that the failures of the earlier ones are gone.
-      const cured = upgrades.at(-1)?.report.verdict === 'pass' ? upgrades.slice(0, -1) : [];
-      if (rollout) return { earlier: [...earlier, ...cured], last, reviews, rollout };
+  const lostRaces: Trial[] = [];
+  /** @returns null when a further run has extended the patch */
+  const finish = async (): Promise<Rounds | null> => {
+    const [before] = earlier;
+    const ofRound = await reviewRound(earlier, last, plans, patch, run);
+    if (!before || ofRound.some(({ objections }) => objections?.length))
+      return { earlier, last, reviews: ofRound };
+    const { failed, ...race } = await reviewRace(earlier, last, plans.patched, run);
+    const reviews = [...ofRound, race];
+    if (failed) {
+      if (failed.report.verdict !== 'fail') return { earlier, last, reviews };
+      lostRaces.push(failed);
+      return (await extend(failed)) ? null : { earlier, last: failed, reviews };
     }
+    const rollout = await rollOut({ before, last, extendPatch });
+    // Only an upgrade that passes shows that the failures of the earlier ones are gone.
+    const cured = upgrades.at(-1)?.report.verdict === 'pass' ? upgrades.slice(0, -1) : [];
+    return rollout && { earlier: [...earlier, ...lostRaces, ...cured], last, reviews, rollout };
+  };
+  while (true) {
+    const rounds = (await extend(last)) ? null : await finish();
+    if (rounds) return rounds;
     earlier.push(last);
     if (last.report.verdict === 'error')
       return { earlier, last: null, reviews: [requirePass(last)] };

@@ -239,6 +239,7 @@ function stepOf(step: StepValues, values: PlanValues): FaultStep {
     graceSeconds: step.graceSeconds ?? values.graceSeconds ?? null,
     ...(step.strength && { strength: step.strength }),
     ...(step.durationMs && { durationMs: step.durationMs }),
+    ...(step.return && { return: step.return }),
     pauseMs: step.pauseMs ?? 0,
     mustFail: step.mustFail ?? [],
     ...(step.overlap || step.when ? { overlap: true } : {}),
@@ -260,7 +261,8 @@ function checkFaults(plan: Plan, origins: Origins, traits: FaultTraits): void {
         ? itemError(origins.steps, index, message)
         : originError(origins.target, message),
     );
-    const refusal = doseRefusal(step, traits);
+    const refusal =
+      doseRefusal(step, traits) ?? returnRefusal(step, plan.faults.steps?.[index + 1]);
     if (refusal !== null) throw itemError(origins.steps, index, refusal);
   }
   checkOverlap(plan.faults.steps ?? [], traits, (index, message) =>
@@ -270,6 +272,15 @@ function checkFaults(plan: Plan, origins: Origins, traits: FaultTraits): void {
   checkAim(plan.faults.name, plan.faults.target ?? null, traits, (message) =>
     originError(origins.target, message),
   );
+}
+
+function returnRefusal(step: FaultStep, next: FaultStep | undefined): string | null {
+  if (!step.return) return null;
+  if (step.fault !== 'process-kill')
+    return `return: ${step.fault} takes none; leave it out, or use process-kill`;
+  return step.overlap || next?.overlap
+    ? 'return: steps that overlap take none; leave it out'
+    : null;
 }
 
 /** A shorter fault would be over before its proof. */

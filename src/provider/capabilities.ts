@@ -9,6 +9,7 @@ export const capabilitiesOf: Readonly<Record<ProviderName, ReadonlySet<Capabilit
     'claim-delete',
     'own-data',
     'process-signal',
+    'restart-timing',
     'node-access',
     'node-power',
     'disk-space',

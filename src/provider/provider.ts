@@ -17,6 +17,7 @@ export type Capability =
   | 'claim-delete'
   | 'own-data'
   | 'process-signal'
+  | 'restart-timing'
   | 'node-access'
   | 'packet-delay'
   | 'node-power'
@@ -259,6 +260,15 @@ export interface Provider extends LogReader {
     name: 'SIGKILL' | 'SIGTERM',
     signal: AbortSignal,
   ): Promise<void>;
+  /** Makes the container's next restart wait this long, in place of any back-off. Needs `restart-timing`. */
+  delayRestart?(
+    pod: PodRef,
+    container: string,
+    delayMs: number,
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Ends that wait now. */
+  endRestartDelay?(pod: PodRef, signal: AbortSignal): Promise<void>;
   /**
    * Disturbs the pod from its node. Before that, records the undo and sets a timer on the node,
    * which heals the pod after `healAfterMs` even if this process dies. Needs `node-access`.

@@ -1,6 +1,7 @@
 /** The runs of `fix --base`: the base, a fresh install with the edits, and their rollout. */
 
 import { join } from 'node:path';
+import { reviewRace } from '../../fix/race.ts';
 import { type RolloutReview, reviewFailedRollout } from '../../fix/rollout.ts';
 import { installedServers, takenOverText, takeOver } from '../../fix/runs.ts';
 import { withSameFaults } from '../../fix/same-faults.ts';
@@ -114,6 +115,11 @@ export async function runEdits(
   const gap = gaps.find(({ verdict }) => verdict === 'fail') ?? gaps[0];
   const stop = objected(found) ?? (gap && against(gap));
   if (stop) return stop;
+  const race = await reviewRace([before], after, plan, controlRuns(context, found));
+  found.notes.push(...(race.notes ?? []));
+  if (race.failed?.report.verdict === 'fail') found.failures = compareFailures(before, race.failed);
+  if (race.failed && race.objections?.[0])
+    return { ...against(race.objections[0]), ...briefOf(race.failed) };
   if (before.report.faults.length === 0)
     return onInstall('the base does not become healthy, so no upgrade from it was tested');
   const { state } = context;

@@ -26,6 +26,7 @@ import { upgradeFinding } from '../structure/upgrade.ts';
 import { appConsumersFinding } from './app-consumers.ts';
 import { doseFigures } from './dose-figures.ts';
 import { ownRestart } from './full-disk.ts';
+import { masterReturn } from './master-return.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
 import { withPersistentErrors } from './outage/persistent-errors.ts';
@@ -184,6 +185,7 @@ function recordOf(
   const successor = successorOf(run.topology, fault.after, target, fault.expectation);
   const zone = lostZone(fault, target.uid);
   const mode = modeOf(run, fault, of, effects, tookCanaries);
+  const returned = masterReturn(run, fault, target, moments);
   const upgrades = ofKind(run.events, 'rollout').filter(({ faultId }) => faultId === fault.id);
   const isRemoved =
     upgrades[0]?.refusal === null && upgrades[0].resize.removed.includes(target.pod);
@@ -198,6 +200,7 @@ function recordOf(
     ...(isRemoved && { removed: true }),
     ...(isHandoverOf(run, fault, target) ? { handover: true } : {}),
     ...(fault.traits?.joint && { joint: true }),
+    ...(returned && { return: returned }),
     timeline: timelineOf(moments),
     ...(target === fault.targets[0] && doseFigures(run, fault)),
     predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,

@@ -8,7 +8,7 @@ import { dataLossCauses, isOfLostData } from './data/data-loss.ts';
 import { diskCauses } from './data/disk.ts';
 import { duplicateCauses } from './data/duplicates.ts';
 import { restoreCauses } from './data/restore.ts';
-import { restartedAsMaster, writeLossCauses } from './data/write-loss.ts';
+import { restartedAsMaster, returnedDuringElection, writeLossCauses } from './data/write-loss.ts';
 import { formingCauses } from './lifecycle/forming.ts';
 import { missingRestartCauses } from './lifecycle/missing-restart.ts';
 import { orderedStartCauses } from './lifecycle/ordered-start.ts';
@@ -49,6 +49,7 @@ const entries = [
   ...promotionCauses,
   ...reachabilityCauses,
   ...replicationCauses,
+  returnedDuringElection,
   restartedAsMaster,
   ...sentinelCauses,
   ...formingCauses,

@@ -1,7 +1,7 @@
 import type { Span } from '../../model/duration.ts';
 import type { BlockingWorkload } from '../../model/event/lifecycle.ts';
 import type { RunEvent } from '../../model/event.ts';
-import { masteredShards } from '../../model/fault.ts';
+import { type FaultRecord, masteredShards } from '../../model/fault.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { CountedError, Diagnosis, RepeatedError } from '../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
@@ -63,6 +63,7 @@ export interface CauseContext extends FixContext {
   readonly events?: readonly RunEvent[];
   /** When more servers than expected reported the master role. */
   readonly twoMasters: readonly Span[];
+  readonly masterReturn?: FaultRecord['return'];
   /** From each promotion that happened while the old master still ran, to that master's exit. */
   readonly handovers: readonly Span[];
   /** When each master that a fault hit had stopped or been replaced, µs since run start. */
@@ -167,6 +168,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     twoMasters: parts.filter(({ violations }) =>
       violations.some(({ violation }) => violation.kind === 'too-many-masters'),
     ),
+    masterReturn: own[0]?.record.return,
     handovers: all
       .filter(({ moments }) => isHandedOver(moments))
       .map(({ moments }) => ({ fromUs: moments.promotedUs ?? 0, toUs: moments.stoppedUs ?? 0 })),

@@ -39,6 +39,8 @@ export interface FaultEvent {
   readonly stage: 'inject' | 'injected' | 'landed' | 'missed' | 'release' | 'released';
   /** With `injected`: whether something is kept down until a release. Old versions left it out. */
   readonly held?: boolean;
+  /** With `landed` or `missed`: how long the step's `return` kept the container down. */
+  readonly keptDownMs?: number;
   readonly targets: readonly FaultTarget[];
   readonly predicted: Prediction | null;
   /** With `inject`: the choices that the seed made; left out when there were none. */

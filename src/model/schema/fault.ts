@@ -1,4 +1,4 @@
-import { faultNames } from './names.ts';
+import { faultNames, returnTimes } from './names.ts';
 import {
   closedSet,
   count,
@@ -99,6 +99,15 @@ export const fault = object('One victim of one fault', {
     flag(
       'The master was replaced on purpose when it was told to stop. Failure detection was not tested, and predictedMs does not apply',
     ),
+  ),
+  return: optional(
+    object('For a killed master that a replica could replace: its first answer after the restart', {
+      when: oneOf(returnTimes, 'When it answered; before-election also if no election followed'),
+      planned: optional(oneOf(returnTimes, 'When the step was to restart its container')),
+      afterMs: number('Time since the kill, ms'),
+      asMaster: flag('Whether it answered as a master'),
+      isRaceOpen: flag('Whether the failure detection is about as fast as a kubelet’s restart'),
+    }),
   ),
   missed: optional(
     flag(

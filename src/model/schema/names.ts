@@ -77,3 +77,6 @@ export const verdictStepIds = [
 
 /** The states for which a step of a group can wait. */
 export const triggers = ['gone', 'promoted', 'returned'] as const;
+
+/** When a killed master returns, the earliest first. */
+export const returnTimes = ['before-election', 'during-election', 'after-election'] as const;

@@ -5,6 +5,7 @@ import {
   faultClasses,
   faultNames,
   providerNames,
+  returnTimes,
   topologyNames,
   triggers,
 } from './names.ts';
@@ -121,6 +122,7 @@ const step = object('One fault of several', {
   graceSeconds: orNull(number('Grace period of deletes, s; null: the pod’s own')),
   strength: optional(text('Strength with its unit, such as 200ms or 30%; absent: the fault’s own')),
   durationMs: optional(number('How long the fault lasts, ms; absent: the fault’s own')),
+  return: optional(oneOf(returnTimes, 'When the killed container is restarted')),
   pauseMs: number('Pause before the fault, ms'),
   mustFail: list(oneOf(checkIds, 'Check'), 'Checks that must fail after it'),
   overlap: optional(flag('Whether it began while the step before it was in force')),

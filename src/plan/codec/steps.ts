@@ -1,6 +1,6 @@
 import type { FaultName, HoldMode } from '../../model/fault.ts';
 import { faultNames } from '../../model/fault.ts';
-import { triggers } from '../../model/schema/names.ts';
+import { returnTimes, triggers } from '../../model/schema/names.ts';
 import type { TargetSpec } from '../../model/target.ts';
 import { checkIds, checkTraits } from '../../model/verdict/checks.ts';
 import type { CheckId } from '../../model/verdict/finding.ts';
@@ -19,6 +19,7 @@ export interface StepValues {
   readonly graceSeconds?: number;
   readonly strength?: string;
   readonly durationMs?: number;
+  readonly return?: (typeof returnTimes)[number];
   readonly pauseMs?: number;
   readonly overlap?: boolean;
   readonly when?: (typeof triggers)[number];
@@ -70,6 +71,11 @@ export function steps(): Codec<readonly StepValues[]> {
         key: 'duration',
         codec: duration(),
         description: 'How long it lasts, for a fault that takes a duration',
+      },
+      return: {
+        key: 'return',
+        codec: choice(returnTimes),
+        description: "For process-kill on embedded: when the master's container restarts",
       },
       pauseMs: {
         key: 'pause',

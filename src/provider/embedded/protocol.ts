@@ -58,6 +58,8 @@ export interface AgentCalls {
     request: { name: string; uid: string; container: string; signal: 'SIGKILL' | 'SIGTERM' };
     reply: null;
   };
+  delayRestart: { request: { pod: PodRef; container: string; delayMs: number }; reply: null };
+  endRestartDelay: { request: PodRef; reply: null };
   release: { request: HoldRef; reply: null };
   disturb: {
     request: { pod: PodRef; name: string; disturbance: Disturbance; healAfterMs: number };

@@ -96,6 +96,12 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     signalProcess: async ({ name, uid }, container, signal, abort) => {
       await agent.call('signalProcess', { name, uid, container, signal }, abort);
     },
+    delayRestart: async (pod, container, delayMs, abort) => {
+      await agent.call('delayRestart', { pod, container, delayMs }, abort);
+    },
+    endRestartDelay: async (pod, abort) => {
+      await agent.call('endRestartDelay', pod, abort);
+    },
     disturb: async (pod, disturbance, { faultId, healAfterMs }, abort) => {
       // Like a hold, it ends with the node, and the node ends with the tool.
       const name = disturbanceName(faultId, pod);

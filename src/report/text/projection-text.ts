@@ -6,6 +6,7 @@ import {
   replacementText,
   standInCaveat,
 } from '../../model/report.ts';
+import { returnTimes } from '../../model/schema/names.ts';
 import { formatBytes } from '../../model/size.ts';
 import { crashNotes } from './crash-text.ts';
 import { notJudgedLines } from './not-judged-text.ts';
@@ -63,10 +64,12 @@ export function beyondTheRun({
   confinement,
   environment,
   verdict,
+  faults = [],
 }: Pick<Report, 'projection' | 'untested' | 'leftOut' | 'confinement'> &
-  Partial<Pick<Report, 'environment' | 'verdict'>>): readonly NoteSection[] {
+  Partial<Pick<Report, 'environment' | 'verdict' | 'faults'>>): readonly NoteSection[] {
   return [
     { title: 'Left out', lines: leftOut === undefined ? [] : [leftOut] },
+    { title: 'Return after the kill', lines: returnLines(faults) },
     {
       title: 'Connections that provider.confine refused',
       lines: (confinement?.refused ?? []).map(({ address, pods }) =>
@@ -99,6 +102,29 @@ export function beyondTheRun({
       ],
     },
   ].filter(({ lines }) => lines.length > 0);
+}
+
+function returnLines(faults: Report['faults']): readonly string[] {
+  const returns = faults.flatMap(({ id, return: one }) => (one ? { id, ...one } : []));
+  const stages = Map.groupBy(returns, ({ when, planned = when }) => {
+    const stage = when === 'before-election' ? 'before any election' : when.replace('-', ' the ');
+    return planned === when ? stage : `${stage}, although the step has return: ${planned}`;
+  });
+  const lines = [...stages].map(([stage, same]) => {
+    const times = same.slice(0, 3).map(({ id, afterMs }) => `${id} after ${formatMs(afterMs)}`);
+    return `the master returned ${stage} (${times.join(', ')}${same.length > 3 ? ', …' : ''})`;
+  });
+  const untried = returnTimes.filter((time) => !returns.some(({ when }) => when === time));
+  const next = untried.find((time) => time === 'during-election') ?? untried[0];
+  if (!next || !returns.some(({ isRaceOpen }) => isRaceOpen)) return lines;
+  const isChosen = returns.some(({ planned }) => planned);
+  const advice = isChosen
+    ? ''
+    : `. On embedded, try the step {fault: process-kill, return: ${next}}`;
+  return [
+    ...lines,
+    `the race is open: this set-up detects a failure about as fast as a kubelet restarts a container, so another crash may end differently${advice}`,
+  ];
 }
 
 function projectionSection(projection: NonNullable<Report['projection']>): NoteSection {

@@ -128,6 +128,11 @@ function refuseStep(plan: Plan, step: FaultStep, provider: ProviderName): void {
   if (target?.kind === 'sentinel' && topology !== null && !topology.startsWith('sentinel')) {
     throw new UsageError(`fault ${name} of a Sentinel: --topology ${topology} has none`);
   }
+  if (step.return && !capabilitiesOf[provider].has('restart-timing')) {
+    throw new UsageError(
+      `return: ${step.return}: the ${provider} provider cannot time a restart; leave it out, or run with --provider embedded`,
+    );
+  }
   const needs = findFault(name).needs(hold);
   const missing = needs.filter((need) => !capabilitiesOf[provider].has(need));
   if (missing.length === 0) {

@@ -101,6 +101,90 @@ test('a failure that no change addresses is left with that reason', async () => 
   expect(reasons([change])).toEqual([undefined]);
 });
 
+describe('a cure of a crash', () => {
+  const killed = (stage: string, { provider = 'embedded', isRaceOpen = true } = {}): Outcome => ({
+    ...passing(),
+    environment: { ...reportOf().environment, provider },
+    faults: [
+      { ...faultOf({}), name: 'process-kill', return: { when: `${stage}-election`, isRaceOpen } },
+    ],
+  });
+  const cured = (how = {}) => ({
+    before: { ...killed('before', how), ...before },
+    'round-1': killed('before', how),
+  });
+  const early = { ...cured(), 'return-before-election': killed('before') };
+  const late = { 'return-after-election': killed('after') };
+  const patched = { ...plan, faults: { ...plan.faults, crash: true } };
+
+  async function reviewed(outcomes: Outcomes, own = patched) {
+    let calls = 0;
+    const patching = { changes: [change], extend: async () => calls++ === 0 };
+    const { reviews } = await withRuns(outcomes, (run) =>
+      runRounds({ original: own, patched: own }, patching, run),
+    );
+    return reviews.flatMap(({ objections = [], notes = [] }) => [
+      ...objections.map(({ verdict }) => verdict),
+      ...notes,
+    ]);
+  }
+
+  test('stands after all three returns', async () => {
+    expect(
+      await reviewed({ ...early, 'return-during-election': killed('during'), ...late }),
+    ).toEqual([]);
+  });
+
+  test.each(['fail', 'inconclusive'])('takes the verdict %s of a return', async (verdict) => {
+    expect(await reviewed({ ...early, 'return-during-election': { verdict } })).toEqual([verdict]);
+  });
+
+  test('needs no further run where the race is not open, or another fault failed', async () => {
+    expect(await reviewed(cured({ isRaceOpen: false }))).toEqual([]);
+    const other = { ...killed('before'), ...failing({ cause: { id: 'known' }, faultId: 'f9' }) };
+    expect(await reviewed({ ...cured(), before: other })).toEqual([]);
+  });
+
+  test('keeps its verdict, with a note, where the returns are not arranged', async () => {
+    const note = (why: string) => [expect.stringContaining(`was not tested: ${why}`)];
+    expect(await reviewed(cured({ provider: 'kind' }))).toEqual(note('kind cannot'));
+    expect(await reviewed(cured(), plan)).toEqual(note('add --crash'));
+    const missed = {
+      'return-during-election': killed('after'),
+      'return-during-election-again': killed('after'),
+    };
+    expect(await reviewed({ ...early, ...missed, ...late })).toEqual(note('in return-during'));
+  });
+
+  test('repeats no return for a server that waits for the election', async () => {
+    const waiting = {
+      'return-before-election': killed('after'),
+      'return-during-election': killed('after'),
+    };
+    expect(await reviewed({ ...cured(), ...waiting, ...late })).toEqual([
+      expect.stringContaining('even after the earliest restart'),
+    ]);
+  });
+
+  test('grows by the correction of a failed return, and then meets all three again', async () => {
+    const names: string[] = [];
+    const patching = { changes: [change], extend: async ({ causes }) => causes.length > 0 };
+    const { last, reviews } = await runRounds(
+      { original: patched, patched },
+      patching,
+      async ({ name }, { faults }) => {
+        const stage = faults.steps?.[0]?.return?.split('-')[0];
+        const fails = name === 'before' || (stage === 'during' && !names.includes('round-2'));
+        names.push(stage ?? name);
+        return { name, report: reportOf({ ...killed(stage ?? 'before'), ...(fails && before) }) };
+      },
+    );
+    expect(names.slice(1).join(' ')).toBe('round-1 before during round-2 before during after');
+    expect(last?.name).toBe('round-2');
+    expect(reviews.flatMap(({ objections = [] }) => objections)).toEqual([]);
+  });
+});
+
 describe('a fresh install', () => {
   const unread = { answer: 'ERR unknown command', isRefused: true };
   const oneStale = [server({ appendonly: 'yes' }), server({ appendonly: 'no' })];

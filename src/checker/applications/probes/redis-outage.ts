@@ -125,7 +125,7 @@ export function allowanceOf(
     const promotion = predictionOf(run, one) ?? run.timing.promotion;
     return applicationBudgetMs({ plannedMs, promotion }) ?? [];
   });
-  const runMs = budgets.length === 0 ? null : Math.max(...budgets);
+  const runMs = budgets.length === 0 ? null : Math.max(...budgets) + (fault.keptDownMs ?? 0);
   const clients = target ? workloadsServingProbe(fault, target) : [];
   const delay = readinessDelay(run, redis.writableUs, target?.kind === 'image' ? 'load' : clients);
   const backUs = delay?.toUs ?? redis.writableUs ?? fault.endUs;

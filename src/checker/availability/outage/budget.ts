@@ -44,7 +44,8 @@ export function budgetOf(
   const predictedMs = predicted.reduce((most, ms) => most && ms && Math.max(most, ms));
   // A master that returns before a failover is out of reach until its pod is ready.
   const delayMs = lengthMs(readinessDelay(run, moments.firstAckUs, 'load'));
-  return run.plan.assert.outageBudgetMs ?? (predictedMs && predictedMs + delayMs);
+  const budgetMs = run.plan.assert.outageBudgetMs ?? (predictedMs && predictedMs + delayMs);
+  return budgetMs && budgetMs + (fault.keptDownMs ?? 0);
 }
 
 /**

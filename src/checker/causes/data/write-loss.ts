@@ -63,6 +63,30 @@ function secondMaster(context: CauseContext): (Span & { readonly pod: string }) 
     .find((span) => acknowledgedWithin(relatedSymptoms(context), [span]));
 }
 
+export const returnedDuringElection = {
+  id: 'returned-during-election',
+  checks: [...writeChecks, 'single-master'],
+  evidence:
+    'With Sentinels, a killed master answered as a master during the election, and a lost write was acknowledged between then and its demotion',
+  explanation:
+    'The killed master returned during the election and took writes, but the Sentinels still promoted a replica. There were two masters until the old one was demoted and discarded those writes, which no append-only file prevents',
+  matches(_, context) {
+    const { fault, masterReturn, twoMasters, topologyVariant, wiped } = context;
+    if (topologyVariant !== 'withSentinels' || wiped || !fault) return false;
+    if (masterReturn?.when !== 'during-election' || !masterReturn.asMaster) return false;
+    const fromUs = fault.beginUs + masterReturn.afterMs * 1000;
+    const spans = twoMasters.map(({ toUs }) => ({ fromUs, toUs }));
+    return acknowledgedWithin(relatedSymptoms(context), spans);
+  },
+  fix: {
+    summary:
+      "Let the server's own container ask the Sentinels at each start, and wait for the failover while they name this pod; an init container does not run again after a crash",
+    remedy: remedies.askSentinelsAtStart,
+    at: inScript,
+    inVictim: true,
+  },
+} as const satisfies Cause;
+
 /** Comes before the missing write fence, which would only limit the damage. */
 export const restartedAsMaster = {
   id: 'restarted-as-master',

@@ -55,6 +55,7 @@ export function callHandlers(
     );
   };
 
+  const restartDelays = new Map<string, AbortController>();
   return {
     apply: async ({ objects }) => {
       const oneNode = store.list('Node').length === 1;
@@ -130,6 +131,15 @@ export function callHandlers(
       const { pid } = runnerOf(name, container);
       if (pid) process.kill(pid, signal);
       else throw new InfrastructureError(`container ${container} of pod ${name} is not running`);
+      return null;
+    },
+    delayRestart: ({ pod, container, delayMs }) => {
+      findPod(store, pod);
+      restartDelays.set(pod.uid, runnerOf(pod.name, container).delayRestart(delayMs));
+      return null;
+    },
+    endRestartDelay: ({ uid }) => {
+      restartDelays.get(uid)?.abort();
       return null;
     },
     disturb: async ({ pod, name, disturbance, healAfterMs }) => {

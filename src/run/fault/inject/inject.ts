@@ -27,6 +27,7 @@ import { aimOf, chooseTargets, turnOf } from './choose-targets.ts';
 import { incarnationOf } from './incarnation.ts';
 import { injectionOf } from './injection.ts';
 import { dataLossRisk } from './only-copy.ts';
+import { restartAfterMs } from './timed-return.ts';
 
 /**
  * Injects the nth fault of the plan, counted from 1, into the targets that it chooses at this
@@ -79,7 +80,10 @@ export async function injectFault(
     timing,
     moreMs + (joint ? 2 * joint.unreadyMs + longestProbeHoldMs : 0),
   );
-  const injection = injectionOf(context, keys, aimed, { healAfterMs });
+  const injection = {
+    ...injectionOf(context, keys, aimed, { healAfterMs }),
+    restartAfterMs: restartAfterMs(context, aimed),
+  };
   const steps = {
     requireDiskWrites: () => requireWrittenDisks(context, injection, aimed),
     recordDurability: () => recordDurability(context, injection, aimed),

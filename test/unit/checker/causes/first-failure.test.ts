@@ -148,6 +148,26 @@ test.each([
 });
 
 test.each([
+  ['during-election', true, 12, true],
+  ['after-election', true, 12, false],
+  ['during-election', false, 12, false],
+  ['during-election', true, 5, false],
+] as const)(
+  'a return %s, as a master: %s, and a loss at %d s',
+  (when, asMaster, lostAt, isBlamed) => {
+    const lost = failed('counter-continuity', { kind: 'lost', atUs: lostAt * 1e6 });
+    const cause = causeOf(lost, {
+      fault: indexedFault({ name: 'process-kill' }),
+      masterReturn: { when, asMaster, afterMs: 1800, isRaceOpen: true },
+      twoMasters: [{ fromUs: 14e6, toUs: 25e6 }],
+      findings: [lost],
+      topologyVariant: 'withSentinels',
+    });
+    expect(cause === 'returned-during-election').toBe(isBlamed);
+  },
+);
+
+test.each([
   ['--masterauth x', /^Let masterauth reach every server[^;]*$/],
   ['', /^Set masterauth/],
 ])('the advice for NOAUTH fits the arguments "%s"', (words, advice) => {

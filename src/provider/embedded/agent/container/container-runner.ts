@@ -37,7 +37,8 @@ export class ContainerRunner {
   /** Settles when the first instance has started, or will not start for now. */
   readonly firstStart: Promise<void>;
   readonly #options: RunnerOptions;
-  readonly #backoff = new RestartBackoff();
+  #backoff = new RestartBackoff();
+  #restartDelay: { readonly ms: number; readonly end: AbortSignal } | null = null;
   readonly #stopping = new AbortController();
   #firstStarted = () => {};
   #instance: Instance | null = null;
@@ -67,6 +68,8 @@ export class ContainerRunner {
         const exitCode = await this.#runInstance(image);
         if (exitCode === null && this.#stopping.signal.aborted) return;
         this.#firstStarted();
+        if (this.#restartDelay) await pause(this.#restartDelay.ms, this.#restartDelay.end);
+        this.#restartDelay = null;
         if (this.#stopping.signal.aborted || !this.#restarts(exitCode)) return;
         const delayMs = this.#backoff.delayAfterExitMs(Date.now());
         if (delayMs > 0) {
@@ -96,6 +99,14 @@ export class ContainerRunner {
     await after;
     const instance = this.#instance;
     if (instance) await this.#end(instance, kill);
+  }
+
+  /** The next restart counts as the first, and waits for `ms` or until the result is aborted. */
+  delayRestart(ms: number): AbortController {
+    const early = new AbortController();
+    this.#backoff = new RestartBackoff();
+    this.#restartDelay = { ms, end: AbortSignal.any([early.signal, this.#stopping.signal]) };
+    return early;
   }
 
   /** The power is gone: the process gets no warning, and nothing is restarted. */
