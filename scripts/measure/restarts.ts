@@ -56,6 +56,25 @@ function awaitLog(
   });
 }
 
+/** The shortest comes first. */
+export async function restartTimesMs(
+  provider: Provider,
+  count: number,
+  signal: AbortSignal,
+): Promise<number[]> {
+  const pods = Array.from({ length: count }, (_, index) => `restart-${index}`);
+  await provider.apply(pods.map(podOf), signal);
+  for (const pod of pods) await awaitLog(provider, pod, /^started$/m, signal);
+  const timesMs: number[] = [];
+  for (const pod of pods) {
+    await sleep(Math.random() * relistMs, null, { signal });
+    const kill = ['sh', '-c', 'kill -9 "$(cat /state/pid)"'];
+    await provider.exec(pod, 'main', kill, { timeoutMs: 30_000 }, signal);
+    timesMs.push(Number(await awaitLog(provider, pod, /(?<=restarted after )\d+/, signal)));
+  }
+  return timesMs.sort((a, b) => a - b);
+}
+
 export async function measureRestarts(): Promise<number> {
   const lab = findLab();
   if (lab.missing !== null) throw new Error(lab.missing);
@@ -64,17 +83,7 @@ export async function measureRestarts(): Promise<number> {
   const signal = AbortSignal.any([stop.signal, AbortSignal.timeout(600_000)]);
   const { provider, close } = await openLabCluster(lab, { signal });
   try {
-    const pods = Array.from({ length: podCount }, (_, index) => `restart-${index}`);
-    await provider.apply(pods.map(podOf), signal);
-    for (const pod of pods) await awaitLog(provider, pod, /^started$/m, signal);
-    const timesMs: number[] = [];
-    for (const pod of pods) {
-      await sleep(Math.random() * relistMs, null, { signal });
-      const kill = ['sh', '-c', 'kill -9 "$(cat /state/pid)"'];
-      await provider.exec(pod, 'main', kill, { timeoutMs: 30_000 }, signal);
-      timesMs.push(Number(await awaitLog(provider, pod, /(?<=restarted after )\d+/, signal)));
-    }
-    timesMs.sort((a, b) => a - b);
+    const timesMs = await restartTimesMs(provider, podCount, signal);
     console.log(`restarts, ms: ${timesMs.join(' ')}`);
     console.log(
       `shortest ${timesMs[0]} ms, median ${timesMs[podCount / 2]} ms, longest ${timesMs.at(-1)} ms; load average ${loadavg()[0]}`,

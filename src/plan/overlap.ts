@@ -9,6 +9,8 @@ export interface FaultTraits {
   aims?(fault: FaultName): Aims;
   /** Whether a fault can be in force together with another one (`overlaps` in fault/fault.ts). */
   overlaps?(fault: FaultName): 'held' | 'brief' | undefined;
+  /** Whether a step of the fault takes `return`. */
+  racesElection?(fault: FaultName): boolean;
   /** A fault's parameters; undefined when it has none. */
   dosing?(
     fault: FaultName,

@@ -262,7 +262,7 @@ function checkFaults(plan: Plan, origins: Origins, traits: FaultTraits): void {
         : originError(origins.target, message),
     );
     const refusal =
-      doseRefusal(step, traits) ?? returnRefusal(step, plan.faults.steps?.[index + 1]);
+      doseRefusal(step, traits) ?? returnRefusal(step, plan.faults.steps?.[index + 1], traits);
     if (refusal !== null) throw itemError(origins.steps, index, refusal);
   }
   checkOverlap(plan.faults.steps ?? [], traits, (index, message) =>
@@ -274,9 +274,13 @@ function checkFaults(plan: Plan, origins: Origins, traits: FaultTraits): void {
   );
 }
 
-function returnRefusal(step: FaultStep, next: FaultStep | undefined): string | null {
+function returnRefusal(
+  step: FaultStep,
+  next: FaultStep | undefined,
+  traits: FaultTraits,
+): string | null {
   if (!step.return) return null;
-  if (step.fault !== 'process-kill')
+  if (traits.racesElection?.(step.fault) === false)
     return `return: ${step.fault} takes none; leave it out, or use process-kill`;
   return step.overlap || next?.overlap
     ? 'return: steps that overlap take none; leave it out'

@@ -26,6 +26,7 @@ export async function planFrom(
     traits: {
       aims: (fault) => findFault(fault).aims ?? 'master',
       overlaps: (fault) => findFault(fault).overlaps,
+      racesElection: (fault) => findFault(fault).racesElection === true,
       dosing: (fault) => findFault(fault).dosing,
       isDrill,
     },

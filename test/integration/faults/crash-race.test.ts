@@ -1,6 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { restartTimesMs } from '../../../scripts/measure/restarts.ts';
+import { openEmbedded } from '../../../src/provider/embedded/provider.ts';
 import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
 import { openWorkspace, readReport, runTool } from '../../support/run-tool.ts';
 
@@ -26,6 +28,7 @@ function commandFor(dir: string, faults: object, provider = 'embedded') {
     plan,
     '--manifests',
     manifests,
+    '--only-redis',
     '--provider',
     provider,
     '--rate',
@@ -55,6 +58,19 @@ test('three kills of one container meet no back-off, and the last outwaits the e
 
 const timed = { ...kill, return: 'during-election' };
 
+test('a return during the election loses writes despite an append-only file', {
+  tags: 'nightly',
+}, async () => {
+  using workspace = openWorkspace();
+  await runForVerdict(workspace, commandFor(workspace.dir, { steps: [timed] }));
+  const { report } = readReport(workspace.reportDir);
+  const lost = report.checks.find(({ id }) => id === 'counter-continuity');
+  expect(report.faults[0]?.timeline.failedMs).not.toBeNull();
+  // Some elections are over before a server can start.
+  const isDuring = report.faults[0]?.return?.when === 'during-election';
+  expect(lost?.cause?.id === 'returned-during-election').toBe(isDuring);
+});
+
 test.each([
   ['return: partition takes none', [{ ...timed, fault: 'partition' }], 'embedded'],
   [
@@ -68,4 +84,12 @@ test.each([
   const result = await runTool(workspace, commandFor(workspace.dir, { steps }, provider));
   expect(result.stderr).toContain(message);
   expect(result.exitCode).toBe(64);
+});
+
+test('the measurement of restarts gives a time for each pod', async () => {
+  const signal = AbortSignal.timeout(120_000);
+  const undo = { record: async () => 'undo', done: async () => {} };
+  const provider = await openEmbedded({ namespace: 'restarts', undo, log() {}, signal });
+  onTestFinished(() => provider.dispose());
+  expect((await restartTimesMs(provider, 2, signal)).map(Number.isInteger)).toEqual([true, true]);
 });

@@ -63,6 +63,7 @@ function secondMaster(context: CauseContext): (Span & { readonly pod: string }) 
     .find((span) => acknowledgedWithin(relatedSymptoms(context), [span]));
 }
 
+/** Comes before `stale-pod-bootstraps`, because replicas are often not ready during an election. */
 export const returnedDuringElection = {
   id: 'returned-during-election',
   checks: [...writeChecks, 'single-master'],
