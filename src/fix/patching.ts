@@ -1,4 +1,3 @@
-import { onlyForKeptData } from '../lint/allowed-loss.ts';
 import { type LintContext, lintObjects } from '../lint/findings.ts';
 import { lintSource, readSource } from '../lint/lint.ts';
 import { comparisons, findingKeys, lintProposals } from '../lint/proposals.ts';
@@ -147,8 +146,6 @@ export class Patching {
   }
 
   #lintProposals(objects: readonly KubeObject[]): readonly Proposal[] {
-    return lintProposals(objects, this.#context).filter(
-      ({ id }) => !(this.mayLoseData && onlyForKeptData.includes(id)),
-    );
+    return lintProposals(objects, { ...this.#context, mayLoseData: this.mayLoseData });
   }
 }

@@ -7,6 +7,7 @@ import type { Comparison } from '../patch/migration/risks.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { BriefFacts } from '../report/brief.ts';
 import type { Source } from '../source/source.ts';
+import { onlyForKeptData } from './allowed-loss.ts';
 import { isComparison } from './catalogue.ts';
 import { comparisonContext, type LintContext, lintObjects } from './findings.ts';
 import { lintSettings } from './reported.ts';
@@ -15,11 +16,11 @@ import type { LintFinding } from './result.ts';
 /** The corrections of lint's findings, in the order of the servers and the rules. */
 export function lintProposals(
   objects: readonly KubeObject[],
-  context: LintContext = {},
+  { mayLoseData, ...context }: LintContext & { readonly mayLoseData?: boolean } = {},
 ): readonly Proposal[] {
   const proposals: Proposal[] = [];
   lintObjects(objects, { ...context, onProposal: (one) => proposals.push(one) });
-  return proposals;
+  return proposals.filter(({ id }) => !(mayLoseData && onlyForKeptData.includes(id)));
 }
 
 /** The same for the mistakes that only the running servers' settings show. */

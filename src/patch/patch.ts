@@ -12,7 +12,7 @@ import type { BriefFacts } from '../report/brief.ts';
 import { factsOfServers } from '../source/server-facts.ts';
 import type { Setup } from '../source/setup.ts';
 import type { Source, Where } from '../source/source.ts';
-import { answersCause, buildPatch, rulesBehind } from './build.ts';
+import { answersCause, buildPatch, cureId, rulesBehind } from './build.ts';
 import { costsOf } from './costs.ts';
 import { openDraft } from './draft.ts';
 import { randomIn } from './engine.ts';
@@ -36,7 +36,7 @@ export interface Patch {
 
 type Linting<T> = (
   objects: readonly KubeObject[],
-  context: { readonly selector: string | null },
+  context: { readonly selector: string | null; readonly mayLoseData?: boolean },
 ) => T;
 
 /** What a patch needs of lint, which is a layer above. */
@@ -61,7 +61,7 @@ export interface FailedRun {
   readonly redact: Redact;
 }
 
-/** The patch for the causes of the failed checks; null when none has a certain correction. */
+/** The cure of a failed run's causes and of lint's errors; null when none has a certain correction. */
 export async function patchFor(
   run: FailedRun,
   lint: PatchLint,
@@ -74,8 +74,13 @@ export async function patchFor(
   const checks = run.checks.filter(
     ({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed,
   );
-  if (!checks.some(({ cause, fix }) => cause && (fix?.remedy || cause.id in rulesBehind)))
-    return null;
+  if (checks.length === 0) return null;
+  const mayHaveCure =
+    checks.some(({ cause, fix }) => cause && (fix?.remedy || cause.id in rulesBehind)) ||
+    lint
+      .briefFindings(setup.unmapped ?? setup.objects, plan.setup.selector, true)
+      .some(({ severity }) => severity === 'error');
+  if (!mayHaveCure) return null;
   // The run's own namespace must not get into the user's files.
   const draft = await openDraft(plan, { ...where, namespace: 'default' }, signal);
   let patch: Patch | null = null;
@@ -94,13 +99,13 @@ async function patchIn(
 ): Promise<Patch | null> {
   const original = await draft.render();
   if (original === null) return null;
-  const context = { selector: plan.setup.selector };
+  const context = { selector: plan.setup.selector, mayLoseData: plan.assert.loss === 'any' };
   const causes = [...new Set(checks.flatMap(({ cause }) => cause?.id ?? []))];
   const causesOf = (one: Proposal): string[] => causes.filter((id) => answersCause(one, id));
   const made = await buildPatch({
     draft,
     causes,
-    only: causes,
+    only: [cureId],
     ofLint: (objects) => lint.lintProposals(objects, context),
     ofRuns: (objects) =>
       runProposals(
@@ -120,7 +125,9 @@ async function patchIn(
   const changes = made.changes.map((change) => {
     const [first] = change.proposals;
     // What lint asks for follows the change that made it necessary.
-    const [own] = causesOf(first);
+    const own =
+      causesOf(first)[0] ??
+      (first.isError ? (change.proposals.flatMap(causesOf)[0] ?? first.id) : undefined);
     cause = own ?? cause;
     const isOwn = own !== undefined && first.correction === change.correction;
     return {

@@ -63,7 +63,12 @@ export const fence = remedy(
       if (lines.length === 0) return nothingToChange;
       const question =
         'Can the probes do without their write? A master without a replica would fail them';
-      return { ...directives(server, ...lines), ...(server.probes.writes && { question }) };
+      return {
+        // A restarted master refuses writes until its first full sync, which Redis 7 delays by 5 s.
+        ...directives(server, ...lines, 'repl-diskless-sync-delay 0'),
+        ...(server.probes.writes && { question }),
+        otherwise: directives(server, ...lines),
+      };
     }
     // More pods of a workload that has only the master would be further masters.
     const isOneWorkload = pods === 2 && server.replicas === pods && server.nodesConf === null;

@@ -27,6 +27,8 @@ export interface GeneralFix {
 export interface Advice extends GeneralFix, Readonly<Partial<Record<Variant, Advice>>> {
   /** Where to make a change that has no edits, the most exact first; empty when that is not in the manifests. */
   readonly at: readonly Anchor[];
+  /** The summary's second remedy, for a set-up or for files that do not allow the first. */
+  readonly otherwise?: Remedy;
   /** The object that the evidence names, in place of `at`. */
   readonly place?: Place;
   /** The defect shows in the fault's victim, so of several workloads its own is meant. */

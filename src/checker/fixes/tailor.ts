@@ -44,7 +44,7 @@ export function tailoredAdvice(advice: Advice, recorded: RecordedSetup): Omit<Fi
 
 /** The advice's remedy, with the servers for which it has goals or a question. */
 export function remedyOf(advice: Advice, recorded: RecordedSetup): Fix['remedy'] {
-  const { remedy } = advice;
+  const { remedy, otherwise, ...rest } = advice;
   if (!remedy) return undefined;
   // The fault chose one victim, but the other workloads may have the same mistake.
   const { inVictim: _, ...forAll } = advice;
@@ -55,7 +55,8 @@ export function remedyOf(advice: Advice, recorded: RecordedSetup): Fix['remedy']
       return goals.length > 0 || question !== undefined;
     })
     .map(({ server }) => ({ workload: server.workload.name, container: server.container }));
-  return servers.length > 0 ? { id: remedy.id, servers } : undefined;
+  if (servers.length === 0) return otherwise && remedyOf({ ...rest, remedy: otherwise }, recorded);
+  return { id: remedy.id, servers, ...(otherwise && { otherwise: otherwise.id }) };
 }
 
 function setupsFor(advice: Advice, recorded: RecordedSetup): readonly OwnSetup[] {

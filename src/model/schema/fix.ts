@@ -34,6 +34,7 @@ const remedy = object('The mechanical correction that a patch can be made from',
     }),
     'Those that it applies to',
   ),
+  otherwise: optional(text('Id of the remedy to try where the files do not allow this one')),
 });
 
 export const fix = object('What to change', {
@@ -55,7 +56,7 @@ export const patch = object('The fixes that are mechanical edits of the manifest
   diff: optional(text('The content of the patch')),
   changes: list(
     object('One correction', {
-      cause: text('Id of the cause that it removes'),
+      cause: text('Id of the cause or the lint error that it removes'),
       summary: text('One sentence, without a final period'),
       place: optional(place),
       snippet: optional(snippet),

@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { UsageError } from '../../../src/model/errors.ts';
 import { requireVerifiable, verifyPatch } from '../../../src/patch/verify.ts';
 import { patchLines, patchMarkdown } from '../../../src/report/text/fix-text.ts';
+import { manifestText } from '../lint/build.ts';
 import { failedFor, patchedRepository } from './repository.ts';
 
 const config = (...lines: readonly string[]) => `apiVersion: v1
@@ -321,4 +322,36 @@ test('a patch that a plain rollout turns into data loss gives its migration firs
   expect(patch?.migration).toMatch(/config set appendonly yes.*aof_enabled:1.*Apply the change/s);
   const other = await patchedRepository({ 'a.yaml': text }, notAnnounced);
   expect(other.patch?.report).not.toHaveProperty('migrations');
+});
+
+describe("a run's patch is the whole cure", () => {
+  test("it has lint's errors without a cause that names them, and no hardening", async () => {
+    const files = { 'a.yaml': joined(workload(), config('daemonize yes', 'cluster-enabled yes')) };
+    const { patch } = await patchedRepository(files, failedFor('key-overwritten'));
+    expect(patch?.report.changes.map(({ cause }) => cause)).toContain('server-daemonizes');
+    expect(patch?.diff).not.toContain('full-coverage');
+    expect(patch?.report.notAddressed).toEqual([{ check: 'data-kept', cause: 'key-overwritten' }]);
+  });
+
+  test.each([
+    ['first', [], 'ask_sentinels', 'appendonly'],
+    ['second', ['redis-cli -p 26379 sentinel masters'], 'appendonly yes', 'ask_sentinels'],
+  ])("it has a cause's %s remedy where that one fits", async (_, lines, made, unmade) => {
+    const text = manifestText({
+      replicas: 3,
+      sentinel: ['sentinel monitor main redis-0.redis 6379 2'],
+      script: [...lines, 'exec redis-server /conf/redis.conf'],
+      others: [
+        parse(
+          service.replaceAll('cache', 'redis').replace('{ selector', '{ clusterIP: None, selector'),
+        ),
+      ],
+    });
+    const { patch } = await patchedRepository(
+      { 'a.yaml': text },
+      failedFor('master-restarted-empty'),
+    );
+    expect(patch?.diff).toContain(made);
+    expect(patch?.diff).not.toContain(unmade);
+  });
 });

@@ -279,6 +279,7 @@ export const dataLossCauses = [
         summary:
           'Let a master that lost its data wait at its start until the Sentinels name another, or keep its data with appendonly on a volume that outlives the pod',
         remedy: remedies.askSentinelsAtStart,
+        otherwise: remedies.appendOnly,
         at: inScript,
         inVictim: true,
       },

@@ -137,7 +137,9 @@ test('with one replica, the write fence waits for a second', () => {
   expect(fix?.snippet?.text).toMatch(/\nreplicas: 3$/);
   expect(fix?.summary).toContain('two replicas');
   expect(textIn(cluster(), remedies.fence)).toBeUndefined();
-  expect(textIn(watched(3), remedies.fence)).toMatch(/\nmin-replicas-to-write 1$/);
+  expect(textIn(watched(3), remedies.fence)).toMatch(
+    /\nmin-replicas-to-write 1\nrepl-diskless-sync-delay 0$/,
+  );
 });
 
 test('an example does not take a wrapper’s command, whose "$@" means something else', () => {
@@ -187,7 +189,10 @@ test('the replicas of another workload count for the write fence, whichever has 
     return fixWriter(subjects)(rule, problem, server).proposal?.correction.goals;
   };
   for (const name of ['main', 'copy']) {
-    expect(fenceFor(2, name)).toMatchObject([{ name: 'min-replicas-to-write', value: '1' }]);
+    expect(fenceFor(2, name)).toMatchObject([
+      { name: 'min-replicas-to-write', value: '1' },
+      { name: 'repl-diskless-sync-delay', value: '0' },
+    ]);
     expect(fenceFor(1, name)).toBeUndefined();
   }
 });
