@@ -51,6 +51,7 @@ import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
 import { leftovers, runVerdict, unlessTestedOutside } from './verdict/run-verdict.ts';
 import { decide } from './verdict/steps.ts';
 import { withSettingWarnings } from './warnings/settings.ts';
+import { withUnpersistedNote } from './warnings/unpersisted.ts';
 import { warningsOf } from './warnings/warnings.ts';
 
 /** Everything that a report says about a run, computed from its evidence alone. */
@@ -196,7 +197,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   );
   const workloads = workloadResults({ run, perFault }, findings, notJudged);
   return {
-    findings,
+    findings: withUnpersistedNote(run, findings),
     ...(notJudged.length > 0 && { notJudged }),
     ...(superseded.length > 0 && { superseded }),
     warnings: withSettingWarnings(run, findings, warnings),

@@ -9,6 +9,7 @@ export const onlyForKeptData: readonly string[] = [
   'only-server-without-claim',
   'master-without-claim',
   'replacement-less-durable',
+  'data-safeguard-removed',
 ];
 
 /**

@@ -10,6 +10,7 @@ import { claimRules, versionLabelRule } from './rules/claims.ts';
 import { clientAddressRules } from './rules/client-address.ts';
 import { clientLoginRules } from './rules/client-login.ts';
 import { clusterRules } from './rules/cluster.ts';
+import { crashRule } from './rules/crash.ts';
 import { handoverRules } from './rules/handover.ts';
 import { imageRules } from './rules/images.ts';
 import { lifecycleRules } from './rules/lifecycle.ts';
@@ -52,6 +53,7 @@ export const serverRules: readonly LintRule[] = [
   quotaRule,
   ...readinessRules,
   ...podIdentityRules,
+  crashRule,
   ...upgradeRules,
 ];
 

@@ -19,6 +19,7 @@ import type { LintFinding, LintResult } from './result.ts';
 import { bySeverity } from './result.ts';
 import type { LintedRelease } from './rule.ts';
 import { releaseRules } from './rules/release.ts';
+import { safeguardRule } from './rules/upgrade.ts';
 import { severityFor } from './severity.ts';
 import { type Subject, subjectsOf } from './subject.ts';
 
@@ -33,6 +34,8 @@ export interface LintContext {
   /** The objects of the release that these upgrade. */
   readonly previous?: readonly KubeObject[];
   readonly previousSelector?: string | null;
+  /** `previous` is the base of a required check. */
+  readonly hasBase?: boolean;
   readonly rest?: ReleaseRest;
   readonly previousRest?: ReleaseRest;
   /** Gets the correction of each finding that is not suppressed, once for each of its servers. */
@@ -78,6 +81,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
   const reported = new Map<KubeObject, Set<string>>();
   for (const server of subjects) {
     for (const rule of serverRules) {
+      if (rule === safeguardRule && !context.hasBase) continue;
       const { id, of, check } = rule;
       const problem =
         of === 'both' || of === server.kind

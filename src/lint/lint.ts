@@ -129,6 +129,7 @@ export async function lintSource(
     rest: { leftOut, namespace: read.chart?.release.namespace },
     ...(base && {
       ...comparisonContext(read, base.read),
+      hasBase: true,
       previousSelector: base.plan.setup.selector,
     }),
   };

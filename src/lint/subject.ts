@@ -26,6 +26,8 @@ export interface Namespace {
   readonly servers: readonly Subject[];
   /** How many workloads run servers in cluster mode, or may do so. */
   readonly clusterWorkloads: number;
+  /** The servers that always follow one master. */
+  readonly fixedReplicas: readonly Server[];
   /** The workload of the namespace's only data server; null if there may be a second pod. */
   readonly onlyServer: KubeObject | null;
   /** The pods of all Sentinels that may watch a master of this name; null when not known. */
@@ -113,6 +115,7 @@ function namespaceWith(
   const running = servers.filter(({ kind, replicas }) => kind === 'data' && replicas !== 0);
   return {
     objects,
+    fixedReplicas: running.filter((server) => server.setting('replicaof').state === 'set'),
     onlyServer:
       singleServer(
         objects,

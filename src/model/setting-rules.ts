@@ -1,6 +1,8 @@
 import type { Fix } from './verdict/fix.ts';
 import type { SentinelView } from './view.ts';
 
+export const crashRuleId = 'crash-loses-data';
+
 /** The lint rules that a run also applies to the settings that its servers report. */
 export const settingRuleIds = [
   'persistence-off',
@@ -12,6 +14,7 @@ export const settingRuleIds = [
   'no-write-fence',
   'no-room-for-fork',
   'limit-without-maxmemory',
+  crashRuleId,
 ] as const;
 
 export type SettingRuleId = (typeof settingRuleIds)[number];
@@ -56,6 +59,7 @@ export const lossRuleIds: readonly string[] = [
   'aof-never-synced',
   'no-write-fence',
   'handover-without-pause',
+  crashRuleId,
 ];
 
 export function isSettingRule(id: string): id is SettingRuleId {

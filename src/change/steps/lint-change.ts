@@ -7,6 +7,7 @@ import { lintObjects } from '../../lint/findings.ts';
 import { failsOn } from '../../lint/gate.ts';
 import { type LintSource, lintSource } from '../../lint/lint.ts';
 import type { LintFinding, LintResult } from '../../lint/result.ts';
+import { safeguardRule } from '../../lint/rules/upgrade.ts';
 import { UsageError } from '../../model/errors.ts';
 import { allObjects } from '../../source/select/left-out.ts';
 import type { Source } from '../../source/source.ts';
@@ -54,7 +55,12 @@ export async function lintChange(
   const alsoSaidBy: Readonly<Record<string, readonly string[]>> = saidBy;
   for (const { id } of ofBase)
     for (const same of [id, ...(alsoSaidBy[id] ?? [])]) state.warningsOfBase.add(same);
+  // A plan without faults.crash keeps its result under fail-on: warning.
+  const noted = result.findings.filter(({ id }) => id === safeguardRule.id && !plan.faults.crash);
+  for (const { message } of noted)
+    state.notes.push({ level: 'notice', title: 'safeguard removed', text: message });
   const findings = result.findings
+    .filter((one) => !noted.includes(one))
     // Without a run, only what the change breaks in the workloads that are left out counts.
     .filter((one) => whyRun !== null || (one.isNew ?? isHarm(one)))
     .map((one) => ({
@@ -152,7 +158,8 @@ export function predictingRules(
     .filter((name) => !deployed.includes(name));
   return findings
     .filter((one) => isComparison(one) && !absent.includes(one.fix.place.object))
-    .map(({ id }) => id);
+    .map(({ id }) => id)
+    .filter((id) => id !== safeguardRule.id);
 }
 
 export async function gateLint(

@@ -24,7 +24,6 @@ import {
   lossOfBase,
   persistenceWithAnyLoss,
   staleSentinelReplicas,
-  unpersistedMasters,
 } from './detectors.ts';
 import { emptyMasterServices, unpromotableReplicas } from './failover.ts';
 import { generatorLosses } from './generators.ts';
@@ -44,6 +43,7 @@ import {
 } from './services.ts';
 import { failedHooks, hooksOverGrace, hooksWithoutHandover } from './stop-hooks.ts';
 import { tiltWithoutDns } from './tilt.ts';
+import { unpersistedMasters } from './unpersisted.ts';
 import type { WarningEntry } from './warning.ts';
 
 const entries = {
@@ -62,7 +62,7 @@ const entries = {
   },
   'master-without-persistence': {
     summary:
-      'a master may restart without its data, and no fault of the run let it return before a failover',
+      'a master may restart without its data, and no fault of the run could have shown that loss',
     detect: unpersistedMasters,
     fix: {
       ...persist,

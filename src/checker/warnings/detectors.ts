@@ -1,31 +1,8 @@
-import { masteredShard } from '../../model/fault.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
-import { losesDataOnRestart } from '../../topology/plain-delete.ts';
 import { appDisruption } from '../availability/terminations.ts';
 import { replacedOnlyCopy } from '../data/allowed-loss.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import type { Occurrence } from './warning.ts';
-
-/**
- * Masters that were held down and may lose their data in a restart. A fault without a hold shows
- * what that does to the replicas, so a run that has one needs no warning.
- */
-export function unpersistedMasters(run: RunIndex, findings: readonly Finding[]) {
-  if (run.faults.some(({ held, hold }) => !held && hold === 'none')) return [];
-  return faultsThatPassed('promotion', run, findings).flatMap(({ id, held, targets }) => {
-    const master = targets.find(
-      (target) => masteredShard(target) !== null && losesDataOnRestart(run.events, id, target.uid),
-    );
-    if (!held || !master) return [];
-    return {
-      message:
-        'A master may restart without all of its data. If it returns before a replica is promoted, its replicas copy that loss. Run with --hold none to test it',
-      evidence: [
-        `before fault ${id}, ${master.pod} did not persist all of its data to a volume that outlives the pod`,
-      ],
-    };
-  });
-}
 
 /** Servers that are set up to keep their data, in a run that would not fail if they lost it. */
 export function persistenceWithAnyLoss(run: RunIndex): readonly Occurrence[] {
@@ -82,7 +59,7 @@ export function staleSentinelReplicas(run: RunIndex, findings: readonly Finding[
   });
 }
 
-function faultsThatPassed(
+export function faultsThatPassed(
   check: CheckId,
   run: RunIndex,
   findings: readonly Finding[],

@@ -1,4 +1,10 @@
-import { isRunRule, lossRuleIds, type RunRuleId, runRuleIds } from '../../model/setting-rules.ts';
+import {
+  crashRuleId,
+  isRunRule,
+  lossRuleIds,
+  type RunRuleId,
+  runRuleIds,
+} from '../../model/setting-rules.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { namingAll, type Warning } from '../../model/verdict/warning.ts';
 import { shortened } from '../evidence.ts';
@@ -18,6 +24,7 @@ const ofMemory = ['memory-limit-exceeded', 'projected-memory', 'container-oom-ki
 export const saidBy: Readonly<Partial<Record<RunRuleId, readonly string[]>>> = {
   'persistence-off': ofLostData,
   'data-not-persistent': [...ofLostData, 'nodes-conf-lost'],
+  [crashRuleId]: ['master-without-persistence'],
   'aof-never-synced': ['unsaved-writes-lost'],
   'full-coverage-required': ['full-coverage-required'],
   'quorum-needs-every-sentinel': ['sentinel-quorum-lost', 'sentinels-below-quorum'],
@@ -42,6 +49,8 @@ export function withSettingWarnings(
   ]);
   const found = ofKind(events, 'setting-finding').map(({ finding }) => finding);
   const ids = new Set([...runRuleIds, ...found.map(({ id }) => id)]);
+  // master-without-persistence reports this risk, and knows whether a fault has tested it.
+  ids.delete(crashRuleId);
   const added = [...ids].flatMap((id): Warning[] => {
     const all = found.filter((one) => one.id === id);
     const [first] = all;

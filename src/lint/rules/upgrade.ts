@@ -6,6 +6,7 @@ import type { ServerFacts } from '../../model/server-facts.ts';
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { cliFor, inNamedContainer, loginNote, quoted } from '../../remedy/forms.ts';
 import { declaredPodNames } from '../../source/parts/declared-pods.ts';
+import { removedDataSafeguards } from '../../source/safeguards.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
 import { savesOnRequest } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
@@ -128,6 +129,25 @@ function syncsFrom(server: Subject, previous: Subject): boolean {
 }
 
 const movesSlots = /\b(reshard|rebalance|setslot|migrateslots)\b/i;
+
+/** Only the required check applies this rule, which says nothing of the rollout itself. */
+export const safeguardRule: LintRule = {
+  id: 'data-safeguard-removed',
+  description: "with --base, a change removes a server's persistence, its claim or its write fence",
+  severity: 'warning',
+  fix: { summary: 'Keep the safeguard; for a cache, set assert.loss to any in the plan' },
+  confirm: '--fault upgrade',
+  of: 'data',
+  check(server, previous) {
+    if (!previous || server.replicas === 0 || isOnlyReplica(server)) return null;
+    const removed = removedDataSafeguards(previous, server);
+    if (!removed[0]) return null;
+    return {
+      origin: originOf(server, removed[0].setting),
+      message: `this change removes ${removed.map(({ text }) => text).join(' and ')} of ${objectName(server.workload)}, so a later failure can lose writes that the base would keep`,
+    };
+  },
+};
 
 export const upgradeRules: readonly LintRule[] = [
   {
@@ -262,4 +282,5 @@ export const upgradeRules: readonly LintRule[] = [
     },
   },
   limitBelowMaxmemoryRule,
+  safeguardRule,
 ];

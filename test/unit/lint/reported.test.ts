@@ -69,6 +69,7 @@ const breaking: Readonly<Record<SettingRuleId, typeof healthy>> = {
   'no-write-fence': { 'min-replicas-to-write': '0' },
   'no-room-for-fork': { maxmemory: '1000000000' },
   'limit-without-maxmemory': { maxmemory: '0' },
+  'crash-loses-data': { appendonly: 'no', save: '60 1' },
 };
 
 describe('the rules on reported settings', () => {

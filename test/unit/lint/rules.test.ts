@@ -19,6 +19,12 @@ const cluster = (...conf: string[]): Parts => ({
 });
 const monitor = 'sentinel monitor main redis-0.redis 6379 2';
 const watched = (...lines: string[]): Parts => ({ sentinel: [monitor, ...lines], replicas: 3 });
+const askForMaster = 'redis-cli -h redis -p 26379 sentinel get-master-addr-by-name main';
+const askingInit = {
+  initContainers: [
+    { name: 'ask', image: 'redis:8.0', command: ['sh', '-c', askForMaster], volumeMounts: mounts },
+  ],
+};
 const replica = () => pod('copy', { image: 'redis:8.0', args: ['--replicaof', 'redis', '6379'] });
 const headless = (name: string) => ({
   apiVersion: 'v1',
@@ -557,6 +563,24 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     right: ['redis-0.redis', 'redis-0.example.com', 'redis-0.peers$SUFFIX', 'other-0.peers'].map(
       following,
     ),
+  },
+  'crash-loses-data': {
+    wrong: [
+      { ...watched(), pod: askingInit },
+      { conf: ['cluster-enabled yes'], replicas: 6 },
+      { others: [headless('redis'), replica()] },
+    ],
+    right: [
+      {},
+      { ...watched(), pod: askingInit, conf: ['appendonly yes'] },
+      { ...watched(), script: [askForMaster, start] },
+      { ...watched(), ...opaque },
+      { conf: ['cluster-enabled yes'], replicas: 3 },
+      { others: [headless('other'), replica()] },
+      // start-ignores-sentinels and persistence-off report these two.
+      watched(),
+      { ...watched(), pod: askingInit, conf: ['save ""'] },
+    ],
   },
 };
 

@@ -4,6 +4,7 @@ import { warningsOf } from '../../../../src/checker/warnings/warnings.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { judge } from '../judging.ts';
+import { container, profile } from '../profile/build-profile.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
 import { at, runIndexOf } from '../small-index.ts';
@@ -37,6 +38,48 @@ describe('master-without-persistence', () => {
 
   test('is not raised when the master was not held down', () => {
     expect(judged(false, false).warning).toBeUndefined();
+  });
+});
+
+describe('a master with only snapshots, after a plain delete', () => {
+  const said = ({ crash = true, second = 'master-delete', loss = 'auto' }) => {
+    const { plan, ...evidence } = evidenceOf(storedRun('sentinel'));
+    const events = evidence.events.flatMap((event) => {
+      if (event.kind === 'fault') {
+        const name = event.faultId === 'f2' ? second : 'master-delete';
+        return { ...event, name, held: false, hold: 'none' };
+      }
+      if (event.kind !== 'snapshot') return event;
+      const own = profile(event.pod, { container: container({ dataClaim: 'data' }) });
+      return [
+        { ...event, mayForget: true },
+        { ...own, atUs: event.atUs },
+      ];
+    });
+    const { warnings, findings } = evaluate({
+      ...evidence,
+      events,
+      plan: {
+        ...plan,
+        setup: { ...plan.setup, manifests: 'k8s' },
+        faults: { ...plan.faults, crash },
+        assert: { ...plan.assert, loss },
+      },
+    });
+    const asksForKill = (text = '') => text.includes('Run with --fault process-kill');
+    return [
+      ...warnings.filter(({ message }) => asksForKill(message)).map(({ id }) => id),
+      ...findings.filter(({ note }) => asksForKill(note)).map(() => 'note'),
+    ];
+  };
+
+  test.each([
+    ['keeps its warning', {}, ['master-without-persistence']],
+    ['gets a note without faults.crash', { crash: false }, ['note']],
+    ['is cleared by a kill', { second: 'process-kill' }, []],
+    ['may be a cache', { loss: 'any' }, []],
+  ])('%s', (_, options, expected) => {
+    expect(said(options)).toEqual(expected);
   });
 });
 
