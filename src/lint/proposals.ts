@@ -2,7 +2,12 @@
 
 import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { isRunRule, isSettingRule, type ReportedSettings } from '../model/setting-rules.ts';
+import {
+  crashRuleId,
+  isRunRule,
+  isSettingRule,
+  type ReportedSettings,
+} from '../model/setting-rules.ts';
 import type { Comparison } from '../patch/migration/risks.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { BriefFacts } from '../report/brief.ts';
@@ -40,9 +45,11 @@ export function findingKeys(
   context: LintContext = {},
 ): ReadonlySet<string> {
   const { findings, servers } = lintObjects(objects, context);
+  // A crash lost the same writes before a patch added the replicas.
+  const counted = findings.filter(({ id }) => id !== crashRuleId);
   const ids = [
     // A cluster that loses nodes.conf cannot regroup either, so keeping the file only uncovers that.
-    ...findings.flatMap(({ id }) =>
+    ...counted.flatMap(({ id }) =>
       id === 'nodes-conf-not-persistent' ? [id, 'cluster-cannot-regroup'] : id,
     ),
     ...servers.flatMap(({ settingsHidden }) => (settingsHidden ? 'hidden settings' : [])),

@@ -25,6 +25,7 @@ export const rulesBehind: Readonly<Partial<Record<CauseId, readonly string[]>>> 
   'peers-cannot-reach-announced-address': ['variable-not-expanded'],
   'no-replicas': ['cluster-too-small'],
   'replica-cannot-sync': ['masterauth-missing'],
+  'sentinel-cannot-reach-master': ['sentinel-without-password'],
   'exporter-cannot-connect': ['exporter-without-password'],
   'too-few-servers': ['cluster-too-small'],
   'service-not-updated': ['labeller-misses-pods'],

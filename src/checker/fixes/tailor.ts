@@ -44,7 +44,7 @@ export function tailoredAdvice(advice: Advice, recorded: RecordedSetup): Omit<Fi
 
 /** The advice's remedy, with the servers for which it has goals or a question. */
 export function remedyOf(advice: Advice, recorded: RecordedSetup): Fix['remedy'] {
-  const { remedy, otherwise, ...rest } = advice;
+  const { remedy, otherwise: second, ...rest } = advice;
   if (!remedy) return undefined;
   // The fault chose one victim, but the other workloads may have the same mistake.
   const { inVictim: _, ...forAll } = advice;
@@ -55,6 +55,9 @@ export function remedyOf(advice: Advice, recorded: RecordedSetup): Fix['remedy']
       return goals.length > 0 || question !== undefined;
     })
     .map(({ server }) => ({ workload: server.workload.name, container: server.container }));
+  // The failure answers only the doubts about its first remedy.
+  const isDoubted = setupsFor(advice, recorded).some((setup) => second?.write(setup)?.doubt);
+  const otherwise = isDoubted ? undefined : second;
   if (servers.length === 0) return otherwise && remedyOf({ ...rest, remedy: otherwise }, recorded);
   return { id: remedy.id, servers, ...(otherwise && { otherwise: otherwise.id }) };
 }

@@ -134,7 +134,7 @@ export function podIpVariableOf(container: Container): string | null {
   return all.find(({ value }) => fieldOf(value) === 'status.podIP')?.name ?? null;
 }
 
-function spreadKeysOf(pod: JsonMap): readonly string[] {
+export function spreadKeysOf(pod: JsonMap): readonly string[] {
   const terms = Object.values(asMap(valueAt(pod, ['affinity', 'podAntiAffinity']))).flatMap(asList);
   return [...asList(pod.topologySpreadConstraints), ...terms]
     .map((one) => asMap(asMap(one).podAffinityTerm ?? one))

@@ -139,7 +139,11 @@ function found([before, after]: Change, id: string) {
 }
 
 test('each rule about two releases has its cases', () => {
-  expect(upgradeRules.map(({ id }) => id)).toEqual(Object.keys(cases));
+  // change/safeguards.test.ts has those of the last rule.
+  expect(upgradeRules.map(({ id }) => id)).toEqual([
+    ...Object.keys(cases),
+    'data-safeguard-removed',
+  ]);
 });
 
 describe.each(Object.entries(cases))('%s', (id, { wrong, right }) => {

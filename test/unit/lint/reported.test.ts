@@ -93,8 +93,9 @@ describe('the rules on reported settings', () => {
   });
 
   test("do not take Redis's default snapshots for a wish to persist", () => {
-    expect(found({ dir: '/tmp', appendonly: 'no', save: '3600 1 300 100 60 10000' })).toEqual([]);
-    expect(found({ dir: '/tmp', appendonly: 'no', save: '60 1' })).toHaveLength(1);
+    const idsWith = (save) => found({ dir: '/tmp', appendonly: 'no', save }).map(({ id }) => id);
+    expect(idsWith('3600 1 300 100 60 10000')).toEqual(['crash-loses-data']);
+    expect(idsWith('60 1')).toEqual(['data-not-persistent', 'crash-loses-data']);
   });
 
   test('judge Sentinels with different timeouts by the quickest', () => {

@@ -41,7 +41,7 @@ const added: Readonly<Record<string, string | null>> = {
   'sentinel-deployment': null,
   'sentinel-quorum-of-all': '"$master" 2\n',
   'sentinel-waits-too-long': 'down-after-milliseconds mymaster 3000\n',
-  'sentinel-without-password': null,
+  'sentinel-without-password': 'sentinel auth-pass mymaster "%s"',
   'sentinel-service-over-all': null,
   'sentinel-labels-one-alone': '[redis-0, redis-1, redis-2]',
   'sentinel-labels-by-role': null,

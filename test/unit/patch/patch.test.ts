@@ -21,7 +21,7 @@ const workload = (
 kind: StatefulSet
 metadata: { name: cache }
 spec:
-  replicas: 3
+  replicas: 6
   selector: { matchLabels: { app: cache } }
   volumeClaimTemplates:
   - metadata: { name: data }
@@ -155,7 +155,11 @@ describe('there is no patch', () => {
     ['when the mistake is not there', undefined, failedFor('container-crashes', 'nodes-conf-lost')],
     ['when an alias shares the value', shared, notAnnounced],
   ])('%s', async (_, container, checks) => {
-    const text = joined(cluster, workload(container));
+    // A run's patch would also correct this error of lint.
+    const text = joined(cluster, workload(container)).replaceAll(
+      '{ name: cache }\nspec',
+      '{ name: cache, annotations: { redis-k8s-chaos/lint-ignore: address-not-announced } }\nspec',
+    );
     expect((await patchedRepository({ 'a.yaml': text }, checks)).patch).toBeNull();
   });
 
