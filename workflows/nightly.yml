@@ -19,7 +19,7 @@ jobs:
   suite:
     name: suite ${{ matrix.name }}
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 300
     strategy:
       fail-fast: false
       matrix:
@@ -35,6 +35,7 @@ jobs:
         with:
           plan: ${{ matrix.plan }}
           suite: true
+          budget: 240m # leaves the last row an hour before the job's limit
           seed: ${{ inputs.seed }}
       - if: always()
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1

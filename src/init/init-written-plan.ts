@@ -1,4 +1,5 @@
 /** `init PLAN`: the two workflows for a plan that someone wrote. */
+
 import { isAbsolute, relative, resolve } from 'node:path';
 import { isDrill } from '../fault/catalogue.ts';
 import { UsageError } from '../model/errors.ts';
@@ -9,6 +10,7 @@ import { planFrom, readPlan } from '../source/plan-from.ts';
 import { beforeGlob, isInside, requireNoSnapshot, withCheckedPaths } from './given-paths.ts';
 import type { InitResult } from './init-text.ts';
 import { requireAbsent, writeNew } from './new-files.ts';
+import { nightlyInputs } from './nightly-inputs.ts';
 import type { Advisers } from './plan/complete-plan.ts';
 import { submodulesOf } from './repository-files.ts';
 import { isBelow } from './search/candidates.ts';
@@ -73,6 +75,7 @@ export async function initWrittenPlan(
     name: 'redis',
     path,
     needsSubmodules,
+    nightly: nightlyInputs(resolved, checked.setup.objects),
     needsHelmfile: sources.some((one) => needsHelmfile(root, one)),
     renders: render !== undefined,
     isDrill: isDrill(resolved),

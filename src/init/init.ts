@@ -124,6 +124,7 @@ export async function init(
       name,
       path,
       needsSubmodules,
+      nightly: one.plan.nightly,
       needsHelmfile: needsHelmfile(root, one.plan.values),
     };
   });

@@ -4,6 +4,7 @@ import { type Document, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
 import { projectFolder } from '../kube/shipped-files.ts';
 import { UsageError } from '../model/errors.ts';
 import { toolRepository } from '../model/repository.ts';
+import type { NightlyInputs } from './nightly-inputs.ts';
 
 export const workflowPath = '.github/workflows/redis-chaos.yml';
 export const nightlyPath = '.github/workflows/redis-chaos-nightly.yml';
@@ -16,6 +17,7 @@ export interface WorkflowPlan {
   readonly name: string;
   /** From the root of the repository. */
   readonly path: string;
+  readonly nightly?: NightlyInputs | undefined;
   /** Whether only the helmfile program can read its set-up. */
   readonly needsHelmfile?: boolean;
   readonly needsSubmodules?: boolean;
@@ -92,6 +94,7 @@ export function nightlyText(action: string, plans: readonly WorkflowPlan[]): str
   if (plans.some(({ needsSubmodules }) => needsSubmodules)) {
     steps.setIn([0, 'with', 'submodules'], 'recursive');
   }
+  passSuiteInputs(steps.getIn([1, 'with']) as YAMLMap, plans);
   if (plans.some(({ renders }) => renders)) markInstallation(steps, 1);
   if (plans.some(({ needsHelmfile }) => needsHelmfile)) {
     steps.items.splice(1, 0, document.createNode(installHelmfile));
@@ -104,6 +107,15 @@ export function nightlyText(action: string, plans: readonly WorkflowPlan[]): str
   document.commentBefore =
     ' Runs the standard faults on each plan every night, keeps the reports and shows their trend.';
   return document.toString({ lineWidth: 0, nullStr: '' });
+}
+
+/** An entry of the matrix that lacks a value gives a blank input, which leaves its plan as it is. */
+function passSuiteInputs(inputs: YAMLMap, plans: readonly WorkflowPlan[]): void {
+  for (const name of plans.flatMap(({ nightly = {} }) => Object.keys(nightly)))
+    inputs.set(name, expression(`matrix.${name}`));
+  // The Action refuses a budget without a suite.
+  if (plans.some(({ isDrill }) => isDrill))
+    inputs.set('budget', expression(`!matrix.drill && '${inputs.get('budget')}' || ''`));
 }
 
 /** Only the script's author knows its programs. */
@@ -123,7 +135,11 @@ function readExample(file: string, action: string): Document {
 function matrixOf(plans: readonly WorkflowPlan[]) {
   const isSeveral = plans.length > 1;
   return {
-    include: plans.map(({ name, path }) => ({ name: isSeveral ? name : 'redis', plan: path })),
+    include: plans.map(({ name, path, nightly }) => ({
+      name: isSeveral ? name : 'redis',
+      plan: path,
+      ...nightly,
+    })),
   };
 }
 
@@ -149,9 +165,10 @@ function makeMatrix(document: Document, plans: readonly WorkflowPlan[]): void {
     ['steps', actionStep + 1, 'with', 'name'],
     `redis-chaos-report-${expression('matrix.name')}`,
   );
+  const matrix = matrixOf(plans.map(({ name, path }) => ({ name, path })));
   job.items.unshift(
     document.createPair('name', `${matrixJob} ${expression('matrix.name')}`),
-    document.createPair('strategy', { 'fail-fast': false, matrix: matrixOf(plans) }),
+    document.createPair('strategy', { 'fail-fast': false, matrix }),
   );
   const gate = document.createNode({
     needs: matrixJob,

@@ -27,6 +27,7 @@ import { bringsOperator } from '../../source/select/select-redis.ts';
 import { hasDataVolume } from '../../source/server/persistence.ts';
 import { manifestsOf, objectsOf, type Source, type Where } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
+import { type NightlyInputs, nightlyInputs } from '../nightly-inputs.ts';
 import type { OperatorSource } from '../search/operators.ts';
 import { isOperatorResource } from '../search/signs.ts';
 import { chooseOperator } from './choose-operator.ts';
@@ -59,6 +60,7 @@ export interface CompletedPlan {
   readonly needsKind?: boolean;
   /** Whether it renders several servers, a Sentinel or an operator's resource; unset without a rendering. */
   readonly isReplicated?: boolean;
+  readonly nightly?: NightlyInputs;
   /** The files and folders that its step is made from. */
   readonly stepInputs?: readonly string[];
   /** The plan file has these clients as comments. */
@@ -72,7 +74,11 @@ type CheckPlan = (
   plan: Plan,
   signal: AbortSignal,
   rendered?: Pick<Where, 'read' | 'chart'>,
-) => Promise<{ readonly warnings: readonly string[]; readonly needsKind: string | null }>;
+) => Promise<{
+  readonly warnings: readonly string[];
+  readonly needsKind: string | null;
+  readonly setup: Pick<Source, 'objects'>;
+}>;
 
 /** Callbacks that validate a plan and prompt the user. */
 export interface Advisers {
@@ -215,6 +221,7 @@ export async function completePlan(
       problem: null,
       lacksInput: notAppliedWarnings(rendered.remarks).length > 0,
       needsKind,
+      nightly: nightlyInputs(await planOf(draft.values), objects),
       clients,
     };
   } catch (error) {

@@ -6,6 +6,7 @@ import { snapshotPath } from '../../../src/init/plan/plan-file.ts';
 import { nightlyPath, workflowPath } from '../../../src/init/workflow-file.ts';
 import { openWorkspace, runTool } from '../../support/run-tool.ts';
 import { type Files, folderWith, service, workload } from '../cli/searched-repository.ts';
+import { manifestText, mounts } from '../lint/build.ts';
 
 const redis = workload('kv') + service('kv');
 
@@ -30,6 +31,35 @@ test('writes the two workflows for a plan, and leaves the plan as it is', async 
     expect(read(path)).not.toContain('setup.render');
   }
   expect(read('ci/plan.yaml')).toBe(plain);
+});
+
+const spread = (replicas) => ({
+  replicas,
+  conf: ['cluster-enabled yes', 'save ""'],
+  pod: {
+    topologySpreadConstraints: [
+      { maxSkew: 1, topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'ScheduleAnyway' },
+    ],
+  },
+});
+
+test.each([
+  ['a claim', {}, '', { claims: 'one-pod,all' }],
+  ['claims of its own', {}, 'faults: {claims: [shard]}', { claims: 'shard,all' }],
+  ['no persistence', { conf: ['save ""'] }, '', {}],
+  ['no claim', { container: { volumeMounts: mounts.slice(0, 1) } }, '', {}],
+  ['three spread pods', spread(3), '', { nodes: 4 }],
+  ['nine spread pods', spread(9), '', { nodes: 7 }],
+  ['enough nodes', spread(3), 'provider: {nodes: 5}', {}],
+  ['pods that nothing spreads', { ...spread(6), pod: {} }, '', {}],
+])('the nightly of a plan with %s gets the inputs that it lacks', async (_, parts, more, added) => {
+  const files = { 'k8s/kv.yaml': `${manifestText(parts)}---\n${service('redis')}` };
+  const { read, stderr } = await init(`${plain}\n${more}`, files);
+  expect(read(nightlyPath), stderr).not.toBeNull();
+  const { strategy, steps } = parse(read(nightlyPath)).jobs.suite;
+  expect(strategy.matrix.include).toEqual([{ name: 'redis', plan: 'ci/plan.yaml', ...added }]);
+  for (const name of Object.keys(added)) expect(steps[1].with[name]).toContain(`matrix.${name}`);
+  expect(read(workflowPath)).not.toMatch(/claims|nodes/);
 });
 
 test("names the plan's own report folder for .gitignore", async () => {
