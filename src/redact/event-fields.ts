@@ -39,7 +39,7 @@ type Kept =
   | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'master'
   | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'masters' | 'maxmemoryPolicy' | 'members'
   | 'modules' | 'monitor' | 'monitoredServices' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
-  | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'outdated' | 'own' | 'owner' | 'path'
+  | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'otherwise' | 'outdated' | 'own' | 'owner' | 'path'
   | 'pattern' | 'permissions' | 'persistenceFailures' | 'phase' | 'pod' | 'podIpVariable' | 'pods' | 'probe'
   | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'replicationId' | 'runId' | 'save'
   | 'script' | 'secret' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'services' | 'shard' | 'silent'
