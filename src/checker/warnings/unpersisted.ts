@@ -1,15 +1,13 @@
 /** Masters that may restart without data, unless a fault has shown what that does to the replicas. */
 
-import { defaultFault, masteredShard } from '../../model/fault.ts';
+import { findFault, traitsOf } from '../../fault/catalogue.ts';
+import { defaultFault, masteredShard, masteredShards } from '../../model/fault.ts';
 import { isShipped } from '../../model/plan.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { losesDataOnRestart } from '../../topology/plain-delete.ts';
-import { affectedShards } from '../causes/context.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { faultsThatPassed } from './detectors.ts';
 import type { Occurrence } from './warning.ts';
-
-const crashes: readonly string[] = ['process-kill', 'container-restart'];
 
 /** The flags of the fault that would show the pod's risk; null if the run had that fault. */
 function missingTest(run: RunIndex, pod: string): string | null {
@@ -20,10 +18,11 @@ function missingTest(run: RunIndex, pod: string): string | null {
   const profile = ofKind(run.events, 'server-profile').find((one) => one.pod === pod);
   // A graceful stop saves a snapshot, and a crash keeps the pod's volumes, so neither shows the other's loss.
   if (profile?.settings.appendonly === 'no') {
-    if (!unheld.some(({ name }) => crashes.includes(name))) return '--fault process-kill';
+    if (!unheld.some((one) => traitsOf(one).losses === 'sudden-death'))
+      return '--fault process-kill';
     if (profile.container?.dataClaim) return null;
   }
-  return unheld.some(({ name }) => !crashes.includes(name)) ? null : '--hold none';
+  return unheld.some((one) => findFault(one.name).shownBy === 'uid-gone') ? null : '--hold none';
 }
 
 function risksIn(run: RunIndex, faults: readonly IndexedFault[]): readonly Occurrence[] {
@@ -54,7 +53,9 @@ function replicatedDeletes({ plan, faults }: RunIndex): readonly IndexedFault[] 
   return faults.filter(
     (fault) =>
       fault.name === defaultFault &&
-      affectedShards(fault).some(({ members }) => members.length > 1),
+      fault.expectation.shards.some(
+        ({ name, members }) => members.length > 1 && masteredShards(fault.targets).includes(name),
+      ),
   );
 }
 

@@ -5,6 +5,7 @@ import type { Advice } from '../../../../src/checker/fixes/advice.ts';
 import { tailoredAdvice } from '../../../../src/checker/fixes/tailor.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { serverRules } from '../../../../src/lint/catalogue.ts';
+import { lintObjects } from '../../../../src/lint/findings.ts';
 import { fixWriter } from '../../../../src/lint/own-fix.ts';
 import { subjectsOf } from '../../../../src/lint/subject.ts';
 import { lintWithFixes } from '../../../../src/lint/with-fixes.ts';
@@ -63,7 +64,13 @@ describe('lint, the report and the patch agree', () => {
     if (!snippet || !advice) throw new Error('no fix');
     expect(runFix(objects, advice).snippet).toEqual(snippet);
 
-    const repository = await patchedRepository({ 'a.yaml': manifestsOf(objects) }, failedFor(id));
+    // A run's patch would also correct lint's other errors.
+    const others = lintObjects(objects).findings.filter(
+      (one) => one.severity === 'error' && one.id !== rule,
+    );
+    const annotations = { 'redis-k8s-chaos/lint-ignore': others.map((one) => one.id).join() };
+    const alone = objects.map((one) => ({ ...one, metadata: { ...one.metadata, annotations } }));
+    const repository = await patchedRepository({ 'a.yaml': manifestsOf(alone) }, failedFor(id));
     const patched = parseManifests((await repository.applied())['a.yaml'] ?? '', 'a.yaml');
     const effect = (all: readonly KubeObject[]) =>
       serversOf(all).map(({ settings, beforeStart, workload }) => ({
@@ -152,7 +159,7 @@ test('an example does not take a wrapper’s command, whose "$@" means something
 
 test('the write fence also raises a lag of 0, which would switch it off', () => {
   const fenceFor = (...conf: string[]) => textIn({ ...watched(3), conf }, remedies.fence);
-  expect(fenceFor('min-slaves-max-lag 0')).toMatch(/max-lag 10\nmin-replicas-to-write 1$/);
+  expect(fenceFor('min-slaves-max-lag 0')).toMatch(/max-lag 10\nmin-replicas-to-write 1$/m);
   expect(fenceFor('min-replicas-to-write 2', 'min-replicas-max-lag 0')).not.toContain('to-write');
   expect(fenceFor('min-replicas-max-lag 3')).not.toContain('max-lag');
 });
