@@ -1,5 +1,5 @@
 /** A cure of a crash must hold whenever the kubelet brings the master back. */
-import { stepsOf } from '../model/fault-step.ts';
+import { crashStep, stepsOf } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { returnTimes } from '../model/schema/names.ts';
 import { capabilitiesOf } from '../provider/capabilities.ts';
@@ -38,7 +38,7 @@ export async function reviewRace(
         name: `return-${when}${attempt}`,
         purpose: `the cure with a master that restarts ${when.replace('-', ' the ')}`,
       };
-      const step = { fault: crash.name, return: when, ...plainStep };
+      const step = { ...crashStep, return: when };
       const faults = { ...patched.faults, ...oneRound, steps: [step] };
       const trial = await run(head, { ...patched, faults });
       if (trial.report.verdict !== 'pass') return { ...requirePass(trial), failed: trial };
@@ -56,14 +56,6 @@ export async function reviewRace(
 }
 
 const oneRound = { failovers: null, minutes: null, repetitions: 1 };
-const plainStep = {
-  target: null,
-  hold: 'auto',
-  awayMs: null,
-  graceSeconds: null,
-  pauseMs: 0,
-  mustFail: [],
-} as const;
 
 /** A check of the whole run names no fault. */
 function mayHaveFailedIn(trial: Trial, faultName: string): boolean {
