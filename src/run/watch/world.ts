@@ -72,13 +72,13 @@ export function sentinelOf(
   return found === null ? null : { ...found, uid: `${pod.uid}/${found.container}` };
 }
 
+/** The name alone serves only for a workload that came later, as an operator's may. */
 function redisOf(pod: PodState, ports: ReadonlyMap<string, number>): [string | null, number] {
-  for (const container of pod.containers) {
-    const port =
-      ports.get(`${pod.name}/${container.name}`) ??
-      ports.get(`${workloadOf(pod)}/${container.name}`) ??
-      ports.get(container.name);
-    if (port !== undefined) return [container.name, port];
+  for (const owner of [`${pod.name}/`, `${workloadOf(pod)}/`, '']) {
+    for (const { name } of pod.containers) {
+      const port = ports.get(owner + name);
+      if (port !== undefined) return [name, port];
+    }
   }
   return [null, 0];
 }

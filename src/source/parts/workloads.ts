@@ -1,3 +1,4 @@
+import { containersIn } from '../../kube/resolved/containers.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import { type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { hasLabels } from '../../model/kube/label-selector.ts';
@@ -59,6 +60,8 @@ export function serverWorkloads(
   const sentinelPorts = portsOf(sentinels, sentinelIn);
   // Charts often call every container after themselves: that name alone shows no Sentinel.
   for (const name of redisPorts.keys()) if (!name.includes('/')) sentinelPorts.delete(name);
+  for (const { name } of redis.filter((one) => !sentinels.includes(one)).flatMap(containersIn))
+    sentinelPorts.delete(name);
   return {
     selector,
     redis,

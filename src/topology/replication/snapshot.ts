@@ -1,4 +1,4 @@
-import type { PodState } from '../../model/kube/pod.ts';
+import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import type { NodeView, SentinelView, ServerView } from '../../model/view.ts';
 import { isName } from '../host.ts';
 import type { Presence } from '../presence.ts';
@@ -92,16 +92,28 @@ function sentinelsOf(
   return { sentinels: sentinels.sort(byName), unresponsive: unresponsive.sort(byName), unpolled };
 }
 
+/** Workloads may share a container's name, so a Sentinel speaks only for the pods of its own. */
 function unaskedSentinels(
-  { sentinels }: WorldState,
+  world: WorldState,
   pods: readonly PodState[],
 ): ReplicationSnapshot['unpolled'] {
-  const containers = new Set([...sentinels.keys()].flatMap((id) => id.split('/')[1] ?? []));
-  return pods.flatMap((pod) =>
-    pod.containers
-      .map(({ name }) => `${pod.uid}/${name}`)
-      .filter((id) => containers.has(id.split('/')[1] ?? '') && !sentinels.has(id))
-      .map((id) => ({ label: serverName(pod, id), pod })),
+  const partOf = ({ uid }: PodState) => world.pods.get(uid)?.part;
+  const workloads = Map.groupBy(pods, (pod) => `${partOf(pod)}/${workloadOf(pod)}`);
+  return [...workloads.values()].flatMap((siblings) =>
+    siblings.flatMap((pod) => {
+      const ids = pod.containers
+        .filter(({ name }) => siblings.some(({ uid }) => world.sentinels.has(`${uid}/${name}`)))
+        .map(({ name }) => `${pod.uid}/${name}`);
+      const isUnseenWorkload =
+        partOf(pod) === 'sentinel' &&
+        world.sentinels.size > 0 &&
+        pod.containers.length > 0 &&
+        ids.length === 0;
+      if (isUnseenWorkload) return { label: pod.name, pod };
+      return ids
+        .filter((id) => !world.sentinels.has(id))
+        .map((id) => ({ label: serverName(pod, id), pod }));
+    }),
   );
 }
 

@@ -6,10 +6,12 @@ import {
   sentinelTopology as sentinel,
   standaloneTopology as standalone,
 } from '../../../src/topology/replication/replication.ts';
+import { replicationSnapshot } from '../../../src/topology/replication/snapshot.ts';
 import type { WorldState } from '../../../src/topology/state.ts';
 import {
   hostOf,
   ipOf,
+  podOf,
   sentinelView,
   serverView,
   unreachable,
@@ -350,4 +352,18 @@ test.each([
 test('ignores a Sentinel’s last view when no poll confirms it', () => {
   const kept: NodeView = { ...sentinelView(1, 2), status: 'unproven' };
   expect(kindsIn(worldOf(0, { sentinels: [kept] }))).toEqual(['not-looked-at']);
+});
+
+test.each([
+  ['redis', 'redis', 1],
+  ['store', 'redis', 0],
+  ['watch', 'sentinel', 1],
+])("a Sentinel's container name in workload %s of part %s lacks %i views", (name, part, count) => {
+  const pod = podOf(3, {
+    owner: { kind: 'StatefulSet', name },
+    containers: [{ name: 'sentinel' }],
+  });
+  const world = worldOf();
+  const pods = new Map([...world.pods, [pod.uid, { pod, part }]]);
+  expect(replicationSnapshot({ ...world, pods }, null).unpolled).toHaveLength(count);
 });

@@ -20,3 +20,11 @@ test('two workloads with one container name each keep their own port', () => {
   expect(portOf({ owner: null, name: 'kv-6371' })).toBe(6371);
   expect(portOf({ owner: { kind: 'StatefulSet', name: 'other' } })).toBe(6379);
 });
+
+test("a sidecar with the name of another workload's server is no server", () => {
+  const pod = podState(0, ipOf(0));
+  const containers = pod.containers.flatMap((one) => [one, { ...one, name: 'store' }]);
+  const owner = { kind: 'StatefulSet', name: 'kv' };
+  const found = serverOf({ ...pod, owner, containers }, new Map([...ports, ['kv/store', 7000]]));
+  expect(found).toMatchObject({ container: 'store', port: 7000 });
+});
