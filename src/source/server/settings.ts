@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import { isEncrypted } from '../../kube/resolved/objects.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
@@ -60,6 +61,8 @@ export interface SettingSources {
 }
 
 const maxFiles = 32;
+/** The volumes that hold only what the pod has written. */
+const startEmpty = ['emptyDir', 'ephemeral', 'persistentVolumeClaim'];
 export const copiers = ['cp', 'mv', 'install', 'ln'];
 const filters = ['cat', 'sed', 'awk', 'envsubst', 'grep'];
 /** Programs that add no setting to a file without naming the setting. */
@@ -141,6 +144,8 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
   /** A file that the scripts write. */
   function readWritten(path: string, isSure: boolean): void {
     let isWritten = false;
+    // The image, the node or a program that we cannot follow may have supplied the file.
+    let mayExist = !startEmpty.includes(mountAt(container, path)?.source ?? '');
     const firstDirective = directives.length;
     for (const { container: writer, trace } of traces) {
       for (const [index, step] of trace.steps.entries()) {
@@ -153,15 +158,19 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
         if (output !== path && copied.length === 0) {
           // The trace follows a shell or a mounted script, so its own commands are judged.
           const isFollowed = /^(ba|da|a)?sh$/.test(program) || fileAt(writer, words[0] ?? '');
-          const mayChange =
-            !isFollowed &&
-            !harmless.includes(program) &&
-            !copiers.includes(program) &&
-            words.includes(path);
+          const isCopy = copiers.includes(program);
+          const isSeen = isCopy
+            ? operands.slice(0, -1).every((source) => fileAt(writer, source))
+            : isFollowed || harmless.includes(program);
+          if (!isSeen) mayExist = true;
+          else if (sure && program === 'rm' && operands.includes(path)) mayExist = false;
+          const isIntoFolder = path.startsWith(posix.join(operands.at(-1) ?? '', '/'));
+          const mayChange = !isSeen && (isCopy ? isWritten && isIntoFolder : words.includes(path));
           const isAdded = output?.includes(computed) && !output.startsWith('/proc/');
           if (step !== launch && (mayChange || isAdded)) blind();
           continue;
         }
+        if (!isWritten && mayExist && output === path && step.appends) blind();
         isWritten = true;
         if (sure && (copied.length > 0 || /^[^>\n]*[^>\d]>(?![>&])/.test(step.text))) {
           // The new content may come from the old one, so the earlier lines are neither sure nor gone.

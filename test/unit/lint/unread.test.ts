@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { lintObjects } from '../../../src/lint/findings.ts';
+import { lintText } from '../../../src/lint/text.ts';
+import { objectsWith } from './build.ts';
+
+test.each([
+  ['cp -r /conf/. /run/redis/', '/run/redis', true],
+  ['tar -xf /seed.tar', '/run/redis', true],
+  [': > /run/redis/redis.conf; cp /conf/* /run/redis', '/run/redis', true],
+  [':', '/etc', true],
+  [':', '/run/redis', false],
+  ['rm -f /etc/redis.conf', '/etc', false],
+  ['cp /conf/redis.conf /data/', '/data', false],
+])('after `%s`, an append to a file in %s hides the settings: %s', (first, folder, isHidden) => {
+  const file = `${folder}/redis.conf`;
+  const script = [first, `echo "port 6379" >> ${file}`, `exec redis-server ${file}`];
+  const text = lintText(lintObjects(objectsWith({ script })));
+  expect(text.includes('hides its settings')).toBe(isHidden);
+});
