@@ -10,6 +10,7 @@ import { declaredServer } from '../source/parts/declared-servers.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { hiddenVariableNotes } from '../source/server/hidden-variables.ts';
 import { namespacesIn } from '../source/server/server.ts';
+import { unmountedConfigs } from '../source/server/texts.ts';
 import type { Source } from '../source/source.ts';
 import { clientRules, lintRules, serverRules } from './catalogue.ts';
 import { clientProblems } from './clients.ts';
@@ -164,7 +165,9 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     };
     (isIgnored ? suppressed : findings).push(finding);
   }
-  const notes = [...new Set(subjects.flatMap(hiddenVariableNotes))];
+  const notes = [
+    ...new Set([...subjects.flatMap(hiddenVariableNotes), ...subjects.flatMap(unmountedNotes)]),
+  ];
   return {
     servers: subjects.map(({ workload, container, kind, settings }) => ({
       workload: `${workload.kind} ${workload.metadata.name}`,
@@ -177,6 +180,13 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     suppressed: suppressed.sort(errorsFirst),
     ...(notes.length > 0 && { notes }),
   };
+}
+
+function unmountedNotes({ workload, containers }: Subject): readonly string[] {
+  return [...unmountedConfigs(containers)].map(
+    ([path, { key, origin }]) =>
+      `${objectName(workload)}: no container mounts volume ${path.split('/')[0]}, so the settings in ${key} of ${objectName(origin.object)} have no effect`,
+  );
 }
 
 /** The servers that a run with this selector would test. */

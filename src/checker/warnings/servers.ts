@@ -141,11 +141,14 @@ function failedPersistence({ events }: Run): readonly Occurrence[] {
 function unloadedConfigs({ events }: Run): readonly Occurrence[] {
   return (ofKind(events, 'server-settings').at(-1)?.servers ?? []).flatMap(({ pod, unloaded }) => {
     if (unloaded === undefined) return [];
+    const problem = unloaded.isUnmounted
+      ? `No container mounts the volume with the configuration file ${unloaded.path}`
+      : `The mounted configuration file ${unloaded.path} is not loaded`;
     return {
       subject: pod,
-      message: `The mounted configuration file ${unloaded.path} is not loaded, so the run tested the server without its settings`,
+      message: `${problem}, so the run tested the server without its settings`,
       evidence: [
-        `${pod} reports no configuration file, and differs in ${unloaded.names.join(', ')}`,
+        `${pod} ${unloaded.isUnmounted ? '' : 'reports no configuration file, and '}differs in ${unloaded.names.join(', ')}`,
       ],
       place: unloaded.place,
     };
@@ -224,8 +227,8 @@ export const serverWarnings = {
     },
   },
   'config-not-loaded': {
-    summary: 'a server started without the configuration file that its container mounts',
+    summary: 'a server started without a configuration file among its pod’s volumes',
     detect: unloadedConfigs,
-    fix: { summary: "Pass the file's path as the server's first argument", at: [] },
+    fix: { summary: "Mount the file, and pass its path as the server's first argument", at: [] },
   },
 } satisfies Record<string, WarningEntry>;

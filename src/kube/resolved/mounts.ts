@@ -1,7 +1,7 @@
 /** Which volume holds a path of a container. */
 import { posix } from 'node:path';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
-import type { DeclaredContainer } from './containers.ts';
+import { containersIn, type DeclaredContainer } from './containers.ts';
 import { below, type Origin } from './origin.ts';
 
 export interface Mount {
@@ -52,6 +52,16 @@ export function mountsOf(
         ...volume,
       };
     });
+}
+
+/** The pod's volumes that no container mounts, each as if it were mounted at `/NAME`. */
+export function unusedMounts(container: DeclaredContainer): readonly Mount[] {
+  const used = containersIn(container.podOrigin.object).flatMap((one) => mountsOf(one));
+  const volumeMounts = asList(container.pod.volumes)
+    .map(asMap)
+    .filter(({ name }) => !used.some((mount) => mount.name === name))
+    .map(({ name }) => ({ name, mountPath: name }));
+  return mountsOf({ ...container, spec: { volumeMounts } });
 }
 
 function volumeNamed(

@@ -5,7 +5,7 @@ import { asList } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { containersIn, type DeclaredContainer } from './containers.ts';
 import { filesOf, type MountedFile } from './files.ts';
-import { type Mount, mountsOf } from './mounts.ts';
+import { type Mount, mountsOf, unusedMounts } from './mounts.ts';
 import { indexOf, type SourceIndex } from './objects.ts';
 import { below, type Origin } from './origin.ts';
 import { textOf, type Value } from './value.ts';
@@ -23,6 +23,8 @@ export interface Container extends DeclaredContainer, Environment {
   readonly mounts: readonly Mount[];
   /** By path. */
   readonly files: ReadonlyMap<string, MountedFile>;
+  /** The files in the pod's volumes that no container mounts, by `/VOLUME/PATH`. */
+  readonly unmounted: ReadonlyMap<string, MountedFile>;
 }
 
 const podsIn = cachedByObject((index: SourceIndex) =>
@@ -48,7 +50,8 @@ function resolve(index: SourceIndex, container: DeclaredContainer): Container {
   const environment = environmentOf(index, container);
   const mounts = mountsOf(container, (text) => textOf(expand(environment, text, container.origin)));
   const argv = argvOf({ ...container, ...environment });
-  return { ...container, ...environment, argv, mounts, files: filesOf(index, mounts) };
+  const unmounted = filesOf(index, unusedMounts(container));
+  return { ...container, ...environment, argv, mounts, unmounted, files: filesOf(index, mounts) };
 }
 
 export function argvOf(container: DeclaredContainer & Environment): readonly Word[] {

@@ -40,10 +40,12 @@ export interface ServerSettings {
   /** The configuration file that the server started from; null without one. */
   readonly configFile: string | null;
   /**
-   * A mounted configuration that the server did not load, with the names of the settings that
+   * A configuration that the server did not load, with the names of the settings that
    * differ.
    */
   readonly unloaded?: {
+    /** No container mounts the file, and `path` is `VOLUME/PATH`. */
+    readonly isUnmounted?: true;
     readonly path: string;
     readonly names: readonly string[];
     readonly place: Place;

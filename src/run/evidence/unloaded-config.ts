@@ -3,30 +3,42 @@ import { type ServerSettings, secretValues } from '../../model/event/settings.ts
 import { configBytes } from '../../model/server-facts.ts';
 import type { Server } from '../../source/server/server.ts';
 import { canonical, wordsOf } from '../../source/server/settings.ts';
-import { isSentinelConfig, withoutComments } from '../../source/server/texts.ts';
+import { isSentinelConfig, unmountedConfigs, withoutComments } from '../../source/server/texts.ts';
 
 /**
- * Adds the mounted configuration of a server that reports no file. A server also reads its standard
- * input and `--include`, so a setting must differ too, and nothing else may explain that.
+ * Adds a configuration that no container mounts, or the mounted one of a server that reports no file.
+ * A server also reads its standard input and `--include`, so a setting must differ too, and for a
+ * mounted file nothing else may explain that.
  */
 export function withUnloadedConfig(
   reported: ServerSettings,
   declared: readonly Server[],
 ): ServerSettings {
-  if (reported.configFile !== null || reported.role === 'sentinel') return reported;
+  if (reported.role === 'sentinel') return reported;
   const server = declared.find(
     ({ kind, workload }) => kind === 'data' && workload.metadata.name === reported.workload,
   );
   if (server === undefined) return reported;
-  for (const [path, { text, origin }] of server.container.files) {
+  const unmounted = unmountedConfigs(server.containers);
+  const mounted = reported.configFile === null ? server.container.files : [];
+  for (const [path, { text, origin }] of [...unmounted, ...mounted]) {
+    const isUnmounted = unmounted.has(path);
     if (isSentinelConfig.test(text) || server.settings.sources.includes(origin)) continue;
     if (mayBeTemplate(server, path)) continue;
     const names = differingSettings(text, reported.settings).filter(
       // Redis lowers maxclients to fit the limit of open files (server.c, adjustOpenFilesLimit).
-      (name) => name !== 'maxclients' && !isSetElsewhere(server, name),
+      (name) => name !== 'maxclients' && (isUnmounted || !isSetElsewhere(server, name)),
     );
     if (names.length > 0)
-      return { ...reported, unloaded: { path, names, place: placeOf(origin.object, origin.path) } };
+      return {
+        ...reported,
+        unloaded: {
+          path,
+          names,
+          place: placeOf(origin.object, origin.path),
+          ...(isUnmounted && { isUnmounted }),
+        },
+      };
   }
   return reported;
 }

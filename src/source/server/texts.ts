@@ -7,6 +7,7 @@ import { isPlain, revealedText, textOf } from '../../kube/resolved/value.ts';
 import { asList } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { textsIn } from '../select/object-facts.ts';
+import { isCommonDirective } from './directive-names.ts';
 
 /** A script or a configuration file without the lines that are comments. */
 export function withoutComments(text: string): string {
@@ -26,6 +27,19 @@ export function isScript(text: string): boolean {
 /** The files that any container of a workload mounts. */
 export function mountedFiles(objects: readonly KubeObject[], workload: KubeObject): MountedFile[] {
   return containersOf(objects, workload).flatMap(({ files }) => [...files.values()]);
+}
+
+/** The configurations of Redis among a pod's volumes that no container mounts, by `VOLUME/PATH`. */
+export function unmountedConfigs(pod: readonly Container[]): ReadonlyMap<string, MountedFile> {
+  const mounted = pod.flatMap(({ files }) => [...files.values()].map(({ text }) => text));
+  const isConfig = (text: string): boolean =>
+    isSentinelConfig.test(text) ||
+    [...text.matchAll(/^[ \t]*([\w-]+) /gm)].some(([, name = '']) => isCommonDirective(name));
+  return new Map(
+    [...(pod[0]?.unmounted ?? [])]
+      .filter(([, { text }]) => isConfig(text) && !isScript(text) && !mounted.includes(text))
+      .map(([path, file]) => [path.slice(1), file]),
+  );
 }
 
 export function commandOf({ spec }: DeclaredContainer): string {

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import { lintText } from '../../../src/lint/text.ts';
-import { objectsWith } from './build.ts';
+import { withUnloadedConfig } from '../../../src/run/evidence/unloaded-config.ts';
+import { serversOf } from '../../../src/source/server/server.ts';
+import { mounts, objectsWith } from './build.ts';
 
 test.each([
   ['cp -r /conf/. /run/redis/', '/run/redis', true],
@@ -17,3 +19,25 @@ test.each([
   const text = lintText(lintObjects(objectsWith({ script })));
   expect(text.includes('hides its settings')).toBe(isHidden);
 });
+
+test.each([
+  ['appendonly yes', [], true],
+  ['appendonly yes', mounts, false],
+  ['listen 80', [], false],
+])(
+  'lint and the run name a configuration that nothing mounts, case %#',
+  (line, volumeMounts, isNamed) => {
+    const objects = objectsWith({ conf: [line], container: { volumeMounts } });
+    expect(lintText(lintObjects(objects)).includes('no container mounts volume conf')).toBe(
+      isNamed,
+    );
+    const reported = {
+      role: 'master',
+      workload: 'redis',
+      configFile: '/etc/redis.conf',
+      settings: { appendonly: 'no' },
+    };
+    const { unloaded } = withUnloadedConfig(reported, serversOf(objects));
+    expect(unloaded?.path).toBe(isNamed ? 'conf/redis.conf' : undefined);
+  },
+);
