@@ -1,6 +1,7 @@
 import { ignoredIds, ignoreEntries, ignoreLine } from '../kube/ignore-annotation.ts';
 import { objectName } from '../kube/manifest-source.ts';
 import { annotationSpot, placeOf } from '../kube/place.ts';
+import { declaredSecrets, isUnfilledSecret } from '../kube/resolved/declared-secrets.ts';
 import type { Origin } from '../kube/resolved/origin.ts';
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { type Place, type Snippet, yaml } from '../model/verdict/fix.ts';
@@ -65,8 +66,8 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
   const ignored = new Map(objects.map((object) => [object, ignoredRules(object)]));
   const read = (all: readonly KubeObject[], labels: string | null) =>
     labels === null ? subjectsOf(all) : selectedSubjects(all, labels);
-  const subjects = read(objects, selector);
-  const oldSubjects = read(previous, previousSelector);
+  const subjects = read(withFillers(objects, rest), selector);
+  const oldSubjects = read(withFillers(previous, previousRest), previousSelector);
   const release = { ...rest, objects, servers: subjects };
   const oldRelease = { ...previousRest, objects: previous, servers: oldSubjects };
   const predecessors = predecessorsIn(release, oldRelease);
@@ -180,6 +181,15 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     suppressed: suppressed.sort(errorsFirst),
     ...(notes.length > 0 && { notes }),
   };
+}
+
+/** Adds what fills a deployed Secret in production, so that no rule takes that Secret for empty. */
+function withFillers(objects: readonly KubeObject[], rest?: ReleaseRest): readonly KubeObject[] {
+  const secrets = objects.filter(({ kind }) => kind === 'Secret');
+  const fillers = declaredSecrets(rest?.leftOut ?? []).filter((filler) =>
+    secrets.some((secret) => isUnfilledSecret(secret, [filler])),
+  );
+  return fillers.length === 0 ? objects : [...objects, ...fillers.map(({ source }) => source)];
 }
 
 function unmountedNotes({ workload, containers }: Subject): readonly string[] {

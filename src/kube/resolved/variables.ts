@@ -5,7 +5,7 @@ import { asList, asMap } from '../../model/json-value.ts';
 import { positionOf } from '../manifest-source.ts';
 import type { DeclaredContainer } from './containers.ts';
 import type { DeclaredSecret } from './declared-secrets.ts';
-import { declarationsFor, declaredSecrets } from './declared-secrets.ts';
+import { declarationsFor, declaredSecrets, isUnfilledSecret } from './declared-secrets.ts';
 import { type Entry, entriesOf, isEncrypted, type SourceIndex } from './objects.ts';
 import { below, type Origin } from './origin.ts';
 import {
@@ -46,7 +46,11 @@ export function environmentOf(index: SourceIndex, container: DeclaredContainer):
   for (const reference of wholeReferences(container)) {
     const object = index.find(origin.object, reference.kind, reference.name);
     // A Secret that no file declares is a stand-in, which has only the keys that a run needs.
-    if (!object || (object.kind === 'Secret' && !positionOf(object))) {
+    if (
+      !object ||
+      (object.kind === 'Secret' && !positionOf(object)) ||
+      isUnfilledSecret(object, declaredIn(index))
+    ) {
       const declared = declarationsOf(index, reference);
       if (declared.length === 0 || declared.some(({ isOpen }) => isOpen))
         unknownSources.push(reference);
@@ -58,7 +62,13 @@ export function environmentOf(index: SourceIndex, container: DeclaredContainer):
     }
     for (const entry of [...entriesOf(object).values()].filter(isForVariables)) {
       const [name, from] = [reference.prefix + entry.key, { ...reference, key: entry.key }];
-      define({ name, value: [partOf(entry, name, from)], origin: entry.origin, entry: null, from });
+      define({
+        name,
+        value: [partOf(index, entry, name, from)],
+        origin: entry.origin,
+        entry: null,
+        from,
+      });
     }
   }
   for (const [at, given] of asList(spec.env).map(asMap).entries()) {
@@ -104,8 +114,15 @@ function hidden(variable: string, reason: HiddenReason, { kind, name }: Source):
   return { kind: 'hidden', variable, reason, object: `${kind} ${name}` };
 }
 
-function partOf({ text, origin }: Entry, variable: string, source: Source): Part {
+function partOf(
+  index: SourceIndex,
+  { text, origin }: Entry,
+  variable: string,
+  source: Source,
+): Part {
   if (isEncrypted(origin.object)) return hidden(variable, 'encrypted', source);
+  if (text === '' && isUnfilledSecret(origin.object, declaredIn(index)))
+    return hidden(variable, 'missing-key', source);
   return source.kind === 'Secret'
     ? { kind: 'secret', variable, reveal: () => text, origin }
     : { kind: 'text', text, origin };
@@ -119,7 +136,7 @@ function keyOf(
   const object = index.find(from.origin.object, from.kind, from.name);
   const entry = entriesOf(object).get(from.key);
   if (entry && isForVariables(entry))
-    return { value: [partOf(entry, from.variable, from)], origin: entry.origin };
+    return { value: [partOf(index, entry, from.variable, from)], origin: entry.origin };
   // A Secret in a repository is often a sample, so the real one may have the key.
   if (object && from.optional && from.kind === 'ConfigMap') return null;
   return { value: [hidden(from.variable, object ? 'missing-key' : 'missing-object', from)] };

@@ -41,3 +41,18 @@ test.each([
     expect(unloaded?.path).toBe(isNamed ? 'conf/redis.conf' : undefined);
   },
 );
+
+test('an empty Secret has the keys that an ExternalSecret fills, deployed or left out', () => {
+  const metadata = { name: 'login' };
+  const spec = { data: [{ secretKey: 'WORD' }] };
+  const filler = { apiVersion: 'external-secrets.io/v1', kind: 'ExternalSecret', metadata, spec };
+  const objects = objectsWith({
+    container: { args: ['--requirepass', '$(WORD)'], envFrom: [{ secretRef: metadata }] },
+    others: [{ apiVersion: 'v1', kind: 'Secret', metadata }],
+  });
+  const ofPassword = (...given) =>
+    lintObjects(...given).findings.filter(({ id }) => id === 'variable-not-expanded');
+  expect(ofPassword(objects)).toHaveLength(1);
+  expect(ofPassword([...objects, filler])).toEqual([]);
+  expect(ofPassword(objects, { rest: { leftOut: [filler] } })).toEqual([]);
+});
