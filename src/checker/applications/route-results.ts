@@ -38,6 +38,9 @@ export function routeResults(
         service,
         isPlain,
         isLoginAssumed: route.login === 'assumed',
+        ...((route.needsClusterClient || worst?.needsClusterClient) && {
+          needsClusterClient: true,
+        }),
         before: shownState(route),
         after: worst ? shownState(worst) : null,
         detail: text,

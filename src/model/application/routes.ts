@@ -32,6 +32,8 @@ export interface RouteTry {
   readonly isMasterAssumed?: true;
   /** The port speaks TLS, which the client's settings do not mention. */
   readonly isTlsAssumed?: true;
+  /** The address leads to nodes that redirect the keys of other shards. */
+  readonly needsClusterClient?: true;
 }
 
 /** How long the observer waits for a connection, and for an answer on a new one. */

@@ -17,6 +17,9 @@ export const routeResult = object('One address of Redis in the settings of a wor
   isLoginAssumed: flag(
     "Whether the run's own login stood in for the client's; a state of writes is then unknown",
   ),
+  needsClusterClient: optional(
+    flag('Whether its state holds only for a client that follows MOVED'),
+  ),
   before: oneOf(states, 'Its state before the first fault'),
   after: orNull(oneOf(states, 'Its worst state after a recovery; null: it was not tried again')),
   detail: text('What the last of those states rests on'),

@@ -10,7 +10,7 @@ export function routeTable(routes: readonly RouteResult[]): Section {
   const isTimed = routes.some(({ outage }) => outage);
   const cellsOf = (route: RouteResult) => [
     route.isLoginAssumed ? `${route.setting} (login not judged)` : route.setting,
-    route.service ?? '–',
+    `${route.service ?? '–'}${route.needsClusterClient ? ' (needs a cluster client)' : ''}`,
     route.before,
     route.after ?? '–',
     ...(isTimed ? [routeOutageText(route.outage), keptOutageText(route.keptOutage)] : []),

@@ -207,9 +207,16 @@ async function tryServers(
     return { ...note, outcome: isMixed ? 'mixed' : 'replica', text };
   }
   const silent = servers.find((one) => roleOf(world, one) === undefined);
+  const isRedirected = !reply.ok && ['MOVED', 'ASK'].includes(reply.error.class);
+  const needsClusterClient = isRedirected || (isCluster && dial.listener === 'data');
   return silent
     ? { outcome: 'unobserved', text: `${silent.name} did not tell its role` }
-    : { ...note, outcome: 'master', text: `${leads} ${isCluster ? 'the cluster' : 'the master'}` };
+    : {
+        ...note,
+        ...(needsClusterClient && { needsClusterClient }),
+        outcome: 'master',
+        text: `${leads} ${isCluster ? 'the cluster' : 'the master'}`,
+      };
 }
 
 /** Libraries differ in how they ask for the slots, but none works without an answer. */

@@ -84,7 +84,7 @@ async function tryUrl(url: string, options: Options = {}) {
   const said = results
     .map(({ outcome, login = 'own', text }) => `${outcome} ${login} ${text}`)
     .join();
-  return { said, dialled };
+  return { said, dialled, results };
 }
 
 test.each<[string, Options, RegExp]>([
@@ -137,4 +137,9 @@ test.each<[string, Options, string[]]>([
   const { said, dialled } = await tryUrl(url, options);
   expect(said).not.toBe('');
   expect(dialled).toEqual(expected);
+});
+
+test.each([true, undefined])('needs a cluster client if isCluster is %s', async (isCluster) => {
+  const { results } = await tryUrl('redis://app:own-Zq81@kv', { isCluster });
+  expect(results.map((one) => one.needsClusterClient)).toEqual([isCluster]);
 });

@@ -212,3 +212,9 @@ test.each<[string, RouteSketch[], object | null, string | undefined]>([
   const { findings } = around([web], [web], ...(logged ? [seen] : []));
   expect(findings.find(({ id }) => id === 'endpoint-follows-master')?.verdict).toBe(verdict);
 });
+
+test('the table says that a route needs a cluster client', () => {
+  const clients = [client([{ outcome: 'master', needsClusterClient: true }])];
+  const { routes = [] } = around(clients, clients);
+  expect(sectionMarkdown(routeTable(routes))).toMatch(/kv .*needs a cluster client.* writes/);
+});
