@@ -14,6 +14,7 @@ import type { PreparedStep } from '../source/step.ts';
 import { chooseProvider, obstacleOf } from '../source/target/choose-provider.ts';
 import { refuseUnfitFaults } from '../source/target/fault-fit.ts';
 import { imageWarnings } from '../source/target/image-warnings.ts';
+import { untestedFamilies } from '../source/target/ip-family.ts';
 import {
   operatorImageWarnings,
   undefinedKindWarnings,
@@ -73,6 +74,7 @@ export async function checkStart(
   const servers = serversIn(objects);
   const warnings = [
     ...unsupportedRemarks(objects, servers),
+    ...untestedFamilies(plan, bothSides(plan, setup).flat()),
     ...checkOneSetup(plan, setup),
     ...hiddenValueWarnings(plan),
     ...undefinedKindWarnings(plan, objects),

@@ -21,6 +21,7 @@ import { loadRates } from '../../report/rate-slices.ts';
 import { hasHiddenValues, hiddenValuesComment } from '../../report/replay.ts';
 import { summaryMarkdown } from '../../report/summary-markdown.ts';
 import { releasesOf } from '../../source/setup.ts';
+import { untestedFamilies } from '../../source/target/ip-family.ts';
 import { digestEvidence } from '../../stored/evidence-files.ts';
 import { reportPage } from '../../stored/html-page.ts';
 import type { ReportFolder } from '../../stored/report-folder.ts';
@@ -33,6 +34,7 @@ import {
   replayRemarks,
   stalledShare,
 } from '../evidence/conditions.ts';
+import { bothSides } from '../setup/replace-images.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 import type { Recorder } from '../watch/recorder.ts';
 import type { Judgement } from './3-judge.ts';
@@ -180,6 +182,7 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
     fidelity: [
       ...replayRemarks(plan, manifests),
       ...remarkTexts(setup.remarks),
+      ...untestedFamilies(plan, bothSides(plan, setup).flat()),
       ...tooFewFaultsRemarks(topology, plan.faults.failovers),
       ...(environment?.fidelity ?? []),
     ],

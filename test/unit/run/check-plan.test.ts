@@ -45,3 +45,15 @@ test('a password needs --auth only when the manifests do not spell it out', asyn
   expect(await warningsOf(asking('open-41'))).toEqual([]);
   await expect(warningsOf(asking('$(WORD)'))).rejects.toThrow('--auth');
 });
+
+test.each([
+  ['[IPv6]', [expect.stringMatching(/^not tested: IPv6, .* Service kv/)]],
+  ['[IPv4]', []],
+  ['[IPv4, IPv6], ipFamilyPolicy: PreferDualStack', []],
+])('a plan says whether the families %s are tested', async (families, warnings) => {
+  const text = server('kv', 'image: "redis:8"').replace(
+    'ports:',
+    `ipFamilies: ${families}, ports:`,
+  );
+  expect(await warningsOf(text)).toEqual(warnings);
+});
