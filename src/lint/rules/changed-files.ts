@@ -9,7 +9,7 @@ import { secondStart } from '../../source/server/second-start.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { tracedVariable } from '../../source/server/trace.ts';
-import { hasRelease } from '../../source/server/version.ts';
+import { surelyHas } from '../../source/server/version.ts';
 import { asksForReload } from '../../source/upgrade/reloader.ts';
 import { isDefault, type LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
@@ -66,7 +66,7 @@ function savesModules(server: Subject): boolean {
       ({ name, words }) => name === 'rename-command' && words[0]?.toLowerCase() === 'config',
     );
   const rewrites = sentinels.length > 0 || rewritesConfig.test(inPod.text);
-  return rewrites && !mayNotSave && hasRelease(server, [7, 0]);
+  return rewrites && !mayNotSave && surelyHas(server, 'rewrite-saves-modules');
 }
 
 export const changedFileRules: readonly LintRule[] = [

@@ -8,7 +8,7 @@ import { runAsImageUser } from '../../remedy/storage.ts';
 import { isPlainImage } from '../../source/server/images.ts';
 import { dataFolderOf, type Server } from '../../source/server/server.ts';
 import { tracedVariable } from '../../source/server/trace.ts';
-import { hasRelease } from '../../source/server/version.ts';
+import { surelyHas } from '../../source/server/version.ts';
 import { valueGoal } from '../exact-goals.ts';
 import type { LintRule } from '../rule.ts';
 import { isReplicated } from '../subject.ts';
@@ -19,7 +19,8 @@ import { persists } from './storage.ts';
 function dropsRoot(server: Server): boolean {
   const { container, launch, start } = server;
   const { image, command, securityContext } = container.spec;
-  if (!isPlainImage(String(image)) || !hasRelease(server, [8, 0]) || launch === null) return false;
+  if (!isPlainImage(String(image)) || !surelyHas(server, 'image-drops-root') || launch === null)
+    return false;
   const isEntered =
     (asList(command).length === 0 && launch === start.steps[0]) ||
     start.text.includes('docker-entrypoint.sh');

@@ -5,7 +5,7 @@ import * as remedies from '../../remedy/remedies.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { withoutComments, withVariables } from '../../source/server/texts.ts';
 import { type Step, traceHandler } from '../../source/server/trace.ts';
-import { hasRelease } from '../../source/server/version.ts';
+import { surelyHas } from '../../source/server/version.ts';
 import { type LintRule, wordsOf } from '../rule.ts';
 import { isReplicated, type Subject } from '../subject.ts';
 import { dataFlag } from './capacity.ts';
@@ -93,7 +93,8 @@ function reasonOf(server: Subject): string | null {
     return 'the liveness probe requires master_link_status:up';
   // Before 7.0 such a replica still answers PING.
   const refusesPing =
-    settingValue(server, 'replica-serve-stale-data', 'yes') === 'no' && hasRelease(server, [7, 0]);
+    settingValue(server, 'replica-serve-stale-data', 'yes') === 'no' &&
+    surelyHas(server, 'stale-replica-refuses-ping');
   const last = probe.steps.at(-1);
   const failsOnError =
     last?.program.endsWith('-cli') &&

@@ -9,7 +9,7 @@ import { isConfigReadOnly } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { canonical, type Directive, wordsOf } from '../../source/server/settings.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
-import { hasRelease } from '../../source/server/version.ts';
+import { surelyHas } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 
 /** Whether the server gets a directive as we read it: no program rewrites the text on its way. */
@@ -39,7 +39,7 @@ function commentIndex(server: Server, directive: Directive): number {
   // A module gets these words, and decides for itself.
   if (index < 0 || name === 'loadmodule' || name.includes('.')) return -1;
   // Before 7.0, a save line with further words is skipped.
-  if (name === 'save' && !hasRelease(server, [7, 0])) return -1;
+  if (name === 'save' && !surelyHas(server, 'strict-save-line')) return -1;
   // The words pass for addresses, so only the bind in force fails.
   if (name === 'bind' && !isInForce(server, directive)) return -1;
   return isAsRead(server, directive) ? index : -1;
@@ -128,7 +128,7 @@ export const refusedConfigRules: readonly LintRule[] = [
     of: 'sentinel',
     check(server) {
       // Older Sentinels resolve the name once, and refuse the setting.
-      if (!hasRelease(server, [6, 2])) return null;
+      if (!surelyHas(server, 'resolve-hostnames')) return null;
       if (settingValue(server, 'sentinel resolve-hostnames', 'no')?.toLowerCase() !== 'no')
         return null;
       const monitor = server.settings.directives.find(

@@ -1,5 +1,6 @@
 /** The version of a server, as far as the name of its image tells it. */
 import { parseImageName } from '../../kube/image-name.ts';
+import { hasTrait, knows, releases, type Trait } from '../../redis/versions.ts';
 import { type Server, settingValue } from './server.ts';
 
 /** A major and a minor version. */
@@ -57,16 +58,18 @@ export function isAtLeast([major, minor]: Release, [sinceMajor, sinceMinor]: Rel
   return major === sinceMajor ? minor >= sinceMinor : major > sinceMajor;
 }
 
-/** Whether the server surely has what this release of Redis brought. Valkey began as Redis 7.2. */
-export function hasRelease(server: Server, release: Release): boolean {
-  const version = imageVersionOf(server);
-  if (version === null) return false;
-  return isAtLeast(version.family === 'valkey' ? [7, 2] : version.pulled, release);
+/** Whether every release that a pull can give has the trait. Valkey began as Redis 7.2. */
+export function surelyHas(server: Server, trait: Trait): boolean {
+  const image = imageVersionOf(server);
+  if (image === null) return false;
+  const { family, pulled } = image;
+  const version = family === 'valkey' && !isAtLeast(pulled, [7, 2]) ? '7.2' : pulled.join('.');
+  return hasTrait({ family, version }, trait);
 }
 
 /** Whether the server has no argument, and may lose its default snapshots with the first one. */
 export function needsSaveFlags(server: Server): boolean {
-  return server.launch?.words.length === 1 && !hasRelease(server, [6, 2]);
+  return server.launch?.words.length === 1 && !surelyHas(server, 'keeps-default-saves');
 }
 
 /** Whether a `save` rule is in force; null when that is not known. */
@@ -75,7 +78,7 @@ export function takesSnapshots(server: Server): boolean | null {
   // Before 6.2, any argument ends the default rules (redis/redis#5629).
   const isReset =
     newest &&
-    !isAtLeast(newest, [6, 2]) &&
+    !hasTrait({ family: 'redis', version: newest.join('.') }, 'keeps-default-saves') &&
     Number(server.launch?.words.length) > 1 &&
     server.settings.get('save').state === 'default';
   const save = settingValue(server, 'save', isReset ? '' : '3600');
@@ -83,33 +86,14 @@ export function takesSnapshots(server: Server): boolean | null {
 }
 
 /** Valkey left the numbers from 12 to 79 to Redis, and reads none of those. */
-const [lastSharedFormat, valkeyFormat] = [11, 80];
+const lastSharedFormat = 11;
 
-/** RDB_VERSION of rdb.h, newest first, with the release that introduced it. */
-const rdbFormats: Readonly<
-  Record<ImageVersion['family'], readonly (readonly [Release, number])[]>
-> = {
-  redis: [
-    [[8, 8], 14],
-    [[8, 6], 13],
-    [[7, 4], 12],
-    [[7, 2], 11],
-    [[7, 0], 10],
-    [[5, 0], 9],
-    [[4, 0], 8],
-    [[3, 2], 7],
-    [[3, 0], 6],
-  ],
-  valkey: [
-    [[9, 0], valkeyFormat],
-    [[7, 0], lastSharedFormat],
-  ],
-};
 /** What a later release reads is not known. */
 const firstUnknown = { redis: [8, 9], valkey: [9, 2] } as const;
 
 function rdbFormatOf(family: ImageVersion['family'], release: Release): number {
-  return rdbFormats[family].find(([since]) => isAtLeast(release, since))?.[1] ?? 0;
+  const known = releases.filter((one) => knows({ family, version: release.join('.') }, one));
+  return Math.max(0, ...known.map(({ rdbFormat = 0 }) => rdbFormat));
 }
 
 /** Whether `reader` surely refuses the RDB format that `writer` saves and sends to its replicas. */

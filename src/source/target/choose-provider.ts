@@ -102,11 +102,16 @@ export async function obstacleOf(
   { objects = [], redisPorts = new Map(), upgrade }: ProviderNeeds,
 ): Promise<string | null> {
   if (plan.provider.name === 'kubeconfig') return null;
-  const { bitnamiObstacle, embeddedObstacle } = await import('./embedded-obstacle.ts');
+  const { bitnamiObstacle, embeddedObstacle, versionObstacle } = await import(
+    './embedded-obstacle.ts'
+  );
+  const next = upgrade ? objectsAfter(objects, upgrade) : [];
   return (
     embeddedObstacle(plan, objects, redisPorts) ??
     bitnamiObstacle(plan, objects) ??
-    (upgrade ? bitnamiObstacle(plan, objectsAfter(objects, upgrade)) : null)
+    bitnamiObstacle(plan, next) ??
+    (await versionObstacle(objects)) ??
+    (await versionObstacle(next))
   );
 }
 

@@ -7,7 +7,17 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isDefinition, kindDefined } from '../../provider/embedded/agent/apply.ts';
 import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
-import { missingProgram } from '../../provider/embedded/agent/image/programs.ts';
+import {
+  askVersion,
+  missingProgram,
+  serverFile,
+} from '../../provider/embedded/agent/image/programs.ts';
+import { lackedOptions } from '../../provider/embedded/agent/image/refusals.ts';
+import {
+  optionTest,
+  tooOldText,
+  youngerOptions,
+} from '../../provider/embedded/agent/image/younger-options.ts';
 import { validateObject } from '../../provider/embedded/agent/store/validate.ts';
 import {
   imagesWithoutStandIn,
@@ -19,6 +29,7 @@ import { operatorsIn } from '../parts/operators.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
 import { wouldLeaveOut } from '../select/plan-selection.ts';
+import { serversOf } from '../server/server.ts';
 import { forEmbedded } from './embedded-images.ts';
 
 /**
@@ -76,6 +87,28 @@ export function operatorObstacle(plan: Plan, objects: readonly KubeObject[]): st
     const [image] = imagesWithoutStandIn([operator]);
     if (image === undefined || !mustStart(plan, operator)) continue;
     return `operator ${operator.metadata.name} needs the image ${image}, which embedded cannot pull; run with --provider kind`;
+  }
+  return null;
+}
+
+/** The first option that a server's image has and the local server in its place lacks. */
+export async function versionObstacle(declared: readonly KubeObject[]): Promise<string | null> {
+  const { objects } = forEmbedded(declared);
+  const byImage = Map.groupBy(serversOf(objects), ({ container }) => String(container.spec.image));
+  for (const [image, servers] of byImage) {
+    const match = matchImage(image);
+    // Only a run may start a program that the plan names.
+    if (!match || match.program !== null || !['redis', 'valkey'].includes(match.family)) continue;
+    const file = serverFile(match);
+    if (file === null) continue;
+    const { version, standIn } = await askVersion(match, file);
+    const given = servers
+      .flatMap(({ settings }) => settings.directives)
+      .flatMap(({ name, words }) => [name, ...words.map((word) => `${name} ${word}`)]);
+    const option =
+      youngerOptions(standIn.named, standIn.local).telling.find(optionTest(objects)) ??
+      lackedOptions(standIn).find((name) => given.includes(name));
+    if (option !== undefined) return tooOldText(`${image} is the local ${version}`, option);
   }
   return null;
 }

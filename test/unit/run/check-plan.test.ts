@@ -1,7 +1,8 @@
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkPlan } from '../../../src/run/check-plan.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
+import { folderWith } from '../cli/searched-repository.ts';
 import { folderOf } from '../kube/manifest-files.ts';
 
 const server = (name: string, container: string) => `
@@ -56,4 +57,24 @@ test.each([
     `ipFamilies: ${families}, ports:`,
   );
   expect(await warningsOf(text)).toEqual(warnings);
+});
+
+test.each([
+  [
+    '8.1.0',
+    '--shutdown-on-sigterm, failover',
+    /too old for the option shutdown-on-sigterm failover/,
+  ],
+  ['8.1.0', '--hash-seed, a', /too old for the option hash-seed/],
+  ['8.1.0', '--shutdown-on-sigterm, save, --repl-mptcp, "no"', /^null$/],
+  ['9.1.0', '--shutdown-on-sigterm, failover', /^null$/],
+])('whether the local Valkey %s needs kind for %s', async (version, args, reason) => {
+  const manifests = folderWith({
+    'valkey-server': `#!/bin/sh\necho Valkey server v=${version}`,
+    'all.yaml': server('kv', `image: "valkey/valkey:9.1", args: [${args}]`),
+  });
+  vi.stubEnv('PATH', `${manifests}:${process.env.PATH}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const plan = await planFrom(null, { values: { manifests }, origins: {} }, 'kind');
+  expect(String((await checkPlan(plan, new AbortController().signal)).needsKind)).toMatch(reason);
 });

@@ -179,6 +179,22 @@ export function serverFile(match: Match): string | null {
   );
 }
 
+/** Asks the local server for its version, to compare that with the image's. */
+export async function askVersion(
+  match: Match,
+  server: string,
+): Promise<{ readonly version: string; readonly standIn: StandIn }> {
+  const isValkey = basename(server).includes('valkey');
+  const version = await programVersion(server, isValkey ? 'valkey-server' : 'redis-server');
+  const [, family, number] = /^(Redis|Valkey) (\S+)$/.exec(version) ?? [];
+  const standIn: StandIn = {
+    named: { family: match.family === 'valkey' ? 'valkey' : 'redis', version: match.version },
+    local: { family: family === 'Valkey' ? 'valkey' : 'redis', version: number ?? null },
+    chosen: match.program !== null,
+  };
+  return { version, standIn };
+}
+
 async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Programs | string> {
   const valkeyFirst = match.family === 'valkey';
   const order = familyOrder(match);
@@ -186,14 +202,7 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
   if (!server) return 'no Redis server is installed here (Debian: apt-get install redis-tools)';
   const sibling = order.map((name) => join(dirname(server), `${name}-cli`)).find(existsSync);
   const cli = sibling ?? order.map((name) => findProgram(`${name}-cli`)).find((f) => f !== null);
-  const isValkey = basename(server).includes('valkey');
-  const version = await programVersion(server, isValkey ? 'valkey-server' : 'redis-server');
-  const [, family, number] = /^(Redis|Valkey) (\S+)$/.exec(version) ?? [];
-  const standIn: StandIn = {
-    named: { family: valkeyFirst ? 'valkey' : 'redis', version: match.version },
-    local: { family: family === 'Valkey' ? 'valkey' : 'redis', version: number ?? null },
-    chosen: match.program !== null,
-  };
+  const { version, standIn } = await askVersion(match, server);
   // A program that the user names may be a script, which is not run on the host to try an option.
   const unbuilt = standIn.chosen ? [] : await unbuiltOptions(server);
   const ofVersion = youngerOptions(standIn.named, standIn.local);

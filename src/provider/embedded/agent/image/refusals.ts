@@ -1,6 +1,18 @@
 import { modulesFolder } from '../../../../expectations/image-modules.ts';
 import { unresolvedDirectives } from '../../../../expectations/log-lines.ts';
-import { isBefore, knows, type ServerVersion, youngerOptions } from './younger-options.ts';
+import {
+  hasTrait,
+  isBefore,
+  knows,
+  type Listed,
+  listedFrom,
+  listedUpTo,
+  type Release,
+  releases,
+  removedOption,
+  type ServerVersion,
+} from '../../../../redis/versions.ts';
+import { youngerOptions } from './younger-options.ts';
 
 /** A local server and its redis-cli in the place of an image's. */
 export interface StandIn {
@@ -19,112 +31,6 @@ export interface Refusal {
   readonly kind: Listed | 'choice' | 'value' | 'ignored';
   readonly name: string;
 }
-
-type Listed = 'flag' | 'command' | 'option';
-
-/**
- * What a release added: flags of redis-cli, commands, and options that `younger-options.ts` does not
- * list. In a name, `|` separates words and `*` stands for any text.
- */
-interface Release extends Partial<Record<Listed, string>> {
-  readonly redis?: string;
-  readonly valkey?: string;
-  /** The listed names exist in this release, but may have been added earlier. */
-  readonly orEarlier?: true;
-}
-
-/** The names come from `--help`, `COMMAND DOCS`, `CONFIG GET *` and the options' choices in these versions. */
-const listedUpTo = { redis: '8.8', valkey: '9.1' } as const;
-const listedFrom = '6.0';
-/** The only option of the listed versions that a later version rejects. */
-const removedOption = 'gopher-enabled';
-
-const releases: readonly Release[] = [
-  {
-    redis: '6.2',
-    valkey: '7.2',
-    flag: '-e -D --insecure --quoted-input --quoted-pattern --show-pushes --tls-ciphers --tls-ciphersuites',
-    command:
-      'blmove client|info client|pause|*|write client|pause|*|all client|trackinginfo client|unpause copy failover geosearch geosearchstore getdel getex hrandfield lmove reset sentinel|config sentinel|myid smismember xautoclaim xgroup|createconsumer zdiff zdiffstore zinter zmscore zrandmember zrangestore zunion',
-    option:
-      'replica-announced sentinel|announce-hostnames sentinel|resolve-hostnames sentinel|sentinel-pass sentinel|sentinel-user',
-  },
-  {
-    redis: '7.0',
-    valkey: '7.2',
-    flag: '-2 -X --functions-rdb --json --quoted-json',
-    command:
-      'acl|dryrun blmpop bzmpop client|no-evict cluster|addslotsrange cluster|delslotsrange cluster|links cluster|shards command|docs command|getkeysandflags command|list eval_ro evalsha_ro expiretime fcall fcall_ro function latency|histogram lcs lmpop module|loadex pexpiretime pubsub|shardchannels pubsub|shardnumsub sentinel|debug shutdown|*abort shutdown|*force shutdown|*now sintercard sort_ro spublish ssubscribe sunsubscribe zintercard zmpop',
-    option: 'appenddirname bind-source-addr sentinel|master-reboot-down-after-period',
-  },
-  {
-    redis: '7.2',
-    valkey: '7.2',
-    flag: '--count',
-    command: 'client|no-touch client|setinfo cluster|myshardid waitaof',
-    option: 'loglevel|nothing',
-  },
-  { redis: '7.4', valkey: '8.0', flag: '-t -4 -6', command: 'client|kill|*maxage' },
-  { redis: '7.4', flag: '--cursor --keystats --keystats-samples --top' },
-  {
-    redis: '7.4',
-    valkey: '9.0',
-    command: 'hexpire hexpireat hexpiretime hpersist hpexpire hpexpireat hpexpiretime hpttl httl',
-  },
-  {
-    redis: '8.0',
-    command: 'vadd vcard vdim vemb vgetattr vinfo vlinks vrandmember vrem vsetattr vsim',
-  },
-  { redis: '8.0', valkey: '9.0', command: 'hgetex hsetex' },
-  { redis: '8.0', valkey: '9.1', command: 'hgetdel' },
-  { redis: '8.2', command: 'vismember xackdel xdelex' },
-  { redis: '8.2', valkey: '8.0', command: 'cluster|slot-stats' },
-  { redis: '8.4', command: 'cluster|migration delex digest trimslots vrange' },
-  { redis: '8.4', valkey: '9.0', command: 'cluster|syncslots' },
-  { redis: '8.4', valkey: '9.1', command: 'msetex' },
-  {
-    redis: '8.6',
-    command: 'hotkeys xcfgset xidmprecord',
-    option: 'maxmemory-policy|allkeys-lrm maxmemory-policy|volatile-lrm',
-  },
-  {
-    redis: '8.8',
-    command:
-      'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan arseek arset increx xnack',
-  },
-  {
-    valkey: '8.0',
-    command:
-      'client|capa client|kill|*type|primary cluster|setslot|*|timeout script|show sentinel|get-primary-addr-by-name sentinel|is-primary-down-by-addr sentinel|primaries sentinel|primary',
-    option: 'sentinel|primary-reboot-down-after-period',
-  },
-  { valkey: '8.1', command: 'client|import-source commandlog' },
-  {
-    valkey: '9.0',
-    command:
-      'cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations cluster|migrateslots cluster|replicate|no|one delifeq sentinel|failover|*|coordinated shutdown|*failover shutdown|*safe',
-  },
-  { valkey: '9.1', command: 'clusterscan' },
-  {
-    ...listedUpTo,
-    orEarlier: true,
-    option: 'aof-rewrite-cpulist bgsave-cpulist bio-cpulist server-cpulist tls-auth-clients-user',
-  },
-  {
-    redis: listedUpTo.redis,
-    orEarlier: true,
-    flag: '--name --vset-recall --vset-recall-count --vset-recall-ef --vset-recall-ele',
-    option:
-      'array-slice-size array-sparse-kmax array-sparse-kmin cluster-slot-migration-max-archived-tasks cluster-slot-migration-sync-buffer-drain-timeout key-memory-histograms lazyexpire-nested-arbitrary-keys repl-diskless-load|flushdb slowlog-entry-max-argc slowlog-entry-max-string-len stream-idmp-duration stream-idmp-maxsize vset-force-single-threaded-execution',
-  },
-  {
-    valkey: listedUpTo.valkey,
-    orEarlier: true,
-    flag: '--hotkeys-count --mptcp',
-    option:
-      'cluster-announce-client-port cluster-announce-client-tls-port cluster-config-save-behavior cluster-message-gossip-perc cluster-slot-migration-log-max-len debug-context enable-debug-assert hash-seed io-threads-always-active lua-enable-insecure-api min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded mptcp rdma-bind rdma-completion-vector rdma-port rdma-rx-size repl-diskless-load|flush-before-load shutdown-on-sigint|failover shutdown-on-sigint|safe shutdown-on-sigterm|safe slot-migration-max-failover-repl-bytes tls-auto-reload-interval unixsocketgroup',
-  },
-];
 
 /** Whether the local program is of another family or minor version, or may be. */
 export function isAnotherVersion({ named, local }: StandIn): boolean {
@@ -150,6 +56,12 @@ function younger({ named, local }: StandIn, kind: Listed): readonly string[] {
   return [...namesIn(added, kind), ...options];
 }
 
+/** The options of the named version at which the local server exits, some with their value. */
+export function lackedOptions(standIn: StandIn): readonly string[] {
+  const { leftOut, renamed } = youngerOptions(standIn.named, standIn.local);
+  return younger(standIn, 'option').filter((name) => !leftOut.includes(name) && !(name in renamed));
+}
+
 /** The beginnings of commands that the named version takes and the local server refuses. */
 export function youngerCommands(standIn: StandIn): readonly string[] {
   const settable = younger(standIn, 'option').filter((name) => !name.startsWith('sentinel '));
@@ -163,7 +75,7 @@ const ofModule =
   /^((search|ts|bf|cf)-|\w+\.|@(search|json|timeseries|bloom|cuckoo|topk|cms|tdigest)$)/;
 
 export function lacksModules({ named }: StandIn): boolean {
-  return knows(named, { redis: '8.0' });
+  return hasTrait(named, 'image-has-modules');
 }
 
 function isOfModule(standIn: StandIn, { name }: Refusal): boolean {
@@ -172,7 +84,9 @@ function isOfModule(standIn: StandIn, { name }: Refusal): boolean {
 
 /** Redis 8 keeps unknown options for its modules. A Sentinel loads none, and never checks them. */
 export function hasStricterSentinel({ named, local, chosen }: StandIn): boolean {
-  return !chosen && knows(named, { redis: '8.0' }) && !knows(local, { redis: '8.0' });
+  return (
+    !chosen && hasTrait(named, 'keeps-unknown-options') && !hasTrait(local, 'keeps-unknown-options')
+  );
 }
 
 const unknownName = /^(Bad directive|Unrecognized sentinel).*/;

@@ -1,8 +1,9 @@
 import { bitnamiModuleDirective } from '../../../../expectations/image-modules.ts';
+import { hasTrait, knows } from '../../../../redis/versions.ts';
 import { failurePipe } from './busybox.ts';
 import type { Match } from './image-match.ts';
 import { type StandIn, youngerCommands } from './refusals.ts';
-import { knows, type YoungerOptions } from './younger-options.ts';
+import type { YoungerOptions } from './younger-options.ts';
 
 /** Wrappers that let a local program take the place of one in a public image. */
 
@@ -24,7 +25,7 @@ export function localServer(
 ): string {
   const isProtected = image.bitnami === true;
   const version = image.version ?? null;
-  const hasModules = image.bitnami && knows({ family: 'redis', version }, { redis: '8.0' });
+  const hasModules = image.bitnami && hasTrait({ family: 'redis', version }, 'image-has-modules');
   const afterBind = `[ -f "$1" ] && grep -qiE '^[[:space:]]*bind[[:space:]]' "$1" && set -- "$@" --protected-mode no\n`;
   return `#!/bin/sh
 ${Number.parseInt(image.version ?? '', 10) < 7 ? afterBind : ''}case "$*" in
