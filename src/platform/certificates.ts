@@ -48,30 +48,15 @@ const oids = {
   extKeyUsage: '2.5.29.37',
 } as const;
 
-export interface CertificateOptions {
-  /** The common name of the authority. */
-  readonly authority: string;
-  /** Whether servers also use it as clients of each other. */
-  readonly peers?: boolean;
-  /** How many days it is valid, a year by default. A negative number means that it has expired. */
-  readonly validDays?: number;
+export interface Authority extends KeyPair {
+  readonly name: string;
+  /** Its certificate, in PEM. */
+  readonly ca: string;
 }
 
-/**
- * Creates a certificate authority for this run alone and a server certificate signed by it, as
- * kubeadm does (RFC 5280). Node's crypto makes keys and signatures but cannot write certificates.
- * @param names DNS names of the server; the first one is its common name
- * @param ips IPv4 addresses of the server
- */
-export function issueServingCertificate(
-  names: readonly string[],
-  ips: readonly string[],
-  { authority: authorityName, peers = false, validDays = 365 }: CertificateOptions,
-): ServingCertificate {
-  const authority = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const server = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const issuer = { name: authorityName, ...authority };
-  const ca = certificate(authorityName, authority, issuer, 365, [
+export function createAuthority(name: string): Authority {
+  const issuer = { name, ...generateKeyPairSync('ec', { namedCurve: 'P-256' }) };
+  const ca = certificate(name, issuer, issuer, 365, [
     extension(
       oids.basicConstraints,
       new Sequence({ value: [new BooleanValue({ value: true })] }),
@@ -79,6 +64,31 @@ export function issueServingCertificate(
     ),
     extension(oids.keyUsage, keyUsage(0b10000100, 2), true), // digitalSignature, keyCertSign
   ]);
+  return { ...issuer, ca };
+}
+
+export interface CertificateOptions {
+  /** The authority that signs, or the common name of a new one. */
+  readonly authority: Authority | string;
+  /** Whether servers also use it as clients of each other. */
+  readonly peers?: boolean;
+  /** How many days it is valid, a year by default. A negative number means that it has expired. */
+  readonly validDays?: number;
+}
+
+/**
+ * Creates a server certificate, signed by an authority for this run alone, as
+ * kubeadm does (RFC 5280). Node's crypto makes keys and signatures but cannot write certificates.
+ * @param names DNS names of the server; the first one is its common name
+ * @param ips IPv4 addresses of the server
+ */
+export function issueServingCertificate(
+  names: readonly string[],
+  ips: readonly string[],
+  { authority, peers = false, validDays = 365 }: CertificateOptions,
+): ServingCertificate {
+  const issuer = typeof authority === 'string' ? createAuthority(authority) : authority;
+  const server = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const alternatives = [
     ...names.map((name) => tagged(2, Buffer.from(name))),
     ...ips.map((ip) => tagged(7, Buffer.from(ip.split('.').map(Number)))),
@@ -90,7 +100,7 @@ export function issueServingCertificate(
     extension(oids.subjectAltName, new Sequence({ value: alternatives })),
   ]);
   const key = server.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
-  return { ca, certificate: serving, key };
+  return { ca: issuer.ca, certificate: serving, key };
 }
 
 function certificate(

@@ -126,6 +126,10 @@ function originIn({ name: secret, source, stores }: DeclaredSecret, key: string)
     return data[key] ?? [data[otherKeys], key];
   }
   const spec = asMap(source.spec);
+  if (source.kind === 'Certificate') {
+    const { issuerRef, commonName, dnsNames, ipAddresses, usages, isCA } = spec;
+    return [secret, key, issuerRef, commonName, dnsNames, ipAddresses, usages, isCA];
+  }
   if (source.kind === 'SecretProviderClass') {
     const synced = asList(spec.secretObjects).find((one) => asMap(one).secretName === secret);
     const entry = asList(asMap(synced).data).find((one) => asMap(one).key === key);

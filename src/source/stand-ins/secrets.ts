@@ -19,6 +19,7 @@ import { closestName } from '../../model/text/suggestion.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
 import { variableTest } from '../render/unread-fields.ts';
 import { textsIn } from '../select/object-facts.ts';
+import { certificateFiles } from './certificates.ts';
 import type { StandInPassword } from './password.ts';
 import { omitsKey, secretMakers } from './secret-makers.ts';
 import { passwordTemplate } from './secret-templates.ts';
@@ -63,8 +64,13 @@ export function secretStandIns(input: SecretsInput): readonly SecretStandIn[] {
   ]);
   const readers = objects.filter((object) => declaredSecrets([object]).length === 0);
   const uses = readers.flatMap((reader) => secretUses(deployed, reader));
-  const missing = uses.filter(({ name }) => !present.has(name));
   const declared = declaredSecrets(leftOut);
+  const certificates = declared.flatMap((one) => {
+    const standIn = present.has(one.name) ? null : certificateStandIn(input, one, uses);
+    if (standIn) present.add(one.name);
+    return standIn ?? [];
+  });
+  const missing = uses.filter(({ name }) => !present.has(name));
   const mayBeMade = setup.steps?.some(({ command }) => command !== undefined) ?? false;
   const made = [...Map.groupBy(missing, ({ name }) => name)].flatMap(([name, itsUses]) => {
     const [{ reader }] = itsUses as [SecretUse];
@@ -86,7 +92,35 @@ export function secretStandIns(input: SecretsInput): readonly SecretStandIn[] {
   const inherited = previous.standIns.filter(
     ({ name }) => !present.has(name) && !made.some((one) => one.name === name),
   );
-  return [...made, ...inherited];
+  return [...certificates, ...made, ...inherited];
+}
+
+/** Null unless a Certificate's usual files are all that the pods or the plan need of its Secret. */
+function certificateStandIn(
+  { setup, servers, previous }: SecretsInput,
+  declared: DeclaredSecret,
+  allUses: readonly SecretUse[],
+): SecretStandIn | null {
+  const { name, source, called, entries } = declared;
+  if (source.kind !== 'Certificate') return null;
+  const uses = allUses.filter((use) => use.name === name);
+  const isOfPlan = [setup.tls, setup.tlsClient].some(
+    (one) => one?.kind === 'secret' && one.name === name,
+  );
+  const reader = [...uses.map((use) => use.reader), ...(isOfPlan ? servers : [])].find(
+    (one) => declarationsFor([declared], name, one).length > 0,
+  );
+  const isOfFirst = previous.secrets.some(({ metadata }) => metadata.name === name);
+  if (!reader || isOfFirst || uses.some(({ keys }) => keys.some((key) => !entries.has(key))))
+    return null;
+  const { namespace } = reader.metadata;
+  const metadata = { name, ...(namespace && { namespace }) };
+  return {
+    kind: 'secret',
+    name,
+    text: `Secret ${name}, which comes from ${called}, has a certificate from the run's one test CA, so its issuer is not tested`,
+    secret: { apiVersion: 'v1', kind: 'Secret', metadata, stringData: certificateFiles(source) },
+  };
 }
 
 /** Null when nothing needs the Secret; an error when no stand-in can do. */

@@ -1,4 +1,5 @@
 import { startAllowance } from '../../../expectations/start-allowance.ts';
+import { textsByKey } from '../../../kube/resolved/objects.ts';
 import type { Target } from '../../../pod/observer/observer-protocol.ts';
 import { storedManifests } from '../../../redact/stored-manifests.ts';
 import { authorityOf } from '../../../redis/address.ts';
@@ -46,7 +47,12 @@ export async function deploy(context: RunContext): Promise<void> {
     ...(setup.redisService && { service: setup.redisService.name }),
     ...(setup.redisService?.overSentinels && { isProxy: true }),
   });
-  const names = (setup.standIns ?? []).flatMap(({ kind, name }) => (kind === 'secret' ? name : []));
+  // A certificate's stand-in holds no password, so it explains no refused login.
+  const isCertificate = (name: string): boolean =>
+    setup.objects.some((one) => one.metadata.name === name && textsByKey(one).has('tls.key'));
+  const names = (setup.standIns ?? []).flatMap(({ kind, name }) =>
+    kind === 'secret' && !isCertificate(name) ? name : [],
+  );
   context.recorder.record({ kind: 'stand-in-secrets', names: [...new Set(names)] });
   const changes = uncheckedChanges(setup.objects).join('; ');
   const message = `the snapshot has ${changes}; ${howToCheckChanges}`;

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { textsByKey } from '../../../../src/kube/resolved/objects.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
@@ -769,5 +770,46 @@ describe("an ExternalSecret's template", () => {
       ]).assumedLogins;
     expect(loginsWith('{{ .a }}')).toBeUndefined();
     expect(loginsWith('{{ .b }}')).toMatchObject([{ isFromOtherPlace: true }]);
+  });
+});
+
+describe('a Certificate', () => {
+  const declared = (name: string, more = {}) =>
+    object('cert-manager.io/v1', 'Certificate', name, {
+      spec: { secretName: name, dnsNames: [`${name}.shop`], ...more },
+    });
+  const mounting = (more = {}) =>
+    workload(
+      'kv',
+      { volumeMounts: [{ name: 'tls', mountPath: '/tls' }] },
+      { volumes: [{ name: 'tls', secret: { secretName: 'kv', ...more } }] },
+    );
+
+  test('gets a stand-in from one CA, if a pod or the plan needs it', () => {
+    const plan = planOf('kind', { tlsClient: { kind: 'secret', name: 'app' } });
+    const all = [declared('kv', { usages: ['server auth'] }), declared('app'), declared('web')];
+    const values = valuesOf(complete([mounting()], all, plan));
+    const { publicKey } = new X509Certificate(values['kv/ca.crt']);
+    const [kv, app] = ['kv', 'app'].map((name) => new X509Certificate(values[`${name}/tls.crt`]));
+    expect([kv.verify(publicKey), app.verify(publicKey)]).toEqual([true, true]);
+    expect(kv.checkHost('kv.shop')).toBe('kv.shop');
+    expect([kv.keyUsage.length, app.keyUsage.length]).toEqual([1, 2]);
+    expect(values['web/tls.crt']).toBeUndefined();
+    expect(valuesOf(complete([mounting()], all, plan))).toEqual(values);
+  });
+
+  test('gets no invented file', () => {
+    const reader = mounting({ items: [{ key: 'keystore.jks', path: 'store' }] });
+    expect(() => complete([reader], [declared('kv')])).toThrow('keystore.jks');
+  });
+
+  test.each([
+    [{ duration: '48h' }, false],
+    [{ issuerRef: { name: 'other' } }, true],
+  ])('leaves an upgrade to %j undecided: %s', (change, isUndecided) => {
+    const first = complete([mounting()], [declared('kv')]);
+    const source = { objects: [mounting()], leftOut: [declared('kv', change)] };
+    const next = withStandIns(planOf(), 'r1', source, { first });
+    expect(hiddenChanges(planOf(), first, next).undecided.length > 0).toBe(isUndecided);
   });
 });
