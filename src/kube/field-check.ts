@@ -1,4 +1,4 @@
-import { describeValue, isMap, type JsonMap } from '../model/json-value.ts';
+import { asList, asMap, describeValue, isMap, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { didYouMean } from '../model/text/suggestion.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
@@ -6,7 +6,7 @@ import { type ApiField, apiType, apiValues } from './api-schema.ts';
 import { objectError } from './manifest-source.ts';
 
 /**
- * Checks a value against the API's type: unknown or missing fields, wrong types and values that are
+ * Checks a value against the API's type: missing fields, wrong types and values that are
  * not allowed. This is what kubectl's strict decoding does, but with the line. A null counts as
  * absent, as in the API. Messages never repeat the values of text fields, because they may be
  * secrets.
@@ -21,11 +21,7 @@ export function checkFields(
   for (const [key, entry] of Object.entries(value)) {
     const field = type.get(key);
     const here = [...path, key];
-    if (!field) {
-      const hint = didYouMean(key, type.keys());
-      throw objectError(object, here, `unknown field ${formatPath(here)}${hint}`, 'key');
-    }
-    if (entry === null || entry === undefined) continue;
+    if (!field || entry === null || entry === undefined) continue;
     checkField(object, here, entry, field);
     checkValues(object, here, entry, `${typeName}.${key}`);
   }
@@ -33,6 +29,30 @@ export function checkFields(
     if (!required || (value[key] !== null && value[key] !== undefined)) continue;
     throw objectError(object, path, `${formatPath([...path, key])} is missing`);
   }
+}
+
+export interface UnknownField {
+  readonly path: YamlPath;
+  readonly parent: JsonMap;
+  /** The fields that the API has in that place. */
+  readonly known: readonly string[];
+}
+
+/** The fields that the API's type lacks, at any depth of a value that may be malformed. */
+export function unknownFields(
+  parent: unknown,
+  typeName: string,
+  at: YamlPath = [],
+): UnknownField[] {
+  const type = apiType(typeName);
+  if (!type || !isMap(parent)) return [];
+  return Object.entries(parent).flatMap(([key, value]) => {
+    const [field, path] = [type.get(key), [...at, key]];
+    if (!field) return { path, parent, known: [...type.keys()] };
+    if (field.shape === 'one') return unknownFields(value, field.type, path);
+    const items = field.shape === 'list' ? asList(value).entries() : Object.entries(asMap(value));
+    return [...items].flatMap(([step, item]) => unknownFields(item, field.type, [...path, step]));
+  });
 }
 
 /** Checks a value, or each item of a list, against a set of allowed values. */

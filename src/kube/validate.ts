@@ -1,7 +1,9 @@
 import { isMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { didYouMean } from '../model/text/suggestion.ts';
+import type { YamlPath } from '../model/yaml/document.ts';
 import { apiType, properApiVersion, typeOfKind } from './api-schema.ts';
-import { checkFields } from './field-check.ts';
+import { checkFields, formatPath, unknownFields } from './field-check.ts';
 import { objectError } from './manifest-source.ts';
 import { eachOnce, throwParseError } from './manifest-text.ts';
 import { problemsOf } from './validation/kinds.ts';
@@ -15,7 +17,7 @@ import { isServed, unknownKind } from './validation/known-kinds.ts';
  */
 export function validateManifests(objects: readonly KubeObject[]): void {
   for (const object of objects) {
-    validateObject(object);
+    validateObject(object, true);
     const problem = unknownKind(object.apiVersion, object.kind);
     if (problem !== null) throw objectError(object, ['kind'], problem);
   }
@@ -32,7 +34,28 @@ export function checkedObjects(objects: readonly KubeObject[]): KubeObject[] {
   return once;
 }
 
-export function validateObject(object: KubeObject): void {
+/** Deletes the unknown fields that `setup.dropFields` names from objects that were just parsed. */
+export function dropUnknownFields(
+  objects: readonly KubeObject[],
+  names: readonly string[] = [],
+): void {
+  for (const object of names.length > 0 ? objects : []) {
+    const type = typeOfKind(object.apiVersion, object.kind) ?? '';
+    for (const { path, parent } of unknownFields(object, type))
+      if (names.includes(droppedName(path))) Reflect.deleteProperty(parent, String(path.at(-1)));
+  }
+}
+
+/** A field with its parent, `readinessProbe.enabled`, so that one entry serves every container. */
+function droppedName(path: YamlPath): string {
+  return path
+    .filter((step) => typeof step === 'string')
+    .slice(-2)
+    .join('.');
+}
+
+/** @param mayDrop whether `setup.dropFields` applies to the object */
+export function validateObject(object: KubeObject, mayDrop = false): void {
   if (isMap(object.sops))
     throw objectError(
       object,
@@ -54,6 +77,13 @@ export function validateObject(object: KubeObject): void {
   const fields = apiType(type);
   // The server writes the status; in a manifest it has no effect.
   const { status: _, ...checked } = object;
+  for (const { path, known } of unknownFields(checked, type)) {
+    const hint = didYouMean(String(path.at(-1)), known);
+    const advice = mayDrop
+      ? ` (if production ignores the field, list ${droppedName(path)} under setup.dropFields in a plan file)`
+      : '';
+    throw objectError(object, path, `unknown field ${formatPath(path)}${hint}${advice}`, 'key');
+  }
   if (fields) checkFields(object, [], checked, type);
   if (kindsWithSpec.has(object.kind) && !isMap(object.spec)) {
     throw objectError(object, [], 'spec is missing');

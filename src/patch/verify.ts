@@ -38,7 +38,9 @@ export async function verifyPatch(
   try {
     // The second report names the user's manifests, because the copy does not last.
     const given =
-      setup.manifests === null ? null : await manifestsOf(setup.manifests, { signal }, onlyRedis);
+      setup.manifests === null
+        ? null
+        : await manifestsOf(setup.manifests, { signal }, onlyRedis, undefined, setup.dropFields);
     const remarks = [...(given?.remarks ?? []), 'the manifests ran with ../fix.patch applied'];
     const { report, failure } = await run(
       { ...plan, setup: { ...setup, manifests }, reportDir: join(plan.reportDir, reportDir) },

@@ -129,6 +129,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.runHelmfile && { runHelmfile: true }),
       ...(values.helmfileEnvironment && { helmfileEnvironment: values.helmfileEnvironment }),
       ...(values.onlyRedis && { onlyRedis: true }),
+      ...(values.dropFields && { dropFields: values.dropFields }),
       ...(values.include && { include: values.include }),
       images: values.images ?? [],
       nodeTimeoutMs: shipped ? (values.nodeTimeoutMs ?? 5000) : null,

@@ -181,6 +181,15 @@ export const setupFields = {
     description: 'with --only-redis, also deploy this object and what it depends on (repeatable)',
     of: (plan) => plan.setup.include ?? null,
   }),
+  dropFields: field({
+    path: 'setup.dropFields',
+    flag: null,
+    placeholder: null,
+    codec: listOf(text()),
+    defaultText: null,
+    description: 'fields that Kubernetes does not know and the test drops, each as PARENT.FIELD',
+    of: (plan) => plan.setup.dropFields ?? null,
+  }),
   images: field({
     path: 'setup.images',
     flag: 'image',

@@ -26,6 +26,7 @@ export const sourceFieldIds = [
   'helmfileEnvironment',
   'onlyRedis',
   'include',
+  'dropFields',
   'namespace',
   'selector',
 ] as const satisfies readonly PlanFieldId[];

@@ -200,6 +200,9 @@ async function sourceValues({ base, from, to }: UpgradeSides): Promise<Record<st
     assumes: (old.assumes ?? next.assumes) && [
       ...new Set([...(next.assumes ?? []), ...(old.assumes ?? [])]),
     ],
+    ...(old.dropFields && {
+      dropFields: [...new Set([...old.dropFields, ...(next.dropFields ?? [])])],
+    }),
     toManifests: next.manifests ?? undefined,
   };
   if (old.chart === null || next.chart === null) return manifests;

@@ -132,12 +132,14 @@ export async function prepareSteps(
             { ...search, kubeVersion: where.capabilities?.kubeVersion },
             isPartial,
             step === own ? plan.setup : undefined,
+            plan.setup.dropFields,
           )));
     if (step.chart === undefined) return files;
     const known = where.capabilities ?? { kubeVersion: null };
     const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));
     const capabilities = { ...known, apiVersions: [...(known.apiVersions ?? []), ...defined] };
-    const chart = { ...step, path: step.chart, namespace: inNamespace, capabilities };
+    const { dropFields } = plan.setup;
+    const chart = { ...step, dropFields, path: step.chart, namespace: inNamespace, capabilities };
     // A chart without a namespace of its own is rendered already, for the namespace of the run.
     const mayMove = step === own && given.every((one) => !one.chart || one.namespace);
     const beside = mayMove ? files.objects : null;

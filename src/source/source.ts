@@ -10,7 +10,7 @@ import { namespaceOf } from '../kube/labels.ts';
 import { eachOnce } from '../kube/manifest-text.ts';
 import { shippedManifests, shippedNodeTimeoutMs } from '../kube/shipped.ts';
 import { asArgoHook } from '../kube/sync-annotations.ts';
-import { checkedObjects } from '../kube/validate.ts';
+import { checkedObjects, dropUnknownFields } from '../kube/validate.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan, SetupPlan } from '../model/plan.ts';
 import type { Remark } from '../model/remark.ts';
@@ -191,11 +191,13 @@ export async function manifestsOf(
   search: Partial<ProgramSearch>,
   isPartial = false,
   setup?: SetupPlan,
+  dropFields = setup?.dropFields,
 ): Promise<Manifests> {
   const parsing = isPartial ? 'lenient' : 'strict';
   const read = await (setup?.render
     ? readRendering(setup, setup.render, parsing, search.signal)
     : readManifests(paths, search, parsing));
+  dropUnknownFields(read, dropFields);
   const all = (isPartial ? read : checkedObjects(read)).map(asArgoHook);
   const laterHooks = all.filter(isLaterHook);
   return {

@@ -150,6 +150,8 @@ export interface Release {
   readonly actions?: ReleaseActions;
   /** How a GitOps release was read, and what of it is not applied; one line each. */
   readonly remarks?: readonly string[];
+  /** The plan's `setup.dropFields`. */
+  readonly dropFields?: readonly string[];
   /** Only when a part of its objects is used: the flags that tell Helm about the cluster. */
   readonly partial?: {
     readonly flags: readonly string[];

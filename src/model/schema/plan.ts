@@ -182,6 +182,7 @@ export const plan = object('The plan as carried out', {
     runHelmfile: optional(flag('Whether helmfile was allowed to evaluate a templated Helmfile')),
     helmfileEnvironment: optional(text('Environment for which a Helmfile was read')),
     onlyRedis: optional(flag('Whether only Redis and what it depends on was deployed')),
+    dropFields: optional(list(text('PARENT.FIELD'), 'Unknown fields that the test drops')),
     include: optional(list(text('KIND/NAME'), 'Objects that were deployed with it on request')),
     images: list(image, 'Replaced images'),
     nodeTimeoutMs: orNull(number('Node timeout of the shipped manifests, ms')),

@@ -64,9 +64,10 @@ export function beyondTheRun({
   confinement,
   environment,
   verdict,
+  plan,
   faults = [],
 }: Pick<Report, 'projection' | 'untested' | 'leftOut' | 'confinement'> &
-  Partial<Pick<Report, 'environment' | 'verdict' | 'faults'>>): readonly NoteSection[] {
+  Partial<Pick<Report, 'environment' | 'verdict' | 'faults' | 'plan'>>): readonly NoteSection[] {
   return [
     { title: 'Left out', lines: leftOut === undefined ? [] : [leftOut] },
     { title: 'Return after the kill', lines: returnLines(faults) },
@@ -92,6 +93,7 @@ export function beyondTheRun({
         .filter((line) => line.startsWith(notTestedPrefix))
         .map((line) => line.slice(notTestedPrefix.length)),
     },
+    { title: 'Unknown fields that the plan drops', lines: plan?.setup.dropFields ?? [] },
     { title: 'Not tested on the embedded provider', lines: untested },
     {
       title: 'Stand-ins for what production supplies',

@@ -72,7 +72,7 @@ async function readSteps(
 
 /** A source may be read twice, and standard input only once. */
 async function withPipedManifests(
-  { setup: { manifests, onlyRedis } }: Plan,
+  { setup: { manifests, onlyRedis, dropFields } }: Plan,
   where: Where,
   signal: AbortSignal,
 ): Promise<Where> {
@@ -80,6 +80,8 @@ async function withPipedManifests(
   const search = { signal, kubeVersion: where.capabilities?.kubeVersion };
   return {
     ...where,
-    read: new Map([[manifests, await manifestsOf(manifests, search, onlyRedis)]]),
+    read: new Map([
+      [manifests, await manifestsOf(manifests, search, onlyRedis, undefined, dropFields)],
+    ]),
   };
 }

@@ -18,7 +18,7 @@ import {
 import { type Helm, networkTrouble } from '../../kube/helm/helm-program.ts';
 import { type Release, runOnChart } from '../../kube/helm/release.ts';
 import { parseManifests } from '../../kube/manifest-text.ts';
-import { checkedObjects } from '../../kube/validate.ts';
+import { checkedObjects, dropUnknownFields } from '../../kube/validate.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Remark } from '../../model/remark.ts';
@@ -43,6 +43,7 @@ export interface Chart extends Omit<ChartSource, 'chart'>, ChartValues {
   readonly fetched?: FetchedChart | undefined;
   /** Only some of the chart's objects will be used, so the caller validates them after selection. */
   readonly onlyRedis?: boolean | undefined;
+  readonly dropFields?: readonly string[] | undefined;
 }
 
 export interface RenderedChart {
@@ -107,6 +108,7 @@ export async function renderChart(
     chart: chart.fetched ?? (await fetchChart(helm, source)),
     values,
     passwords,
+    ...(chart.dropFields && { dropFields: chart.dropFields }),
     ...(chart.onlyRedis && { partial: { flags: clusterFlags } }),
   };
   let result = await runOnChart(helm, 'template', release, flags);
@@ -210,6 +212,7 @@ export function renderedChart(
   if (sorted.objects.length === 0) {
     throw new UsageError(`chart ${given}: there is no Kubernetes object in what it renders`);
   }
+  dropUnknownFields([...sorted.objects, ...sorted.laterHooks], release.dropFields);
   const objects = release.partial ? sorted.objects : checkedObjects(sorted.objects);
   const app = chart.appVersion === null ? '' : ` (app version ${chart.appVersion})`;
   const which = `chart ${chart.name} ${chart.version}${app}, as release ${name}`;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { beyondTheRun } from '../../../src/report/text/projection-text.ts';
 import { checkPlan } from '../../../src/run/check-plan.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 import { folderWith } from '../cli/searched-repository.ts';
@@ -77,4 +78,19 @@ test.each([
   onTestFinished(() => void vi.unstubAllEnvs());
   const plan = await planFrom(null, { values: { manifests }, origins: {} }, 'kind');
   expect(String((await checkPlan(plan, new AbortController().signal)).needsKind)).toMatch(reason);
+});
+
+test('an unknown field is dropped only as its refusal says, and the result lists it', async () => {
+  const probe = 'readinessProbe: {enabled: true, tcpSocket: {port: 6379}}';
+  const manifests = folderWith({ 'all.yaml': server('kv', `image: "redis:8", ${probe}`) });
+  const dropping = async (...dropFields: string[]) => {
+    const plan = await planFrom(null, { values: { manifests, dropFields }, origins: {} }, 'kind');
+    return checkPlan(plan, new AbortController().signal);
+  };
+  await expect(dropping('livenessProbe.enabled')).rejects.toThrow(
+    'list readinessProbe.enabled under setup.dropFields',
+  );
+  const { plan, setup } = await dropping('readinessProbe.enabled', 'readinessProbe.tcpSocket');
+  expect(JSON.stringify(setup.applied)).toContain('"readinessProbe":{"tcpSocket":{"port":6379}}');
+  expect(beyondTheRun({ plan })[0]?.lines).toContain('readinessProbe.enabled');
 });
