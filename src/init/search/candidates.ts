@@ -17,7 +17,7 @@ import { Repository } from './repository.ts';
 import { isServerImage, redisIn, redisWord } from './signs.ts';
 import { splitSetups } from './split-setups.ts';
 import { type Stage, stageOf } from './stage.ts';
-import { findTraces, findUnread } from './unread.ts';
+import { findOtherServers, findTraces, findUnread } from './unread.ts';
 import { findUnsupported } from './unsupported.ts';
 
 /** Something in a repository that deploys Redis. Paths start at the repository's root. */
@@ -118,12 +118,26 @@ export async function findCandidates(
   ].filter(isReal);
   const isEmpty = candidates.length + unsupported.length + refused.length + unread.length === 0;
   const traces = isEmpty ? findTraces(repository, charts).filter(isReal) : [];
+  const explained = [...unsupported, ...refused, ...unread, ...traces];
+  const seen = new Set([
+    ...[...all, ...whole, ...releases.all].flatMap(({ inputs }) => inputs),
+    ...[...explained, ...releases.all].map(({ file }) => file),
+  ]);
+  const isRead = (file: string): boolean =>
+    seen.has(file) ||
+    charts.owns(file) ||
+    (kustomizations.owns(file) && !kustomizations.isResource(file));
+  const rest = findOtherServers(
+    repository,
+    files.filter((file) => !isRead(file)),
+    !isEmpty,
+  );
   return {
     candidates,
     others: named(repository, others),
     operators: findOperators(repository, releases.all, kustomizations, charts),
     invalid: invalidFiles(repository, candidates),
-    unsupported: [...unsupported, ...refused, ...unread, ...traces],
+    unsupported: [...explained, ...rest.filter(isReal)],
   };
 }
 

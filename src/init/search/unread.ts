@@ -1,13 +1,26 @@
 /** Redis in a form that no plan can name, each with the flags or the step that would work. */
 import { posix } from 'node:path';
+import { typeOfKind } from '../../kube/api-schema.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
+import { withoutComments } from '../../source/server/texts.ts';
+import { serverProgram } from '../../source/server/trace.ts';
 import { asArgument } from '../given-paths.ts';
+import { templateFile } from '../repository-files.ts';
 import type { Charts } from './charts.ts';
 import type { Refused } from './found.ts';
 import { type HelmInstall, scriptInstalls, terraformInstalls } from './helm-installs.ts';
 import { isPlainTemplate, isUnrenderedTemplate } from './manifests.ts';
 import { pathFrom, type Repository, valuesFile } from './repository.ts';
-import { chartNameOf, isServerImage, redisChart, redisInValues, redisWord } from './signs.ts';
+import {
+  chartNameOf,
+  isOperatorResource,
+  isServerImage,
+  redisChart,
+  redisInValues,
+  redisWord,
+} from './signs.ts';
 import { unsupportedProduct } from './unsupported.ts';
 
 const generators: readonly (readonly [file: RegExp, name: string, command: string])[] = [
@@ -74,6 +87,38 @@ export function findTraces(repository: Repository, charts: Charts): Refused[] {
     if (!/\.ya?ml$/i.test(file) || charts.owns(file) || file.startsWith('.')) return [];
     const description = traceIn(repository, file);
     return description === null ? [] : { file, description };
+  });
+}
+
+/**
+ * The files in which something starts a server that no reader has seen, whatever their format.
+ * @param needsPod beside a set-up, a server outside Kubernetes is a developer's or a test's
+ */
+export function findOtherServers(
+  repository: Repository,
+  files: readonly string[],
+  needsPod: boolean,
+): Refused[] {
+  const startsServer = (text: string): boolean =>
+    (!needsPod || /\bcontainers\b/.test(text)) &&
+    (namesServer(text) || text.split(/[^\w.-]+/).some((word) => serverProgram.test(word)));
+  const description = `it seems to start a server, but its format is not read; save its manifests, ${renderedFlags}`;
+  return files.flatMap((file) => {
+    const text = repository.text(file);
+    if (!redisWord.test(text) || !startsServer(withoutComments(text))) return [];
+    if (templateFile.test(file) && !isUnrenderedTemplate(repository, file)) return [];
+    // A hidden file without a pod configures a tool, such as a CI job's services.
+    if (file.startsWith('.') && !text.includes('containers')) return [];
+    const objects =
+      /\.(ya?ml|json)$/i.test(file) || isPlainTemplate(repository, file)
+        ? repository.objects(file)
+        : null;
+    const isUnread = (one: KubeObject): boolean =>
+      typeOfKind(one.apiVersion, one.kind) === null &&
+      !isWorkload(one) &&
+      !isOperatorResource(one) &&
+      startsServer(JSON.stringify(one));
+    return (objects?.some(isUnread) ?? !repository.errors.has(file)) ? { file, description } : [];
   });
 }
 

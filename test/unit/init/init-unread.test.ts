@@ -113,3 +113,24 @@ describe('a release that a chart renders', () => {
     },
   );
 });
+
+test.each([{}, { 'k8s/kv.yaml': workload('kv') }])(
+  'names each unread file that starts a server, case %#',
+  async (beside) => {
+    const template = (container: string) =>
+      object(
+        'Template',
+        'ha',
+        `objects: [{kind: Pod, spec: {containers: [{${container}}]}}]`,
+        'template.openshift.io/v1',
+      );
+    const { unsupported } = await search({
+      ...beside,
+      'oc/by-image.yaml': template('image: "redis:7"'),
+      'oc/by-program.yaml': template('image: own, command: [redis-server]'),
+      'oc/web.yaml': template('image: web, args: ["redis://kv"]'),
+      'tools/client.yaml': workload('client', 'image: redis:7\ncommand: [redis-cli, monitor]'),
+    });
+    expect(unsupported.map(({ file }) => file)).toEqual(['oc/by-image.yaml', 'oc/by-program.yaml']);
+  },
+);
