@@ -8,11 +8,8 @@ import { withPartLabel } from '../source/parts/part.ts';
 import { serversIn } from '../source/parts/redis-service.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { nodesNeeded } from '../source/scheduling/unschedulable.ts';
-import { allSay, faultObstacle } from '../source/target/fault-fit.ts';
+import { faultObstacle, nodesToLoseOne } from '../source/target/fault-fit.ts';
 import { confirmCommand, type LintInput } from './confirm-command.ts';
-
-/** With fewer than three workers, one of them carries the majority of a cluster's masters. */
-const minClusterNodes = 4;
 
 /**
  * @param plan has only the settings that name the source
@@ -31,10 +28,7 @@ export function confirmWriter(
   });
   const facts = { provider: 'kind', objects, servers: serversIn(objects) } as const;
   const { nodes: fewest = 1, zones } = nodesNeeded(declared) ?? {};
-  const fewestToLoseOne = Math.max(
-    fewest,
-    allSay(facts, 'cluster-enabled', 'yes') ? minClusterNodes : 2,
-  );
+  const fewestToLoseOne = Math.max(fewest, nodesToLoseOne(facts));
   const planHasNodes =
     ofPlan.provider === 'kubeconfig' ||
     (ofPlan.nodes ?? ofPlan.zones ?? ofPlan.reuseCluster) !== undefined;

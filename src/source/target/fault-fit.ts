@@ -5,8 +5,10 @@ import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
 import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';
+import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
+import { asList } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan, type ProviderName } from '../../model/plan.ts';
 import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
@@ -17,6 +19,7 @@ import { dataServerOf, declaredSentinel } from '../parts/declared-servers.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { proxyOf } from '../parts/services/proxy.ts';
 import { hasOnlyStaticVolumes } from '../scheduling/missing-volumes.ts';
+import { maxNodes } from '../scheduling/unschedulable.ts';
 import { likelyDataFolder } from '../server/likely.ts';
 import { serversOf, settingValue } from '../server/server.ts';
 import {
@@ -66,7 +69,9 @@ export function refuseUnfitFaults(plan: Plan, facts: DeclaredFacts): void {
   requireServerPods(facts.objects, facts.servers);
   for (const step of stepsOf(plan.faults)) {
     const { harmless, rollsTo } = findFault(step.fault);
-    const why = harmless ? null : (missingPart(step, facts) ?? missingPod(step, facts));
+    const why = harmless
+      ? null
+      : (missingPart(step, facts) ?? missingPod(step, facts) ?? missingWorker(step, plan, facts));
     if (why !== null) throw new UnsuitableFaultError(`fault ${step.fault} ${why}`);
     if (rollsTo === 'to-setup') return; // Later faults meet other manifests.
   }
@@ -114,6 +119,39 @@ export function withNeededWorker(
 
 export function needsDisks(needs: readonly Capability[]): boolean {
   return needs.includes('disk-space') || needs.includes('disk-power');
+}
+
+/** The run refuses to take a whole shard with its node (`onNodeOf`), and one worker has them all. */
+function missingWorker(
+  { fault }: FaultStep,
+  { provider }: Plan,
+  facts: DeclaredFacts,
+): string | null {
+  const isOurs = !provider.reuseCluster && !isUsersCluster(facts.provider);
+  if (!findFault(fault).takesNode || !isOurs || provider.nodes !== 2) return null;
+  // A pod with a toleration or a node's name may run on the control plane.
+  const mayEscape = facts.servers
+    .map(podSpecOf)
+    .some(({ tolerations, nodeName }) => nodeName || asList(tolerations).length > 0);
+  if (mayEscape || nodesToLoseOne(facts) === 2) return null;
+  const nodes = Math.max(
+    nodesToLoseOne(facts),
+    (declaredPodCount(facts.objects, facts.servers) ?? 0) + 1,
+  );
+  return `would take every server, because --nodes 2 has only one worker; --nodes ${Math.min(nodes, maxNodes)} spreads them`;
+}
+
+/** With the control plane. Two workers keep a shard apart, and three a cluster's majority. */
+export function nodesToLoseOne(facts: DeclaredFacts): number {
+  if (allSay(facts, 'cluster-enabled', 'yes')) return 4;
+  const { objects, servers } = facts;
+  const hasReplica = serversOf(objects).some(({ workload, setting }) => {
+    const replicaOf = setting('replicaof');
+    return servers.includes(workload) && replicaOf.state !== 'default' && replicaOf.origin !== null;
+  });
+  return (declaredPodCount(objects, servers) ?? 0) > 1 && (hasReplica || hasSentinels(facts))
+    ? 3
+    : 2;
 }
 
 function missingPart({ fault, hold, target }: FaultStep, facts: DeclaredFacts): string | null {

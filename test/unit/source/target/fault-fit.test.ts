@@ -33,6 +33,8 @@ test.each([
   ['--topology sentinel --fault bus-partition', 'needs a Redis Cluster', undefined],
   ['--fault power-loss', 'needs a worker node', undefined],
   ['--topology standalone --fault node-stop', 'needs a worker node', undefined],
+  ['--fault node-stop --nodes 2', 'only one worker; --nodes 7', undefined],
+  ['--topology sentinel --fault node-drain --nodes 2', 'only one worker', undefined],
   ['--fault zone-outage', 'add --zones 3', undefined],
   ['--topology standalone --fault partition', 'has no peer', undefined],
   ['--fault replica-delete', 'needs a replica', store()],
@@ -51,6 +53,9 @@ test.each([
 
 test.each([
   ['--fault bus-partition', undefined],
+  ['--fault node-stop --nodes 7', undefined],
+  ['--topology sentinel --fault node-stop --nodes 3', undefined],
+  ['--topology standalone --fault node-stop --nodes 2', undefined],
   ['--topology standalone --fault power-loss', undefined],
   ['--fault zone-outage --zones 3', undefined],
   ['--topology sentinel-proxy --fault proxy-delete', undefined],
