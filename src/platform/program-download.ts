@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { chmod, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { EnvHttpProxyAgent, request } from 'undici';
+import { type Dispatcher, EnvHttpProxyAgent, request } from 'undici';
 import { InfrastructureError } from '../model/errors.ts';
+import { systemClock } from './clock.ts';
 import { sha256 } from './sha256.ts';
 
 /** What to download for, and where to. */
@@ -41,6 +42,9 @@ interface ProgramDownload {
 }
 
 const redirects = 5;
+const retries = 4;
+const firstRetryMs = 500;
+const maxRetryMs = 60_000;
 
 /**
  * Downloads a program, checks its SHA-256, and puts it in place with a rename, so that the file is
@@ -109,7 +113,10 @@ async function expectedSum(
   return expected;
 }
 
-/** @param credentials headers that no redirect takes to another origin */
+/**
+ * @param signal the deadline, which also ends the retries
+ * @param credentials headers that no redirect takes to another origin
+ */
 export async function fetchWhole(
   from: string,
   dispatcher: EnvHttpProxyAgent,
@@ -119,8 +126,7 @@ export async function fetchWhole(
   let url = from;
   for (let hop = 0; hop <= redirects; hop++) {
     const headers = (new URL(url).origin === new URL(from).origin && credentials) || {};
-    const answer = await request(url, { dispatcher, signal, headers });
-    const body = Buffer.from(await answer.body.arrayBuffer()); // a short body is an error of undici's
+    const { answer, body } = await requestWithRetries(url, { dispatcher, signal, headers });
     const { location } = answer.headers;
     if (answer.statusCode >= 300 && answer.statusCode < 400 && typeof location === 'string') {
       url = new URL(location, url).href;
@@ -132,6 +138,22 @@ export async function fetchWhole(
     );
   }
   throw new InfrastructureError(`cannot download ${from}: more than ${redirects} redirects`);
+}
+
+/** Repeats a request after a 429 or a 5xx, and no sooner than Retry-After asks. */
+async function requestWithRetries(
+  url: string,
+  options: { dispatcher: Dispatcher; signal: AbortSignal; headers: Record<string, string> },
+): Promise<{ readonly answer: Dispatcher.ResponseData; readonly body: Buffer }> {
+  for (let retry = 0; ; retry++) {
+    const answer = await request(url, options);
+    const body = Buffer.from(await answer.body.arrayBuffer()); // a short body is an error of undici's
+    const askedMs = Number(answer.headers['retry-after']) * 1000;
+    const waitMs = askedMs >= 0 ? askedMs : firstRetryMs * 2 ** retry;
+    const isTransient = answer.statusCode === 429 || answer.statusCode >= 500;
+    if (!isTransient || retry === retries || waitMs > maxRetryMs) return { answer, body };
+    await systemClock.sleep(waitMs, options.signal);
+  }
 }
 
 async function install(target: string, program: Buffer, record: string): Promise<void> {

@@ -60,6 +60,7 @@ export async function openArtifactApi() {
   const storage = await serve(({ url = '', headers }, response) => {
     api.storageRequests.push(headers);
     const { zip } = stored.find(({ id }) => url.startsWith(`/${id}?`)) ?? {};
+    response.setHeader('retry-after', '0');
     response.writeHead(api.failing.storage ?? 200).end(zip);
   });
   const origin = await serve(({ url = '', headers }, response) => {
@@ -82,6 +83,7 @@ export async function openArtifactApi() {
     const artifacts = named
       .slice(from, from + size)
       .map(({ json, expiresMs }) => ({ ...json, expired: expiresMs <= Date.now() }));
+    response.setHeader('retry-after', '0');
     if (api.failing.listing) return answer(api.failing.listing);
     answer(200, { total_count: named.length, artifacts });
   });
