@@ -1,11 +1,11 @@
 /** The base of a pull request. The event's `base.sha` can be older than the commit that GitHub merged into. */
-import { existsSync, realpathSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { openJobBase } from '../change/base/git-base.ts';
 import { submodulesOf } from '../init/repository-files.ts';
 import { UsageError } from '../model/errors.ts';
 import { readTextOrNull } from '../platform/files.ts';
-import { privateFolder } from '../platform/private-folder.ts';
-import { runOrThrow, runProcess } from '../platform/process.ts';
+import { runProcess } from '../platform/process.ts';
 
 /** The value of the input `base` that names no folder. */
 export const firstParent = 'HEAD^1';
@@ -34,7 +34,7 @@ export async function baseCommit(label: string, signal: AbortSignal): Promise<st
   );
 }
 
-/** Does `work` with the folder that the input `base` names, or with a temporary worktree. */
+/** Does `work` with the folder that the input `base` names, or with a temporary one. */
 export async function withBaseFolder<Result>(
   base: string,
   signal: AbortSignal,
@@ -48,17 +48,6 @@ export async function withBaseFolder<Result>(
       `input base: ${firstParent} would lack the submodule ${submodule}; get the commit from a step with find-base, check it out with its submodules, and give that folder as base`,
     );
   }
-  await using temporary = privateFolder();
-  // The worktree gets the checkout's folder name, by which a chart at the root can be found.
-  const folder = join(realpathSync(temporary.path), basename(process.cwd()));
-  // LFS files stay pointers, as actions/checkout leaves them: Git has no token to download them.
-  const options = { timeoutMs, env: { ...process.env, GIT_LFS_SKIP_SMUDGE: '1' } };
-  const add = [ownGitDir, 'worktree', 'add', '--detach', folder, commit];
-  await runOrThrow('git', add, { ...options, signal });
-  try {
-    return await work(folder);
-  } finally {
-    const remove = [ownGitDir, 'worktree', 'remove', '--force', folder];
-    await runProcess('git', remove, { ...options, signal: new AbortController().signal });
-  }
+  await using checkout = await openJobBase(commit, signal);
+  return await work(checkout.folder);
 }

@@ -23,6 +23,8 @@ interface Checkout {
   readonly root: string;
   /** Only for a submodule that is no longer at `root`. */
   readonly gitFolder?: string;
+  /** The Action's checkout, which another user may own. Its submodules stay empty. */
+  readonly isOfJob?: true;
   readonly signal: AbortSignal;
 }
 
@@ -35,7 +37,15 @@ const orFolder = "or give --base a folder with the base's files";
  */
 export async function openGitBase(ref: string, signal: AbortSignal): Promise<GitBase> {
   const checkout = { root: await repositoryRoot(ref, signal), signal };
-  const commit = await mergeBase(checkout, ref);
+  return openCommit(checkout, await mergeBase(checkout, ref), ref);
+}
+
+/** The same for a commit of the checkout that a job has made in the working folder. */
+export function openJobBase(commit: string, signal: AbortSignal): Promise<GitBase> {
+  return openCommit({ root: process.cwd(), isOfJob: true, signal }, commit, commit);
+}
+
+async function openCommit(checkout: Checkout, commit: string, ref: string): Promise<GitBase> {
   const temporary = privateFolder();
   try {
     // The name stays, because a chart at the root can be found by it.
@@ -153,13 +163,7 @@ async function writeTree(checkout: Checkout, commit: string, target: string): Pr
     ['rev-list', '--objects', '--quiet', `${commit}^{tree}`],
     options,
   );
-  if (walk.exitCode !== 0) {
-    // A diff with the empty tree downloads this commit's files at once, and no others.
-    const empty = await ask(checkout, 'hash-object', '-t', 'tree', '--stdin');
-    throw new UsageError(
-      `--base: this clone lacks files of the base; if it is a partial clone, ${command(checkout, 'diff', '--shortstat', empty, commit)} fetches them`,
-    );
-  }
+  if (walk.exitCode !== 0) await requireFiles(checkout, commit);
   await runOrThrow(
     'git',
     [...(await fileSettings(checkout)), 'read-tree', '--reset', '-u', commit],
@@ -178,6 +182,7 @@ async function writeTree(checkout: Checkout, commit: string, target: string): Pr
   await writeFile(join(target, '.git/HEAD'), 'ref: refs/heads/base\n');
   await symlink(await gitPath(checkout, 'config'), join(target, '.git/config'));
 
+  if (checkout.isOfJob) return;
   const folders = await runOrThrow('git', ['ls-tree', '-rdz', '--full-tree', commit], options);
   for (const entry of folders.stdout.toString().split('\0')) {
     const [, pinned, path] = /^160000 commit (\w+)\t(.+)/s.exec(entry) ?? [];
@@ -185,6 +190,24 @@ async function writeTree(checkout: Checkout, commit: string, target: string): Pr
     const submodule = await submoduleWith(checkout, commit, path, pinned);
     if (submodule !== null) await writeTree(submodule, pinned, join(target, path));
   }
+}
+
+/** Only a job's clone is completed, because the user's repository is only read. */
+async function requireFiles(checkout: Checkout, commit: string): Promise<void> {
+  // A diff with the empty tree downloads this commit's files at once, and no others.
+  const empty = await ask(checkout, 'hash-object', '-t', 'tree', '--stdin');
+  const diff = ['diff', '--shortstat', empty, commit];
+  if (!checkout.isOfJob) {
+    throw new UsageError(
+      `--base: this clone lacks files of the base; if it is a partial clone, ${command(checkout, ...diff)} fetches them`,
+    );
+  }
+  const env = { ...process.env, GIT_TERMINAL_PROMPT: '0' };
+  const options = { timeoutMs, signal: checkout.signal, env };
+  if ((await runProcess('git', [...locationOf(checkout), ...diff], options)).exitCode === 0) return;
+  throw new UsageError(
+    "input base: this is a partial clone, as sparse-checkout or filter makes it, and Git cannot fetch the base's files; get the commit from a step with find-base, check it out, and give that folder as base",
+  );
 }
 
 /** The settings that decide a file's line ends and kind, so that it is written as in the work tree. */
@@ -272,7 +295,8 @@ function command(checkout: Checkout, ...args: string[]): string {
   return `\`${['git', ...locationOf(checkout), ...args].map(shellWord).join(' ')}\``;
 }
 
-function locationOf({ root, gitFolder }: Checkout): string[] {
+function locationOf({ root, gitFolder, isOfJob }: Checkout): string[] {
+  if (isOfJob) return ['--git-dir=.git'];
   const folder = relative('.', gitFolder ?? root);
   // The work tree in a removed submodule's configuration is gone, so Git needs another.
   return [

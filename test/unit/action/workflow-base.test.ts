@@ -50,18 +50,20 @@ afterEach(() => {
 });
 
 /** @param head the branch of the event's pull request */
-function checkOut(ref: string, head: string | null, depth = 2): void {
+function checkOut(ref: string, head: string | null, depth = 2, flags = ''): void {
   const event = head === null ? {} : { pull_request: { head: { sha: commitOf(head) } } };
   writeFileSync('event.json', JSON.stringify(event));
   vi.stubEnv('GITHUB_EVENT_PATH', join(runner.dir, 'event.json'));
-  sh(`git clone -q --depth ${depth} -b ${ref} "file://$PWD/origin" shop; cd shop\n${lfsFilter}`);
+  sh(
+    `git clone -q --depth ${depth} ${flags} -b ${ref} "file://$PWD/origin" shop; cd shop\n${lfsFilter}`,
+  );
   process.chdir('shop');
 }
 
 test('HEAD^1 is the first parent of the merge commit, without LFS downloads, and leaves nothing', async () => {
   checkOut('merged', 'feature');
   const folder = await withBaseFolder('HEAD^1', signal, async (base) => {
-    expect(sh('git log -1 --format=%s; cat logo.png', base)).toBe('tip\npointer');
+    expect(sh('cat deploy/redis.yaml logo.png', base)).toMatch(/name: cache.*pointer$/s);
     return base;
   });
   expect(existsSync(folder)).toBe(false);
@@ -122,4 +124,14 @@ test("release 1.4.0's workflow still compares with the folder that it makes", as
   cpSync(shop, chaos.with.base, { recursive: true });
   expect(await mainStep(signal)).toBe('failure');
   expect(runner.summary()).toContain('claims-left-behind');
+});
+
+test('a partial clone is completed, or else explained', async () => {
+  sh('git config uploadpack.allowFilter true', 'origin');
+  checkOut('merged', 'feature', 2, '--filter=blob:none --sparse');
+  const open = () => withBaseFolder('HEAD^1', signal, async (base) => existsSync(join(base, plan)));
+  sh('mv ../origin ../away');
+  await expect(open()).rejects.toThrow(/partial clone.*find-base/);
+  sh('mv ../away ../origin');
+  expect(await open()).toBe(true);
 });
