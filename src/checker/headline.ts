@@ -1,8 +1,9 @@
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Symptom } from '../model/verdict/symptom.ts';
-import { livePods } from '../topology/state.ts';
+import { livePods, liveServerPods } from '../topology/state.ts';
 import { causes } from './causes/catalogue.ts';
+import { isOfCrash } from './causes/lifecycle/crashes.ts';
 import { diagnose } from './diagnostics/diagnose.ts';
 import { isLastingExit } from './diagnostics/pods.ts';
 import { type RunIndex, worldAt } from './run-index.ts';
@@ -15,10 +16,18 @@ import { violationHeadline, type WasAddressOf } from './violation-headline.ts';
  */
 export function withHeadline(run: RunIndex, { headline, ...finding }: Finding): Finding {
   if (finding.verdict !== 'fail') return finding;
-  const ofCause = causes.find(({ id }) => id === finding.cause?.id)?.headline;
+  const ofCause =
+    causes.find(({ id }) => id === finding.cause?.id)?.headline ?? crashAfterFault(run, finding);
   if (ofCause !== undefined) return { ...finding, headline: ofCause };
   const said = (finding.symptoms ?? []).flatMap((one) => wordsFor(one, run, finding) ?? []);
   return { ...finding, headline: headline ?? said[0] ?? checkTraits[finding.id].failure };
+}
+
+/** The first symptom may name a pod that only waits for the crashed one. */
+function crashAfterFault({ faults }: RunIndex, finding: Finding): string | undefined {
+  const fault = isOfCrash(finding) && faults.find(({ id }) => id === finding.faultId);
+  const pod = fault && liveServerPods(fault.after).find(crashed);
+  return pod ? `Container ${crashed(pod)?.name} of ${pod.name} kept failing` : undefined;
 }
 
 /** Null where the check's own words say as much. */

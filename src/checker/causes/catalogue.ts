@@ -9,6 +9,7 @@ import { diskCauses } from './data/disk.ts';
 import { duplicateCauses } from './data/duplicates.ts';
 import { restoreCauses } from './data/restore.ts';
 import { restartedAsMaster, returnedDuringElection, writeLossCauses } from './data/write-loss.ts';
+import { crashBehind } from './lifecycle/crashes.ts';
 import { formingCauses } from './lifecycle/forming.ts';
 import { missingRestartCauses } from './lifecycle/missing-restart.ts';
 import { orderedStartCauses } from './lifecycle/ordered-start.ts';
@@ -111,16 +112,22 @@ export function evidenceOfCause(
   return cause?.seen?.(context, symptoms) ?? [];
 }
 
-/** Faults that overlap each fail for the same outage. With one cause, it is reported once. */
+/** Gives a failure the cause of the failure from which it follows, so that it is reported once. */
 export function withSharedCause(finding: Finding, all: readonly Finding[]): Finding {
-  if (finding.id !== 'outage-within-budget' || finding.verdict !== 'fail') return finding;
+  if (finding.verdict !== 'fail') return finding;
+  const { cause, why, explanation, fix } =
+    crashBehind(finding, all) ?? sameOutage(finding, all) ?? {};
+  return cause && why && explanation && fix
+    ? { ...finding, cause, why, explanation, fix }
+    : finding;
+}
+
+/** Faults that overlap each fail for the same outage. */
+function sameOutage(finding: Finding, all: readonly Finding[]): Finding | undefined {
+  if (finding.id !== 'outage-within-budget') return undefined;
   const [longest] = finding.evidence;
   const same = all.filter(
     ({ id, evidence }) => id === finding.id && longest && evidence[0] === longest,
   );
-  const [root] = causes.flatMap(({ id }) => same.filter(({ cause }) => cause?.id === id));
-  const { cause, why, explanation, fix } = root ?? {};
-  return cause && why && explanation && fix
-    ? { ...finding, cause, why, explanation, fix }
-    : finding;
+  return causes.flatMap(({ id }) => same.filter(({ cause }) => cause?.id === id))[0];
 }

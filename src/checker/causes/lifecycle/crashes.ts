@@ -1,4 +1,5 @@
 import type { ContainerExit } from '../../../model/verdict/diagnosis.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
 import type { StartSymptom, Symptom } from '../../../model/verdict/symptom.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { isSilentIn, liveServerPods } from '../../../topology/state.ts';
@@ -7,7 +8,7 @@ import { inEitherWorkload, startRefusal } from '../../diagnostics/server-log.ts'
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
 import { crashSymptom } from '../../structure/start/start-symptoms.ts';
-import { type Cause, symptomsOfKind } from '../cause.ts';
+import { type Cause, has, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { lacks, ofServers } from '../declared.ts';
 
@@ -227,3 +228,32 @@ export const crashCauses = [
     narrow: (context, fix) => ({ ...fix, workload: unmounted(context)?.workload }),
   },
 ] as const satisfies readonly Cause[];
+
+export function isOfCrash({ cause }: Pick<Finding, 'cause'>): boolean {
+  return crashCauses.some(({ id }) => id === cause?.id);
+}
+
+/** The failure for a crashed server, if a finding shows no more than that a server is absent. */
+export function crashBehind(
+  { symptoms = [], faultId }: Finding,
+  all: readonly Finding[],
+): Finding | undefined {
+  if (symptoms.length === 0 || !symptoms.every(isShortfall)) return undefined;
+  // Beside a crashed sidecar the server still answers, and its absence has another cause.
+  const isDown = (one: Symptom): boolean =>
+    one.kind === 'pod-not-ready' ? one.phase !== 'Running' : one.kind === 'unreachable';
+  return all.find((one) => one.faultId === faultId && isOfCrash(one) && one.symptoms?.some(isDown));
+}
+
+function isShortfall(symptom: Symptom): boolean {
+  if (symptom.kind === 'sentinel-count')
+    return symptom.knows < symptom.there && !symptom.astray?.length;
+  return has(
+    [symptom],
+    'replica-count',
+    'too-few-replicas',
+    'lonely-master',
+    'lonely-slots',
+    'unreplicated',
+  );
+}

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { withSharedCause } from '../../../../src/checker/causes/catalogue.ts';
+import { withHeadline } from '../../../../src/checker/headline.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
-import { sentinelView, worldOf } from '../../topology/replication-world.ts';
+import { podOf, sentinelView, worldOf } from '../../topology/replication-world.ts';
 import { causeOf, explained, failed } from './build-context.ts';
 
 const lone = sentinelView(2, 0, { ip: '10.9.9.9', replicas: [], sentinels: [] });
@@ -30,4 +32,25 @@ test("it does not explain another Sentinel's list", () => {
   expect(causeOf(failed('no-ghosts', ...others), { violations })).toBe(
     'replica-unknown-to-sentinel',
   );
+});
+
+test.each([
+  ['an init container', 'Pending', 'container-crashes', 'Container other of redis-1 kept failing'],
+  ['a sidecar', 'Running', 'replica-unknown-to-sentinel', 'listed 0 replicas'],
+])('the cause of an unknown replica beside the crash of %s', (_, phase, cause, headline) => {
+  const reason = 'CrashLoopBackOff';
+  const containers = [
+    { name: 'other', reason, restarts: 3, lastExit: { reason: 'Error', exitCode: 1 } },
+  ];
+  const world = worldOf(0, { pods: [podOf(1, { phase, ready: false, containers })] });
+  const unready = { kind: 'pod-not-ready', pod: 'redis-1', phase, reason };
+  const all = [
+    failed('no-ghosts', ...violations.filter(({ kind }) => kind === 'replica-count')),
+    failed('topology-converged', unready),
+  ].map((one) => explained({ ...one, faultId: 'f1' }, { world, violations: [unready] }));
+  const run = { faults: [{ id: 'f1', before: world, after: world }] };
+  expect(withHeadline(run, withSharedCause(all[0], all))).toMatchObject({
+    cause: { id: cause },
+    headline: expect.stringContaining(headline),
+  });
 });
