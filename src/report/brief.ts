@@ -92,8 +92,14 @@ function briefWithin(
       ...(unshown.length > 0 ? [`More from lint: ${unshown.join(', ')}`] : []),
     ]),
     '## What to do',
-    `Make the smallest edit that removes the cause and any lint error, without a sleep. Keep ${keep.join(', ')}. The pods' whole logs are in logs/ beside this file. Judge the uncommitted edit in the folder where this run was started:`,
-    codeBlock('sh', command).join('\n'),
+    ...(report.verdict === 'fail'
+      ? [
+          `Make the smallest edit that removes the cause and any lint error, without a sleep. Keep ${keep.join(', ')}. The pods' whole logs are in logs/ beside this file. Judge the uncommitted edit in the folder where this run was started:`,
+          codeBlock('sh', command).join('\n'),
+        ]
+      : [
+          "Edit nothing, because this run showed no defect. Remove what kept it from deciding, and run it again. The pods' whole logs are in logs/ beside this file.",
+        ]),
   ])}\n`;
 }
 

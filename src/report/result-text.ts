@@ -79,7 +79,9 @@ export function resultLines(
     ...inReadingOrder(report.verdict, answer, context),
     ...patchLines(report, reportDir),
     ...(files.includes(briefFile)
-      ? [`brief:  ${reportDir}/${briefFile}, for whoever writes the patch`]
+      ? [
+          `brief:  ${reportDir}/${briefFile}${report.verdict === 'fail' ? ', for whoever writes the patch' : ''}`,
+        ]
       : []),
     `report: ${reportDir}/${files[0] ?? ''}`,
     `detail: redis-k8s-chaos check ${shellWord(reportDir)} --verbose`,

@@ -51,9 +51,10 @@ test.each(['fail', 'inconclusive'])(
       'probes of redis (:41)',
       'Service kv (:17)',
       'shell-swallows-sigterm',
-      'Keep the plan, at least 2 servers',
+      verdict === 'fail' ? 'Keep the plan, at least 2 servers' : 'Edit nothing',
     ])
       expect(brief).toContain(part);
+    expect(brief.includes('Make the smallest edit')).toBe(verdict === 'fail');
   },
 );
 
