@@ -19,6 +19,7 @@ import {
   changeMarkdown,
   distinctDifferences,
   figuresOf,
+  isUnchecked,
   itemsOf,
   reservations,
   routineNotes,
@@ -79,7 +80,7 @@ function changeOverview(result: ChangeResult, reportDir: string): Overview {
   return {
     verdict: shownVerdict(result),
     badge: badgeOf(result),
-    isQualified: reservations(result) !== '',
+    isQualified: reservations(result) !== '' || isUnchecked(result),
     reason: result.reason,
     body: () => body,
     notes: routineNotes(result),

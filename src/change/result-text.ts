@@ -39,6 +39,14 @@ export function shownVerdict({ verdict, blocks }: ChangeResult): Verdict {
   return blocks && verdict === 'pass' ? 'fail' : verdict;
 }
 
+/** A change passes that no run has tested, and of which lint has seen no server or no effect. */
+export function isUnchecked(result: ChangeResult): boolean {
+  const { changed, runs, lint, isCompared, watchedChanges = [], differences } = result;
+  const isUnseen = isCompared && watchedChanges.length > 0 && differences.length === 0;
+  const isRead = Boolean(lint?.servers.length) && !isUnseen;
+  return shownVerdict(result) === 'pass' && changed && runs.length === 0 && !isRead;
+}
+
 /** What a reader of only the first line must know about a pass. */
 export function reservations(result: ChangeResult): string {
   const { blocks, isCompared, runs, notes } = result;
@@ -48,7 +56,7 @@ export function reservations(result: ChangeResult): string {
     notes.some(({ isWaiver }) => isWaiver) && 'with a waiver',
     notes.some(({ isOldDefect }) => isOldDefect) && 'with an old defect',
     isCompared
-      ? notes.some(({ isGap }) => isGap) && 'partly untested'
+      ? notes.some(({ isGap }) => isGap) && !isUnchecked(result) && 'partly untested'
       : 'not compared with the base',
     warnings > 0 && plural(warnings, 'warning'),
   ];
@@ -191,7 +199,8 @@ export function changeMarkdown(
   const { runs, lint } = result;
   const { blocking, warnings, notices, ofBase } = itemsOf(result);
   const [verdict, reserved] = [shownVerdict(result), reservations(result)];
-  const title = verdict === 'pass' && reserved ? `${lossMark} Pass` : markedTitle(verdict);
+  const judged = verdict === 'pass' && reserved ? `${lossMark} Pass` : markedTitle(verdict);
+  const title = isUnchecked(result) ? `${lossMark} Not checked` : judged;
   const bullets = (texts: readonly string[]) => texts.map((text) => `- ${cell(text)}`);
   const details = runs.map(({ report }) => evidenceBlocks(report, form === 'summary'));
   const blocks = [
@@ -223,7 +232,8 @@ export function changeMarkdown(
 export function changeLines(result: ChangeResult, verbose = false): readonly Line[] {
   return [
     ...labelled(`${badgeOf(result)}: `, result.reason, {
-      tone: reservations(result) ? 'open' : verdictTones[shownVerdict(result)],
+      tone:
+        reservations(result) || isUnchecked(result) ? 'open' : verdictTones[shownVerdict(result)],
     }),
     ...detailLines(result, verbose),
     ...(result.page ? ['', `page: ${result.page}`] : []),
@@ -231,7 +241,10 @@ export function changeLines(result: ChangeResult, verbose = false): readonly Lin
 }
 
 export function badgeOf(result: ChangeResult): string {
-  return shownVerdict(result).toUpperCase() + reservations(result);
+  return (
+    (isUnchecked(result) ? 'NOT CHECKED' : shownVerdict(result).toUpperCase()) +
+    reservations(result)
+  );
 }
 
 function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {

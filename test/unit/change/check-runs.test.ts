@@ -243,6 +243,17 @@ describe('the page', () => {
     expect(headline).toMatchObject({ label: 'PASS: ', tone: 'good' });
   });
 
+  test('does not open with a pass if nothing was checked', async () => {
+    const linted = { ...(await check({})), runs: [] };
+    const unread = { ...linted, lint: { ...linted.lint, servers: [] } };
+    const labelOf = (result) => changeLines(result)[0].label;
+    expect(labelOf(linted)).toMatch(/^PASS/);
+    expect(labelOf(unread)).toMatch(/^NOT CHECKED/);
+    expect(labelOf({ ...linted, differences: [], watchedChanges: ['a'] })).toMatch(/^NOT CHECKED/);
+    expect(labelOf({ ...unread, changed: false })).toMatch(/^PASS/);
+    expect(labelOf({ ...unread, blocks: true })).toMatch(/^FAIL/);
+  });
+
   test('has no changed password, and no note that quotes an input', async () => {
     edit('--dir', '--requirepass, new-Zq81xK7p, --dir');
     const result = await check({});
