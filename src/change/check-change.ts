@@ -125,7 +125,7 @@ async function runStages(
   if (whyRun === null) {
     if (change.base && hasNewRoutes) return routesStep({ ...given, change }, null);
     if (change.isUnfollowed) return null;
-    const text = 'the set-up, the plan and the workflow are the same as in the base';
+    const text = 'a run would test the same as in the base';
     state.notes.push({ level: 'notice', title: 'no run', text });
     return null;
   }

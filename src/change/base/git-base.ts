@@ -1,6 +1,6 @@
 /** Writes the files of a Git revision into a private folder. The user's repository is only read. */
 import { existsSync } from 'node:fs';
-import { mkdir, realpath, symlink, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, realpath, symlink, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, join, relative, resolve } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
@@ -176,10 +176,13 @@ async function writeTree(checkout: Checkout, commit: string, target: string): Pr
     await fillLfsFiles(paths, { base: target, head: checkout.root, store: lfsStore });
   }
   // Readers find the root by `.git`, and the remotes in it. Those may hold a token, so they are not copied.
-  for (const name of ['objects', 'refs'])
+  for (const name of ['objects/info', 'refs'])
     await mkdir(join(target, '.git', name), { recursive: true });
-  // An empty repository lets a script find its root with `git rev-parse --show-toplevel`.
-  await writeFile(join(target, '.git/HEAD'), 'ref: refs/heads/base\n');
+  // A render script may ask Git for its root, its commit or its files.
+  await writeFile(join(target, '.git/HEAD'), `${commit}\n`);
+  await writeFile(join(target, '.git/objects/info/alternates'), `${env.GIT_OBJECT_DIRECTORY}\n`);
+  await writeFile(join(target, '.git/shallow'), `${commit}\n`);
+  await copyFile(join(scratch.path, 'index'), join(target, '.git/index'));
   await symlink(await gitPath(checkout, 'config'), join(target, '.git/config'));
 
   if (checkout.isOfJob) return;

@@ -133,7 +133,10 @@ export function restartFinding(run: RunIndex): Finding | null {
   }
   const isClaimed = run.plan.faults.claims.includes('all');
   const hasLoss = canaries.some(({ value }) => value === 'lost' || value === 'reverted');
-  if (isClaimed && (outcome === 'unrecovered' || (hasLoss && !mayLose))) {
+  // The restart of a lone server takes only one pod.
+  const isLone = run.faults.at(-1)?.expectation.nodeCount === 1;
+  const mustRecover = isClaimed || (isLone && run.plan.faults.claims.includes('one-pod'));
+  if ((mustRecover && outcome === 'unrecovered') || (isClaimed && hasLoss && !mayLose)) {
     const headline = 'The restored servers did not survive a restart';
     return { ...result('fail', seen), headline, symptoms: [{ kind: 'restart-not-survived' }] };
   }

@@ -1,3 +1,4 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { isGraceful } from '../availability/stop-modes.ts';
@@ -6,7 +7,9 @@ import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.t
 
 /** The preStop hooks that failed when a fault told their pod to stop, with what they printed. */
 export function failedHooks(run: RunIndex) {
-  const { events, faults } = run;
+  const { events } = run;
+  // A drill freezes the server, so no hook can work.
+  const faults = run.faults.filter((fault) => !traitsOf(fault).isDrill);
   return ofKind(events, 'hook-failed')
     .filter(({ faultId }) => faults.some((fault) => fault.id === faultId && isGraceful(fault)))
     .map(({ faultId, pod, container, lines }) => ({

@@ -34,6 +34,13 @@ const leastGraceSeconds = 1;
  * but a frozen one stays silent until its grace period ends in SIGKILL.
  */
 async function destroyServers(injection: Injection): Promise<readonly Hold[]> {
+  await freezeContainers(injection);
+  const graceSeconds = injection.graceSeconds ?? leastGraceSeconds;
+  return deleteWithClaims(name, { ...injection, graceSeconds });
+}
+
+/** For pods that are about to be deleted, with which the freezes end. */
+export async function freezeContainers(injection: Injection): Promise<void> {
   const { targets, runningContainersOf, faultId } = injection;
   const freezes = targets.flatMap((target) =>
     runningContainersOf(target).map((container, index) =>
@@ -45,6 +52,4 @@ async function destroyServers(injection: Injection): Promise<readonly Hold[]> {
     ),
   );
   await Promise.all(freezes);
-  const graceSeconds = injection.graceSeconds ?? leastGraceSeconds;
-  return deleteWithClaims(name, { ...injection, graceSeconds });
 }

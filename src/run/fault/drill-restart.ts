@@ -4,6 +4,7 @@ import { indexEvidence } from '../../checker/index-evidence.ts';
 import { ofKind } from '../../checker/run-index.ts';
 import { isDrill } from '../../fault/catalogue.ts';
 import type { Injection } from '../../fault/fault.ts';
+import { freezeContainers } from '../../fault/pods/all-delete-with-claims.ts';
 import { deletePods } from '../../fault/pods/delete-pods.ts';
 import { readDurability } from '../../fault/server/persistence.ts';
 import { InfrastructureError } from '../../model/errors.ts';
@@ -21,6 +22,7 @@ import { throwIfInfrastructureFailed } from '../setup/start/infrastructure-failu
 import { awaitHealthy } from '../setup/start/settle.ts';
 import { recoveryTimeoutMs, timingOf } from '../watch/fault-timing.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
+import { redisServers, sentinelServers } from '../watch/world.ts';
 import { save } from './disk/save.ts';
 import { injectionOf } from './inject/injection.ts';
 import { awaitStopped } from './inject/landing.ts';
@@ -29,6 +31,8 @@ const id = 'restart';
 const newer = 'newer than the backup';
 const settleMs = 10_000;
 const stableMs = 3000;
+/** Outlasts the grace period in which a frozen sidecar is killed. */
+const freezeMs = 900_000;
 
 /**
  * Gives each restored canary a value that no backup has, restarts all servers, and reads the canaries.
@@ -48,6 +52,8 @@ export async function restartRestored(context: TopologyContext, keys: RunKeys): 
     return;
   }
   progress.say('restarting the restored servers, which keep their claims');
+  const injection = restartOf(context, keys);
+  await freezeSidecars(context, injection);
   const { askOwner, readDeadlineUs } = readServices(context);
   for (const key of restored) {
     const { answer } = await askOwner(key, ['SET', key, newer], readDeadlineUs());
@@ -56,7 +62,6 @@ export async function restartRestored(context: TopologyContext, keys: RunKeys): 
       throw new InfrastructureError(`cannot write ${key} before the drill's restart: ${why}`);
     }
   }
-  const injection = restartOf(context, keys);
   const { targets } = injection;
   const saved = await Promise.all(
     targets.map((target) => saveToClaim(context, injection, target).catch(() => null)),
@@ -98,8 +103,20 @@ function restartOf(context: TopologyContext, keys: RunKeys): Injection {
     ({ uid }) => world.pods.get(uid)?.pod.owner?.kind === 'StatefulSet',
   );
   const [step] = stepsOf(context.plan.faults);
-  const injection = injectionOf(context, keys, { id, step, targets }, { healAfterMs: 0 });
+  const injection = injectionOf(context, keys, { id, step, targets }, { healAfterMs: freezeMs });
   return { ...injection, hold: canHold ? 'auto' : 'none', graceSeconds: null, besideOthers: true };
+}
+
+/** A sidecar that backed the new value up would hide a restore that replaces newer data. */
+function freezeSidecars(context: TopologyContext, injection: Injection): Promise<void> {
+  const servers = [...redisServers(context), ...sentinelServers(context)];
+  return freezeContainers({
+    ...injection,
+    runningContainersOf: (target) =>
+      injection
+        .runningContainersOf(target)
+        .filter((name) => !servers.some((one) => one.pod === target.pod && one.container === name)),
+  });
 }
 
 /** @returns whether the set-up recovered */

@@ -43,7 +43,12 @@ export async function refuseGaps(declared: Declared, signal: AbortSignal): Promi
       `a restore drill must not be able to reach the backup of production, and ${gap}`,
     );
   }
-  const [remote] = plan.provider.confine ? objects.flatMap(remoteVolume) : [];
+  // A new cluster mounts no CSI volume unless the plan installs a driver.
+  const mayHaveDriver = plan.setup.steps || objects.some(({ kind }) => kind === 'CSIDriver');
+  const harmless = mayHaveDriver ? localVolumes : [...localVolumes, 'csi'];
+  const [remote] = plan.provider.confine
+    ? objects.flatMap((one) => remoteVolume(one, harmless))
+    : [];
   if (remote !== undefined && (await chooseProvider(plan, signal, setup)) === 'kind')
     throw new UsageError(`provider.confine cannot keep a node from a mount, and ${remote}`);
 }
@@ -91,11 +96,11 @@ const localVolumes = [
   ...['configMap', 'secret', 'projected', 'downwardAPI'],
 ];
 
-function remoteVolume(object: KubeObject): readonly string[] {
+function remoteVolume(object: KubeObject, harmless = localVolumes): readonly string[] {
   const ofPod = isWorkload(object) ? asList(podSpecOf(object).volumes) : [];
   const isRemote = (object.kind === 'PersistentVolume' ? [object.spec] : ofPod)
     .map((volume) => Object.keys(asMap(volume)))
-    .some((keys) => keys.length > 1 && !keys.some((key) => localVolumes.includes(key)));
+    .some((keys) => keys.length > 1 && !keys.some((key) => harmless.includes(key)));
   return isRemote
     ? [
         `${objectName(object)} has a volume outside the cluster; use a claim of the default StorageClass for the test`,

@@ -1,5 +1,5 @@
 /** What a restore drill needs before anything is deployed. */
-import { findFault, isDrill } from '../../fault/catalogue.ts';
+import { findFault } from '../../fault/catalogue.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
 import { withSourceOf } from '../../kube/manifest-source.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -26,7 +26,7 @@ export function isHeld({ setup }: Plan, { kind, metadata }: KubeObject): boolean
 
 /** A remark for a plan whose backup and restore never start. */
 export function drillRemarks(plan: Plan): readonly string[] {
-  return isDrill(plan) && !stepsOf(plan.faults).some(({ fault }) => findFault(fault).takesClaim)
+  return plan.setup.drill && !stepsOf(plan.faults).some(({ fault }) => findFault(fault).takesClaim)
     ? ['no fault of this run deletes claims, so it tests no backup and no restore']
     : [];
 }

@@ -112,12 +112,24 @@ describe('the restart that ends a drill', { tags: 'nightly' }, () => {
     expect(restartOf(report)?.observed).toContain('survived a restart');
   });
 
+  test('fails that restore beside a sidecar that backs up while the pod stops', async () => {
+    const sidecar = `        - name: copy
+          image: redis:7.0
+          command: [sh, -c, 'while sleep 1; do [ -e /archive/dump.rdb ] && cp /data/dump.rdb /archive; done']
+          volumeMounts: [{name: data, mountPath: /data}, {name: archive, mountPath: /archive}]
+      terminationGracePeriodSeconds: 5
+      volumes:
+`;
+    const report = await drill(always.replace('      volumes:\n', sidecar), faults, '25h');
+    expect(restartOf(report)?.cause?.id).toBe('restore-replaces-newer-data');
+  });
+
   test.for([
-    ['saves nothing', always.replace('"60", "1"', '""'), "the backup's data again"],
-    ['cannot start again', beforeCopy('[ ! -e /data/dump.rdb ]'), 'did not recover'],
-  ] as const)('leaves a server that %s to the claims', async ([, manifests, seen]) => {
+    ['saves nothing', 'pass', always.replace('"60", "1"', '""'), "the backup's data again"],
+    ['cannot start again', 'fail', beforeCopy('[ ! -e /data/dump.rdb ]'), 'did not recover'],
+  ] as const)('a lone server that %s gives %s', async ([, verdict, manifests, seen]) => {
     const report = await drill(manifests, faults, '25h');
-    expect(report.verdict, report.reasons.join('\n')).toBe('pass');
+    expect(report.verdict, report.reasons.join('\n')).toBe(verdict);
     expect(restartOf(report)?.observed).toContain(seen);
   });
 });

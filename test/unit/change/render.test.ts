@@ -176,7 +176,7 @@ test('a script finds the root of a revision with Git, and its ignored products a
   writeFileSync('.gitignore', 'base\n*.tgz\n');
   writeFileSync(
     'render.sh',
-    'cd "$(git rev-parse --show-toplevel)" && echo $$ > sizing/chart.tgz && cat kv.yaml',
+    'cd "$(git rev-parse --show-toplevel)" && git log -1 >&2 && git ls-files --error-unmatch kv.yaml >&2 && echo $$ > sizing/chart.tgz && cat kv.yaml',
   );
   commitAsMain('.');
   expect((await check({ base: 'main' })).reason).toBe('Redis is unchanged');

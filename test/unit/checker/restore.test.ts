@@ -198,3 +198,17 @@ describe('with a sidecar', () => {
     },
   );
 });
+
+test("a hook that fails in the drill's own freeze gives no warning", () => {
+  const { atUs } = working.events.at(-1);
+  const failed = {
+    kind: 'hook-failed',
+    atUs,
+    faultId: 'f1',
+    pod: 'redis-0',
+    container: null,
+    lines: [],
+  };
+  const { warnings } = evaluate({ ...working, events: [...working.events, failed] });
+  expect(warnings.map(({ id }) => id)).not.toContain('prestop-hook-failed');
+});

@@ -54,11 +54,11 @@ export const restoreCauses = [
     id: 'restart-not-survived',
     checks: ['backup-restored'],
     evidence: 'The restart at the end of a drill lost data, or the set-up did not recover from it',
-    explanation:
-      'The plan claims the class all, but the restored servers did not survive a restart',
+    explanation: 'The restored servers did not survive a restart, which the plan claims',
     matches: anySymptom('restart-not-survived'),
     fix: {
-      summary: 'Run the fault all-delete to find the cause, or take all out of faults.claims',
+      summary:
+        'Make sure that the restore also works on a volume that has data; the fault all-delete finds other causes',
       at: [],
     },
   },

@@ -49,11 +49,12 @@ export async function confirmLanded(
   );
 }
 
-/** @throws DeadlineError when the server of a deleted pod outlasts its grace period */
+/** @throws DeadlineError when a container of a deleted pod outlasts its grace period */
 export async function awaitStopped(context: TopologyContext, target: FaultTarget): Promise<void> {
   const moreMs = extraTimeOf(context, target);
   const wait = { what: `${target.pod} to stop`, timeoutMs: landTimeoutMs, everyMs: 20, moreMs };
-  await waitExcludingStalls(context, wait, () => stoppedAndHeld(context, target));
+  const { container: _, ...wholePod } = target;
+  await waitExcludingStalls(context, wait, () => stoppedAndHeld(context, wholePod));
 }
 
 async function landing(

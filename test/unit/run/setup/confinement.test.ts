@@ -65,9 +65,9 @@ test.each([remote, object('Pod', { volumes: [{ name: 'backup', nfs: {} }] })])(
   'a confined plan on kind must not mount %j, even in a step',
   async (one) => {
     const steps = [{ objects: [one] }];
-    await expect(refuseGaps(await declared({ confine: true }, [], steps), signal)).rejects.toThrow(
-      'a volume outside the cluster',
-    );
+    await expect(
+      refuseGaps(await declared({ confine: true, setupSteps: [] }, [], steps), signal),
+    ).rejects.toThrow('a volume outside the cluster');
     await refuseGaps(await declared({}, [], steps), signal);
   },
 );
