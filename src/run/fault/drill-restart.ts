@@ -31,7 +31,8 @@ const id = 'restart';
 const newer = 'newer than the backup';
 const settleMs = 10_000;
 const stableMs = 3000;
-/** Outlasts the grace period in which a frozen sidecar is killed. */
+/** Kubernetes' default. A frozen sidecar would use up a longer one, and the data is saved beforehand. */
+const graceSeconds = 30;
 const freezeMs = 900_000;
 
 /**
@@ -104,7 +105,7 @@ function restartOf(context: TopologyContext, keys: RunKeys): Injection {
   );
   const [step] = stepsOf(context.plan.faults);
   const injection = injectionOf(context, keys, { id, step, targets }, { healAfterMs: freezeMs });
-  return { ...injection, hold: canHold ? 'auto' : 'none', graceSeconds: null, besideOthers: true };
+  return { ...injection, hold: canHold ? 'auto' : 'none', graceSeconds, besideOthers: true };
 }
 
 /** A sidecar that backed the new value up would hide a restore that replaces newer data. */

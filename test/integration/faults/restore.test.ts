@@ -117,7 +117,6 @@ describe('the restart that ends a drill', { tags: 'nightly' }, () => {
           image: redis:7.0
           command: [sh, -c, 'while sleep 1; do [ -e /archive/dump.rdb ] && cp /data/dump.rdb /archive; done']
           volumeMounts: [{name: data, mountPath: /data}, {name: archive, mountPath: /archive}]
-      terminationGracePeriodSeconds: 5
       volumes:
 `;
     const report = await drill(always.replace('      volumes:\n', sidecar), faults, '25h');
