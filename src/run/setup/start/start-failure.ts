@@ -78,7 +78,9 @@ export function startFailureOf(pod: PodState, provider: ProviderName): StartFail
     : {
         kind: 'infrastructure',
         text: pod.reason,
-        next: '; add capacity to the cluster',
+        next: providerTraits[provider].isUsersCluster
+          ? '; add capacity to the cluster'
+          : '; add capacity with --nodes N, which gives N - 1 workers',
         lastsMs: providerTraits[provider].unschedulableMs,
       };
 }

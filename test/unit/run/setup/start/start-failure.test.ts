@@ -70,6 +70,12 @@ describe('not scheduled', () => {
     expect(failure?.next).toContain('add capacity');
   });
 
+  test('advises --nodes only for a cluster that the run creates', () => {
+    const pending = pod({ reason: 'Unschedulable: 0/1 nodes are available: 1 Insufficient cpu.' });
+    expect(startTroubleOn(pending, 'kind')?.next).toContain('--nodes');
+    expect(startTroubleOn(pending, 'kubeconfig')?.next).toBe('; add capacity to the cluster');
+  });
+
   test('ignores a stale scheduler message on a pod that has a node', () => {
     expect(startTrouble(pod({ nodeName: 'node-1', reason: 'Unschedulable: x' }))).toBeNull();
   });
