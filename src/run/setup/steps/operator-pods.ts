@@ -13,7 +13,7 @@ import { isLasting } from '../../../topology/state.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { owningResources } from './created-objects.ts';
-import { throwIfStepBlocked, watchStuckPods } from './stuck-pods.ts';
+import { throwIfStepBlocked, throwIfStillCrashing, watchStuckPods } from './stuck-pods.ts';
 
 /**
  * How long the number of pods must stay the same, ms, because an operator may create one pod after
@@ -59,6 +59,7 @@ export async function awaitOperatorPods(
   }).catch(async (error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
     await throwIfStepBlocked(context);
+    await throwIfStillCrashing(context);
     throw new SetupBroken(error.message, { cause: error });
   });
 }

@@ -1,11 +1,12 @@
 import { podState } from '../../../kube/pod-state.ts';
 import { describeError, InfrastructureError, podSubjects } from '../../../model/errors.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import { partOf } from '../../../source/parts/part.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { clusterDelay } from '../start/infrastructure-failure.ts';
 import { isPullErrorStale, listEvents } from '../start/kube-events.ts';
 import { throwRefusedPods } from '../start/refused-pods.ts';
-import { cannotStart, startFailureOf } from '../start/start-failure.ts';
+import { cannotStart, type StartFailure, startFailureOf } from '../start/start-failure.ts';
 
 /**
  * Watches the pods of the plan's steps during a wait.
@@ -32,17 +33,26 @@ export function watchStuckPods({
       since.set(pod.uid, sinceUs);
       if ((recorder.nowUs() - sinceUs) / 1000 < failure.lastsMs) continue;
       if (failure.transientPull && (await isPullErrorStale({ provider, signal }, pod))) continue;
-      const text = `pod ${pod.name} cannot start: ${failure.text}`;
       if (failure.kind === 'infrastructure') throw cannotStart(pod, failure);
-      const log = await provider
-        .logs(pod.name, pod.containers[0]?.name ?? '', { previous: true }, signal)
-        .catch(describeError);
-      throw new SetupBroken(`${text}; log: ${errorLine(log)}`, {
-        ...failure.ofSetup,
-        subjects: podSubjects(pod),
-      });
+      throw await brokenPod({ provider, signal }, pod, failure);
     }
   };
+}
+
+async function brokenPod(
+  { provider, signal }: Pick<RunContext, 'provider' | 'signal'>,
+  pod: PodState,
+  failure: StartFailure,
+): Promise<SetupBroken> {
+  const container =
+    pod.containers.find(({ ready, restarts }) => !ready && restarts > 0) ?? pod.containers[0];
+  const log = await provider
+    .logs(pod.name, container?.name ?? '', { previous: true }, signal)
+    .catch(describeError);
+  return new SetupBroken(`pod ${pod.name} cannot start: ${failure.text}; log: ${errorLine(log)}`, {
+    ...failure.ofSetup,
+    subjects: podSubjects(pod),
+  });
 }
 
 /**
@@ -70,6 +80,17 @@ export async function throwIfStepBlocked(
     ['StatefulSet', 'Deployment'].map((kind) => provider.list(kind, null, signal).catch(() => [])),
   );
   await throwRefusedPods(context, lists.flat());
+}
+
+/** For the deadline of a wait, until which `watchStuckPods` excuses a Sentinel's crashes. */
+export async function throwIfStillCrashing(
+  context: Pick<RunContext, 'provider' | 'signal'>,
+): Promise<void> {
+  const { provider, signal } = context;
+  for (const pod of (await provider.list('Pod', null, signal)).map(podState)) {
+    const failure = pod.terminating ? null : startFailureOf(pod, provider.name);
+    if (failure?.kind === 'crash') throw await brokenPod(context, pod, failure);
+  }
 }
 
 /** The line that names the error, even if a stack trace follows it; otherwise the last line. */

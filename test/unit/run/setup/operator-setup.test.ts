@@ -11,6 +11,7 @@ import { recordSettingFindings } from '../../../../src/run/profile/lint-settings
 import { readSetup } from '../../../../src/run/setup/read-setup.ts';
 import { owningResources } from '../../../../src/run/setup/steps/created-objects.ts';
 import { awaitOperatorPods } from '../../../../src/run/setup/steps/operator-pods.ts';
+import { throwIfStillCrashing } from '../../../../src/run/setup/steps/stuck-pods.ts';
 import { planFrom } from '../../../../src/source/plan-from.ts';
 import { objectsWith } from '../../lint/build.ts';
 
@@ -218,5 +219,37 @@ describe("the wait for an operator's pods", () => {
     };
     await awaitOperatorPods({ ...context, provider: { list } }, kinds.map(declared));
     expect(hasListedSentinel).toBe(awaitsSentinel);
+  });
+});
+
+describe("at the deadline for an operator's pods", () => {
+  function deadlineWith(sentinel) {
+    const containerStatuses = [
+      { name: 'exporter', ready: true, restartCount: 0, state: { running: {} } },
+      { name: 'sentinel', restartCount: 4, ...sentinel },
+    ];
+    const pod = {
+      kind: 'Pod',
+      metadata: { name: 'sentinel-0', uid: 'u0' },
+      spec: { nodeName: 'node', containers: containerStatuses.map(({ name }) => ({ name })) },
+      status: { phase: 'Running', containerStatuses },
+    };
+    const provider = {
+      name: 'kind',
+      list: async (kind) => (kind === 'Pod' ? [pod] : []),
+      logs: async (_, container) => `fatal in ${container}`,
+    };
+    return throwIfStillCrashing({ provider, signal });
+  }
+
+  test('a Sentinel that still crashes is named, with the log of its own container', async () => {
+    const state = { waiting: { reason: 'CrashLoopBackOff' } };
+    await expect(deadlineWith({ ready: false, state })).rejects.toThrow(
+      /^pod sentinel-0 cannot start: sentinel crashed.*log: fatal in sentinel$/,
+    );
+  });
+
+  test('a Sentinel that has recovered is not blamed', async () => {
+    await expect(deadlineWith({ ready: true, state: { running: {} } })).resolves.toBeUndefined();
   });
 });
