@@ -1,5 +1,6 @@
 import { objectName } from '../../kube/manifest-source.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { type ClusterProvider, inNamespace } from '../../provider/in-namespace.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { markedPart } from '../../source/parts/redis-service.ts';
 import { requestCeilings, withLoweredRequests } from '../../source/scheduling/lower-requests.ts';
@@ -34,10 +35,15 @@ export async function fittingRequests(
     .join(' and ');
   const line = `The requests of ${names.join(', ')} are lowered to at most ${most} for each container, to fit on this machine; limits stay`;
   say(`stand-in: ${line}`);
-  return {
-    ...provider,
+  const fitting = (plain: Provider): Provider | ClusterProvider => ({
+    ...plain,
     fitRequests,
-    apply: (objects, ...rest) => provider.apply(objects.map(fitRequests), ...rest),
-    environment: () => ({ ...provider.environment(), loweredRequests: line }),
-  };
+    apply: (objects, ...rest) => plain.apply(objects.map(fitRequests), ...rest),
+    environment: () => ({ ...plain.environment(), loweredRequests: line }),
+    // A step in another namespace takes its room from the same nodes.
+    ...('inNamespace' in plain && {
+      inNamespace: (name: string) => fitting(inNamespace(plain, name) ?? plain),
+    }),
+  });
+  return fitting(provider);
 }

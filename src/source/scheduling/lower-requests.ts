@@ -3,6 +3,7 @@ import { podTemplatePath } from '../../kube/pod-template.ts';
 import { quantityOf } from '../../kube/validation/quantity.ts';
 import { asList, asMap, changeAt, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isRedisResource } from '../select/select-redis.ts';
 import { podsOf } from './planned-pods.ts';
 
 /** The largest request of a container, for each resource that is short. */
@@ -13,6 +14,9 @@ const resources = [
   { name: 'cpu', unit: 'm', onSoleNode: '1150m', onWorker: '300m' },
   { name: 'memory', unit: 'Mi', onSoleNode: '800Mi', onWorker: '550Mi' },
 ];
+
+/** The containers for which an operator gets room: six pods, each with an exporter. */
+const operatorContainers = 12;
 
 /** Holds the original requests, so that a change to them still rolls the pods. */
 const annotation = 'redis-k8s-chaos/original-requests';
@@ -56,7 +60,8 @@ export function requestCeilings(
   const podsBySide = sides.map((side) =>
     side.flatMap(podsOf).map(({ spec }) => containersOf(spec)),
   );
-  const containers = Math.max(...podsBySide.map((pods) => pods.flat().length));
+  const undeclared = sides.flat().some(isRedisResource) ? operatorContainers : 0;
+  const containers = undeclared + Math.max(...podsBySide.map((pods) => pods.flat().length));
   const entries = resources.flatMap(({ name, unit, onSoleNode, onWorker }) => {
     // Every node of kind reports the whole host.
     const allocatable = thousandths(asMap(asMap(nodes[0]?.status).allocatable)[name]);

@@ -10,6 +10,7 @@ import { parsePlan } from '../../../src/plan/parse.ts';
 import { matchImage } from '../../../src/provider/embedded/agent/image/image-match.ts';
 import { packageRootOf } from '../../../src/provider/embedded/agent/image/package-root.ts';
 import * as tools from '../../../src/provider/embedded/agent/image/tools.ts';
+import { inNamespace } from '../../../src/provider/in-namespace.ts';
 import { checkPlan } from '../../../src/run/check-plan.ts';
 import { fittingRequests } from '../../../src/run/setup/fit-requests.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
@@ -113,6 +114,25 @@ test.each([
   expect(fitted.environment().loweredRequests).toEqual(line);
 });
 
+test('requests are also lowered for a step in another namespace', async () => {
+  const { setup } = await checked([workload([server])]);
+  const operator = workload([{ ...unknown, resources: { requests: { cpu: '8' } } }], 'operator');
+  const apply = vi.fn();
+  const provider = {
+    traits: providerTraits.kind,
+    list: async () => [{ status: { allocatable: { cpu: '2' } } }],
+    inNamespace: () => ({ apply }),
+  };
+  const steps = [{ objects: [operator] }] as never;
+  const fitted = await fittingRequests(provider as never, { setup, steps }, () => {}, signal);
+  const other = inNamespace(fitted, 'operators');
+  await other?.apply([operator], signal);
+  const applied = apply.mock.calls[0]?.[0][0];
+  expect(applied.spec.template.spec.containers[0].resources.requests.cpu).toMatch(/^\d{1,3}m$/);
+  // Helm installs a chart without `apply`.
+  expect(other?.fitRequests?.(operator)).toEqual(applied);
+});
+
 test('an unknown kind needs kind', async () => {
   const { template } = workload([unknown], 'web').spec;
   const controller = { ...service, kind: 'ReplicationController', spec: { template } };
@@ -143,6 +163,14 @@ test('a program brings its venv or node_modules', () => {
   expect(packageRootOf(join(folder, 'bin/python'))).toBeNull();
   writeFileSync(join(folder, 'pyvenv.cfg'), '');
   expect(packageRootOf(join(folder, 'bin/python'))).toBe(folder);
+});
+
+test('a ceiling leaves room for the pods that an operator will create', () => {
+  const node = { ...service, kind: 'Node', status: { allocatable: { cpu: '2' } } };
+  const operator = workload([{ ...unknown, resources: { requests: { cpu: '500m' } } }], 'op', 1);
+  const resource = { apiVersion: 'cache.example/v1', kind: 'Redis', metadata: { name: 'cache' } };
+  expect(requestCeilings([[operator]], [node])).toEqual({ cpu: '425m' });
+  expect(requestCeilings([[operator, resource]], [node])).toEqual({ cpu: '32m' });
 });
 
 test('only a resource that is short on either side of an upgrade gets a ceiling', () => {
