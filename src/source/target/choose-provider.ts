@@ -26,12 +26,16 @@ export async function chooseProvider(
   const { probeEmbedded } = await import('../../provider/embedded/probe.ts');
   const probe = await probeEmbedded(signal);
   if (probe.ok) {
-    const { operatorObstacle } = await import('./embedded-obstacle.ts');
+    const { hiddenRefusal, operatorObstacle } = await import('./embedded-obstacle.ts');
     const obstacle =
       name === 'auto'
         ? ((await obstacleOf(plan, needs)) ?? operatorObstacle(plan, needs.objects ?? []))
         : null;
     if (obstacle === null || (await whyNotKind(plan, signal)) !== null) {
+      // Embedded refuses the other obstacles itself, but would pass this one.
+      const { objects = [], upgrade } = needs;
+      const hidden = await hiddenRefusal(upgrade ? objectsAfter(objects, upgrade) : objects);
+      if (hidden !== null) throw new InfrastructureError(hidden);
       return providerForImageChanges(plan, needs.imageChanges ?? [], say);
     }
     say(`using kind, because embedded cannot run this set-up: ${obstacle.split('; ')[0]}`);

@@ -12,7 +12,11 @@ import {
   missingProgram,
   serverFile,
 } from '../../provider/embedded/agent/image/programs.ts';
-import { lackedOptions } from '../../provider/embedded/agent/image/refusals.ts';
+import {
+  lackedOptions,
+  type StandIn,
+  surplusOptions,
+} from '../../provider/embedded/agent/image/refusals.ts';
 import {
   optionTest,
   tooOldText,
@@ -30,6 +34,7 @@ import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
 import { wouldLeaveOut } from '../select/plan-selection.ts';
 import { serversOf } from '../server/server.ts';
+import type { Directive } from '../server/settings.ts';
 import { forEmbedded } from './embedded-images.ts';
 
 /**
@@ -94,6 +99,44 @@ export function operatorObstacle(plan: Plan, objects: readonly KubeObject[]): st
 /** The first option that a server's image has and the local server in its place lacks. */
 export async function versionObstacle(declared: readonly KubeObject[]): Promise<string | null> {
   const { objects } = forEmbedded(declared);
+  for await (const { called, standIn, directives } of localServers(objects)) {
+    const option =
+      youngerOptions(standIn.named, standIn.local).telling.find(optionTest(objects)) ??
+      firstGiven(lackedOptions(standIn), directives);
+    if (option !== undefined) return tooOldText(called, option);
+  }
+  return hiddenRefusal(declared);
+}
+
+/** The first option at which a server's image would exit, while the local server would start. */
+export async function hiddenRefusal(declared: readonly KubeObject[]): Promise<string | null> {
+  for await (const { called, standIn, directives } of localServers(forEmbedded(declared).objects)) {
+    const option = firstGiven(
+      surplusOptions(standIn),
+      directives.filter(({ isVerbatim }) => isVerbatim),
+    );
+    if (option !== undefined)
+      return `${called}, which takes the option ${option} that the image's version lacks; remove the option, or run with --provider kind`;
+  }
+  return null;
+}
+
+function firstGiven(
+  options: readonly string[],
+  directives: readonly Directive[],
+): string | undefined {
+  return directives
+    .flatMap(({ name, words }) => [name, ...words.map((word) => `${name} ${word}`)])
+    .find((given) => options.includes(given));
+}
+
+interface LocalServer {
+  readonly called: string;
+  readonly standIn: StandIn;
+  readonly directives: readonly Directive[];
+}
+
+async function* localServers(objects: readonly KubeObject[]): AsyncIterable<LocalServer> {
   const byImage = Map.groupBy(serversOf(objects), ({ container }) => String(container.spec.image));
   for (const [image, servers] of byImage) {
     const match = matchImage(image);
@@ -102,15 +145,9 @@ export async function versionObstacle(declared: readonly KubeObject[]): Promise<
     const file = serverFile(match);
     if (file === null) continue;
     const { version, standIn } = await askVersion(match, file);
-    const given = servers
-      .flatMap(({ settings }) => settings.directives)
-      .flatMap(({ name, words }) => [name, ...words.map((word) => `${name} ${word}`)]);
-    const option =
-      youngerOptions(standIn.named, standIn.local).telling.find(optionTest(objects)) ??
-      lackedOptions(standIn).find((name) => given.includes(name));
-    if (option !== undefined) return tooOldText(`${image} is the local ${version}`, option);
+    const directives = servers.flatMap(({ settings }) => settings.directives);
+    yield { called: `${image} is the local ${version}`, standIn, directives };
   }
-  return null;
 }
 
 function whyNoProgram(image: string): string | null {

@@ -94,3 +94,19 @@ test('an unknown field is dropped only as its refusal says, and the result lists
   expect(JSON.stringify(setup.applied)).toContain('"readinessProbe":{"tcpSocket":{"port":6379}}');
   expect(beyondTheRun({ plan })[0]?.lines).toContain('readinessProbe.enabled');
 });
+
+test.each([
+  ['6.2', /takes the option appenddirname that the image's version lacks/],
+  ['7.0', /^null$/],
+])(
+  'whether a newer local server would hide an option that Redis %s refuses',
+  async (tag, reason) => {
+    const manifests = folderWith({
+      'redis-server': '#!/bin/sh\necho Redis server v=7.4.0',
+      'all.yaml': server('kv', `image: "redis:${tag}", args: [--appenddirname, log]`),
+    });
+    vi.stubEnv('PATH', `${manifests}:${process.env.PATH}`);
+    const plan = await planFrom(null, { values: { manifests }, origins: {} }, 'kind');
+    expect(String((await checkPlan(plan, new AbortController().signal)).needsKind)).toMatch(reason);
+  },
+);
